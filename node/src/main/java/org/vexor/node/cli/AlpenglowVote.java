@@ -1,6 +1,5 @@
 package org.vexor.node.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -11,10 +10,11 @@ import org.vexor.node.votor.AlpenglowGenesis;
 import org.vexor.node.votor.VoteCast;
 import org.vexor.packet.PortException;
 import org.vexor.solana.Pubkey;
+import org.vexor.solana.bls.BlsLibrary;
 import org.vexor.solana.certificate.RankMap;
-import org.vexor.solana.certificate.RankMapJson;
 import org.vexor.solana.certificate.Vote;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.rpc.RankMapRpc;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.turbine.verify.SlotLeaders;
@@ -54,6 +54,10 @@ final class AlpenglowVote {
           "votes go to all who vote: give --entrypoint HOST:PORT, whose gossip knows their"
               + " addresses");
     }
+    if (BlsLibrary.fault().isPresent()) {
+      throw new UserException(
+          "cannot sign votes: the BLS library did not load: " + BlsLibrary.fault().get());
+    }
     try (RpcClient rpc = cluster.rpc();
         VoteHistory history = VoteHistory.open(guard, account);
         ClusterLink link = cluster.link(Keypair.generate(), messages).orElseThrow()) {
@@ -61,11 +65,13 @@ final class AlpenglowVote {
         throw new UserException(
             "this cluster goes by Tower consensus: copy a vote transaction with --like");
       }
-      JsonNode answer = rpc.call("getRankMap", vote.slot());
-      if (answer.isNull() || answer.path("value").isNull()) {
-        throw new UserException(rpc.name() + " does not know who votes in slot " + vote.slot());
-      }
-      RankMap ranks = RankMapJson.parse(answer);
+      RankMap ranks =
+          new RankMapRpc(rpc)
+              .rankMap(vote.slot())
+              .orElseThrow(
+                  () ->
+                      new UserException(
+                          rpc.name() + " has no validator set for slot " + vote.slot()));
       link.start(SlotLeaders.always(Pubkey.ZERO)::leader, (_, _) -> {});
       var cast = new VoteCast(identity, voter, history, link.shredVersion(), ranks);
       return report(vote, cast.send(vote, () -> link.sockets(SocketKey.ALPENGLOW)));

@@ -1,13 +1,15 @@
 package org.vexor.node.cluster;
 
-import java.util.ArrayList;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Pubkey;
+import org.vexor.solana.certificate.RankMap;
 import org.vexor.solana.cluster.LeaderSchedule;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
@@ -15,60 +17,69 @@ import org.vexor.solana.rpc.RpcException;
 import org.vexor.tpu.leader.SlotClock;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// Asks an RPC node who leads and who has stake, and again as epochs roll: the schedules of the
-/// epoch before, of this one and of the next are at hand. A thread of its own asks; any thread
-/// reads.
+/// Follows leader schedules, validator sets and stakes through an RPC node: those of the current
+/// epoch, of the next, and of past epochs as far back as repair needs them. It polls on its own
+/// thread; all accessors are thread-safe and do not block.
 public final class EpochFollower implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(EpochFollower.class.getName());
 
-  /// Looks at the clock of the cluster so many times an epoch, within the bounds below.
-  private static final int LOOKS_PER_EPOCH = 16;
+  private static final int POLLS_PER_EPOCH = 16;
+  private static final long MIN_PERIOD_MS = 1_000;
+  private static final long MAX_PERIOD_MS = 5_000;
+  private static final long CLOSE_TIMEOUT_MS = 1_000;
+  private static final long MIN_RETAINED_SLOTS = 1_024;
 
-  private static final long SHORTEST_MS = 1_000;
-  private static final long LONGEST_MS = 60_000;
-  private static final long END_MS = 1_000;
+  /// Bounds memory if the slot of [#retainFrom] stops advancing: 10 epochs of a public cluster.
+  private static final long MAX_RETAINED_SLOTS = 4_320_000;
+
+  private static final int BACKFILL_EPOCHS_PER_POLL = 8;
 
   private final ClusterRpc rpc;
+  private final LongSupplier clockNs;
   private final Epochs epochs;
   private final RollingSchedule leaders = new RollingSchedule();
-  private final TreeMap<Long, LeaderSchedule> byEpoch = new TreeMap<>();
-  private final CountDownLatch closed = new CountDownLatch(1);
+  private final EpochCache<LeaderSchedule> schedules;
+  private final ValidatorSets sets;
+  private final ClusterTerms terms;
+  private final Semaphore wakeup = new Semaphore(0);
   private final Thread thread =
       Thread.ofPlatform().name("vexor-epochs").daemon().unstarted(this::run);
-  private final ClusterTerms terms;
   private long epochOfStakes = -1;
+  private volatile boolean closed;
+  private volatile long retainedSlot = Long.MAX_VALUE;
+  private volatile long answeredNs;
   private volatile Map<Pubkey, Long> stakes = Map.of();
-  private volatile Known known;
+  private volatile Known known = new Known(0, 0, -1, 0, Optional.empty());
 
-  /// What is known now.
+  /// The result of the latest poll.
   ///
-  /// @param slot where the cluster was when it was asked last
+  /// @param slot the RPC node's processed slot
   /// @param epoch of that slot
-  /// @param lastSlot of which the leader is known
-  /// @param failures calls that failed
-  /// @param failing why the last look failed; empty when it did not
+  /// @param lastSlot the last slot whose leader is known
+  /// @param failures number of failed polls
+  /// @param failing why the latest poll failed; empty if it succeeded
   public record Known(
       long slot, long epoch, long lastSlot, long failures, Optional<String> failing) {}
 
-  private EpochFollower(RpcClient client) throws RpcException {
+  /// Polls once, without starting the thread.
+  EpochFollower(RpcClient client, LongSupplier clockNs) throws RpcException {
     this.rpc = new ClusterRpc(client);
+    this.clockNs = clockNs;
     this.epochs = rpc.epochs();
     this.terms = new ClusterTerms(rpc, epochs);
-    this.known = look();
-    if (!byEpoch.containsKey(known.epoch())) {
-      throw new RpcException(
-          rpc.client().name() + " does not know who leads epoch " + known.epoch(),
-          RpcException.NO_ANSWER);
-    }
+    this.schedules =
+        new EpochCache<>(epoch -> rpc.leaderSchedule(epochs.firstSlot(epoch), epochs), clockNs);
+    this.sets = new ValidatorSets(client, epochs, clockNs);
+    poll(1);
   }
 
-  /// Asks for the first time, and follows from then on.
+  /// Polls once and starts following.
   ///
-  /// @param rpc closed with the follower
-  /// @throws RpcException when the node does not answer, or does not know; then `rpc` is closed
+  /// @param rpc closed with the follower, or when this method fails
+  /// @throws RpcException if the RPC node does not respond or has no current leader schedule
   public static EpochFollower start(RpcClient rpc) throws RpcException {
     try {
-      var follower = new EpochFollower(rpc);
+      var follower = new EpochFollower(rpc, System::nanoTime);
       follower.thread.start();
       return follower;
     } catch (RpcException e) {
@@ -79,7 +90,9 @@ public final class EpochFollower implements AutoCloseable {
 
   private void run() {
     try {
-      while (!closed.await(periodMs(), TimeUnit.MILLISECONDS)) {
+      while (!closed) {
+        boolean _ = wakeup.tryAcquire(periodMs(), TimeUnit.MILLISECONDS);
+        int _ = wakeup.drainPermits();
         follow();
       }
     } catch (InterruptedException e) {
@@ -89,79 +102,135 @@ public final class EpochFollower implements AutoCloseable {
 
   private long periodMs() {
     long slotMs = terms.slotMs().orElse(TimeUnit.NANOSECONDS.toMillis(SlotClock.DEFAULT_SLOT_NS));
-    long perEpoch = epochs.slots(known.epoch()) * slotMs / LOOKS_PER_EPOCH;
-    return Math.clamp(perEpoch, SHORTEST_MS, LONGEST_MS);
+    return Math.clamp(
+        epochs.slots(known.epoch()) * slotMs / POLLS_PER_EPOCH, MIN_PERIOD_MS, MAX_PERIOD_MS);
   }
 
-  /// Looks once more; what fails is told when it begins and when it is over.
-  void follow() {
-    Known before = known;
+  /// Polls once. Logs the start and the end of an outage.
+  synchronized void follow() {
+    boolean wasFailing = known.failing().isPresent();
     try {
-      known = look();
-      before
-          .failing()
-          .ifPresent(
-              why -> LOG.log(System.Logger.Level.INFO, "{0} answers again", rpc.client().name()));
-    } catch (RpcException e) {
-      String why = String.valueOf(e.getMessage());
-      if (before.failing().isEmpty() && closed.getCount() > 0) {
-        LOG.log(System.Logger.Level.WARNING, "leaders and stakes are not followed: {0}", why);
+      poll(BACKFILL_EPOCHS_PER_POLL);
+      if (wasFailing) {
+        LOG.log(System.Logger.Level.INFO, "{0} answers again", source());
       }
-      known =
-          new Known(
-              before.slot(),
-              before.epoch(),
-              before.lastSlot(),
-              before.failures() + 1,
-              Optional.of(why));
+    } catch (RpcException | RuntimeException e) {
+      String why = e instanceof RpcException ? String.valueOf(e.getMessage()) : e.toString();
+      if (!wasFailing && !closed) {
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "cannot refresh leader schedules and stakes, retrying: {0}",
+            why);
+      }
+      publish(known.slot(), known.failures() + 1, Optional.of(why));
     }
   }
 
-  private Known look() throws RpcException {
+  private void poll(int backfillEpochs) throws RpcException {
     long slot = rpc.slot();
-    long now = epochs.epoch(slot);
-    for (long epoch = now; epoch <= now + 1; epoch++) {
-      if (!byEpoch.containsKey(epoch)) {
-        fetch(epoch);
-      }
+    if (slot < 0) {
+      throw new RpcException(
+          source() + " reports the invalid slot " + slot, RpcException.NO_ANSWER);
     }
-    byEpoch.headMap(now - 1).clear();
-    leaders.replace(new ArrayList<>(byEpoch.values()));
-    if (epochOfStakes != now) {
-      stakes = Map.copyOf(rpc.stakes());
-      epochOfStakes = now;
+    answeredNs = clockNs.getAsLong();
+    publish(slot);
+    long epoch = epochs.epoch(slot);
+    long oldest = oldestEpoch(slot);
+    if (!schedules.load(epoch)) {
+      throw new RpcException(
+          source() + " has no leader schedule for epoch " + epoch, RpcException.NO_ANSWER);
     }
+    schedules.evictBefore(Math.min(oldest, epoch - 1));
+    sets.evictBefore(Math.min(oldest, epoch - 1));
+    publish(slot);
     terms.look(slot);
-    long lastSlot = -1;
-    for (LeaderSchedule schedule : byEpoch.values()) {
-      lastSlot = schedule.firstSlot() + schedule.slots() - 1;
+    boolean moreSets = sets.refresh(oldest, epoch, terms.consensus());
+    boolean _ = schedules.load(epoch + 1);
+    publish(slot);
+    if (epochOfStakes != epoch) {
+      stakes = Map.copyOf(rpc.stakes());
+      epochOfStakes = epoch;
     }
-    long failures = known == null ? 0 : known.failures();
-    return new Known(slot, now, lastSlot, failures, Optional.empty());
+    boolean moreSchedules = schedules.backfill(oldest, epoch - 1);
+    for (int i = 1; i < backfillEpochs; i++) {
+      moreSchedules = moreSchedules && schedules.backfill(oldest, epoch - 1);
+      moreSets = moreSets && sets.refresh(oldest, epoch, terms.consensus());
+    }
+    publish(slot, known.failures(), Optional.empty());
+    if (moreSchedules || moreSets) {
+      wakeup.release();
+    }
   }
 
-  private void fetch(long epoch) throws RpcException {
-    rpc.leaderSchedule(epochs.firstSlot(epoch), epochs)
-        .ifPresent(schedule -> byEpoch.put(epoch, schedule));
+  private long oldestEpoch(long slot) {
+    return epochs.epoch(
+        Math.max(
+            0, Math.clamp(retainedSlot, slot - MAX_RETAINED_SLOTS, slot - MIN_RETAINED_SLOTS)));
   }
 
-  /// Who leads, as far as is known at each moment. For any thread.
+  private void publish(long slot) {
+    publish(slot, known.failures(), known.failing());
+  }
+
+  private void publish(long slot, long failures, Optional<String> failing) {
+    List<LeaderSchedule> all = schedules.values();
+    leaders.replace(all);
+    long lastSlot = all.isEmpty() ? -1 : all.getFirst().firstSlot() + all.getFirst().slots() - 1;
+    known = new Known(slot, epochs.epoch(slot), lastSlot, failures, failing);
+  }
+
+  /// Keeps leader schedules and validator sets back to `slot`, and fetches missing ones at once if
+  /// the RPC node still has them. The last 1,024 slots and the previous epoch are always kept.
+  ///
+  /// @param slot the oldest slot still needed; negative for none
+  public void retainFrom(long slot) {
+    long now = known.slot();
+    long before = oldestEpoch(now);
+    retainedSlot = slot < 0 ? Long.MAX_VALUE : slot;
+    if (oldestEpoch(now) < before) {
+      wakeup.release();
+    }
+  }
+
+  /// The validator set of the epoch of `slot`; empty if it has not been fetched.
+  public Optional<RankMap> ranks(long slot) {
+    return slot < 0 ? Optional.empty() : sets.get(epochs.epoch(slot));
+  }
+
+  /// Why the latest attempt to fetch validator sets failed. An outage of the RPC node as a whole is
+  /// in [Known#failing].
+  public Optional<String> ranksFailure() {
+    return sets.failure();
+  }
+
+  /// Whether the cluster runs Alpenglow and the RPC node has no method for validator sets.
+  boolean lacksRankMethod() {
+    return sets.isUnsupported() && terms.consensus() instanceof Consensus.Alpenglow;
+  }
+
+  /// Time since the RPC node last reported its slot.
+  Duration answerAge() {
+    long thenNs = answeredNs;
+    return Duration.ofNanos(clockNs.getAsLong() - thenNs);
+  }
+
+  /// A live view of the leader schedules.
   public SlotLeaders leaders() {
     return leaders;
   }
 
-  /// Lamports behind each identity in this epoch.
+  /// Activated stake in lamports by identity, in the current epoch.
   public Map<Pubkey, Long> stakes() {
     return stakes;
   }
 
-  /// By what slot time and which consensus the cluster goes.
+  /// The cluster's slot time and consensus protocol.
   public ClusterTerms terms() {
     return terms;
   }
 
-  /// How slots make epochs there.
-  Epochs epochs() {
+  /// The cluster's epoch schedule.
+  public Epochs epochs() {
     return epochs;
   }
 
@@ -169,18 +238,18 @@ public final class EpochFollower implements AutoCloseable {
     return known;
   }
 
-  /// Whom it asks.
+  /// The URL of the primary RPC node, without secrets.
   public String source() {
     return rpc.client().name();
   }
 
-  /// Ends the thread; a call that is under way ends first, within a second.
+  /// Stops the thread, interrupting a call in progress.
   @Override
   public void close() {
-    closed.countDown();
+    closed = true;
     thread.interrupt();
     try {
-      thread.join(END_MS);
+      thread.join(CLOSE_TIMEOUT_MS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

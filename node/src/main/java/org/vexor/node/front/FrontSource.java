@@ -25,6 +25,7 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.LatestBlockhash;
+import org.vexor.solana.rpc.RankMapRpc;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.tpu.landing.Landing;
@@ -45,6 +46,7 @@ public final class FrontSource implements RpcSource, AutoCloseable {
   private final StatusBook statuses;
   private final UpstreamFeed feed;
   private final Epochs epochs;
+  private final RankMapRpc rankMaps;
   private final BlockingQueue<SlotTold> finished = new LinkedBlockingQueue<>(MOST_WAITING);
   private final Thread thread =
       Thread.ofPlatform().name("vexor-front").daemon().unstarted(this::follow);
@@ -75,6 +77,7 @@ public final class FrontSource implements RpcSource, AutoCloseable {
     epochs = wiring.rpc().epochs();
     // Callers are told to wait, and do not occupy this node.
     this.wiring = wiring.withRpc(new ClusterRpc(wiring.rpc().client().withoutWaiting()));
+    rankMaps = new RankMapRpc(this.wiring.rpc().client());
     feed = new UpstreamFeed(wiring.rpc().client().address());
     statuses =
         new StatusBook(
@@ -209,6 +212,9 @@ public final class FrontSource implements RpcSource, AutoCloseable {
   public Optional<JsonNode> elsewhere(String method, JsonNode params) throws IOException {
     List<JsonNode> each = new ArrayList<>();
     params.forEach(each::add);
+    if (method.equals(RankMapRpc.METHOD) || method.equals(RankMapRpc.LEGACY_METHOD)) {
+      return Optional.of(rankMaps.call(each.toArray()));
+    }
     return Optional.of(wiring.rpc().client().call(method, each.toArray()));
   }
 

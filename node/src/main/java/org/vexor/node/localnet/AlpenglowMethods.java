@@ -17,7 +17,7 @@ final class AlpenglowMethods {
 
   private AlpenglowMethods() {}
 
-  /// getRankMap: a null value where the slot's epoch is not that of the map.
+  /// getVatActiveSetRankMap: a null value where the slot's epoch is not that of the map.
   ///
   /// @param now slot at which it is answered
   static JsonNode rankMap(RankMap ranks, JsonNode slot, long now) {

@@ -26,6 +26,7 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.LatestBlockhash;
+import org.vexor.solana.rpc.RankMapRpc;
 import org.vexor.solana.rpc.RpcException;
 
 /// The first node of a localnet, as JSON-RPC asks it.
@@ -111,7 +112,7 @@ public final class LocalnetRpc implements RpcSource {
     }
     if (localnet.ranks().isPresent()) {
       switch (method) {
-        case "getRankMap" -> {
+        case RankMapRpc.METHOD, RankMapRpc.LEGACY_METHOD -> {
           long now = slotOf(Commitment.FINALIZED);
           return Optional.of(AlpenglowMethods.rankMap(localnet.ranks().get(), params.path(0), now));
         }

@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -16,6 +18,7 @@ import org.vexor.node.status.ComponentStatus;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.rpc.RankMapRpc;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcException;
 
@@ -25,12 +28,13 @@ final class EpochFollowerTest {
   private final Pubkey leader = Keypair.generate().publicKey();
   private final byte[] key = new byte[Pubkey.LENGTH];
   private StubRpc rpc;
+  private long nowNs;
   private EpochFollower follower;
 
   @BeforeEach
   void start() throws Exception {
     rpc = new StubRpc(leader);
-    follower = EpochFollower.start(new RpcClient(rpc.url(), TIMEOUT));
+    follower = new EpochFollower(new RpcClient(rpc.url(), TIMEOUT), () -> nowNs);
   }
 
   @AfterEach
@@ -54,7 +58,7 @@ final class EpochFollowerTest {
     follower.follow();
     assertTrue(follower.leaders().leader(191, key));
     assertTrue(follower.leaders().leader(64, key), "shreds of the epoch before may be late");
-    assertFalse(follower.leaders().leader(63, key));
+
     assertEquals(Map.of(leader, 3_000_000_000L), follower.stakes());
     assertEquals(2, follower.known().epoch());
   }
@@ -99,5 +103,66 @@ final class EpochFollowerTest {
   void doesNotStartWithoutAnAnswer() {
     var nobody = new RpcClient(URI.create("http://127.0.0.1:1"), TIMEOUT);
     assertThrows(RpcException.class, () -> EpochFollower.start(nobody));
+  }
+
+  private void followAt(long slot) {
+    rpc.slot(slot);
+    for (int i = 0; i < 4; i++) {
+      follower.follow();
+    }
+  }
+
+  @Test
+  void fetchesTheNextValidatorSetAhead() {
+    assertEquals(0, follower.ranks(63).orElseThrow().epoch());
+    assertEquals(1, follower.ranks(64).orElseThrow().epoch());
+    assertEquals(Optional.empty(), follower.ranks(128));
+    assertEquals(Optional.empty(), follower.ranksFailure());
+  }
+
+  @Test
+  void fallsBackToTheLegacyMethodAndRemembersIt() {
+    rpc.rankMethod(RankMapRpc.LEGACY_METHOD);
+    long before = rpc.calls(RankMapRpc.METHOD);
+    followAt(200);
+    assertEquals(4, follower.ranks(256).orElseThrow().epoch());
+    assertEquals(before + 1, rpc.calls(RankMapRpc.METHOD));
+  }
+
+  @Test
+  void reportsAMissingMethodUntilTheRpcNodeIsUpgraded() {
+    rpc.rankMethod("");
+    followAt(200);
+    assertTrue(follower.ranksFailure().orElseThrow().contains("Agave 4.5"));
+    assertTrue(follower.lacksRankMethod());
+    assertTrue(follower.leaders().leader(200, key));
+    assertEquals(1, rpc.calls(RankMapRpc.LEGACY_METHOD));
+    rpc.rankMethod(RankMapRpc.METHOD);
+    nowNs += TimeUnit.MINUTES.toNanos(1);
+    follower.follow();
+    assertEquals(Optional.empty(), follower.ranksFailure());
+  }
+
+  @Test
+  void retainsHistoryAsFarBackAsRequested() {
+    followAt(1_300);
+    assertTrue(follower.ranks(1_300 - 1_024).isPresent());
+    assertFalse(follower.ranks(100).isPresent() || follower.leaders().leader(100, key));
+    follower.retainFrom(100);
+    follower.follow();
+    assertTrue(follower.ranks(100).isPresent() && follower.leaders().leader(100, key));
+    follower.retainFrom(1_290);
+    follower.follow();
+    assertFalse(follower.ranks(100).isPresent() || follower.leaders().leader(100, key));
+  }
+
+  @Test
+  void doesNotKeepRequestingPurgedEpochs() {
+    rpc.purgeBefore(6_400);
+    follower.retainFrom(0);
+    long before = rpc.calls("getLeaderSchedule");
+    followAt(6_400);
+    assertEquals(before + 3, rpc.calls("getLeaderSchedule"));
+    assertEquals(Optional.empty(), follower.known().failing());
   }
 }

@@ -8,9 +8,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.vexor.solana.Pubkey;
+import org.vexor.solana.bls.BlsSecretKey;
+import org.vexor.solana.rpc.RankMapRpc;
 
 /// An RPC node of a cluster of one leader, with epochs of 64 slots, at a slot that the test sets.
 public final class StubRpc implements AutoCloseable {
@@ -20,6 +24,9 @@ public final class StubRpc implements AutoCloseable {
   private final Pubkey leader;
   private volatile long slot = 10;
   private volatile boolean isSilent;
+  private volatile String rankMethod = RankMapRpc.METHOD;
+  private volatile long oldestSlot;
+  private final Queue<String> calls = new ConcurrentLinkedQueue<>();
 
   public StubRpc(Pubkey leader) throws IOException {
     this.leader = leader;
@@ -28,8 +35,15 @@ public final class StubRpc implements AutoCloseable {
         "/",
         exchange -> {
           JsonNode request = new ObjectMapper().readTree(exchange.getRequestBody());
+          String method = request.path("method").asText();
+          calls.add(method);
           String result =
-              switch (request.path("method").asText()) {
+              switch (method) {
+                case RankMapRpc.METHOD, RankMapRpc.LEGACY_METHOD ->
+                    method.equals(rankMethod)
+                        ? ranks(request.path("params").path(0).asLong())
+                        : "null,\"error\":{\"code\":-32601,\"message\":\"Method not found\"}";
+                case "getGenesisHash" -> "\"" + leader + "\"";
                 case "getEpochSchedule" -> "{\"slotsPerEpoch\":64,\"warmup\":false}";
                 case "getSlot" -> Long.toString(slot);
                 case "getLeaderSchedule" -> schedule(request.path("params").path(0).asLong());
@@ -77,12 +91,39 @@ public final class StubRpc implements AutoCloseable {
 
   /// Known for the epoch of now and the next.
   private String schedule(long of) {
-    if (of / SLOTS > slot / SLOTS + 1) {
+    if (of < oldestSlot || of / SLOTS > slot / SLOTS + 1) {
       return "null";
     }
     String indexes =
         LongStream.range(0, SLOTS).mapToObj(String::valueOf).collect(Collectors.joining(","));
     return "{\"%s\":[%s]}".formatted(leader, indexes);
+  }
+
+  private String ranks(long of) {
+    if (schedule(of).equals("null")) {
+      return "{\"value\":null}";
+    }
+    return """
+    {"value":{"epoch":%d,"validators":[{"rank":0,"votePubkey":"%s","nodePubkey":"%s",
+    "blsPubkeyCompressed":"%s","stake":%d}]}}"""
+        .formatted(
+            of / SLOTS,
+            leader,
+            leader,
+            BlsSecretKey.generate(new byte[32]).publicKey(),
+            1 + of / SLOTS);
+  }
+
+  void rankMethod(String name) {
+    rankMethod = name;
+  }
+
+  void purgeBefore(long oldest) {
+    oldestSlot = oldest;
+  }
+
+  long calls(String method) {
+    return calls.stream().filter(method::equals).count();
   }
 
   public URI url() {

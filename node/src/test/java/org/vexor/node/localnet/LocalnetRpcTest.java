@@ -65,6 +65,7 @@ final class LocalnetRpcTest {
     assertTrue(answer.at("/context/slot").isIntegralNumber(), answer.toString());
     RankMap ranks = RankMapJson.parse(answer.path("value"));
     assertEquals(3, ranks.validators().size());
+    assertEquals(answer.path("value"), client.call("getVatActiveSetRankMap", 1).path("value"));
     assertEquals(
         cluster.localnet().cluster().members().stream().mapToLong(Cluster.Member::lamports).sum(),
         ranks.totalStake());

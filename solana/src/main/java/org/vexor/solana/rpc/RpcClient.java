@@ -33,7 +33,8 @@ public final class RpcClient implements AutoCloseable {
 
   /// Errors at which another node may know more: the method is not served there, the node is behind
   /// or starting, it keeps no history (agave rpc-client-api/src/custom_error.rs).
-  private static final Set<Integer> ANOTHER_MAY = Set.of(-32601, NODE_BEHIND, -32011);
+  private static final Set<Integer> ANOTHER_MAY =
+      Set.of(RpcException.METHOD_NOT_FOUND, NODE_BEHIND, -32011);
 
   private final List<RpcEndpoint> endpoints;
   private final HttpClient http;
@@ -172,7 +173,12 @@ public final class RpcClient implements AutoCloseable {
     }
     RpcException told = failures.getFirst();
     for (RpcException failure : failures) {
-      told = isSooner(failure, told) ? failure : told;
+      // A response says more than an outage: the caller may know another name of the method.
+      boolean isResponse =
+          failure.code() != RpcException.NO_ANSWER
+              && told.code() == RpcException.NO_ANSWER
+              && told.retryAfter().isEmpty();
+      told = isResponse || isSooner(failure, told) ? failure : told;
     }
     throw told;
   }

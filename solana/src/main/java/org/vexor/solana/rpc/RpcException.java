@@ -13,6 +13,9 @@ public final class RpcException extends IOException {
   /// The code where there was no answer of JSON-RPC at all.
   public static final int NO_ANSWER = 0;
 
+  /// The code for a method that the node does not have (JSON-RPC 2.0 §5.1).
+  public static final int METHOD_NOT_FOUND = -32601;
+
   private final int code;
   private final String said;
   private final String data;
