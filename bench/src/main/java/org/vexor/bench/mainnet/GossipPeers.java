@@ -1,0 +1,165 @@
+package org.vexor.bench.mainnet;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.vexor.gossip.crds.ClientVersion;
+import org.vexor.gossip.crds.ContactInfo;
+import org.vexor.gossip.crds.CrdsValue;
+import org.vexor.gossip.crds.SocketKey;
+import org.vexor.gossip.message.GossipMessage;
+import org.vexor.gossip.message.MessageReader;
+import org.vexor.gossip.message.MessageWriter;
+import org.vexor.gossip.message.Ping;
+import org.vexor.gossip.message.Pong;
+import org.vexor.gossip.signature.GossipSigner;
+import org.vexor.packet.Endpoint;
+import org.vexor.solana.codec.WireWriter;
+
+/// The cluster's peers as gossip shows them: each answers pings and refreshes its contact info
+/// every 7.5 s. The node under test is discovered from its pull requests. Not thread-safe.
+final class GossipPeers {
+  static final int PEERS = 3_700;
+  private static final int REFRESH_MS = 7_500;
+  private static final int VALUES_PER_PUSH = 6;
+  private static final int PUSHING_PEERS = 12;
+  private static final int PULL_INTERVAL_MS = 100;
+
+  private record Peer(
+      GossipSigner signer, DatagramChannel socket, ContactInfo contact, int roundTripMs) {
+    CrdsValue refresh() {
+      return CrdsValue.sign(contact.at(System.currentTimeMillis()), signer);
+    }
+  }
+
+  private final Network network;
+  private final List<Peer> peers = new ArrayList<>();
+  private final MessageReader reader = new MessageReader();
+  private Optional<ContactInfo> node = Optional.empty();
+  private long nextPullMs = Long.MIN_VALUE;
+  private long nextPushMs = Long.MIN_VALUE;
+  private int pushes;
+
+  /// On loopback each peer has its own IP address; elsewhere all share the entrypoint's.
+  GossipPeers(Network network, Validators validators, RepairPeers repair, Endpoint entrypoint)
+      throws IOException {
+    this.network = network;
+    var random = new SplittableRandom(1);
+    long nowMs = System.currentTimeMillis();
+    for (int i = 0; i < PEERS; i++) {
+      int index = i;
+      Endpoint host =
+          i > 0 && entrypoint.address().isLoopbackAddress()
+              ? new Endpoint(0, Endpoint.ipv4Low(0x7f010001 + (i << 8)), 0)
+              : entrypoint.withPort(0);
+      GossipSigner signer = GossipSigner.of(validators.identity(i));
+      int roundTripMs = random.nextInt(3) < 2 ? random.nextInt(10, 41) : random.nextInt(90, 211);
+      DatagramChannel socket =
+          network.bind(
+              i == 0 ? entrypoint : host,
+              (_, datagram, sender) -> receive(peers.get(index), datagram, sender));
+      Map<SocketKey, Endpoint> sockets = new HashMap<>();
+      sockets.put(SocketKey.GOSSIP, address(socket));
+      // As on mainnet, about 600 peers advertise no repair port and about 200 never respond.
+      if (i < Validators.STAKED || random.nextInt(5) > 0) {
+        sockets.put(
+            SocketKey.SERVE_REPAIR,
+            address(network.bind(host, repair.peer(signer, roundTripMs, random.nextInt(16) > 0))));
+      }
+      peers.add(
+          new Peer(
+              signer,
+              socket,
+              ContactInfo.of(
+                  signer.publicKey(),
+                  nowMs,
+                  nowMs * 1000,
+                  Validators.SHRED_VERSION,
+                  ClientVersion.VEXOR,
+                  sockets),
+              roundTripMs));
+    }
+  }
+
+  private static Endpoint address(DatagramChannel socket) throws IOException {
+    return Endpoint.of((InetSocketAddress) socket.getLocalAddress());
+  }
+
+  List<ContactInfo> contacts() {
+    return peers.stream().map(Peer::contact).toList();
+  }
+
+  /// An address that the node advertises; empty until it has joined.
+  Optional<InetSocketAddress> nodeAddress(SocketKey key) {
+    return node.flatMap(contact -> contact.socket(key)).map(Endpoint::toSocketAddress);
+  }
+
+  DatagramChannel socket(int peer) {
+    return peers.get(peer).socket();
+  }
+
+  void poll() {
+    long nowMs = Timeline.monotonicMs();
+    nextPushMs = Math.max(nextPushMs, nowMs - 1_000);
+    for (; nextPushMs <= nowMs; nextPushMs += REFRESH_MS * VALUES_PER_PUSH / PEERS) {
+      nodeAddress(SocketKey.GOSSIP).ifPresent(this::push);
+    }
+  }
+
+  private void push(InetSocketAddress to) {
+    Peer relay = peers.get(pushes % PUSHING_PEERS);
+    send(
+        relay,
+        new GossipMessage.Push(relay.signer().publicKey(), values(pushes++ * VALUES_PER_PUSH)),
+        to);
+  }
+
+  private List<CrdsValue> values(int first) {
+    return IntStream.range(first, first + VALUES_PER_PUSH)
+        .mapToObj(i -> peers.get(i % PEERS).refresh())
+        .toList();
+  }
+
+  private void receive(Peer peer, ByteBuffer datagram, InetSocketAddress sender) {
+    // Parsing only pings and a sample of the pull requests keeps the simulator cheap.
+    boolean sampledPull = datagram.getInt(0) == 0 && Timeline.monotonicMs() >= nextPullMs;
+    if (!sampledPull && datagram.limit() != Ping.MESSAGE_BYTES) {
+      return;
+    }
+    byte[] bytes = new byte[datagram.limit()];
+    datagram.get(bytes);
+    if (!(reader.read(bytes, 0, bytes.length)
+        instanceof MessageReader.Reading.Read(GossipMessage message))) {
+      return;
+    }
+    if (message instanceof Ping ping) {
+      send(peer, Pong.answer(peer.signer(), ping), sender);
+    } else if (message instanceof GossipMessage.PullRequest pull
+        && pull.caller().data() instanceof ContactInfo caller
+        && caller.shredVersion() == Validators.SHRED_VERSION) {
+      if (node.isEmpty() || node.get().outsetUs() != caller.outsetUs()) {
+        pushes = 0; // Agave serves a new node the staked peers first.
+      }
+      node = Optional.of(caller);
+      nextPullMs = Timeline.monotonicMs() + PULL_INTERVAL_MS;
+      send(
+          peer,
+          new GossipMessage.PullResponse(peer.signer().publicKey(), List.of(peer.refresh())),
+          sender);
+    }
+  }
+
+  private void send(Peer peer, GossipMessage message, InetSocketAddress to) {
+    var out = new WireWriter(new byte[MessageReader.MAXIMUM_BYTES]);
+    MessageWriter.write(message, out);
+    network.send(peer.socket(), ByteBuffer.wrap(out.toByteArray()), to, peer.roundTripMs());
+  }
+}

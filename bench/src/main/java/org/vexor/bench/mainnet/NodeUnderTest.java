@@ -1,0 +1,165 @@
+package org.vexor.bench.mainnet;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.vexor.bench.process.MeasuredProcess;
+import org.vexor.packet.Endpoint;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.turbine.store.StoreContent;
+
+/// The `vexor run` process with its subscriber and ledger: starts, kills, restarts and measures it.
+/// Not thread-safe.
+final class NodeUnderTest implements AutoCloseable {
+  private static final Endpoint GRPC = Endpoint.loopback(10_000);
+  private static final int STOP_TIMEOUT_SECONDS = 30;
+
+  private final ProcessBuilder command;
+  private final Path ledger;
+  private final Path log;
+  private final Chain chain;
+  private final Timeline timeline;
+  private final Verdict verdict;
+  private final StreamCheck stream;
+  private final Subscriber subscriber;
+  private final ResourceMeter meter;
+  private Process process;
+  private boolean killed;
+  private boolean restarted;
+
+  NodeUnderTest(BenchOptions options, Chain chain, Timeline timeline, Verdict verdict)
+      throws IOException {
+    this.chain = chain;
+    this.timeline = timeline;
+    this.verdict = verdict;
+    ledger = options.work.resolve("ledger");
+    log = options.logDirectory().resolve("node.log");
+    stream = new StreamCheck(chain, timeline, verdict);
+    subscriber = new Subscriber(GRPC.toSocketAddress(), stream, verdict);
+    meter = new ResourceMeter(timeline);
+    List<String> arguments =
+        new ArrayList<>(
+            List.of(
+                options.vexor,
+                "run",
+                "--entrypoint=" + options.entrypoint(),
+                "--rpc=http://" + options.rpc(),
+                "--identity=" + writeIdentity(options.work),
+                "--tvu-bind=127.0.0.1:9004",
+                "--gossip-bind=127.0.0.1:9001",
+                "--grpc=" + GRPC,
+                "--ledger=" + ledger,
+                "--events=" + options.eventsFile(),
+                "--status-socket=" + options.work.resolve("status")));
+    arguments.addAll(options.nodeArguments);
+    Verdict.line("node", String.join(" ", arguments));
+    command =
+        new ProcessBuilder(arguments)
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+    process = command.start();
+  }
+
+  private static Path writeIdentity(Path directory) throws IOException {
+    byte[] seed = new byte[Keypair.SEED_LENGTH];
+    Arrays.fill(seed, (byte) 1);
+    byte[] pair = Arrays.copyOf(seed, seed.length + Pubkey.LENGTH);
+    Keypair.fromSeed(seed).publicKey().copyTo(pair, seed.length);
+    return Files.writeString(
+        Files.createTempFile(directory, "identity", ".json"),
+        IntStream.range(0, pair.length)
+            .mapToObj(i -> Byte.toUnsignedInt(pair[i]))
+            .toList()
+            .toString());
+  }
+
+  /// Returns false if the node exited by itself.
+  boolean poll(EventCheck events) throws IOException, InterruptedException {
+    subscriber.poll();
+    if (killed && !restarted) {
+      if (timeline.nowMs() >= timeline.nodeDown.toMs() && !process.isAlive()) {
+        events.nodeKilled();
+        process = command.start();
+        restarted = true;
+      }
+      return true;
+    }
+    if (!process.isAlive()) {
+      List<String> lines = Files.readAllLines(log);
+      lines.stream()
+          .skip(Math.max(0, lines.size() - 10))
+          .forEach(line -> Verdict.line("node log", line));
+      verdict.fail("node exited", "status " + process.waitFor());
+      return false;
+    }
+    meter.poll(new MeasuredProcess(process.pid()));
+    if (!killed && timeline.nowMs() >= timeline.nodeDown.fromMs()) {
+      subscriber.nodeKilled();
+      process.destroyForcibly();
+      killed = true;
+    }
+    return true;
+  }
+
+  boolean isReady() {
+    return subscriber.isConnected();
+  }
+
+  boolean isComplete() {
+    return stream.isComplete();
+  }
+
+  void stopAndReport() throws IOException, InterruptedException {
+    subscriber.close();
+    process.destroy();
+    if (!process.waitFor(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+      verdict.fail("node did not exit on SIGTERM", STOP_TIMEOUT_SECONDS + " s");
+    }
+    stream.report();
+    checkLedger();
+    verdict.target("node CPU", "%.2f cores".formatted(meter.cores()), "< 0.5", meter.cores() < 0.5);
+    verdict.target(
+        "node RSS",
+        "%d MB in the steady state, %d MB peak".formatted(meter.steadyMb(), meter.peakMb()),
+        "< 512",
+        meter.steadyMb() < 512);
+  }
+
+  /// A block counts if the ledger has each of its data shreds, byte for byte.
+  private void checkLedger() throws IOException {
+    StoreContent content = StoreContent.open(ledger);
+    long expected = 0;
+    long found = 0;
+    for (Block block : timeline.checked(chain).values()) {
+      if (timeline.isWithheld(block.slot())) {
+        continue;
+      }
+      Set<ByteBuffer> stored = new TreeSet<>();
+      content.standing(block.slot()).forEach(shred -> stored.add(ByteBuffer.wrap(shred)));
+      expected += block.transactions();
+      if (IntStream.range(0, block.dataShreds())
+          .mapToObj(block::dataShred)
+          .allMatch(stored::contains)) {
+        found += block.transactions();
+      } else {
+        verdict.fail("ledger: block missing or incomplete", block.slot());
+      }
+    }
+    Verdict.line("ledger", "%d of %d finalized transactions".formatted(found, expected));
+  }
+
+  @Override
+  public void close() {
+    subscriber.close();
+    process.destroyForcibly();
+  }
+}

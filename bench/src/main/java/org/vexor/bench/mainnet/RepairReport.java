@@ -1,0 +1,78 @@
+package org.vexor.bench.mainnet;
+
+import java.util.List;
+
+/// Compares repair latency, catch-up rate and request efficiency with their targets.
+record RepairReport(Chain chain, Timeline timeline, EventCheck events, Verdict verdict) {
+  void latency(Turbine turbine) {
+    long[] ms =
+        turbine.needingRepair().entrySet().stream()
+            .filter(
+                block ->
+                    chain.finalized().containsKey(block.getKey())
+                        && timeline.steady.contains(block.getValue()))
+            .mapToLong(block -> events.completedMs(block.getKey()) - block.getValue())
+            .sorted()
+            .toArray();
+    if (ms.length == 0) {
+      Verdict.line("repair latency", "not measured: no block of the steady state needed repair");
+      return;
+    }
+    long p99 = ms[Math.ceilDiv(ms.length * 99, 100) - 1];
+    verdict.target(
+        "repair latency",
+        "p99 %s, median %s, of %d blocks"
+            .formatted(duration(p99), duration(ms[ms.length / 2]), ms.length),
+        "<= 500 ms",
+        p99 <= 500);
+  }
+
+  /// Counts only blocks of which the outage dropped every shred; live blocks come on top.
+  void catchUp(RepairPeers repair) {
+    Timeline.Interval outage = timeline.outage;
+    List<Block> missed =
+        chain.finalized().values().stream()
+            .filter(block -> !timeline.isWithheld(block.slot()))
+            .filter(
+                block ->
+                    outage.contains(timeline.startOf(block.slot()))
+                        && outage.contains(
+                            timeline.startOf(block.slot() + 1) + Turbine.MAX_JITTER_MS))
+            .toList();
+    if (missed.isEmpty()) {
+      Verdict.line("catch-up", "not measured: needs --faults outage");
+      return;
+    }
+    long first = missed.getFirst().slot();
+    long last = missed.getLast().slot();
+    long elapsedMs =
+        missed.stream().mapToLong(block -> events.completedMs(block.slot())).max().orElseThrow()
+            - outage.toMs();
+    double rate = (double) (last - first + 1) * Timeline.SLOT_MS / elapsedMs;
+    verdict.target(
+        "catch-up",
+        "%.1f times the cluster's rate, %d blocks: %s"
+            .formatted(rate, missed.size(), duration(elapsedMs)),
+        ">= 3",
+        rate >= 3);
+    long requests = 0;
+    for (long slot = first; slot <= last; slot++) {
+      requests += repair.requests(slot);
+    }
+    int shreds = missed.stream().mapToInt(Block::dataShreds).sum();
+    double ratio = (double) requests / shreds;
+    verdict.target(
+        "gap requests",
+        "%.2f per missing shred, %d for %d".formatted(ratio, requests, shreds),
+        "<= 1.3",
+        ratio <= 1.3 && isFinite(elapsedMs));
+  }
+
+  private static boolean isFinite(long ms) {
+    return ms < Timeline.NEVER / 2;
+  }
+
+  private static String duration(long ms) {
+    return isFinite(ms) ? ms + " ms" : "never completed";
+  }
+}

@@ -1,0 +1,80 @@
+package org.vexor.bench.mainnet;
+
+import java.util.Objects;
+import org.vexor.node.stream.grpc.GrpcEnd;
+
+/// Checks that each gRPC call delivers a contiguous range of the finalized transactions.
+/// Thread-safe.
+final class StreamCheck {
+  private static final int OUT_OF_RANGE = 11;
+
+  private final Chain chain;
+  private final Timeline timeline;
+  private final Verdict verdict;
+  private boolean newCall = true;
+  private boolean gapSignalled;
+  private int calls = 1;
+  private long received;
+  private long nextSlot;
+  private int nextIndex;
+
+  StreamCheck(Chain chain, Timeline timeline, Verdict verdict) {
+    this.chain = chain;
+    this.timeline = timeline;
+    this.verdict = verdict;
+  }
+
+  synchronized void transaction(long slot, int index) {
+    Block block = chain.finalized().get(slot);
+    if (block == null) {
+      verdict.fail("gRPC: transaction of a skipped slot", slot);
+      return;
+    }
+    if (received++ == 0 && slot > timeline.checked(chain).firstKey()) {
+      verdict.fail("gRPC: stream began late", slot);
+    }
+    if (!newCall && (slot != nextSlot || index != nextIndex)) {
+      verdict.fail(
+          "gRPC: lost or reordered",
+          "%d/%d instead of %d/%d".formatted(slot, index, nextSlot, nextIndex));
+    }
+    newCall = false;
+    nextIndex = (index + 1) % block.transactions();
+    nextSlot =
+        nextIndex > 0
+            ? slot
+            : Objects.requireNonNullElse(chain.finalized().higherKey(slot), slot + 1);
+  }
+
+  synchronized void callEnded(GrpcEnd end, boolean nodeKilled) {
+    // A call without transactions has no position to compare with the gap.
+    boolean atGap =
+        newCall
+            ? timeline.nowMs() >= timeline.withheld.fromMs()
+            : nextIndex == 0
+                && chain.finalized().tailMap(nextSlot).keySet().stream()
+                    .limit(EventCheck.UNPROVABLE_BLOCKS + 1)
+                    .anyMatch(timeline::isWithheld);
+    if (end.status() == OUT_OF_RANGE && atGap) {
+      gapSignalled = true;
+    } else if (!nodeKilled) {
+      verdict.fail("gRPC: call ended unexpectedly", end + " at slot " + nextSlot);
+    }
+    newCall = true;
+    calls++;
+  }
+
+  synchronized boolean isComplete() {
+    return nextSlot > timeline.checked(chain).lastKey();
+  }
+
+  synchronized void report() {
+    if (!isComplete()) {
+      verdict.fail("gRPC: stream did not reach the last block", nextSlot);
+    }
+    if (timeline.withheld.isScheduled() && !gapSignalled) {
+      verdict.fail("gRPC: no OUT_OF_RANGE at the gap", timeline.withheld);
+    }
+    Verdict.line("subscriber", "%d transactions, calls: %d".formatted(received, calls));
+  }
+}

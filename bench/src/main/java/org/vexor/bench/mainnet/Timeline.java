@@ -1,0 +1,126 @@
+package org.vexor.bench.mainnet;
+
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// The clock of a run, and when each slot and fault happens. Thread-safe.
+final class Timeline {
+  static final int SLOT_MS = 214;
+  static final long NEVER = Long.MAX_VALUE / 2;
+
+  /// Fixed, because certificates depend on it and runs of all lengths share the cached blocks.
+  private static final int SLOTS_BEFORE_EPOCH = 96;
+
+  /// The node may begin its output anywhere in these first slots.
+  private static final int JOIN_SLOTS = 16;
+
+  private static final int WITHHELD_SLOTS = 12;
+
+  enum Fault {
+    EPOCH,
+    RPC,
+    OUTAGE,
+    KILL,
+    GAP
+  }
+
+  /// Excludes its end.
+  record Interval(long fromMs, long toMs) {
+    static final Interval NONE = new Interval(NEVER, NEVER);
+
+    boolean contains(long ms) {
+      return ms >= fromMs && ms < toMs;
+    }
+
+    boolean isScheduled() {
+      return fromMs != NEVER;
+    }
+
+    @Override
+    public String toString() {
+      return isScheduled() ? "%.1f-%.1f s".formatted(fromMs / 1e3, toMs / 1e3) : "none";
+    }
+  }
+
+  final long firstSlot;
+  final long durationMs;
+  final Interval rpcDown;
+  final Interval outage;
+  final Interval nodeDown;
+  final Interval withheld;
+  final Interval steady;
+  private volatile long startMs = NEVER;
+
+  Timeline(long durationMs, Set<Fault> faults, long outageMs) {
+    this.durationMs = durationMs;
+    firstSlot =
+        1121L * Validators.SLOTS_PER_EPOCH
+            - (faults.contains(Fault.EPOCH) ? SLOTS_BEFORE_EPOCH : 300_000);
+    rpcDown = interval(faults.contains(Fault.RPC), 16_000, durationMs / 5);
+    outage = interval(faults.contains(Fault.OUTAGE), durationMs / 2, outageMs);
+    nodeDown = interval(faults.contains(Fault.KILL), durationMs * 7 / 10, durationMs / 100);
+    withheld =
+        interval(
+            faults.contains(Fault.GAP), durationMs * 88 / 100, WITHHELD_SLOTS * (long) SLOT_MS);
+    long firstFaultMs =
+        Stream.of(outage, nodeDown, withheld)
+            .mapToLong(Interval::fromMs)
+            .reduce(durationMs, Math::min);
+    // Ends early, so that its last block can be repaired before the fault.
+    steady = new Interval(durationMs / 4, firstFaultMs - 2_000);
+  }
+
+  private static Interval interval(boolean enabled, long fromMs, long lengthMs) {
+    return enabled ? new Interval(fromMs, fromMs + lengthMs) : Interval.NONE;
+  }
+
+  static long monotonicMs() {
+    return System.nanoTime() / 1_000_000;
+  }
+
+  void startIn(long delayMs) {
+    startMs = monotonicMs() + delayMs;
+  }
+
+  /// Negative before the first slot.
+  long nowMs() {
+    return monotonicMs() - startMs;
+  }
+
+  long slotAt(long ms) {
+    return firstSlot + Math.max(0, ms) / SLOT_MS;
+  }
+
+  long startOf(long slot) {
+    return (slot - firstSlot) * SLOT_MS;
+  }
+
+  /// The FEC sets of a block that its leader has produced by now.
+  int producedSets(Block block) {
+    return Math.clamp(nowMs() - startOf(block.slot()), 0, SLOT_MS) * block.sets() / SLOT_MS;
+  }
+
+  boolean isWithheld(long slot) {
+    return withheld.contains(startOf(slot));
+  }
+
+  /// The blocks that the node must output.
+  NavigableMap<Long, Block> checked(Chain chain) {
+    return chain.finalized().subMap(firstSlot + JOIN_SLOTS, true, slotAt(durationMs), true);
+  }
+
+  @Override
+  public String toString() {
+    long boundaryMs = Math.floorMod(-firstSlot, Validators.SLOTS_PER_EPOCH) * (long) SLOT_MS;
+    return "first slot %d; epoch boundary %s; RPC down %s; outage %s; node down %s; withheld blocks %s; steady state %s"
+        .formatted(
+            firstSlot,
+            boundaryMs < durationMs ? boundaryMs / 1000 + " s" : "none",
+            rpcDown,
+            outage,
+            nodeDown,
+            withheld,
+            steady);
+  }
+}
