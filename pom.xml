@@ -58,7 +58,7 @@
     <jnats.version>2.25.1</jnats.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>5.14.4</junit.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <netty.classifier>linux-x86_64</netty.classifier>
     <netty.testsuite.version>4.2.17.Final</netty.testsuite.version>
     <nullaway.version>0.14.3</nullaway.version>

@@ -57,6 +57,12 @@ final class InitialForge {
     return new InitialForge(source, keys.crypt(Cipher.DECRYPT_MODE, number, header, sealed));
   }
 
+  /// Whether the packet starts with a CRYPTO frame that holds the complete ClientHello.
+  boolean hasWholeClientHello() {
+    ByteBuffer in = ByteBuffer.wrap(frames);
+    return in.get() == 6 && varint(in) == 0 && varint(in) == 4 + (in.getInt() & 0xff_ffff);
+  }
+
   /// An Initial to `destination`.
   byte[] initial(byte[] destination, byte[] token) throws GeneralSecurityException {
     int length = NUMBER_BYTES + frames.length + TAG_BYTES;

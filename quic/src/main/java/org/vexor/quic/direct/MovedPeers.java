@@ -21,8 +21,8 @@ public final class MovedPeers {
   /// Where packets go that Netty sends, which does not say for which connection.
   private final Map<InetSocketAddress, InetSocketAddress> places = new HashMap<>();
 
-  /// quiche has proved that a peer is where its last packet came from. (The port in Netty's event
-  /// has its bytes the wrong way round.)
+  /// quiche has proved that a peer is where its last packet came from. (Before 4.2.22 the port in
+  /// Netty's event is byte-swapped.)
   public void moved(QuicChannel peer) {
     DirectConnection direct = peer.attr(DirectConnection.KEY).get();
     if (direct != null

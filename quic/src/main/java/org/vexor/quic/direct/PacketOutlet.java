@@ -3,27 +3,22 @@ package org.vexor.quic.direct;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.util.Optional;
 import org.vexor.netty.PortWriter;
 import org.vexor.packet.Endpoint;
 import org.vexor.quic.quiche.ChannelCalls;
 import org.vexor.quic.quiche.QuicheCalls;
+import org.vexor.quic.quiche.Sockaddr;
 
 /// Lets quiche write packets where a port sends them from. One for each UDP channel, on its event
 /// loop.
 public final class PacketOutlet {
-  /// Linux: `AF_INET`, and where a `sockaddr_in` and a `sockaddr_in6` have what.
-  private static final short AF_INET = 2;
+  /// Bounds one call, so that a connection cannot monopolize its event loop.
+  private static final int MAX_PACKETS = 4_096;
 
-  private static final int PORT = 2;
-  private static final int ADDRESS = 4;
-  private static final int ADDRESS_BYTES = 4;
-  private static final int ADDRESS6 = 8;
-  private static final int ADDRESS6_BYTES = 16;
+  /// Offsets of the words by which a `sockaddr_in6` is compared with the previous one.
   private static final int MIDDLE = 8;
+
   private static final int NEXT = 16;
   private static final int END = 24;
 
@@ -44,25 +39,24 @@ public final class PacketOutlet {
     if (capacity == 0 || !port.begin(capacity)) {
       return;
     }
-    long room = port.reserve(capacity);
-    while (room != PortWriter.FULL) {
+    for (int i = 0; i < MAX_PACKETS; i++) {
+      long room = port.reserve(capacity);
+      if (room == PortWriter.FULL) {
+        break;
+      }
       int length = QuicheCalls.sendPacket(address, room, capacity, info.address());
-      if (length < 0) {
+      if (length <= 0) {
         port.cancel();
         break;
       }
-      if (length == 0) {
-        continue;
-      }
       port.commit(length, destination(from));
-      room = port.reserve(capacity);
     }
     port.end();
   }
 
   private Endpoint destination(DirectConnection from) {
     long start = info.get(ValueLayout.JAVA_LONG_UNALIGNED, to);
-    boolean ipv4 = info.get(ValueLayout.JAVA_SHORT_UNALIGNED, to) == AF_INET;
+    boolean ipv4 = Sockaddr.isIpv4(info, to);
     long middle = ipv4 ? 0 : info.get(ValueLayout.JAVA_LONG_UNALIGNED, to + MIDDLE);
     long next = ipv4 ? 0 : info.get(ValueLayout.JAVA_LONG_UNALIGNED, to + NEXT);
     int end = ipv4 ? 0 : info.get(ValueLayout.JAVA_INT_UNALIGNED, to + END);
@@ -75,21 +69,8 @@ public final class PacketOutlet {
       from.destinationMiddle = middle;
       from.destinationNext = next;
       from.destinationEnd = end;
-      from.destination = Optional.of(Endpoint.of(from.place(read(ipv4))));
+      from.destination = Optional.of(Endpoint.of(from.place(Sockaddr.read(info, to))));
     }
     return from.destination.get();
-  }
-
-  private InetSocketAddress read(boolean ipv4) {
-    var bytes = new byte[ipv4 ? ADDRESS_BYTES : ADDRESS6_BYTES];
-    MemorySegment.copy(
-        info, ValueLayout.JAVA_BYTE, to + (ipv4 ? ADDRESS : ADDRESS6), bytes, 0, bytes.length);
-    // Netty gave the number to quiche in the machine's order, and quiche gives back what it got.
-    int number = Short.toUnsignedInt(info.get(ValueLayout.JAVA_SHORT_UNALIGNED, to + PORT));
-    try {
-      return new InetSocketAddress(InetAddress.getByAddress(bytes), number);
-    } catch (UnknownHostException e) {
-      throw new AssertionError("4 and 16 bytes are addresses", e);
-    }
   }
 }

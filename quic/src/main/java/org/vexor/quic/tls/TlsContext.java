@@ -28,6 +28,10 @@ public final class TlsContext {
     "rsa_pkcs1_sha512"
   };
 
+  /// Key-exchange groups for TPU and votor. Netty's default starts with X25519MLKEM768, whose key
+  /// share splits the ClientHello over two packets; validators negotiate X25519.
+  private static final String[] SOLANA_GROUPS = {"x25519", "secp256r1", "secp384r1", "secp521r1"};
+
   private static final String CHECK_HOST_NAME = "HTTPS";
   private static final int SESSION_CACHE_ENTRIES = 4_096;
 
@@ -79,6 +83,10 @@ public final class TlsContext {
       case PeerTrust.Authorities named ->
           builder.trustManager(named.roots().toArray(X509Certificate[]::new));
       case PeerTrust.PinnedKey _, PeerTrust.AnyKey _ -> builder.trustManager(keys.orElseThrow());
+    }
+    if (options.applicationProtocols().contains(TlsOptions.SOLANA_TPU)
+        || options.applicationProtocols().contains(TlsOptions.SOLANA_VOTOR)) {
+      builder.option(BoringSSLContextOption.GROUPS, SOLANA_GROUPS.clone());
     }
     options.keyLog().ifPresent(file -> builder.keylog(new KeyLogFile(file)));
     QuicSslContext context =

@@ -26,6 +26,9 @@ public record TlsOptions(
   /// ALPN of a Solana node's transaction port.
   public static final String SOLANA_TPU = "solana-tpu";
 
+  /// ALPN of Alpenglow's votor port.
+  public static final String SOLANA_VOTOR = "alpenglow-v1";
+
   public TlsOptions {
     applicationProtocols = List.copyOf(applicationProtocols);
     if (applicationProtocols.isEmpty()) {

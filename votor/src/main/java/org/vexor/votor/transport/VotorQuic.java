@@ -11,7 +11,7 @@ import org.vexor.solana.crypto.Keypair;
 
 /// What both ends agree on.
 final class VotorQuic {
-  private static final String PROTOCOL = "alpenglow-v1";
+
   private static final int PACKET_BYTES = 1_280;
   private static final int QUEUE = 1_024;
 
@@ -27,7 +27,7 @@ final class VotorQuic {
 
   static TlsOptions tls(Keypair identity) {
     Ed25519Key key = Ed25519Key.of(identity.publicKey().bytes());
-    return TlsOptions.of(PROTOCOL)
+    return TlsOptions.of(TlsOptions.SOLANA_VOTOR)
         .withIdentity(TlsIdentity.solana(identity.privateKey(), key))
         .withTrust(new PeerTrust.AnyKey())
         .withClientCertificate(ClientCertificate.REQUESTED)
