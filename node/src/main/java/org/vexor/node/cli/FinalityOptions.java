@@ -3,19 +3,22 @@ package org.vexor.node.cli;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.vexor.gossip.crds.SocketKey;
-import org.vexor.node.finality.FinalBlock;
+import org.vexor.node.cluster.EpochFollower;
+import org.vexor.node.finality.ChainLimits;
+import org.vexor.node.finality.ChainListener;
 import org.vexor.node.finality.FinalityRow;
-import org.vexor.node.finality.FinalityWatch;
-import org.vexor.node.finality.RankFollower;
+import org.vexor.node.finality.FinalityTracker;
+import org.vexor.node.finality.RankSource;
 import org.vexor.node.metrics.NodeMetrics;
 import org.vexor.node.route.WayOut;
+import org.vexor.node.run.AgentLoop;
 import org.vexor.node.status.Components;
 import org.vexor.node.votor.VotorRow;
 import org.vexor.node.votor.VotorWatch;
@@ -27,7 +30,6 @@ import org.vexor.solana.bls.BlsLibrary;
 import org.vexor.solana.certificate.RankMap;
 import org.vexor.solana.certificate.RankMapJson;
 import org.vexor.solana.crypto.Keypair;
-import org.vexor.votor.AgentThread;
 import org.vexor.votor.VotorNode;
 import org.vexor.votor.VotorSetup;
 import picocli.CommandLine.Option;
@@ -54,15 +56,15 @@ final class FinalityOptions {
   ///
   /// @param votor when it listens for votes
   record Running(
-      FinalityWatch watch,
-      Ranks ranks,
+      FinalityTracker watch,
+      RankSource ranks,
       Optional<VotorNode> votor,
       Optional<VotorWatch> voters,
       AutoCloseable agent)
       implements AutoCloseable {
     /// Adds its rows.
-    void show(Components components) {
-      components.add(new FinalityRow(watch.figures(), ranks::failing));
+    void show(Components components, LongSupplier head) {
+      components.add(new FinalityRow(watch.figures(), ranks, head));
       if (votor.isPresent() && voters.isPresent()) {
         components.add(
             new VotorRow(
@@ -93,22 +95,6 @@ final class FinalityOptions {
       } catch (Exception e) {
         throw new IllegalStateException("finality does not end", e);
       }
-      ranks.follower().ifPresent(RankFollower::close);
-    }
-  }
-
-  /// Who votes, from whom that is known.
-  ///
-  /// @param fault why nothing can be verified on this machine at all
-  record Ranks(Optional<RankMap> given, Optional<RankFollower> follower, Optional<String> fault)
-      implements LongFunction<Optional<RankMap>> {
-    @Override
-    public Optional<RankMap> apply(long slot) {
-      return given.or(() -> follower.flatMap(asked -> asked.apply(slot)));
-    }
-
-    Optional<String> failing() {
-      return fault.or(() -> follower.flatMap(RankFollower::failing));
     }
   }
 
@@ -118,11 +104,13 @@ final class FinalityOptions {
   /// @param identity by which gossip knows the node; empty when it does not join
   /// @param told of each final block
   Running start(
-      ClusterOptions cluster,
+      Optional<EpochFollower> follower,
       WayOut way,
       int shredVersion,
       Optional<Keypair> identity,
-      Consumer<FinalBlock> told)
+      ChainLimits limits,
+      long resumeAfter,
+      List<ChainListener> told)
       throws UserException {
     Optional<String> fault = BlsLibrary.fault();
     if (fault.isPresent() && (rankMap != null || votorBind != null)) {
@@ -130,19 +118,14 @@ final class FinalityOptions {
           "--rank-map and --votor-bind need signatures that this machine cannot verify: "
               + fault.get());
     }
-    boolean asks = cluster.asksRpc() && rankMap == null && fault.isEmpty();
-    var ranks =
-        new Ranks(
-            ranksGiven(),
-            asks ? Optional.of(RankFollower.start(cluster.rpcClient())) : Optional.empty(),
-            fault);
-    var watch = new FinalityWatch(ranks, told);
+    RankSource ranks = RankSource.of(ranksGiven(), follower);
+    var watch =
+        new FinalityTracker(ranks, shredVersion, limits, resumeAfter, System::nanoTime, told);
     Keypair own = identity.orElseGet(Keypair::generate);
     VotorSetup setup =
         VotorSetup.listener(own.publicKey(), shredVersion, ranks, VotorSetup.NOTHING_KNOWN);
     if (votorBind == null) {
-      AgentThread agent = AgentThread.start(setup, _ -> {}, watch);
-      watch.follow(agent::submit);
+      var agent = new AgentLoop(watch, watch::await);
       return new Running(watch, ranks, Optional.empty(), Optional.empty(), agent);
     }
     if (identity.isEmpty()) {
@@ -155,7 +138,14 @@ final class FinalityOptions {
       PortLoops loops =
           PortLoops.start("votor-quic", 1, () -> way.engine("votor", EngineOptions.DEFAULT));
       VotorNode node = VotorNode.start(loops, bind.toSocketAddress(), own, setup, voters);
-      watch.follow(node::submit);
+      watch.onVerified(
+          finality ->
+              node.submit(
+                  votor ->
+                      finality
+                          .proof()
+                          .forEach(each -> votor.certificate(each, System.nanoTime()))));
+      var agent = new AgentLoop(watch, watch::await);
       return new Running(
           watch,
           ranks,
@@ -164,6 +154,7 @@ final class FinalityOptions {
           () -> {
             node.close();
             loops.close();
+            agent.close();
           });
     } catch (PortException | IllegalStateException e) {
       throw new UserException("--votor-bind " + votorBind + ": " + e.getMessage(), e);

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.vexor.node.json.GapJson;
+import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -37,6 +39,10 @@ final class LedgerInfoCommand implements Callable<Integer> {
       object.put("first_slot", slots.isEmpty() ? null : slots.firstKey());
       object.put("last_slot", slots.isEmpty() ? null : slots.lastKey());
       object.put("shreds", shreds).put("files", content.files()).put("bytes", content.bytes());
+      object.put(
+          "finalized_slot", content.finality().last().map(ChainEntry::lastSlot).orElse(null));
+      var gaps = object.putArray("gaps");
+      content.finality().gaps().forEach(gap -> GapJson.write(gap, gaps.addObject()));
       out.println(object.toPrettyString());
     } else {
       out.printf(
@@ -49,6 +55,11 @@ final class LedgerInfoCommand implements Callable<Integer> {
           content.files(),
           content.files() == 1 ? "file" : "files",
           content.bytes() >> 20);
+      content
+          .finality()
+          .last()
+          .ifPresent(last -> out.println("finalized up to slot " + last.lastSlot()));
+      content.finality().gaps().forEach(gap -> out.println(gap.describe()));
     }
     out.flush();
     return 0;

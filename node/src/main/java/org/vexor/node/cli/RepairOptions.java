@@ -1,11 +1,11 @@
 package org.vexor.node.cli;
 
-import java.util.List;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.cluster.JoinPlan;
 import org.vexor.node.cluster.Membership;
+import org.vexor.node.finality.ChainLimits;
 import org.vexor.node.route.WayOut;
 import org.vexor.node.run.Ledger;
 import org.vexor.node.run.Repair;
@@ -14,7 +14,6 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
-import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.repair.RepairDesk;
 import picocli.CommandLine.Option;
 
@@ -49,6 +48,22 @@ final class RepairOptions {
           "where they ask (default: the port after --tvu-bind's, or any if that is taken)")
   private @Nullable Integer port;
 
+  @Option(
+      names = "--backfill-slots",
+      paramLabel = "SLOTS",
+      defaultValue = "10000",
+      description =
+          "Maximum number of slots to repair after an outage, or after a restart with --ledger; older slots are reported as a gap (default ${DEFAULT-VALUE}, 35 minutes of mainnet)")
+  private int backfillSlots;
+
+  @Option(
+      names = "--repair-timeout",
+      paramLabel = "SECONDS",
+      defaultValue = "20",
+      description =
+          "How long finality waits for a block that no peer serves before it reports a gap and continues (default ${DEFAULT-VALUE} s)")
+  private int timeoutSeconds;
+
   private final RepairDesk desk = new RepairDesk();
 
   /// Where missing shreds are reported, if somebody will ask for them.
@@ -57,14 +72,9 @@ final class RepairOptions {
   }
 
   /// Starts to ask; none if not wanted.
-  ///
-  /// @param wanted blocks that are final and not here
+
   Optional<Repair> start(
-      Optional<JoinPlan> join,
-      Optional<Membership> membership,
-      Endpoint tvu,
-      WayOut way,
-      Supplier<List<BlockRef>> wanted)
+      Optional<JoinPlan> join, Optional<Membership> membership, Endpoint tvu, WayOut way)
       throws UserException {
     if (desk(join).isEmpty() || membership.isEmpty()) {
       return Optional.empty();
@@ -76,8 +86,7 @@ final class RepairOptions {
               tvu.withPort(0),
               join.orElseThrow().identity(),
               desk,
-              membership.get().node()::contacts,
-              wanted));
+              membership.get().node()::contacts));
     } catch (PortException e) {
       throw new UserException("no port for repair: " + e.getMessage(), e);
     }
@@ -117,5 +126,21 @@ final class RepairOptions {
       PacketEngine engine, Endpoint bind, ClusterOptions.Setup setup, Ledger ledger) {
     return new RepairDuty(
         engine, bind, setup.join().orElseThrow().identity(), ledger, setup.stakes());
+  }
+
+  ChainLimits limits(Optional<JoinPlan> join) throws UserException {
+    if (backfillSlots < ChainLimits.MIN_BACKFILL_SLOTS
+        || backfillSlots > ChainLimits.MAX_BACKFILL_SLOTS) {
+      throw new UserException(
+          "--backfill-slots %d: must be between %d and %d"
+              .formatted(
+                  backfillSlots, ChainLimits.MIN_BACKFILL_SLOTS, ChainLimits.MAX_BACKFILL_SLOTS));
+    }
+    if (timeoutSeconds < 1) {
+      throw new UserException("--repair-timeout " + timeoutSeconds + ": must be at least 1 second");
+    }
+    return desk(join).isEmpty()
+        ? ChainLimits.WITHOUT_REPAIR
+        : new ChainLimits(true, backfillSlots, Duration.ofSeconds(timeoutSeconds));
   }
 }

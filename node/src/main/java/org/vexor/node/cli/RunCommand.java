@@ -15,6 +15,7 @@ import org.vexor.node.cluster.JoinPlan;
 import org.vexor.node.cluster.LeadersRow;
 import org.vexor.node.cluster.Membership;
 import org.vexor.node.cluster.TvuCompany;
+import org.vexor.node.finality.ChainListener;
 import org.vexor.node.finality.FinalityEvents;
 import org.vexor.node.front.NodeFeed;
 import org.vexor.node.front.NodeFront;
@@ -24,6 +25,7 @@ import org.vexor.node.route.WayOut;
 import org.vexor.node.run.BlockEvents;
 import org.vexor.node.run.BlockListeners;
 import org.vexor.node.run.IdleMode;
+import org.vexor.node.run.Ledger;
 import org.vexor.node.run.Repair;
 import org.vexor.node.run.RepairDuty;
 import org.vexor.node.run.Retransmit;
@@ -35,6 +37,7 @@ import org.vexor.node.source.Sources;
 import org.vexor.node.status.BackendRows;
 import org.vexor.node.status.Components;
 import org.vexor.node.status.TvuRow;
+import org.vexor.node.stream.Streams;
 import org.vexor.packet.Backend;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
@@ -125,11 +128,17 @@ final class RunCommand implements Callable<Integer> {
             streamOptions.open(ledger.ledger(), clusterOptions, messages);
         FinalityOptions.Running finality =
             finalityOptions.start(
-                clusterOptions,
+                setup.follower(),
                 bound(masque),
                 setup.shredVersion(),
                 setup.join().map(JoinPlan::identity),
-                new FinalityEvents(output, eventsOption.isGiven()).andThen(streams::finalized))) {
+                repairOptions.limits(setup.join()),
+                ledger.ledger().map(Ledger::resumeAfter).orElse(-1L),
+                List.of(
+                    new FinalityEvents(output, eventsOption.isGiven()),
+                    ChainListener.of(
+                        entry -> ledger.ledger().ifPresent(open -> open.finalized(entry))),
+                    ChainListener.of(streams::finalized)))) {
       Optional<SlotLeaders> leaders = given.or(() -> setup.follower().map(EpochFollower::leaders));
       receiverOptions.retransmit().check(setup, leaders);
       receiverOptions.sources().check(repairOptions.serves(setup, ledger.ledger()));
@@ -149,6 +158,23 @@ final class RunCommand implements Callable<Integer> {
               feed,
               streams.with(ledger.sink()),
               repairOptions.desk(setup.join()));
+      finality
+          .watch()
+          .onProgress(
+              progress -> {
+                receiver.follow(progress);
+                if (progress.finalizedSlot() >= 0) {
+                  setup.follower().ifPresent(follower -> follower.retainFrom(progress.nextSlot()));
+                }
+              });
+      repairOptions
+          .desk(setup.join())
+          .ifPresent(
+              desk ->
+                  desk.pauseBacklogWhile(
+                      () ->
+                          streams.streams().filter(Streams::isCongested).isPresent()
+                              || ledger.ledger().filter(Ledger::isCongested).isPresent()));
       return run(
           receiver, masque, setup, leaders, threading, idle, listener, feed, finality, ledger,
           streams);
@@ -196,7 +222,7 @@ final class RunCommand implements Callable<Integer> {
             receiver::finishedBlocks,
             messages);
     components.add(consensus);
-    finality.show(components);
+    finality.show(components, receiver::newestSlot);
     ledger.ledger().ifPresent(components::add);
     streams.show(components);
     var metrics = new NodeMetrics(components, watch::status, receiver);
@@ -220,13 +246,7 @@ final class RunCommand implements Callable<Integer> {
       duty.ifPresent(open -> ports.put(SocketKey.SERVE_REPAIR, open.port()::localEndpoint));
       membership = join(setup, receiver, ports, way, stop);
       membership.ifPresent(joined -> components.add(new GossipRow(joined)));
-      repair =
-          repairOptions.start(
-              setup.join(),
-              membership,
-              receiver.port().localEndpoint(),
-              way,
-              finality.watch()::missing);
+      repair = repairOptions.start(setup.join(), membership, receiver.port().localEndpoint(), way);
       repair.ifPresent(components::add);
       retransmit =
           receiverOptions

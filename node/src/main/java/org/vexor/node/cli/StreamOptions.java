@@ -7,7 +7,6 @@ import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.finality.FinalBlock;
 import org.vexor.node.run.BlockListeners;
 import org.vexor.node.run.Ledger;
 import org.vexor.node.status.Components;
@@ -23,6 +22,7 @@ import org.vexor.packet.select.PacketEngines;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.fec.ShredSink;
+import org.vexor.turbine.store.ChainEntry;
 import picocli.CommandLine.Option;
 
 /// Whether a node gives what it receives to other programs.
@@ -101,11 +101,8 @@ final class StreamOptions {
       return streams.isPresent() && streams.get().answers();
     }
 
-    /// A leader's word alone is not passed on.
-    void finalized(FinalBlock block) {
-      if (block.how() != FinalBlock.How.NAMED) {
-        streams.ifPresent(open -> open.finalized(block.block()));
-      }
+    void finalized(ChainEntry entry) {
+      streams.ifPresent(open -> open.finalized(entry));
     }
 
     @Override

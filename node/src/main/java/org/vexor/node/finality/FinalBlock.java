@@ -3,32 +3,31 @@ package org.vexor.node.finality;
 import java.util.OptionalLong;
 import org.vexor.solana.certificate.BlockRef;
 
-/// A block that is final, as it is told.
+/// A finalized block.
 ///
-/// @param stake lamports that signed for it, or for its descendant; 0 when nothing was proved
-/// @param totalStake of all who vote
-/// @param afterNs from the shred that completed the block here until it was known to be final;
-///   empty when it was not complete here by then
-/// @param toldBy the slot of the block that brought the certificate; empty when votor did
+/// @param parentSlot negative for an unverified block that has not been received
+/// @param stake lamports that signed its certificate; 0 if it has none of its own
+/// @param totalStake of the validator set; 0 if it has no certificate of its own
+/// @param afterNs from its completion here until it was known to be finalized; empty if it
+///   completed later
+/// @param toldBy the slot whose footer carried the certificate; empty if votor delivered it
 public record FinalBlock(
     BlockRef block,
+    long parentSlot,
     How how,
     long stake,
     long totalStake,
     OptionalLong afterNs,
     OptionalLong toldBy) {
-  /// What makes it final.
+  /// The evidence of finality.
   public enum How {
-    /// One round of votes.
+    /// A certificate of one round of votes.
     FAST,
-
-    /// Two rounds of votes.
+    /// Certificates of two rounds of votes.
     SLOW,
-
-    /// A later block that is final builds on it.
+    /// A certificate of a descendant.
     ANCESTOR,
-
-    /// A leader says so; not verified, as it is not known who votes.
+    /// Only a leader's claim, since the validator set is unknown.
     NAMED
   }
 }

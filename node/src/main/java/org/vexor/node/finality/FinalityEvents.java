@@ -4,11 +4,12 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
 import java.util.Locale;
-import java.util.function.Consumer;
 import org.vexor.node.finality.FinalBlock.How;
+import org.vexor.node.json.GapJson;
+import org.vexor.turbine.store.ChainEntry;
 
-/// Tells of each final block in one line: JSON for programs, or text for a person.
-public final class FinalityEvents implements Consumer<FinalBlock> {
+/// Prints the finalized chain, one line for each block or gap, as JSON or text.
+public final class FinalityEvents implements ChainListener {
   private static final double NS_PER_MS = 1e6;
 
   private final PrintWriter output;
@@ -22,8 +23,26 @@ public final class FinalityEvents implements Consumer<FinalBlock> {
   }
 
   @Override
-  public void accept(FinalBlock block) {
-    output.println(json ? event(block) : text(block));
+  public void finalized(FinalBlock block) {
+    print(json ? event(block) : text(block));
+  }
+
+  @Override
+  public void unverified(FinalBlock block) {
+    finalized(block);
+  }
+
+  @Override
+  public void gap(ChainEntry.Gap gap) {
+    print(
+        json
+            ? GapJson.write(gap, JsonNodeFactory.instance.objectNode().put("event", "gap"))
+                .toString()
+            : gap.describe());
+  }
+
+  private void print(String line) {
+    output.println(line);
     output.flush();
   }
 
@@ -40,6 +59,9 @@ public final class FinalityEvents implements Consumer<FinalBlock> {
     }
     block.afterNs().ifPresent(ns -> event.put("ms_after_last_shred", ns / NS_PER_MS));
     block.toldBy().ifPresent(slot -> event.put("by_slot", slot));
+    if (block.parentSlot() >= 0) {
+      event.put("parent_slot", block.parentSlot());
+    }
     return event.toString();
   }
 

@@ -1,41 +1,111 @@
 package org.vexor.node.finality;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 import org.vexor.node.finality.FinalBlock.How;
+import org.vexor.turbine.store.ChainEntry;
+import org.vexor.turbine.tvu.ChainProgress;
 
-/// What came of finality so far. One thread writes, any reads.
-public final class FinalityFigures {
+/// Statistics of the finalized chain. One writer; the accessors are thread-safe.
+public final class FinalityFigures implements ChainListener {
   private static final int RECENT = 64;
 
   private final Map<How, LongAdder> blocks = new EnumMap<>(How.class);
   private final LongAdder refused = new LongAdder();
   private final long[] recentNs = new long[RECENT];
-  private int timed;
+  private long timed;
   private volatile Optional<FinalBlock> last = Optional.empty();
   private volatile long newestSlot = -1;
 
-  FinalityFigures() {
+  private final LongAdder dropped = new LongAdder();
+  private final LongAdder gaps = new LongAdder();
+  private final LongAdder gapSlots = new LongAdder();
+  private final LongSupplier clockNs;
+  private volatile ChainProgress progress = ChainProgress.UNKNOWN;
+  private volatile Optional<ChainEntry.Gap> lastGap = Optional.empty();
+  private volatile long lastGapNs;
+  private volatile long advancedNs;
+
+  FinalityFigures(LongSupplier clockNs) {
+    this.clockNs = clockNs;
     for (How how : How.values()) {
       blocks.put(how, new LongAdder());
     }
   }
 
   void complete(long slot) {
+    if (newestSlot < 0) {
+      advancedNs = clockNs.getAsLong();
+    }
     newestSlot = Math.max(newestSlot, slot);
   }
 
-  void finalized(FinalBlock block) {
+  @Override
+  public void unverified(FinalBlock block) {
+    finalized(block);
+  }
+
+  @Override
+  public void gap(ChainEntry.Gap gap) {
+    gaps.increment();
+    gapSlots.add(gap.lastSlot() - gap.firstSlot() + 1);
+    lastGapNs = clockNs.getAsLong();
+    lastGap = Optional.of(gap);
+  }
+
+  void dropped() {
+    dropped.increment();
+  }
+
+  void progress(ChainProgress current) {
+    progress = current;
+  }
+
+  /// What the chain still needs.
+  public ChainProgress progress() {
+    return progress;
+  }
+
+  /// Gaps reported.
+  public long gaps() {
+    return gaps.sum();
+  }
+
+  /// Slots in those gaps.
+  public long gapSlots() {
+    return gapSlots.sum();
+  }
+
+  /// Blocks and certificates dropped because the queue was full.
+  public long drops() {
+    return dropped.sum();
+  }
+
+  /// The last gap, if it is no older than `age`.
+  public Optional<ChainEntry.Gap> gapWithin(Duration age) {
+    return lastGap.filter(_ -> clockNs.getAsLong() - lastGapNs <= age.toNanos());
+  }
+
+  /// Time since the last finalized block, or since the first complete one.
+  public Duration sinceAdvance() {
+    return newestSlot < 0 ? Duration.ZERO : Duration.ofNanos(clockNs.getAsLong() - advancedNs);
+  }
+
+  @Override
+  public void finalized(FinalBlock block) {
+    advancedNs = clockNs.getAsLong();
     Optional.ofNullable(blocks.get(block.how())).ifPresent(LongAdder::increment);
     if (block.how() != How.ANCESTOR) {
       last = Optional.of(block);
     }
     synchronized (recentNs) {
-      block.afterNs().ifPresent(ns -> recentNs[timed++ % RECENT] = ns);
+      block.afterNs().ifPresent(ns -> recentNs[(int) (timed++ % RECENT)] = ns);
     }
   }
 
@@ -66,7 +136,7 @@ public final class FinalityFigures {
   /// The median of the last blocks, from complete to final.
   public OptionalLong medianNs() {
     synchronized (recentNs) {
-      int count = Math.min(timed, RECENT);
+      int count = (int) Math.min(timed, RECENT);
       if (count == 0) {
         return OptionalLong.empty();
       }

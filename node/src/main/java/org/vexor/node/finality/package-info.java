@@ -1,17 +1,14 @@
-/// Which blocks are final, proved by the certificates that validators made.
+/// The finalized chain, verified by the validators' certificates.
 ///
 /// ```
-/// blocks ─ footers ─────────▶ FinalityWatch ─ VotorAgent ─▶ FinalChain ─▶ FinalBlock: an event each
-/// votor's datagrams ─────────────┘    ▲                                    row, metrics
-/// RankFollower, --rank-map ───────────┘ whose signature, how much stake
+/// complete blocks, footers ─▶ FinalityTracker ─▶ FinalizedChain ─▶ ChainListener: events, ledger, streams
+/// votor's certificates ───────┘   ▲                   └─ ChainProgress ─▶ slot window, repair
+/// RankSource ─────────────────────┘
 /// ```
 ///
-/// Each leader puts the newest certificates that it knows into its block's footer; so whoever
-/// receives blocks can tell finality and prove it, without asking anybody. Where it is not known
-/// who votes, what a footer names is told as named, not as proved.
-///
-/// Invariants: a block is told of once, its ancestors before it; nothing here runs on the threads
-/// that receive packets but the hand-over. Entry types: [FinalityWatch], [RankFollower].
+/// Invariants: from its start, the chain accounts for every slot once and in order, as a block, as
+/// skipped or in a gap; a block is emitted only when it is complete and a certificate has been
+/// verified for it or for a descendant. Entry type: [FinalityTracker].
 @NullMarked
 package org.vexor.node.finality;
 

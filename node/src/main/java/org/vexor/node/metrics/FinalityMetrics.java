@@ -29,6 +29,12 @@ final class FinalityMetrics implements MetricsSource {
     String refused = "vexor_final_certificates_refused_total";
     out.counter(refused, "certificates in blocks that proved nothing")
         .sample(refused, figures.refusals(), Map.of());
+    String gaps = "vexor_final_gaps_total";
+    out.counter(gaps, "gaps reported in the finalized chain")
+        .sample(gaps, figures.gaps(), Map.of());
+    String gapSlots = "vexor_final_gap_slots_total";
+    out.counter(gapSlots, "slots in gaps of the finalized chain")
+        .sample(gapSlots, figures.gapSlots(), Map.of());
     String median = "vexor_finality_seconds";
     out.gauge(median, "from complete to final, median of the last blocks");
     figures.medianNs().ifPresent(ns -> out.sample(median, ns / NS_PER_SECOND, Map.of()));

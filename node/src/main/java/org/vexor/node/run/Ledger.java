@@ -5,13 +5,13 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.agrona.concurrent.AgentRunner;
-import org.agrona.concurrent.SleepingMillisIdleStrategy;
+import java.util.NavigableMap;
 import org.vexor.node.status.ComponentSource;
 import org.vexor.node.status.ComponentStatus;
 import org.vexor.node.status.ComponentStatus.State;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shred.ShredLayout;
+import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.ShredStore;
 import org.vexor.turbine.store.StoreContent;
 import org.vexor.turbine.store.StoreOptions;
@@ -20,12 +20,13 @@ import org.vexor.turbine.store.StoreRecorder;
 /// Keeps the data shreds of a running node on disk, received or rebuilt, by a thread of its own.
 /// Coding shreds are left out: a block needs them no more once its data is whole.
 public final class Ledger implements ComponentSource, AutoCloseable {
-  private static final int IDLE_MS = 5;
+  /// A ledger without a record of finality may have holes in its last slots.
+  private static final int UNCERTAIN_SLOTS = 32;
 
   private final Path folder;
   private final ShredStore store;
   private final StoreRecorder recorder;
-  private final AgentRunner runner;
+  private final AgentLoop runner;
 
   /// Opens the ledger and starts to write.
   ///
@@ -36,8 +37,7 @@ public final class Ledger implements ComponentSource, AutoCloseable {
     store = ShredStore.open(folder, StoreOptions.ofBytes(maxBytes));
     recorder =
         new StoreRecorder(store, System::nanoTime, () -> System.currentTimeMillis() * 1_000_000);
-    runner = new AgentRunner(new SleepingMillisIdleStrategy(IDLE_MS), error -> {}, null, recorder);
-    AgentRunner.startOnThread(runner);
+    runner = new AgentLoop(recorder, recorder::await);
   }
 
   /// Where shreds go that are verified; for any thread, which never waits for the disk.
@@ -47,6 +47,30 @@ public final class Ledger implements ComponentSource, AutoCloseable {
         recorder.accept(bytes, offset, length);
       }
     };
+  }
+
+  /// Records the next entry of the finalized chain. Thread-safe.
+  public void finalized(ChainEntry entry) {
+    recorder.finalized(entry);
+  }
+
+  /// The slot after which a restarted node continues; negative for an empty ledger.
+  public long resumeAfter() {
+    NavigableMap<Long, Integer> slots = content().slots();
+    return content()
+        .finality()
+        .last()
+        .map(ChainEntry::lastSlot)
+        .orElseGet(
+            () ->
+                slots.isEmpty()
+                    ? -1
+                    : Math.max(slots.firstKey() - 1, slots.lastKey() - UNCERTAIN_SLOTS));
+  }
+
+  /// Whether the disk is falling behind.
+  public boolean isCongested() {
+    return recorder.isCongested();
   }
 
   /// What it holds.

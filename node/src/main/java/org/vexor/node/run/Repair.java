@@ -6,8 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Supplier;
-import org.agrona.concurrent.AgentRunner;
-import org.agrona.concurrent.SleepingMillisIdleStrategy;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.node.status.ComponentSource;
@@ -16,7 +14,6 @@ import org.vexor.node.status.ComponentStatus.State;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortOptions;
-import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.solana.crypto.Keypair;
@@ -26,24 +23,21 @@ import org.vexor.turbine.repair.RepairPeer;
 
 /// Asks the nodes that gossip knows for what turbine did not bring, by a thread of its own.
 public final class Repair implements ComponentSource, AutoCloseable {
-  private static final int IDLE_MS = 1;
 
   private final RepairClient client;
-  private final AgentRunner runner;
+  private final AgentLoop runner;
 
   /// Opens a port and starts.
   ///
   /// @param engine closed with this
   /// @param contacts that gossip knows now
-  /// @param wanted blocks that are final and not here
   /// @throws org.vexor.packet.PortException when the port cannot be bound
   public Repair(
       PacketEngine engine,
       Endpoint bind,
       Keypair identity,
       RepairDesk desk,
-      Supplier<List<KnownContact>> contacts,
-      Supplier<List<BlockRef>> wanted) {
+      Supplier<List<KnownContact>> contacts) {
     client =
         new RepairClient(
             new RepairClient.Wiring(
@@ -55,10 +49,8 @@ public final class Repair implements ComponentSource, AutoCloseable {
                 () -> peers(contacts.get()),
                 System::nanoTime,
                 System::currentTimeMillis,
-                new Random(),
-                wanted));
-    runner = new AgentRunner(new SleepingMillisIdleStrategy(IDLE_MS), error -> {}, null, client);
-    AgentRunner.startOnThread(runner);
+                new Random()));
+    runner = new AgentLoop(client, () -> engine.await(client.idleNs()));
   }
 
   private static List<RepairPeer> peers(List<KnownContact> contacts) {

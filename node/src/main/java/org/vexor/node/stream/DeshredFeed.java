@@ -15,6 +15,7 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.turbine.entries.EntryListener;
+import org.vexor.turbine.store.ChainEntry;
 
 /// `geyser.Geyser/SubscribeDeshred`: the transactions that pass a client's filters, and what
 /// becomes of slots. Fields: yellowstone-grpc, geyser.proto, SubscribeUpdateDeshred.
@@ -141,6 +142,11 @@ final class DeshredFeed implements EntryListener, GrpcMethod {
   @Override
   public void replaced(long slot, Hash blockId) {
     tell(slot, DEAD, ANOTHER_BLOCK + blockId);
+  }
+
+  @Override
+  public void gap(ChainEntry.Gap gap) {
+    tell(gap.lastSlot(), DEAD, gap.describe());
   }
 
   private void tell(long slot, int status, String trouble) {

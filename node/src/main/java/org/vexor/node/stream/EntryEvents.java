@@ -13,11 +13,13 @@ import org.vexor.node.http.HttpCall;
 import org.vexor.node.http.HttpPort;
 import org.vexor.node.http.HttpSite;
 import org.vexor.node.http.SocketClient;
+import org.vexor.node.json.GapJson;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.turbine.entries.EntryListener;
+import org.vexor.turbine.store.ChainEntry;
 
 /// Transactions and slots as server-sent events at `/entries`, for browsers and scripts: an event
 /// for each batch, with JSON. Who reads slowly is cut off.
@@ -105,6 +107,11 @@ public final class EntryEvents implements EntryListener, EventSource, AutoClosea
   @Override
   public void abandoned(long slot) {
     tell("taken_back", about(slot));
+  }
+
+  @Override
+  public void gap(ChainEntry.Gap gap) {
+    tell("gap", GapJson.write(gap, JsonNodeFactory.instance.objectNode()));
   }
 
   private static ObjectNode about(long slot) {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.vexor.solana.Hash;
 import org.vexor.turbine.entries.EntryListener;
+import org.vexor.turbine.store.ChainEntry;
 
 /// Several that hear of entries, told in their order.
 record EntryListeners(List<EntryListener> all) implements EntryListener {
@@ -35,5 +36,10 @@ record EntryListeners(List<EntryListener> all) implements EntryListener {
   @Override
   public void replaced(long slot, Hash blockId) {
     all.forEach(each -> each.replaced(slot, blockId));
+  }
+
+  @Override
+  public void gap(ChainEntry.Gap gap) {
+    all.forEach(each -> each.gap(gap));
   }
 }

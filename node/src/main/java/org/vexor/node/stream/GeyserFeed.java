@@ -5,9 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -18,13 +16,13 @@ import org.vexor.node.stream.grpc.GrpcStatus;
 import org.vexor.node.stream.grpc.ProtoWriter;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
-import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.block.PohResult;
 import org.vexor.turbine.entries.EntryListener;
+import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 
 /// `geyser.Geyser/Subscribe`, as far as shreds tell: transactions without what became of them,
@@ -59,8 +57,8 @@ final class GeyserFeed implements EntryListener, BlockListener, GrpcMethod {
   /// Blocks that are whole, until their last entry was told.
   private final Map<BlockName, BlockSummary> blocks = new ConcurrentHashMap<>();
 
-  /// Who wants blocks when they are final, and what he has yet to get.
-  private final Map<GrpcCall, BlockingQueue<BlockRef>> patient = new ConcurrentHashMap<>();
+  /// Calls that read finalized blocks from the ledger, each with a token of its current request.
+  private final Map<GrpcCall, Object> patient = new ConcurrentHashMap<>();
 
   private final boolean knowsFinality;
 
@@ -133,10 +131,10 @@ final class GeyserFeed implements EntryListener, BlockListener, GrpcMethod {
     } else if (request.fromSlot().isPresent()) {
       call.end(GrpcStatus.INVALID_ARGUMENT, "from_slot goes with the commitment PROCESSED alone");
     } else {
-      var finals = new LinkedBlockingQueue<BlockRef>(MOST_BLOCKS);
+      var finals = new Object();
       wishes.remove(call);
       patient.put(call, finals); // in place of an earlier wish
-      replay.get().follow(call, request, finals, () -> finals.equals(patient.get(call)));
+      replay.get().follow(call, request, () -> finals.equals(patient.get(call)));
     }
   }
 
@@ -226,12 +224,11 @@ final class GeyserFeed implements EntryListener, BlockListener, GrpcMethod {
   public void finalized(long slot, Hash blockId) {
     tellSlot(slot, OptionalLong.empty(), DeshredFeed.CONFIRMED, Optional.empty());
     tellSlot(slot, OptionalLong.empty(), DeshredFeed.FINALIZED, Optional.empty());
-    patient.forEach(
-        (call, finals) -> {
-          if (!finals.offer(new BlockRef(slot, blockId))) {
-            call.end(GrpcStatus.RESOURCE_EXHAUSTED, "fell behind: read faster, or ask for less");
-          }
-        });
+  }
+
+  @Override
+  public void gap(ChainEntry.Gap gap) {
+    tellDead(gap.lastSlot(), gap.describe());
   }
 
   @Override
@@ -262,7 +259,9 @@ final class GeyserFeed implements EntryListener, BlockListener, GrpcMethod {
   /// On the thread that puts blocks together, before the entries end: what comes with that.
   @Override
   public void finished(BlockSummary block) {
-    blocks.keySet().removeIf(old -> old.slot() < block.slot() - MOST_BLOCKS);
+    if (blocks.size() > MOST_BLOCKS) {
+      blocks.keySet().removeIf(old -> old.slot() < block.slot() - MOST_BLOCKS);
+    }
     blocks.put(new BlockName(block.slot(), block.blockId()), block);
   }
 

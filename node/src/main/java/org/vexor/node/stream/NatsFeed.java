@@ -29,6 +29,7 @@ import org.vexor.node.status.ComponentStatus;
 import org.vexor.node.status.ComponentStatus.State;
 import org.vexor.solana.Hash;
 import org.vexor.turbine.entries.EntryListener;
+import org.vexor.turbine.store.ChainEntry;
 
 /// Puts entries into a stream of a NATS server with JetStream, in order, until the server has
 /// acknowledged each. A message's id says what is in it, so that several nodes feed one stream and
@@ -102,6 +103,15 @@ public final class NatsFeed implements EntryListener, ComponentSource, AutoClose
   @Override
   public void replaced(long slot, Hash blockId) {
     queue.replaced(slot, blockId);
+  }
+
+  @Override
+  public void gap(ChainEntry.Gap gap) {
+    queue.slot(
+        gap.lastSlot(),
+        "gap",
+        ",\"first_slot\":%d,\"last_slot\":%d,\"reason\":\"%s\""
+            .formatted(gap.firstSlot(), gap.lastSlot(), gap.reason().label()));
   }
 
   /// A connection that broke once is not trusted again: the client has been seen to reconnect, and

@@ -3,14 +3,14 @@ package org.vexor.node.stream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.NavigableMap;
-import java.util.concurrent.BlockingQueue;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.vexor.node.stream.grpc.GrpcCall;
 import org.vexor.node.stream.grpc.GrpcStatus;
 import org.vexor.solana.certificate.BlockRef;
+import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 
 /// Gives clients the blocks of slots that went by, out of the ledger, each by a virtual thread.
@@ -54,14 +54,11 @@ final class Replay {
 
   /// Starts to give blocks as they become final.
   ///
-  /// @param finals in order
   /// @param isWanted false when the client has asked for something else
-  void follow(
-      GrpcCall call,
-      GeyserRequest request,
-      BlockingQueue<BlockRef> finals,
-      BooleanSupplier isWanted) {
-    begin(call, () -> follow(new Client(call, request), finals, isWanted));
+  void follow(GrpcCall call, GeyserRequest request, BooleanSupplier isWanted) {
+
+    long from = ledger.finality().last().map(last -> last.lastSlot() + 1).orElse(-1L);
+    begin(call, () -> follow(new Client(call, request), from, isWanted));
   }
 
   /// What a client reads, and its own feed.
@@ -120,14 +117,29 @@ final class Replay {
     }
   }
 
-  private static void follow(
-      Client client, BlockingQueue<BlockRef> finals, BooleanSupplier isWanted)
+  private void follow(Client client, long from, BooleanSupplier isWanted)
       throws IOException, InterruptedException {
+    long next = from;
     while (!client.call.isEnded() && isWanted.getAsBoolean()) {
-      BlockRef next = finals.poll(1, TimeUnit.SECONDS);
-      if (next != null) {
-        client.give(next.slot());
-        client.feed.finalized(next.slot(), next.id());
+      Optional<ChainEntry> found = ledger.finality().from(next);
+      if (found.isEmpty() || !client.call.hasRoom()) {
+        Thread.sleep(PAUSE);
+        continue;
+      }
+      ChainEntry entry = found.get();
+      boolean isPurged = next >= 0 && next < entry.firstSlot();
+      if (!isPurged
+          && entry instanceof ChainEntry.Block(BlockRef block, long _)
+          && client.slots.give(block.slot())) {
+        client.feed.finalized(block.slot(), block.id());
+        next = block.slot() + 1;
+      } else {
+        client.call.end(
+            GrpcStatus.OUT_OF_RANGE,
+            entry instanceof ChainEntry.Gap gap
+                ? gap.describe()
+                : "slot " + next + " is no longer in the ledger");
+        return;
       }
     }
   }

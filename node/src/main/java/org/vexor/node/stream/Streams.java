@@ -24,6 +24,7 @@ import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.entries.EntryListener;
 import org.vexor.turbine.entries.EntryStream;
 import org.vexor.turbine.fec.ShredSink;
+import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 
 /// Streams the entries of a running node by gRPC and into NATS, on a thread of its own: the one
@@ -134,9 +135,14 @@ public final class Streams implements ComponentSource, AutoCloseable {
     };
   }
 
-  /// Says that a block is final. Any thread.
-  public void finalized(BlockRef block) {
-    entries.finalized(block);
+  /// Reports the next entry of the finalized chain. Thread-safe.
+  public void finalized(ChainEntry entry) {
+    entries.follow(entry);
+  }
+
+  /// Whether the stream thread is falling behind.
+  public boolean isCongested() {
+    return entries.isCongested();
   }
 
   /// Whether it listens for subscribers of gRPC.

@@ -5,7 +5,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import org.vexor.node.finality.FinalityWatch;
+import org.vexor.node.finality.FinalityTracker;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.certificate.Finality;
@@ -14,11 +14,11 @@ import org.vexor.votor.VotorListener;
 
 /// Hears of votes and certificates, and passes on what gets final.
 public final class VotorWatch implements VotorListener {
-  private final FinalityWatch finality;
+  private final FinalityTracker finality;
   private final VoterTable voters = new VoterTable();
   private final Map<String, LongAdder> refused = new ConcurrentHashMap<>();
 
-  public VotorWatch(FinalityWatch finality) {
+  public VotorWatch(FinalityTracker finality) {
     this.finality = finality;
   }
 

@@ -1,7 +1,7 @@
 /// Votor as `vexor run` listens to it: who votes, how late, and who is silent.
 ///
 /// ```
-/// peers ─ QUIC ─▶ VotorNode ─▶ VotorWatch ─▶ FinalityWatch (certificates)
+/// peers ─ QUIC ─▶ VotorNode ─▶ VotorWatch ─▶ FinalityTracker (certificates)
 ///                                 └ VoterTable ─▶ VotorRow
 /// ```
 ///

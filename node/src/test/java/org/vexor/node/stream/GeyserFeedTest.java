@@ -35,6 +35,7 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
+import org.vexor.turbine.store.ChainEntry;
 
 /// Blocks of a real validator, as a client of Yellowstone gets them.
 final class GeyserFeedTest {
@@ -113,7 +114,7 @@ final class GeyserFeedTest {
       awaitSubscriber(streams);
       StreamsTest.receive(streams);
       StreamsTest.shreds().forEach(shred -> ledger.sink().accept(shred, 0, shred.length));
-      streams.finalized(new BlockRef(158, Hash.ZERO));
+      ledger.finalized(new ChainEntry.Block(new BlockRef(158, Hash.ZERO), 157));
       Map<Integer, List<Fields>> all = read(1);
       assertEquals(158, all.getOrDefault(GeyserFeed.BLOCK, List.of()).getFirst().number(1));
       assertEquals(13, ofSlot(all, GeyserFeed.TRANSACTION, 2, 158).stream().distinct().count());

@@ -1,14 +1,16 @@
 package org.vexor.turbine.block;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
 import org.agrona.collections.Long2ObjectHashMap;
-import org.agrona.collections.LongHashSet;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.block.BlockListener.AbandonReason;
@@ -22,8 +24,8 @@ import org.vexor.turbine.shred.ShredView;
 ///
 /// A shred is offered parsed, with the Merkle root computed from it, and verified if there is a
 /// leader's key to verify it by; it is copied at most once. Nothing is allocated per shred; slots
-/// and summaries are. When places or memory run out the lowest slot is given up, since the chain
-/// moves on; the memory held exceeds the bound by less than one set, and not after the call.
+/// and summaries are. When places or memory run out a slot ahead of the cluster is given up, or
+/// else the lowest; the memory held exceeds the bound by less than one set, and not after the call.
 public final class BlockAssembler {
   /// How often old slots are looked for, as a part of their longest age.
   private static final int EXPIRY_PARTS = 16;
@@ -46,9 +48,10 @@ public final class BlockAssembler {
   private long nextExpiryNs;
 
   /// Parents of blocks, of which no shred came. Of slots below all that were seen nobody asks.
-  private final LongHashSet unseenParents = new LongHashSet();
+  private final NavigableSet<Long> unseenParents = new TreeSet<>();
 
   private long lowestSlot = Long.MAX_VALUE;
+  private long head = Long.MAX_VALUE;
 
   /// An assembler without slots.
   ///
@@ -103,14 +106,14 @@ public final class BlockAssembler {
       return late;
     }
     boolean isFull = slots.size() >= options.maxSlots();
-    if (isFull && shred.slot() < lowest().slot()) {
+    if (isFull && isOlderThanAll(shred.slot())) {
       return ShredFate.SLOT_TOO_OLD;
     }
     SlotAssembler slot = new SlotAssembler(sets, shred.slot(), clockNs);
     ShredFate fate = slot.offer(shred, root, rootOffset);
     if (fate == ShredFate.KEPT) {
       if (isFull) {
-        abandon(lowest(), AbandonReason.TOO_MANY_SLOTS);
+        abandon(victim(), AbandonReason.TOO_MANY_SLOTS);
       }
       kept.accept(shred.bytes(), shred.base(), shred.length());
       slots.put(slot.slot(), slot);
@@ -130,7 +133,7 @@ public final class BlockAssembler {
       }
     }
     while (sets.heldBytes() > options.maxBytes()) {
-      abandon(lowest(), AbandonReason.TOO_MUCH_MEMORY);
+      abandon(victim(), AbandonReason.TOO_MUCH_MEMORY);
     }
   }
 
@@ -143,6 +146,17 @@ public final class BlockAssembler {
     }
     closed.forget(block.slot());
     listener.replaced(block);
+  }
+
+  private boolean isOlderThanAll(long slot) {
+    long victim = victim().slot();
+    return victim <= head && slot < victim;
+  }
+
+  /// The slot to evict: a leader must not displace live slots with future slots of its own.
+  private SlotAssembler victim() {
+    long highest = highestSlot().orElse(-1);
+    return highest > head ? slots.get(highest) : lowest();
   }
 
   private SlotAssembler lowest() {
@@ -180,13 +194,71 @@ public final class BlockAssembler {
   }
 
   private void wantParent(long parent) {
-    if (parent > lowestSlot && !isSeen(parent) && unseenParents.size() < options.maxSlots()) {
+    if (parent > lowestSlot && !hasSeen(parent)) {
       unseenParents.add(parent);
+      if (unseenParents.size() > options.maxSlots()) {
+        unseenParents.remove(
+            unseenParents.last() > head ? unseenParents.last() : unseenParents.first());
+      }
     }
   }
 
-  private boolean isSeen(long slot) {
+  /// Whether the slot is in flight or was closed recently.
+  public boolean hasSeen(long slot) {
     return slots.containsKey(slot) || closed.judge(slot) != ShredFate.KEPT;
+  }
+
+  /// Whether exactly this block was finished recently.
+  public boolean hasFinished(BlockRef block) {
+    return closed.isFinished(block.slot(), block.id());
+  }
+
+  /// Whether more shreds can still complete the slot: it is not closed, and its shreds agree.
+  public boolean canComplete(long slot) {
+    SlotAssembler open = slots.get(slot);
+    return open == null ? !hasSeen(slot) : open.fates(ShredFate.ROOT_CONFLICT) == 0;
+  }
+
+  /// Sets the slots of interest: closed slots from `first` on are remembered, and slots beyond the
+  /// cluster's `head` are evicted first.
+  public void focus(long first, long head) {
+    this.head = head;
+    closed.retainFrom(first);
+  }
+
+  /// Abandons a slot in flight that the finalized chain has passed.
+  public void skip(long slot) {
+    SlotAssembler open = slots.get(slot);
+    if (open != null) {
+      abandon(open, AbandonReason.SKIPPED);
+    }
+  }
+
+  /// The slots in flight, lowest first.
+  public long[] openSlots() {
+    long[] open = new long[slots.size()];
+    int count = 0;
+    for (SlotAssembler slot : slots.values()) {
+      open[count++] = slot.slot();
+    }
+    Arrays.sort(open);
+    return open;
+  }
+
+  /// Parents of finished blocks of which no shred has arrived, lowest first.
+  public List<Long> unseenParents() {
+    unseenParents.removeIf(this::hasSeen);
+    return List.copyOf(unseenParents);
+  }
+
+  /// Reports the overdue shreds of one slot in flight.
+  ///
+  /// @param expectedBeforeNs on the assembler's clock
+  public void missing(long slot, long expectedBeforeNs, MissingSink sink) {
+    SlotAssembler open = slots.get(slot);
+    if (open != null) {
+      open.missing(expectedBeforeNs, sink);
+    }
   }
 
   /// Tells which data shreds should have come by now: of sets that were begun, or followed by later
@@ -195,8 +267,7 @@ public final class BlockAssembler {
   ///
   /// @param expectedBeforeNs on the assembler's clock
   public void missing(long expectedBeforeNs, MissingSink sink) {
-    unseenParents.removeIf(this::isSeen);
-    unseenParents.forEach(parent -> sink.missing(parent, 0, true));
+    unseenParents().forEach(parent -> sink.missing(parent, 0, true));
     for (SlotAssembler slot : slots.values()) {
       slot.missing(expectedBeforeNs, sink);
     }

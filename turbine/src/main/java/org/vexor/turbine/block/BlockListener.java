@@ -30,6 +30,8 @@ public interface BlockListener {
     /// block.
     CONTRADICTORY,
     /// The shreds ended with the slot unfinished.
-    END_OF_INPUT
+    END_OF_INPUT,
+    /// The finalized chain has moved past the slot without it.
+    SKIPPED
   }
 }

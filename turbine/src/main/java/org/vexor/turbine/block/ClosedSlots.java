@@ -1,69 +1,75 @@
 package org.vexor.turbine.block;
 
-import java.util.Arrays;
+import java.util.ArrayDeque;
 import java.util.Optional;
+import org.agrona.collections.Long2ObjectHashMap;
 import org.vexor.solana.Hash;
 import org.vexor.turbine.fec.ShredFate;
 
-/// What became of the slots that are done with, for shreds that come late and blocks that build on
-/// them. Remembers one slot of each residue; of an older one it knows only that it is too old.
+/// The outcome of recently closed slots, for late shreds and for blocks that build on them. Slots
+/// are evicted in the order in which they closed, so a distant slot does not affect any other.
 final class ClosedSlots implements ParentHashes {
-  /// More than half an hour of slots, and far more than are in flight.
-  private static final int REMEMBERED = 4_096;
+  /// A quarter of an hour of mainnet, and far more than are in flight.
+  private static final int CAPACITY = 4_096;
 
-  private final long[] slots = new long[REMEMBERED];
-  private final boolean[] finished = new boolean[REMEMBERED];
-  private final boolean[] hashed = new boolean[REMEMBERED];
-  private final byte[] lastHashes = new byte[REMEMBERED * Hash.LENGTH];
-  private final byte[] blockIds = new byte[REMEMBERED * Hash.LENGTH];
+  /// The bound while a backfill retains slots.
+  private static final int MAX_RETAINED = 1 << 18;
 
-  ClosedSlots() {
-    Arrays.fill(slots, -1);
-  }
+  private record Closed(long slot, boolean isFinished, Optional<Hash> lastHash, Hash blockId) {}
+
+  private final Long2ObjectHashMap<Closed> slots = new Long2ObjectHashMap<>();
+  private final ArrayDeque<Closed> order = new ArrayDeque<>();
+  private long retainFrom = Long.MAX_VALUE;
 
   /// @param lastHash of its last entry
   /// @param blockId all zero where it is not known
   void close(long slot, boolean isFinished, Optional<Hash> lastHash, Hash blockId) {
-    int at = at(slot);
-    slots[at] = slot;
-    finished[at] = isFinished;
-    hashed[at] = isFinished && lastHash.isPresent();
-    if (hashed[at]) {
-      lastHash.get().copyTo(lastHashes, at * Hash.LENGTH);
-      blockId.copyTo(blockIds, at * Hash.LENGTH);
+    var closed = new Closed(slot, isFinished, lastHash, blockId);
+    slots.put(slot, closed);
+    order.addLast(closed);
+    for (int i = 0; i < 2 && order.size() > CAPACITY; i++) { // two, to shrink after a backfill
+      Closed oldest = order.removeFirst();
+      if (oldest.slot() >= retainFrom && order.size() < MAX_RETAINED) {
+        order.addLast(oldest);
+      } else if (oldest.equals(slots.get(oldest.slot()))) {
+        slots.remove(oldest.slot());
+      }
     }
   }
 
-  /// Lets shreds of the slot in again.
+  /// Exempts this slot and later ones from eviction.
+  void retainFrom(long slot) {
+    retainFrom = slot;
+  }
+
+  /// Accepts shreds of the slot again.
   void forget(long slot) {
-    if (slots[at(slot)] == slot) {
-      slots[at(slot)] = -1;
-    }
+    slots.remove(slot);
   }
 
   /// Why a shred of the slot is too late; [ShredFate#KEPT] if it is not.
   ShredFate judge(long slot) {
-    int at = at(slot);
-    if (slots[at] == slot) {
-      return finished[at] ? ShredFate.SLOT_FINISHED : ShredFate.SLOT_ABANDONED;
+    Closed closed = slots.get(slot);
+    if (closed == null) {
+      return ShredFate.KEPT;
     }
-    return slots[at] > slot ? ShredFate.SLOT_TOO_OLD : ShredFate.KEPT;
+    return closed.isFinished() ? ShredFate.SLOT_FINISHED : ShredFate.SLOT_ABANDONED;
+  }
+
+  /// Whether the slot finished as this block.
+  boolean isFinished(long slot, Hash blockId) {
+    Closed closed = slots.get(slot);
+    return closed != null && closed.isFinished() && closed.blockId().equals(blockId);
   }
 
   /// Hash of the last entry of a finished slot.
   Optional<Hash> lastHash(long slot) {
-    int at = at(slot);
-    return slots[at] == slot && hashed[at]
-        ? Optional.of(Hash.of(lastHashes, at * Hash.LENGTH))
-        : Optional.empty();
+    Closed closed = slots.get(slot);
+    return closed != null && closed.isFinished() ? closed.lastHash() : Optional.empty();
   }
 
   @Override
   public Optional<Hash> lastHash(long slot, Hash blockId) {
-    return blockId.matches(blockIds, at(slot) * Hash.LENGTH) ? lastHash(slot) : Optional.empty();
-  }
-
-  private static int at(long slot) {
-    return (int) (slot & (REMEMBERED - 1));
+    return isFinished(slot, blockId) ? lastHash(slot) : Optional.empty();
   }
 }

@@ -128,12 +128,13 @@ final class SlotAssembler {
       return;
     }
     int needed = SET_SHREDS - (set == null ? 0 : set.receivedData() + set.receivedCode());
-    for (int place = 0; place < SET_SHREDS && needed > 0; place++) {
+    int absent = 0;
+    for (int place = 0; place < SET_SHREDS; place++) {
       if (set == null || !set.hasData(place)) {
-        sink.missing(slot, fecSetIndex + place, false);
-        needed--;
+        absent |= 1 << place;
       }
     }
+    sink.missingSet(slot, fecSetIndex, absent, needed);
   }
 
   private void releaseUnless(boolean isKnown, FecSet set) {

@@ -2,11 +2,12 @@ package org.vexor.turbine.entries;
 
 import java.util.Optional;
 import org.vexor.solana.Hash;
+import org.vexor.turbine.store.ChainEntry;
 
 /// Hears of entries while their slot is still coming in, on the thread of the [EntryStream].
 ///
 /// Of a slot of which entries were told, [#finished] or [#abandoned] is the last word, unless
-/// [#replaced] follows.
+/// [#replaced] follows, or the finalized chain skips a finished slot: that is then [#abandoned].
 public interface EntryListener {
   /// A batch of entries, each batch once. Batches that are whole come at once, so a later one may
   /// come before an earlier one, which the indexes tell.
@@ -32,6 +33,9 @@ public interface EntryListener {
 
   /// A block is final, as who follows the votes says; mostly after [#finished].
   default void finalized(long slot, Hash blockId) {}
+
+  /// Finalized blocks of these slots are missing from the stream. In order with [#finalized].
+  default void gap(ChainEntry.Gap gap) {}
 
   /// Validators agreed on another block than came: what was told of the slot is void. The entries
   /// of that block come next, all of them, and then its end.

@@ -2,26 +2,24 @@ package org.vexor.turbine.entries;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.util.ArrayDeque;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.vexor.packet.frame.ByteRing;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
-import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockSummary;
-import org.vexor.turbine.block.Deshredder;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shred.ShredFilter;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
+import org.vexor.turbine.store.ChainEntry;
 
 /// Tells a listener of entries as soon as their batch is whole.
 ///
@@ -35,14 +33,14 @@ public final class EntryStream implements ShredSink, BlockListener {
   private static final int RING_BYTES = 8 << 20;
 
   private static final int MOST_AT_ONCE = 256;
-  private static final int MAX_SLOTS = 128;
+  private static final int MAX_FINALS = 65_536;
+
+  /// A quarter of the ring, in shreds.
+  private static final int CONGESTED = RING_BYTES / ShredLayout.MAX_SHRED_BYTES / 4;
 
   /// Behind the last but one data shred of a set the thread stays awake, as waking up takes longer
   /// than all the rest: for two shreds of mainnet.
   private static final long AWAKE_NS = TimeUnit.MICROSECONDS.toNanos(400);
-
-  /// Of shreds whose batch is not whole.
-  private static final long MAX_HELD_BYTES = 64L << 20;
 
   private static final int SHRED = 1;
   private static final int FINISHED = 2;
@@ -59,7 +57,9 @@ public final class EntryStream implements ShredSink, BlockListener {
 
   private final ByteRing ring = new ByteRing(RING_BYTES);
   private final MemorySegment memory = ring.memory();
-  private final ArrayBlockingQueue<BlockRef> finals = new ArrayBlockingQueue<>(MAX_SLOTS);
+  private final BlockingQueue<Runnable> finals = new LinkedBlockingQueue<>(MAX_FINALS);
+  private final AtomicLong produced = new AtomicLong();
+  private final AtomicLong consumed = new AtomicLong();
   private final AtomicLong dropped = new AtomicLong();
   private final EntryListener listener;
   private final Executor thread;
@@ -75,17 +75,10 @@ public final class EntryStream implements ShredSink, BlockListener {
 
   private final byte[] shred = new byte[ShredLayout.MAX_SHRED_BYTES];
   private final ShredView view = new ShredView();
-  private final Deshredder deshredder = new Deshredder();
-  private final EntryBatchReader reader = new EntryBatchReader();
-  private final TreeMap<Long, SlotBatches> slots = new TreeMap<>();
-  private final ArrayDeque<byte[]> spare = new ArrayDeque<>();
-  private long heldBytes;
+  private final StreamedSlots slots;
 
   /// The last shred taken was the last but one of its set.
   private boolean isOneLeft;
-
-  /// Slots up to this one had their time.
-  private long forgotten = -1;
 
   /// For whoever calls [#doWork] by himself.
   ///
@@ -99,6 +92,7 @@ public final class EntryStream implements ShredSink, BlockListener {
   public EntryStream(EntryListener listener, Executor thread) {
     this.listener = listener;
     this.thread = thread;
+    slots = new StreamedSlots(listener);
   }
 
   @Override
@@ -140,6 +134,7 @@ public final class EntryStream implements ShredSink, BlockListener {
       dropped.setRelease(dropped.getPlain() + 1);
     } else {
       memory.set(ValueLayout.JAVA_LONG, at, type);
+      produced.setRelease(produced.getPlain() + 1);
     }
     return at;
   }
@@ -200,20 +195,31 @@ public final class EntryStream implements ShredSink, BlockListener {
   ///
   /// @return how much that was; 0 when nothing is left
   public int doWork() {
+    int due = finals.size(); // before the ring is read: their contents are in it by now
     int work = ring.read(take, MOST_AT_ONCE);
-    if (work < MOST_AT_ONCE) { // what came before was told
-      for (BlockRef block = finals.poll(); block != null; block = finals.poll()) {
-        listener.finalized(block.slot(), block.id());
-        work++;
-      }
+    consumed.setRelease(consumed.getPlain() + work);
+    for (; due > 0 && work < MOST_AT_ONCE; due--, work++) {
+      finals.remove().run();
     }
     return work;
   }
 
   /// Has the listener told that a block is final. Any thread; with too many at once some are not.
   public void finalized(BlockRef block) {
-    boolean _ = finals.offer(block);
+    boolean _ = finals.offer(() -> listener.finalized(block.slot(), block.id()));
     call();
+  }
+
+  /// Reports the next entry of the finalized chain, after its contents. Slots that it skips are
+  /// abandoned, and whatever this stream dropped is reported as a gap. Thread-safe.
+  public void follow(ChainEntry entry) {
+    boolean _ = finals.offer(() -> slots.finalized(entry)); // a missing entry becomes a gap
+    call();
+  }
+
+  /// Whether the listener is falling behind, so that optional work should wait. Thread-safe.
+  public boolean isCongested() {
+    return produced.getAcquire() - consumed.getAcquire() > CONGESTED;
   }
 
   private void take(int at, int length) {
@@ -224,26 +230,17 @@ public final class EntryStream implements ShredSink, BlockListener {
       if (view.parse(shred, 0, bytes) == ShredRefusal.NONE
           && view.index() < ShredFilter.DEFAULT_INDEX_LIMIT) {
         isOneLeft = isLastButOne(view);
-        takeShred();
+        slots.add(view);
       }
       return;
     }
     long number = memory.get(ValueLayout.JAVA_LONG, at + CONTENT);
-    SlotBatches slot = slots.get(number);
-    if (slot == null) {
-      return;
-    }
-    heldBytes -= slot.heldBytes();
     switch (type) {
       case FINISHED ->
-          slot.finished(memory.get(ValueLayout.JAVA_INT, at + LAST_INDEX), blockId(at));
-      case REPLACED -> {
-        slot.replace(blockId(at).orElseThrow());
-        slots.remove(number);
-      }
-      default -> slot.abandon();
+          slots.finish(number, memory.get(ValueLayout.JAVA_INT, at + LAST_INDEX), blockId(at));
+      case REPLACED -> slots.replace(number, blockId(at).orElseThrow());
+      default -> slots.abandon(number);
     }
-    heldBytes += slot.heldBytes();
   }
 
   private Optional<Hash> blockId(int at) {
@@ -255,29 +252,11 @@ public final class EntryStream implements ShredSink, BlockListener {
     return Optional.of(Hash.of(id));
   }
 
-  private void takeShred() {
-    if (view.slot() <= forgotten) {
-      return;
-    }
-    SlotBatches slot =
-        slots.computeIfAbsent(view.slot(), number -> new SlotBatches(number, listener, spare));
-    heldBytes -= slot.heldBytes();
-    slot.add(view, deshredder, reader);
-    heldBytes += slot.heldBytes();
-    while (slots.size() > MAX_SLOTS || heldBytes > MAX_HELD_BYTES) {
-      var lowest = slots.pollFirstEntry();
-      forgotten = lowest.getKey();
-      heldBytes -= lowest.getValue().heldBytes();
-      lowest.getValue().abandon();
-    }
-  }
-
   /// Tells what is left, and that no more comes of slots that are not whole. The thread of
   /// [#doWork].
   public void close() {
     while (doWork() > 0) {}
-    slots.values().forEach(SlotBatches::abandon);
-    slots.clear();
+    slots.abandonAll();
   }
 
   /// Shreds and ends of slots that were lost to the listener, because it was too slow. Any thread.

@@ -38,6 +38,7 @@ final class SlotBatches {
   private int lastIndex = UNKNOWN;
   private Optional<Hash> blockId = Optional.empty();
   private boolean isClosed;
+  private boolean isFinished;
 
   /// @param spare of all slots of one thread
   SlotBatches(long slot, EntryListener listener, ArrayDeque<byte[]> spare) {
@@ -116,6 +117,7 @@ final class SlotBatches {
   private void closeIfAllTold() {
     if (!isClosed && lastIndex != UNKNOWN && told > lastIndex) {
       close();
+      isFinished = true;
       listener.finished(slot, blockId);
     }
   }
@@ -130,7 +132,7 @@ final class SlotBatches {
 
   /// Another block takes the place of this one.
   void replace(Hash by) {
-    if (isClosed || told > 0) {
+    if (told > 0) {
       listener.replaced(slot, by);
     }
     close();
@@ -140,6 +142,15 @@ final class SlotBatches {
     isClosed = true;
     shreds = new byte[0][];
     heldBytes = 0;
+  }
+
+  boolean isClosed() {
+    return isClosed;
+  }
+
+  /// The id of the block, zero if it has none, once the listener has all of it.
+  Optional<Hash> delivered() {
+    return isFinished ? Optional.of(blockId.orElse(Hash.ZERO)) : Optional.empty();
   }
 
   int heldBytes() {

@@ -30,4 +30,9 @@ final class BoundedQueue<T> {
     }
     return thing;
   }
+
+  /// Free capacity.
+  int remaining() {
+    return room.get();
+  }
 }

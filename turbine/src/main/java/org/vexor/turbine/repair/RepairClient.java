@@ -2,20 +2,17 @@ package org.vexor.turbine.repair;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
-import java.util.Arrays;
-import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.agrona.concurrent.Agent;
+import org.jspecify.annotations.Nullable;
 import org.vexor.packet.Datagram;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketEngine;
@@ -24,21 +21,23 @@ import org.vexor.packet.PortOptions;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.SignatureVerifier;
-import org.vexor.turbine.shred.ShredRefusal;
-import org.vexor.turbine.shred.ShredView;
 
-/// Asks other nodes for missing shreds, within a budget, and brings what they answer. An agent for
-/// a thread of its own, which drives and closes the engine; the counters are for any thread.
+/// Requests missing shreds from peers, within rate limits, and hands the responses to a receiver.
+/// An agent that drives and closes its engine; the counters are thread-safe.
 public final class RepairClient implements Agent {
-  /// Requests in a second: with a round trip of 150 ms and nothing else coming, a block of mainnet.
-  private static final int PER_SECOND = 2000;
+  /// Six times mainnet's rate of data shreds.
+  private static final int REQUESTS_PER_SECOND = 16_000;
 
-  private static final int MOST_AT_ONCE = PER_SECOND / 10;
-  private static final long PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(150);
+  private static final int BURST = 256;
+
+  /// The backlog waits at this many requests in flight, so a slow link or host sets its own pace.
+  private static final int BACKLOG_IN_FLIGHT = 1_536;
+
+  private static final long PACING_NS = TimeUnit.MILLISECONDS.toNanos(2);
   private static final long ROUND_NS = TimeUnit.SECONDS.toNanos(1);
   private static final int NONCE_BYTES = 4;
-  private static final VarHandle INT =
-      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final ValueLayout.OfInt NONCE =
+      ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   /// What a client needs of its surroundings.
   ///
@@ -73,21 +72,28 @@ public final class RepairClient implements Agent {
     }
   }
 
-  private record Question(PeerChoice.Asked peer, MissingShred shred, long askedNs) {}
-
   private final Wiring wiring;
   private final PacketPort port;
   private final RepairPackets packets;
-  private final PeerChoice choice;
-  private final ShredView view = new ShredView();
+  private final WarmPeers peers;
+  private final ShredRequests shreds;
   private final BlockFetches blocks;
-  private final Map<Integer, Question> open = new HashMap<>();
-  private final Map<MissingShred, Long> lastAsked = new HashMap<>();
+  private final OutstandingRequests outstanding = new OutstandingRequests();
+  private final Pacer pacer;
   private final AtomicLong asked = new AtomicLong();
   private final AtomicLong answered = new AtomicLong();
+  private final AtomicLong timeouts = new AtomicLong();
+  private final AtomicLong dropped = new AtomicLong();
   private volatile int peerCount;
+  private volatile int responsiveCount;
   private long nextRoundNs;
-  private long budgetNs;
+  private RepairPlan plan = RepairPlan.EMPTY;
+  private int nextUrgent;
+  private int nextBacklog;
+  private @Nullable MissingShred reported;
+  private List<BlockRef> wantedLastRound = List.of();
+  private List<BlockRef> wantedForARound = List.of();
+  private boolean hasResponses;
 
   /// Opens the port.
   ///
@@ -95,128 +101,206 @@ public final class RepairClient implements Agent {
   public RepairClient(Wiring wiring) {
     this.wiring = wiring;
     packets = new RepairPackets(wiring.signer());
-    choice = new PeerChoice(wiring.random());
+    peers = new WarmPeers(wiring.random());
+    shreds =
+        new ShredRequests(
+            peers,
+            this::request,
+            shred -> (wiring.desk().bring(shred) ? answered : dropped).incrementAndGet());
     blocks = new BlockFetches(wiring.desk());
     nextRoundNs = wiring.clockNs().getAsLong();
-    budgetNs = nextRoundNs;
-    port = wiring.engine().open(wiring.port(), (from, datagram) -> take(datagram));
+    pacer = new Pacer(REQUESTS_PER_SECOND, BURST, nextRoundNs);
+    port = wiring.engine().open(wiring.port(), (from, datagram) -> receive(datagram));
+    wiring.desk().onPlan(wiring.engine()::wakeup);
   }
 
   @Override
   public int doWork() {
-    int work = wiring.engine().doWork();
+    int work = receiveAll();
     long now = wiring.clockNs().getAsLong();
+    timeouts.addAndGet(outstanding.expire(now));
+    RepairPlan next = wiring.desk().nextPlan();
+    if (next != null) {
+      plan = next;
+      nextUrgent = 0;
+      nextBacklog = 0;
+      updateBlocks(now);
+    }
     if (now - nextRoundNs >= 0) {
       nextRoundNs = now + ROUND_NS;
       newRound(now);
     }
-    budgetNs = Math.max(budgetNs, now - MOST_AT_ONCE * (ROUND_NS / PER_SECOND));
-    while (now - budgetNs >= ROUND_NS / PER_SECOND && askForBlock(now)) {
-      work++;
-      budgetNs += ROUND_NS / PER_SECOND;
-    }
-    while (now - budgetNs >= ROUND_NS / PER_SECOND) {
-      MissingShred shred = wiring.desk().nextMissing();
-      if (shred == null) {
-        break;
-      }
-      work++;
-      Long last = lastAsked.get(shred);
-      if (!choice.isEmpty() && (last == null || now - last >= PATIENCE_NS)) {
-        ask(shred, now);
-        budgetNs += ROUND_NS / PER_SECOND;
-      }
+    if (requestUrgent(now) && wiring.desk().acceptsBacklog()) {
+      requestBlocks(now);
+      requestBacklog(now);
     }
     port.flush();
     return work;
   }
 
-  private void newRound(long now) {
-    List<RepairPeer> peers = wiring.peers().get();
-    choice.peers(peers);
-    peerCount = peers.size();
-    blocks.round(wiring.wanted().get(), now);
-    open.values().removeIf(question -> now - question.askedNs() > ROUND_NS);
-    lastAsked.values().removeIf(last -> now - last > ROUND_NS);
+  /// How long the caller may wait in the engine after a duty cycle without work.
+  public long idleNs() {
+    boolean hasRequests =
+        nextUrgent < plan.urgent().size()
+            || nextBacklog < plan.backlog().size()
+            || reported != null
+            || !blocks.isEmpty();
+    return hasRequests && peerCount > 0
+        ? PACING_NS
+        : Math.max(1, nextRoundNs - wiring.clockNs().getAsLong());
   }
 
-  private void ask(MissingShred shred, long now) {
-    PeerChoice.Asked peer = choice.next();
-    int nonce = wiring.random().nextInt();
-    byte[] request =
-        packets.request(shred, peer.peer.identity(), wiring.unixMs().getAsLong(), nonce);
-    if (send(request, RepairPackets.REQUEST_BYTES, peer.peer.repair())) {
-      open.put(nonce, new Question(peer, shred, now));
-      lastAsked.put(shred, now);
+  /// Drains the port, so that responses that waited during a pause do not count as timeouts.
+  private int receiveAll() {
+    int work = 0;
+    int batch;
+    do {
+      batch = wiring.engine().doWork();
+      work += batch;
+    } while (batch > 0 && work < BACKLOG_IN_FLIGHT);
+    if (hasResponses) {
+      hasResponses = false;
+      wiring.desk().wakeReceiver();
+    }
+    return work;
+  }
+
+  private void newRound(long now) {
+    List<RepairPeer> known = wiring.peers().get();
+    peers.refresh(known, now);
+    peerCount = known.size();
+    responsiveCount = peers.responsive();
+    for (WarmPeer peer : peers.all()) {
+      if (peer.claimGreeting(now)) {
+        send(new MissingShred(plan.recentSlot(), 0, true), peer, (_, _) -> true, now);
+      }
+    }
+    shreds.prune(now);
+    List<BlockRef> wanted = List.copyOf(wiring.wanted().get());
+    wantedForARound =
+        wanted.stream().filter(wantedLastRound::contains).toList(); // most arrive by themselves
+    wantedLastRound = wanted;
+    updateBlocks(now);
+  }
+
+  private void updateBlocks(long now) {
+    Set<BlockRef> wanted = new LinkedHashSet<>(plan.blocks());
+    wanted.addAll(wantedForARound);
+    blocks.want(wanted, now);
+  }
+
+  /// Returns false if a rate limit was reached.
+  private boolean requestUrgent(long now) {
+    for (; nextUrgent < plan.urgent().size(); nextUrgent++) {
+      if (!shreds.request(plan.urgent().get(nextUrgent), 1, now)) {
+        return false;
+      }
+    }
+    if (reported == null) {
+      reported = wiring.desk().nextMissing();
+    }
+    for (; reported != null; reported = wiring.desk().nextMissing()) {
+      if (!shreds.request(
+          new RepairPlan.Need(reported.slot(), reported.index(), 1, 1, reported.orLater()),
+          0,
+          now)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void requestBacklog(long now) {
+    while (nextBacklog < plan.backlog().size()
+        && outstanding.inFlight() < BACKLOG_IN_FLIGHT
+        && shreds.request(plan.backlog().get(nextBacklog), 0, now)) {
+      nextBacklog++;
+    }
+  }
+
+  private void requestBlocks(long now) {
+    while (!blocks.isEmpty() && pacer.hasToken(now) && outstanding.inFlight() < BACKLOG_IN_FLIGHT) {
+      WarmPeer peer = peers.select(null, true, now);
+      if (peer == null) {
+        return;
+      }
+      BlockFetch.Part part = blocks.next(now).orElse(null);
+      if (part == null) {
+        return;
+      }
+      int nonce = wiring.random().nextInt();
+      send(
+          packets.request(part, peer.contact().identity(), wiring.unixMs().getAsLong(), nonce),
+          peer);
+      outstanding.add(nonce, peer, (response, at) -> blocks.accept(part, response, at), now);
+      pacer.take(now);
       asked.incrementAndGet();
     }
   }
 
-  private boolean askForBlock(long now) {
-    Optional<BlockFetch.Part> part = choice.isEmpty() ? Optional.empty() : blocks.next(now);
-    if (part.isPresent()) {
-      PeerChoice.Asked peer = choice.next();
-      int nonce = wiring.random().nextInt();
-      long unixMs = wiring.unixMs().getAsLong();
-      byte[] request = packets.request(part.get(), peer.peer.identity(), unixMs, nonce);
-      if (send(request, request.length, peer.peer.repair())) {
-        blocks.asked(nonce, part.get(), peer, now);
-        asked.incrementAndGet();
+  private boolean request(
+      MissingShred shred, WarmPeer peer, OutstandingRequests.Purpose purpose, long now) {
+    if (!pacer.hasToken(now)) {
+      return false;
+    }
+    pacer.take(now);
+    asked.incrementAndGet();
+    send(shred, peer, purpose, now);
+    return true;
+  }
+
+  private void send(
+      MissingShred shred, WarmPeer peer, OutstandingRequests.Purpose purpose, long now) {
+    int nonce = wiring.random().nextInt();
+    send(
+        packets.request(shred, peer.contact().identity(), wiring.unixMs().getAsLong(), nonce),
+        peer);
+    outstanding.add(nonce, peer, purpose, now);
+  }
+
+  /// A request that the port refuses times out like a lost one.
+  private void send(byte[] packet, WarmPeer peer) {
+    if (!port.send(MemorySegment.ofArray(packet), 0, packet.length, peer.contact().repair())) {
+      dropped.incrementAndGet();
+    }
+  }
+
+  private void receive(Datagram datagram) {
+    long now = wiring.clockNs().getAsLong();
+    int length = datagram.length() - NONCE_BYTES;
+    if (datagram.length() == RepairPackets.PING_BYTES && answerPing(datagram, now)) {
+      return;
+    }
+    if (length > 0) {
+      byte[] response = new byte[length];
+      MemorySegment.copy(
+          datagram.segment(), ValueLayout.JAVA_BYTE, datagram.offset(), response, 0, length);
+      if (outstanding.respond(
+          datagram.segment().get(NONCE, datagram.offset() + length), response, now)) {
+        hasResponses = true;
+        return;
       }
     }
-    return part.isPresent();
+    dropped.incrementAndGet();
   }
 
-  private boolean send(byte[] bytes, int length, Endpoint to) {
-    return port.send(MemorySegment.ofArray(bytes), 0, length, to);
-  }
-
-  private void take(Datagram datagram) {
-    byte[] bytes = new byte[datagram.length()];
-    MemorySegment.copy(
-        datagram.segment(), ValueLayout.JAVA_BYTE, datagram.offset(), bytes, 0, bytes.length);
-    if (bytes.length == RepairPackets.PING_BYTES) {
-      answerPing(bytes, datagram);
-    } else if (bytes.length > NONCE_BYTES) {
-      takeAnswer(bytes);
+  private boolean answerPing(Datagram datagram, long now) {
+    Endpoint from = datagram.source();
+    byte[] ping = datagram.toByteArray();
+    for (WarmPeer peer : peers.all()) {
+      if (peer.contact().repair().equals(from)
+          && RepairPackets.isPing(ping, peer.contact().identity(), wiring.verifier())) {
+        send(packets.pong(ping), peer);
+        outstanding.pinged(peer, now);
+        return true;
+      }
     }
-  }
-
-  /// Peers ping whom they do not know, and answer only who answered that.
-  private void answerPing(byte[] ping, Datagram datagram) {
-    Endpoint from =
-        new Endpoint(datagram.sourceHigh(), datagram.sourceLow(), datagram.sourcePort());
-    PeerChoice.Asked peer = choice.byAddress().get(from);
-    if (peer != null && RepairPackets.isPing(ping, peer.peer.identity(), wiring.verifier())) {
-      peer.answered();
-      send(packets.pong(ping), RepairPackets.PING_BYTES, from);
-    }
-  }
-
-  private void takeAnswer(byte[] bytes) {
-    int length = bytes.length - NONCE_BYTES;
-    int nonce = (int) INT.get(bytes, length);
-    if (blocks.take(nonce, Arrays.copyOf(bytes, length), wiring.clockNs().getAsLong())) {
-      return;
-    }
-    Question question = open.get(nonce);
-    if (question == null || view.parse(bytes, 0, length) != ShredRefusal.NONE) {
-      return;
-    }
-    MissingShred wanted = question.shred();
-    boolean fits =
-        view.isData()
-            && view.slot() == wanted.slot()
-            && (wanted.orLater() ? view.index() >= wanted.index() : view.index() == wanted.index());
-    if (fits && wiring.desk().bring(Arrays.copyOf(bytes, view.length()))) {
-      open.remove(nonce);
-      question.peer().answered();
-      answered.incrementAndGet();
-    }
+    return false;
   }
 
   @Override
   public void onClose() {
+    wiring.desk().onPlan(() -> {});
     wiring.engine().close();
   }
 
@@ -238,5 +322,21 @@ public final class RepairClient implements Agent {
   /// Nodes that can be asked. Any thread.
   public int peers() {
     return peerCount;
+  }
+
+  /// Peers in use that currently respond. Thread-safe.
+  public int responsivePeers() {
+    return responsiveCount;
+  }
+
+  /// Requests for a specific shred that timed out. Thread-safe.
+  public long timeouts() {
+    return timeouts.get();
+  }
+
+  /// Packets that could not be sent, matched no request or found the receiver's queue full.
+  /// Thread-safe.
+  public long dropped() {
+    return dropped.get();
   }
 }

@@ -1,11 +1,13 @@
 package org.vexor.turbine.repair;
 
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Where the thread that assembles blocks and the one that repairs leave things for each other.
-/// Neither waits: what finds no room is missing for longer, and comes again.
+/// The thread-safe exchange between a receiver and its [RepairClient]: plans one way, repaired
+/// shreds the other. Neither side blocks; a shred that does not fit is requested again.
 public final class RepairDesk {
-  /// More than are asked for in a second.
+  /// More than can be in flight.
   private static final int PLACES = 4096;
 
   private static final int BLOCKS = 16;
@@ -14,12 +16,54 @@ public final class RepairDesk {
   private final BoundedQueue<byte[]> repaired = new BoundedQueue<>(PLACES);
 
   private final BoundedQueue<RepairedBlock> blocks = new BoundedQueue<>(BLOCKS);
+  private final AtomicReference<@Nullable RepairPlan> plan = new AtomicReference<>();
+  private volatile Runnable wakeClient = () -> {};
+  private volatile Runnable wakeReceiver = () -> {};
+  private volatile BooleanSupplier isCongested = () -> false;
+
+  /// Replaces the current plan.
+  public void publish(RepairPlan next) {
+    plan.set(next);
+    if (!next.isEmpty()) {
+      wakeClient.run();
+    }
+  }
+
+  /// The plan published since the last call, if any.
+  @Nullable RepairPlan nextPlan() {
+    return plan.getAndSet(null);
+  }
+
+  /// Sets how to wake the receiver when repaired shreds are waiting.
+  public void onRepaired(Runnable wakeup) {
+    wakeReceiver = wakeup;
+  }
+
+  void onPlan(Runnable wakeup) {
+    wakeClient = wakeup;
+  }
+
+  void wakeReceiver() {
+    wakeReceiver.run();
+  }
+
+  /// Applies back pressure: only live slots are repaired while `congested`, which is called on the
+  /// client's thread, returns true.
+  public void pauseBacklogWhile(BooleanSupplier congested) {
+    isCongested = congested;
+  }
+
+  boolean acceptsBacklog() {
+    return repaired.remaining() > PLACES * 3 / 4 && !isCongested.getAsBoolean();
+  }
 
   /// Says that a shred is missing.
   ///
   /// @return false when there is no room
   public boolean report(MissingShred shred) {
-    return missing.offer(shred);
+    boolean isQueued = missing.offer(shred);
+    wakeClient.run();
+    return isQueued;
   }
 
   /// The next missing shred; null when there is none.

@@ -51,7 +51,17 @@ public final class ShredStore implements Closeable {
     } else {
       segment = segments.getLast();
     }
+    dropUnstoredFinality();
     file = openSegment();
+  }
+
+  /// After a power failure the log may name blocks whose shreds never reached the disk.
+  private void dropUnstoredFinality() throws IOException {
+    FinalityLog log = content.finality();
+    while (log.last().orElse(null) instanceof ChainEntry.Block last
+        && !content.isComplete(last.lastSlot())) {
+      log.truncate(last.lastSlot());
+    }
   }
 
   /// Opens a store, or makes one; what was half written when its last writer ended is cut off.
@@ -185,6 +195,7 @@ public final class ShredStore implements Closeable {
       if (oldest == segment || !(isTooMuch || oldest.newestNs < oldestNs)) {
         return;
       }
+      content.finality().purge(oldest.slots.keySet());
       content.remove(oldest);
       Files.deleteIfExists(oldest.path);
       bytes -= oldest.length;

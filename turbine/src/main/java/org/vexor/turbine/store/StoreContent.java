@@ -21,6 +21,7 @@ import org.vexor.turbine.shred.ShredView;
 /// which then sees what was there when it opened.
 public final class StoreContent {
   private final Path folder;
+  private final FinalityLog finality;
   private final NavigableMap<Long, Segment> segments = new TreeMap<>();
 
   private record Part(Path path, long first, long end) {}
@@ -36,7 +37,9 @@ public final class StoreContent {
     }
   }
 
-  private StoreContent(Path folder) {
+  private StoreContent(Path folder) throws IOException {
+    finality = FinalityLog.open(folder); // first, so that it names no block newer than the segments
+
     this.folder = folder;
   }
 
@@ -83,6 +86,25 @@ public final class StoreContent {
 
   synchronized List<Segment> segments() {
     return new ArrayList<>(segments.values());
+  }
+
+  /// The finalized chain, as far as it was recorded.
+  public FinalityLog finality() {
+    return finality;
+  }
+
+  /// Whether all data shreds of a slot are stored. Reads them.
+  boolean isComplete(long slot) throws IOException {
+    var view = new ShredView();
+    int count = 0;
+    int last = Integer.MAX_VALUE;
+    for (byte[] shred : standing(slot)) {
+      if (view.parse(shred, 0, shred.length) == ShredRefusal.NONE && view.isData()) {
+        count++;
+        last = view.isLastInSlot() ? view.index() : last;
+      }
+    }
+    return count > last;
   }
 
   /// The folder.

@@ -5,8 +5,15 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
 import org.vexor.packet.frame.ByteRing;
@@ -23,6 +30,8 @@ public final class StoreRecorder implements ShredSink, Agent {
   private static final long COMMIT_NS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long REST_NS = TimeUnit.SECONDS.toNanos(1);
 
+  private static final int MAX_CHAIN_ENTRIES = 65_536;
+
   private final ShredStore store;
   private final LongSupplier clockNs;
   private final LongSupplier unixNs;
@@ -31,12 +40,21 @@ public final class StoreRecorder implements ShredSink, Agent {
   private final AtomicLong dropped = new AtomicLong();
   private final AtomicLong stored = new AtomicLong();
   private final ByteRing.Reader append = this::append;
+  private final BlockingQueue<ChainEntry> chain = new LinkedBlockingQueue<>(MAX_CHAIN_ENTRIES);
+  private final AtomicInteger queued = new AtomicInteger();
   private volatile String trouble = "";
+
+  /// Blocks are read back before they are recorded, from a drop until the chain has passed the
+  /// slots that were stored by then.
+  private long checkedDrops;
+
+  private long checkUpToSlot = -1;
 
   /// Shreds taken out of the ring, and those of them that the disk refused.
   private long taken;
 
   private long refused;
+
   private long nextCommitNs;
   private long restUntilNs;
 
@@ -62,6 +80,31 @@ public final class StoreRecorder implements ShredSink, Agent {
     memory.set(ValueLayout.JAVA_LONG, at, unixNs.getAsLong());
     MemorySegment.copy(bytes, offset, memory, ValueLayout.JAVA_BYTE, at + Long.BYTES, length);
     ring.commit(at, Long.BYTES + length);
+    if (queued.getAndIncrement() == 0) {
+      ring.signal();
+    }
+  }
+
+  /// Records the next entry of the finalized chain, after the shreds accepted so far. A block that
+  /// could not be stored is recorded as a gap. Thread-safe.
+  public void finalized(ChainEntry entry) {
+    boolean _ = chain.offer(entry); // the log turns a missing entry into a gap
+    ring.wakeup();
+  }
+
+  /// Whether the disk is falling behind, so that optional work should wait. Thread-safe.
+  public boolean isCongested() {
+    return queued.get() > MOST_AT_ONCE;
+  }
+
+  /// Blocks the agent's thread after a duty cycle without work, until there may be some.
+  public void await() {
+    if (taken > stored.get() + refused || !chain.isEmpty() || queued.get() > 0) {
+      LockSupport.parkNanos(COMMIT_NS / 2);
+    } else {
+
+      ring.await(REST_NS / 4);
+    }
   }
 
   @Override
@@ -70,12 +113,48 @@ public final class StoreRecorder implements ShredSink, Agent {
     if (now - restUntilNs < 0) {
       return 0;
     }
+    int entries = chain.size(); // before the ring is read: their shreds are in it by now
     int read = ring.read(append, MOST_AT_ONCE);
-    if (taken > stored.get() + refused && now - nextCommitNs >= 0) {
+    queued.addAndGet(-read);
+    boolean isChainDue = entries > 0 && read < MOST_AT_ONCE;
+    if (isChainDue || (taken > stored.get() + refused && now - nextCommitNs >= 0)) {
       commit();
       nextCommitNs = now + COMMIT_NS;
     }
+    if (isChainDue) {
+      record(entries);
+    }
     return read;
+  }
+
+  private void record(int count) {
+    StoreContent content = store.content();
+    long drops = dropped.get();
+    if (drops != checkedDrops) {
+      checkUpToSlot = Long.MAX_VALUE;
+      checkedDrops = drops;
+    } else if (checkUpToSlot == Long.MAX_VALUE) {
+      NavigableMap<Long, Integer> slots = content.slots();
+      checkUpToSlot = slots.isEmpty() ? Long.MAX_VALUE : slots.lastKey();
+    }
+    List<ChainEntry> entries = new ArrayList<>();
+    try {
+      for (int i = 0; i < count; i++) {
+        ChainEntry entry = chain.remove();
+        long slot = entry.lastSlot();
+        boolean isLost =
+            entry instanceof ChainEntry.Block
+                && (content.shreds(slot) == 0
+                    || (slot <= checkUpToSlot && !content.isComplete(slot)));
+        entries.add(
+            isLost
+                ? new ChainEntry.Gap(entry.firstSlot(), slot, ChainEntry.Reason.NOT_STORED)
+                : entry);
+      }
+      content.finality().append(entries);
+    } catch (IOException e) {
+      fail(e);
+    }
   }
 
   private void append(int at, int length) {

@@ -1,62 +1,137 @@
 package org.vexor.turbine.tvu;
 
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.TimeUnit;
 import org.vexor.turbine.shred.ShredFilter;
 import org.vexor.turbine.shred.SlotLimits;
 
-/// Moves the filter's root on with the verified shreds that arrive, for a node that follows turbine
-/// without voting: it has no root of its own, and only the leaders' signatures tell where the
-/// cluster is. [#filter] is for the thread that receives, [#seen] for the one that verifies.
+/// Tracks the cluster's current slot, the head, and keeps the shred filter around it.
+///
+/// Any leader can sign a shred for a distant slot of its own, so shreds move the head only in small
+/// steps. It jumps to a verified certificate; or, while it stands still, to where most shreds have
+/// been advancing for seconds. While it stands still the filter is open, so a wrong head cannot
+/// keep the cluster's shreds out. Owned by the verifying thread unless stated otherwise.
 final class SlotWindow {
-  /// Slots behind the newest that are still wanted: more than repair ever asks for, less than
-  /// memory can hold.
+  /// Slots behind the head, or behind an unfinished backfill, that are still accepted.
   private static final long SLOTS_BEHIND = 512;
 
-  /// How far before the root a slot may be: half an epoch of 432,000 slots, as agave does.
+  /// Half an epoch of 432,000 slots, as in Agave.
   private static final long SLOTS_AHEAD = 216_000;
 
-  private final int shredVersion;
-  private volatile ShredFilter filter;
-  private volatile SlotLimits limits = SlotLimits.LONGEST;
+  /// The furthest that one shred moves the head.
+  static final long MAX_STEP = 32;
 
-  /// Written by the verifying thread alone.
-  private final AtomicLong newest = new AtomicLong(-1);
+  private static final long STALL_NS = TimeUnit.SECONDS.toNanos(1);
 
-  /// Takes any slot until the first verified shred says where the cluster is.
-  SlotWindow(int shredVersion) {
-    this.shredVersion = shredVersion;
-    this.filter = new ShredFilter(shredVersion, 0, Long.MAX_VALUE);
+  /// A jump takes more slots than two leader windows, and longer than a skipped window lasts.
+  private static final int JUMP_SLOTS = 9;
+
+  private static final long JUMP_NS = TimeUnit.SECONDS.toNanos(2);
+  private static final int MAX_VOTES = 256;
+
+  private final ShredFilter narrow;
+  private final ShredFilter open;
+  private volatile boolean isStalled = true;
+  private volatile long head = -1;
+  private volatile ChainProgress chain = ChainProgress.UNKNOWN;
+  private long nowNs;
+  private long movedNs;
+
+  // A majority vote over the shreds that arrive during a stall.
+  private long candidate;
+  private int candidateVotes;
+  private int candidateSlots;
+  private long candidateSinceNs;
+
+  SlotWindow(int shredVersion, long nowNs) {
+    this.nowNs = nowNs;
+    narrow = new ShredFilter(shredVersion, 0, SLOTS_AHEAD);
+    open = new ShredFilter(shredVersion, 0, Long.MAX_VALUE);
   }
 
+  /// Thread-safe.
   ShredFilter filter() {
-    return filter;
+    return isStalled ? open : narrow;
   }
 
-  /// Changes how many shreds a slot may have. Any thread.
-  void limit(SlotLimits changed) {
-    limits = changed;
-    filter.limit(changed);
+  /// Changes how many shreds a slot may have. Thread-safe.
+  void limit(SlotLimits limits) {
+    narrow.limit(limits);
+    open.limit(limits);
   }
 
-  /// A verified shred of this slot came.
+  /// Takes effect at the next [#tick]. Thread-safe.
+  void follow(ChainProgress progress) {
+    chain = progress;
+  }
+
+  ChainProgress chain() {
+    return chain;
+  }
+
+  /// Records a verified shred that was not requested.
   void seen(long slot) {
-    long before = newest.getPlain();
-    if (before < 0) {
-      newest.setRelease(slot);
-      filter = new ShredFilter(shredVersion, root(slot), SLOTS_AHEAD);
-      filter.limit(limits);
-    } else if (slot > before) {
-      newest.setRelease(slot);
-      filter.advanceRoot(root(slot));
+    long current = head;
+    if (current < 0 || (slot > current && slot - current <= MAX_STEP)) {
+      move(slot);
+    } else if (isStalled && slot > chain.finalizedSlot()) {
+      vote(slot);
     }
   }
 
-  /// The highest slot seen; negative before the first. Any thread.
-  long newestAcquire() {
-    return newest.getAcquire();
+  private void vote(long slot) {
+    if (candidateVotes == 0) {
+      candidate = slot;
+      candidateSlots = 1;
+      candidateSinceNs = nowNs;
+    }
+    if (Math.abs(slot - candidate) > MAX_STEP) {
+      candidateVotes--;
+      return;
+    }
+    candidateVotes = Math.min(MAX_VOTES, candidateVotes + 1);
+    if (slot > candidate) {
+      candidate = slot;
+      if (++candidateSlots >= JUMP_SLOTS && nowNs - candidateSinceNs >= JUMP_NS) {
+        move(slot);
+      }
+    }
   }
 
-  private static long root(long newest) {
-    return Math.max(0, newest - SLOTS_BEHIND);
+  /// Applies the time and the progress of the finalized chain.
+  void tick(long timeNs) {
+    nowNs = timeNs;
+    ChainProgress progress = chain;
+    if (progress.finalizedSlot() > head) {
+      move(progress.finalizedSlot());
+    } else if (nowNs - movedNs >= STALL_NS) {
+      isStalled = true;
+    }
+    narrow.advanceRoot(root());
+    if (progress.finalizedSlot() >= 0) {
+      open.advanceRoot(root());
+    }
+  }
+
+  private void move(long slot) {
+    head = slot;
+    movedNs = nowNs;
+    candidateVotes = 0;
+    narrow.advanceRoot(root());
+    isStalled = false;
+  }
+
+  /// The highest slot that is too old.
+  long root() {
+    return Math.max(0, Math.min(head, chain.nextSlot()) - SLOTS_BEHIND);
+  }
+
+  /// The cluster's current slot; negative before the first verified shred. Thread-safe.
+  long head() {
+    return head;
+  }
+
+  /// Whether the head has stopped moving, so that the cluster may be elsewhere.
+  boolean isStalled() {
+    return isStalled;
   }
 }

@@ -171,7 +171,7 @@ public final class TvuReceiver implements Agent {
         new BlockAssembler(
             wiring.assembler(), wiring.clockNs(), wiring.listener(), wiring.recovered());
     counters = new IntakeCounters(assembler);
-    window = new SlotWindow(wiring.shredVersion());
+    window = new SlotWindow(wiring.shredVersion(), wiring.clockNs().getAsLong());
     var verifier = new ShredVerifier(wiring.leaders(), wiring.signatures());
     var verification = new VerifyStage(window, verifier, assembler, counters, wiring);
     DatagramHandler first;
@@ -186,6 +186,7 @@ public final class TvuReceiver implements Agent {
       stages = List.of(reception, new VerifyAgent(queue, window, verification, counters));
     }
     port = engine.open(wiring.port(), first);
+    wiring.repair().ifPresent(desk -> desk.onRepaired(this::wakeup));
   }
 
   /// Memory of an engine that serves these threads: frames for reception, and for what waits.
@@ -268,9 +269,16 @@ public final class TvuReceiver implements Agent {
     return assembler.finishedBlocks();
   }
 
-  /// The highest slot of which a verified shred came; negative before the first. Any thread.
+  /// The cluster's current slot according to verified shreds, ignoring isolated distant ones;
+  /// negative before the first. Thread-safe.
   public long newestSlot() {
-    return window.newestAcquire();
+    return window.head();
+  }
+
+  /// Anchors the slot window to the finalized chain, and directs repair to what that lacks.
+  /// Thread-safe.
+  public void follow(ChainProgress progress) {
+    window.follow(progress);
   }
 
   /// How far the last slots have come. Any thread.

@@ -8,7 +8,6 @@ import org.vexor.packet.frame.FrameQueue;
 import org.vexor.turbine.block.BlockAssembler;
 import org.vexor.turbine.fec.ShredFate;
 import org.vexor.turbine.fec.ShredSink;
-import org.vexor.turbine.repair.MissingShred;
 import org.vexor.turbine.repair.RepairDesk;
 import org.vexor.turbine.repair.RepairedBlock;
 import org.vexor.turbine.shred.ShredRefusal;
@@ -21,10 +20,10 @@ import org.vexor.turbine.verify.VerifyOutcome;
 /// What happens to a shred that passed the filter: its root, its leader's signature, its block. One
 /// owner.
 final class VerifyStage {
-  /// How long turbine has for a set, from the first sign of it or of a later one.
-  private static final long LATE_NS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long PLAN_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(50);
+  /// Repaired shreds per duty cycle, so that a backfill cannot starve turbine.
+  private static final int REPAIRED_LIMIT = 64;
 
   private final SlotWindow window;
   private final ShredVerifier verifier;
@@ -33,13 +32,14 @@ final class VerifyStage {
   private final ShredSink kept;
   private final ShredSink turbine;
   private final Optional<RepairDesk> repair;
+  private final RepairPlanner planner;
   private final LongSupplier clockNs;
   private final ShredSources sources;
   private final ShredView repaired = new ShredView();
   private final ShredView sourced = new ShredView();
   private final FrameQueue.Taker takeSourced = this::takeSourced;
   private int source;
-  private long nextLookNs;
+  private long nextPlanNs;
 
   VerifyStage(
       SlotWindow window,
@@ -56,7 +56,8 @@ final class VerifyStage {
     repair = wiring.repair();
     sources = wiring.sources();
     clockNs = wiring.clockNs();
-    nextLookNs = clockNs.getAsLong();
+    nextPlanNs = clockNs.getAsLong();
+    planner = new RepairPlanner(assembler, window);
   }
 
   /// Takes a whole shred that turbine brought.
@@ -71,7 +72,9 @@ final class VerifyStage {
       counters.unverified(outcome);
       return;
     }
-    window.seen(shred.slot());
+    if (shred != repaired) {
+      window.seen(shred.slot());
+    }
     further.accept(shred.bytes(), shred.base(), shred.length());
     sources.offering(staysHere);
     ShredFate fate = assembler.offer(shred, verifier.root(), 0, kept);
@@ -85,7 +88,19 @@ final class VerifyStage {
     for (source = 0; source < sources.size(); source++) {
       taken += sources.drain(source, takeSourced);
     }
-    return taken + assembler.expire() + (repair.isPresent() ? repair(repair.get()) : 0);
+    taken += assembler.expire() + (repair.isPresent() ? repair(repair.get()) : 0);
+    long now = clockNs.getAsLong();
+    if (now - nextPlanNs >= 0) {
+      nextPlanNs = now + PLAN_NS;
+      window.tick(now);
+      assembler.focus(
+          window.chain().nextSlot(),
+          window.head() < 0 ? Long.MAX_VALUE : window.head() + SlotWindow.MAX_STEP);
+      if (repair.isPresent()) {
+        repair.get().publish(planner.plan(now));
+      }
+    }
+    return taken;
   }
 
   private void takeSourced(MemorySegment segment, long offset, int length, long receivedNs) {
@@ -104,22 +119,19 @@ final class VerifyStage {
   }
 
   private int repair(RepairDesk desk) {
-    long now = clockNs.getAsLong();
-    if (now - nextLookNs >= 0) {
-      nextLookNs = now + LOOK_NS;
-      assembler.missing(
-          now - LATE_NS,
-          (slot, index, orLater) -> desk.report(new MissingShred(slot, index, orLater)));
-    }
     int taken = 0;
     for (RepairedBlock block = desk.nextBlock(); block != null; block = desk.nextBlock()) {
-      assembler.reopen(block.block());
-      block.shreds().forEach(this::takeRepaired);
+      if (!assembler.hasFinished(block.block())) {
+        assembler.reopen(block.block());
+        block.shreds().forEach(this::takeRepaired);
+      }
       taken++;
     }
     for (byte[] bytes = desk.nextRepaired(); bytes != null; bytes = desk.nextRepaired()) {
-      taken++;
       takeRepaired(bytes);
+      if (++taken >= REPAIRED_LIMIT) {
+        break;
+      }
     }
     return taken;
   }

@@ -24,9 +24,6 @@ public final class VotePool {
   /// Votes further ahead of the newest slot that can be built on are nobody's yet.
   private static final int MOST_AHEAD = 40;
 
-  /// Certificates may be ahead by that: a node that was away learns from them where the others are.
-  private static final int MOST_CERTIFICATES_AHEAD = 30_000;
-
   private final int shredVersion;
   private final LongFunction<Optional<RankMap>> ranks;
   private final Pubkey self;
@@ -132,9 +129,7 @@ public final class VotePool {
     if (slot <= root) {
       return PoolVerdict.TOO_OLD;
     }
-    if (root >= 0 && slot - root > MOST_CERTIFICATES_AHEAD) {
-      return PoolVerdict.TOO_NEW;
-    }
+
     return certificates.has(kind, slot, block) ? PoolVerdict.KNOWN : PoolVerdict.TAKEN;
   }
 

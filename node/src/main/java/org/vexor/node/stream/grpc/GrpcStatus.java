@@ -5,6 +5,7 @@ public enum GrpcStatus {
   OK(0),
   INVALID_ARGUMENT(3),
   RESOURCE_EXHAUSTED(8),
+  OUT_OF_RANGE(11),
   UNIMPLEMENTED(12),
   UNAVAILABLE(14);
 

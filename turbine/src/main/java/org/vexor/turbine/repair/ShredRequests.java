@@ -1,0 +1,134 @@
+package org.vexor.turbine.repair;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.vexor.turbine.shred.ShredRefusal;
+import org.vexor.turbine.shred.ShredView;
+
+/// Chooses which shreds of a need to request, and when to retry each. Not thread-safe.
+final class ShredRequests {
+  /// How long the receiver has to accept a response before the shred is requested again.
+  private static final long VERIFY_NS = TimeUnit.MILLISECONDS.toNanos(700);
+
+  private static final long MAX_BACKOFF_NS = TimeUnit.SECONDS.toNanos(1);
+  private static final long RETENTION_NS = TimeUnit.SECONDS.toNanos(1);
+
+  /// After so many tries the retries back off and go to random peers.
+  private static final int FAST_TRIES = 2;
+
+  /// Sends requests.
+  interface Sender {
+    /// Returns false if the request cannot be sent now.
+    boolean send(
+        MissingShred shred, WarmPeer peer, OutstandingRequests.Purpose purpose, long nowNs);
+  }
+
+  private final Map<MissingShred, Attempt> attempts = new HashMap<>();
+  private final ShredView view = new ShredView();
+  private final WarmPeers peers;
+  private final Sender sender;
+  private final Consumer<byte[]> repaired;
+
+  ShredRequests(WarmPeers peers, Sender sender, Consumer<byte[]> repaired) {
+    this.peers = peers;
+    this.sender = sender;
+    this.repaired = repaired;
+  }
+
+  private final class Attempt implements OutstandingRequests.Purpose {
+    private final MissingShred shred;
+    private @Nullable WarmPeer peer;
+    private long retryNs;
+    private int tries;
+    private boolean isAnswered;
+
+    private Attempt(MissingShred shred, long nowNs) {
+      this.shred = shred;
+      retryNs = nowNs;
+    }
+
+    @Override
+    public boolean accept(byte[] response, long nowNs) {
+      boolean matches =
+          view.parse(response, 0, response.length) == ShredRefusal.NONE
+              && view.isData()
+              && view.slot() == shred.slot()
+              && (shred.orLater()
+                  ? view.index() >= shred.index() || view.isLastInSlot()
+                  : view.index() == shred.index());
+      if (matches) {
+        isAnswered = true;
+        retryNs = nowNs + VERIFY_NS;
+        repaired.accept(response);
+      }
+      return matches;
+    }
+
+    @Override
+    public boolean expectsResponse() {
+      return !shred.orLater();
+    }
+
+    @Override
+    public void dropped(long nowNs) {
+      retryNs = nowNs;
+    }
+  }
+
+  /// Requests what the need lacks beyond the requests in flight.
+  ///
+  /// @param spare how many shreds to add, so that one lost packet does not cost a retry
+  /// @return false if a rate limit interrupted it
+  boolean request(RepairPlan.Need need, int spare, long nowNs) {
+    int wanted = need.count() + spare;
+    List<Attempt> due = new ArrayList<>();
+    for (int left = need.absent(); left != 0; left &= left - 1) {
+      var shred =
+          new MissingShred(
+              need.slot(), need.index() + Integer.numberOfTrailingZeros(left), need.orLater());
+      Attempt attempt = attempts.get(shred);
+      if (attempt == null) {
+        due.add(new Attempt(shred, nowNs));
+      } else if (nowNs - attempt.retryNs >= 0) {
+        due.add(attempt);
+      } else {
+        wanted--;
+      }
+    }
+    for (int i = 0; i < Math.min(wanted, due.size()); i++) {
+      if (!send(due.get(i), nowNs)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean send(Attempt attempt, long nowNs) {
+    WarmPeer peer = peers.select(attempt.peer, attempt.tries >= FAST_TRIES, nowNs);
+    if (peer == null || !sender.send(attempt.shred, peer, attempt, nowNs)) {
+      return false;
+    }
+    if (attempt.isAnswered && attempt.peer != null) {
+      attempt.peer.rejected();
+    }
+    attempt.isAnswered = false;
+    attempt.peer = peer;
+    attempt.tries++;
+    attempt.retryNs =
+        nowNs
+            + Math.min(
+                MAX_BACKOFF_NS, peer.timeoutNs() << Math.clamp(attempt.tries - FAST_TRIES, 0, 4));
+    attempts.put(attempt.shred, attempt);
+    return true;
+  }
+
+  /// Forgets shreds that are no longer requested; once a second.
+  void prune(long nowNs) {
+    attempts.values().removeIf(attempt -> nowNs - attempt.retryNs > RETENTION_NS);
+  }
+}

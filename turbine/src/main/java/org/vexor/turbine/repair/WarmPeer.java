@@ -1,0 +1,107 @@
+package org.vexor.turbine.repair;
+
+/// A repair peer in use: its round-trip time, loss and rate limit. Not thread-safe.
+final class WarmPeer {
+  /// Agave serves 12 MB/s and counts bytes tenfold while it is leader: 970 shreds a second.
+  static final int REQUESTS_PER_SECOND = 900;
+
+  private static final int BURST = 48;
+  private static final long MS = 1_000_000;
+  private static final long SECOND = 1_000 * MS;
+
+  /// Well within the 1,280 s for which Agave remembers a pong.
+  private static final long KEEPALIVE_NS = 300 * SECOND;
+
+  private static final int MAX_TIMEOUTS = 8;
+  private static final int UNRESPONSIVE_IN_FLIGHT = 4;
+
+  private final RepairPeer contact;
+  private final Pacer pacer;
+  private long roundTripNs = 150 * MS;
+  private double loss;
+  private int inFlight;
+  private int timeouts;
+  private boolean isResponsive;
+  private long heardNs;
+  private long greetedNs;
+  private int greetings;
+
+  WarmPeer(RepairPeer contact, long nowNs) {
+    this.contact = contact;
+    pacer = new Pacer(REQUESTS_PER_SECOND, BURST, nowNs);
+    greetedNs = nowNs - SECOND;
+    heardNs = nowNs;
+  }
+
+  RepairPeer contact() {
+    return contact;
+  }
+
+  boolean isResponsive() {
+    return isResponsive;
+  }
+
+  boolean canSend(long nowNs) {
+    return pacer.hasToken(nowNs) && (isResponsive || inFlight < UNRESPONSIVE_IN_FLIGHT);
+  }
+
+  /// Expected nanoseconds until a useful response; requests in flight count, to spread the load.
+  double cost() {
+    return roundTripNs + loss * SECOND + inFlight * (double) MS;
+  }
+
+  long timeoutNs() {
+    return Math.clamp(2 * roundTripNs + 50 * MS, 100 * MS, SECOND);
+  }
+
+  /// Whether to send a request now only to complete or renew the ping handshake.
+  boolean claimGreeting(long nowNs) {
+    isResponsive &= nowNs - heardNs < KEEPALIVE_NS;
+    if (isResponsive || nowNs - greetedNs < SECOND) {
+      return false;
+    }
+    greetedNs = nowNs;
+    greetings++;
+    return true;
+  }
+
+  boolean isUseless() {
+    return greetings >= 3 || loss > 0.5;
+  }
+
+  void sent(long nowNs) {
+    pacer.take(nowNs);
+    inFlight++;
+  }
+
+  /// A request was answered or timed out.
+  void settled() {
+    inFlight--;
+  }
+
+  void responded(long sentNs, long nowNs) {
+    roundTripNs += (nowNs - sentNs - roundTripNs) / (isResponsive ? 8 : 1);
+    loss -= loss / 16;
+    timeouts = 0;
+    greetings = 0;
+    isResponsive = true;
+    heardNs = nowNs;
+  }
+
+  void timedOut(long nowNs) {
+    loss += (1 - loss) / 16;
+    if (++timeouts >= MAX_TIMEOUTS && nowNs - heardNs > SECOND) {
+      isResponsive = false;
+    }
+  }
+
+  /// The receiver had no use for one of its responses.
+  void rejected() {
+    loss += (1 - loss) / 2;
+  }
+
+  /// Lets old losses fade, so that the peer is tried again; once a second.
+  void decay() {
+    loss *= 0.9;
+  }
+}

@@ -1,0 +1,163 @@
+package org.vexor.turbine.tvu;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import org.vexor.solana.certificate.BlockRef;
+import org.vexor.turbine.block.BlockAssembler;
+import org.vexor.turbine.block.MissingSink;
+import org.vexor.turbine.repair.RepairPlan;
+
+/// Turns the assembler's state into a [RepairPlan]. Not thread-safe.
+///
+/// A run of slots without any shred is discovered from its oldest end, by requests for the highest
+/// shred of many slots at once: a response gives the block's size, and a skipped slot gives none.
+/// Each fetched block carries a certificate for its predecessors, so the chain is verified as it
+/// grows. If the oldest slots stay unanswered, samples across the run find where peers have blocks.
+final class RepairPlanner {
+  /// How long turbine has for an FEC set, from the first shred of it or of a later one.
+  private static final long TURBINE_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  /// Turbine has finished with slots further behind the head than this.
+  private static final int TURBINE_SLOTS = 3;
+
+  /// Slots this close to the head take priority over the backlog.
+  private static final int LIVE_SLOTS = 8;
+
+  private static final int PROBES = 16;
+
+  /// Discovery pauses at this many open slots; at the second bound if none of them completes.
+  private static final int OPEN_SLOTS = 16;
+
+  private static final int MAX_OPEN_SLOTS = 80;
+
+  private static final long SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(600);
+
+  /// A finalized block that stays incomplete this long is fetched by its id.
+  private static final long BY_ID_NS = TimeUnit.SECONDS.toNanos(3);
+
+  private final BlockAssembler assembler;
+  private final SlotWindow window;
+
+  /// By the first slot of each run that is being probed.
+  private Map<Long, Long> probedSinceNs = Map.of();
+
+  private Map<BlockRef, Long> openSinceNs = Map.of();
+  private int backlogSize;
+  private long backlogChangedNs;
+
+  RepairPlanner(BlockAssembler assembler, SlotWindow window) {
+    this.assembler = assembler;
+    this.window = window;
+  }
+
+  private static final class Needs implements MissingSink {
+    private final List<RepairPlan.Need> list = new ArrayList<>();
+
+    @Override
+    public void missing(long slot, int index, boolean orLater) {
+      list.add(new RepairPlan.Need(slot, index, 1, 1, orLater));
+    }
+
+    @Override
+    public void missingSet(long slot, int fecSetIndex, int absent, int needed) {
+      list.add(new RepairPlan.Need(slot, fecSetIndex, absent, needed, false));
+    }
+
+    private void probe(long first, long last, long step) {
+      for (long slot = first; slot <= last; slot += step) {
+        missing(slot, 0, true);
+      }
+    }
+  }
+
+  RepairPlan plan(long nowNs) {
+    ChainProgress chain = window.chain();
+    long head = window.head();
+    var live = new Needs();
+    var backlog = new Needs();
+    int open = 0;
+    for (long slot : assembler.openSlots()) {
+      if (chain.isSettled(slot)) {
+        assembler.skip(slot);
+      } else if (slot < head - LIVE_SLOTS) {
+        open++;
+        assembler.missing(slot, nowNs, backlog);
+      } else if (slot <= head || window.isStalled()) {
+        assembler.missing(slot, slot < head - TURBINE_SLOTS ? nowNs : nowNs - TURBINE_NS, live);
+      }
+    }
+    if (backlog.list.size() != backlogSize) {
+      backlogSize = backlog.list.size();
+      backlogChangedNs = nowNs;
+    }
+    int limit = nowNs - backlogChangedNs >= SILENCE_NS ? MAX_OPEN_SLOTS : OPEN_SLOTS;
+    discover(chain, open < limit ? PROBES : 0, live, nowNs);
+    return new RepairPlan(
+        live.list,
+        backlog.list,
+        byId(chain, nowNs),
+        Math.max(0, chain.finalizedSlot() < 0 ? head - 1 : chain.finalizedSlot()));
+  }
+
+  /// Probes the runs of unseen slots that end in a block known to exist.
+  private void discover(ChainProgress chain, int budget, Needs probes, long nowNs) {
+    var ends = new TreeSet<>(assembler.unseenParents());
+    chain.holes().forEach(hole -> ends.add(hole.last().slot()));
+    Map<Long, Long> probed = new HashMap<>();
+    long left = budget;
+    boolean maySample = budget > 0;
+    long floor = chain.finalizedSlot() < 0 ? window.root() : chain.nextSlot() - 1;
+    for (long last : ends.headSet(window.head(), true)) {
+      long first = last + 1;
+      while (first - 1 > floor && !assembler.hasSeen(first - 1) && !chain.isSettled(first - 1)) {
+        first--;
+      }
+      floor = Math.max(floor, last);
+      if (first > last) {
+        continue;
+      }
+      long sinceNs = probedSinceNs.getOrDefault(first, nowNs);
+      long silences = (nowNs - sinceNs) / SILENCE_NS;
+      if (first >= window.head() - LIVE_SLOTS) {
+        probes.probe(first, last, 1);
+      } else if (silences > 0) {
+        probed.put(first, sinceNs);
+        if (budget > 0) {
+          probes.probe(first, last, Math.max(1, last - first));
+        }
+        if (maySample && last - first > 1) {
+          long step = Math.ceilDiv(last - first, PROBES);
+          probes.probe(first + 1 + silences % step, last - 1, step);
+          maySample = false;
+        }
+      } else if (left > 0) {
+        probed.put(first, sinceNs);
+        probes.probe(first, Math.min(last, first + left - 1), 1);
+        left -= last - first + 1;
+      }
+    }
+    probedSinceNs = probed;
+  }
+
+  /// Finalized blocks that requests by index cannot complete.
+  private List<BlockRef> byId(ChainProgress chain, long nowNs) {
+    List<BlockRef> blocks = new ArrayList<>();
+    Map<BlockRef, Long> open = new HashMap<>();
+    for (ChainProgress.Hole hole : chain.holes()) {
+      BlockRef block = hole.last();
+      if (assembler.hasSeen(block.slot()) && !assembler.hasFinished(block)) {
+        long sinceNs = openSinceNs.getOrDefault(block, nowNs);
+        open.put(block, sinceNs);
+        if (!assembler.canComplete(block.slot()) || nowNs - sinceNs >= BY_ID_NS) {
+          blocks.add(block);
+        }
+      }
+    }
+    openSinceNs = open;
+    return blocks;
+  }
+}
