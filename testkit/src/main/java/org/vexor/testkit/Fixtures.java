@@ -8,10 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// Captured data of live clusters and vectors of other implementations, which lie beside the
-/// repository and are not part of it. The folder is `-Dvexor.fixtures=DIR`, by default
-/// `../shared/fixtures`; a test that asks for a file that is not there is reported as skipped, with
-/// the reason.
+/// Captured data and test vectors. Those that this project generated are in `testkit/fixtures`.
+/// Those of other projects are not in the repository: `-Dvexor.fixtures=DIR` names their directory,
+/// and a test that needs a missing file is skipped with the reason.
 public final class Fixtures {
   private static final String PROPERTY = "vexor.fixtures";
 
@@ -19,6 +18,10 @@ public final class Fixtures {
 
   /// The path of a file below `solana/` of the fixtures; skips the calling test when there is none.
   public static Path solana(String name) {
+    Path committed = committed().resolve(name);
+    if (Files.exists(committed)) {
+      return committed;
+    }
     Path file = root().resolve("solana").resolve(name);
     assumeTrue(
         Files.exists(file),
@@ -36,12 +39,20 @@ public final class Fixtures {
     }
   }
 
-  /// Why tests on fixtures cannot run; empty when they can.
+  /// Why tests on external fixtures cannot run; empty when they can.
   public static Optional<String> missing() {
     Path folder = root().resolve("solana");
     return Files.isDirectory(folder)
         ? Optional.empty()
         : Optional.of("no fixtures in " + folder + "; to run this test: -D" + PROPERTY + "=DIR");
+  }
+
+  /// Tests run in their module's directory, or in the repository root.
+  private static Path committed() {
+    Path directory = Path.of("testkit", "fixtures");
+    return (Files.isDirectory(directory) ? directory : Path.of("..").resolve(directory))
+        .toAbsolutePath()
+        .normalize();
   }
 
   private static Path root() {

@@ -199,15 +199,15 @@ final class DecodeCommandTest {
   }
 
   @Test
-  void knownCrashersOfOtherParsersAreOneLine() throws IOException {
-    for (String name :
-        List.of(
-            "shred_parse-crash-83b.bin",
-            "two_entries_one_tx.bin",
-            "ping_message.bin",
-            "merkle_data_zero_proof.bin",
-            "legacy_single_signer_zero_ix.bin")) {
-      assertOneLineOfReason(Fixtures.solanaBytes("vexor/" + name), name);
+  void malformedShredsAndOtherPacketsGiveOneErrorLine() throws IOException {
+    // Lengths of a common header, a ping, a minimal transaction and a data shred.
+    for (int length : new int[] {83, 132, 134, 1203}) {
+      for (int variant : new int[] {0x00, 0x66, 0x80, 0x90, 0x96, 0xa5}) {
+        byte[] packet = new byte[length];
+        packet[0] = 4;
+        packet[64] = (byte) variant;
+        assertOneLineOfReason(packet, length + " bytes, variant " + variant);
+      }
     }
   }
 

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -20,7 +19,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
-import org.vexor.testkit.Fixtures;
 
 final class Ed25519Test {
   private static final List<Ed25519Provider> PROVIDERS =
@@ -50,17 +48,12 @@ final class Ed25519Test {
   }
 
   @Test
-  void acceptsWhatFiredancerAccepts() {
-    byte[] cases =
-        Fixtures.solanaBytes("firedancer/test_ed25519_signature_malleability_should_pass.bin");
-    byte[] message = "Zcash".getBytes(StandardCharsets.US_ASCII);
-    assertEquals(200 * 96, cases.length);
-    for (Ed25519Provider provider : PROVIDERS) {
-      Ed25519Verifier verifier = verifier(provider);
-      for (int at = 0; at < cases.length; at += 96) {
-        assertTrue(
-            verifier.verify(message, 0, message.length, cases, at, cases, at + 64),
-            provider.name() + " case " + at / 96);
+  void usesTheCofactorlessEquationForMixedOrderPoints() throws Exception {
+    for (boolean valid : new boolean[] {true, false}) {
+      for (SignedMessage signed : MixedOrderSignatures.generate(valid)) {
+        for (Ed25519Provider provider : PROVIDERS) {
+          assertEquals(valid, verifier(provider).verify(signed), provider.name());
+        }
       }
     }
   }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -12,7 +11,6 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.vexor.solana.crypto.lanes.EquationLanes;
-import org.vexor.testkit.Fixtures;
 
 /// Several at once must be judged as one by one by a library. Needs `--add-modules
 /// jdk.incubator.vector`; runs with as many lanes as the machine has.
@@ -62,15 +60,10 @@ final class SignatureLanesTest {
   }
 
   @Test
-  void acceptsWhatFiredancerAccepts() {
-    byte[] cases =
-        Fixtures.solanaBytes("firedancer/test_ed25519_signature_malleability_should_pass.bin");
-    byte[] message = "Zcash".getBytes(StandardCharsets.US_ASCII);
-    var batch = new ArrayList<SignedMessage>();
-    for (int at = 0; at < cases.length; at += 96) {
-      batch.add(new SignedMessage(message, 0, message.length, cases, at, cases, at + 64));
-    }
-    assertEquals(cases.length / 96, judge(batch));
+  void usesTheCofactorlessEquationForMixedOrderPoints() throws Exception {
+    List<SignedMessage> valid = MixedOrderSignatures.generate(true);
+    assertEquals(valid.size(), judge(valid));
+    assertEquals(0, judge(MixedOrderSignatures.generate(false)));
   }
 
   @Test

@@ -9,13 +9,17 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
+import org.vexor.solana.transaction.Message;
+import org.vexor.solana.transaction.Transaction;
+import org.vexor.solana.transaction.TransactionConfig;
 import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionView;
-import org.vexor.testkit.Fixtures;
 
 final class EntryBatchReaderTest {
   private static EntryRefusal walk(byte[] bytes) {
@@ -104,9 +108,26 @@ final class EntryBatchReaderTest {
     assertEquals(1, invalid);
   }
 
+  private static byte[] tickAndOneTransaction() {
+    var message =
+        new Message(
+            TransactionView.LEGACY,
+            1,
+            0,
+            0,
+            List.of(Pubkey.ZERO),
+            Hash.ZERO,
+            List.of(),
+            List.of(),
+            TransactionConfig.NONE);
+    var transaction = new Transaction(List.of(Signature.of(new byte[Signature.LENGTH])), message);
+    var chain = new EntryChain(Hash.ZERO);
+    return EntryBatches.serialize(List.of(chain.tick(5), chain.record(1, List.of(transaction))));
+  }
+
   @Test
   void refusesToHashMoreThanAllowed() {
-    byte[] batch = Fixtures.solanaBytes("vexor/two_entries_one_tx.bin");
+    byte[] batch = tickAndOneTransaction();
     PohVerifier poh = new PohVerifier(4);
     poh.start(Hash.ZERO);
     EntryBatchReader reader = new EntryBatchReader();
@@ -118,7 +139,7 @@ final class EntryBatchReaderTest {
 
   @Test
   void stepsOverTransactionsNobodyAskedForAndIgnoresPadding() {
-    byte[] batch = Fixtures.solanaBytes("vexor/two_entries_one_tx.bin");
+    byte[] batch = tickAndOneTransaction();
     byte[] padded = Arrays.copyOf(batch, batch.length + 500);
     EntryBatchReader reader = new EntryBatchReader();
     assertEquals(EntryRefusal.NONE, reader.wrap(padded, 0, padded.length));
@@ -135,7 +156,7 @@ final class EntryBatchReaderTest {
 
   @Test
   void refusesEveryTruncationByName() {
-    byte[] batch = Fixtures.solanaBytes("vexor/two_entries_one_tx.bin");
+    byte[] batch = tickAndOneTransaction();
     assertEquals(EntryRefusal.NONE, walk(batch));
     for (int length = 0; length < batch.length; length++) {
       assertNotEquals(EntryRefusal.NONE, walk(Arrays.copyOf(batch, length)), "length " + length);

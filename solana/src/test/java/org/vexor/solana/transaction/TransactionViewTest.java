@@ -71,14 +71,18 @@ final class TransactionViewTest {
 
   @Test
   void namesWhatIsWrong() {
-    byte[] bytes = Fixtures.solanaBytes("firedancer/transaction2.bin");
+    byte[] bytes = new byte[136];
+    bytes[0] = 1;
     bytes[65] = (byte) 0x82;
     assertEquals(TransactionRefusal.UNKNOWN_VERSION, parse(bytes));
     assertEquals(TransactionRefusal.LENGTH_NOT_CANONICAL, parse(new byte[] {(byte) 0x82, 0}));
     assertEquals(
         TransactionRefusal.LENGTH_TOO_LARGE,
         parse(new byte[] {(byte) 0xff, (byte) 0xff, (byte) 0x04, 0}));
-    byte[] minimal = Fixtures.solanaBytes("vexor/legacy_single_signer_zero_ix.bin");
+    byte[] minimal = new byte[134]; // legacy, no instructions
+    minimal[0] = 1; // signatures
+    minimal[65] = 1; // required signatures
+    minimal[68] = 1; // accounts
     assertEquals(TransactionRefusal.NONE, parse(minimal));
     TransactionView view = new TransactionView();
     minimal[65] = 2; // required signatures

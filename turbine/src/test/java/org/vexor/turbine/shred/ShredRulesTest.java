@@ -16,7 +16,6 @@ import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.vexor.testkit.Fixtures;
 import org.vexor.turbine.ShredFixtures;
 
 final class ShredRulesTest {
@@ -184,10 +183,11 @@ final class ShredRulesTest {
   }
 
   @Test
-  void takesTheCrashersOfOthers() {
-    byte[] cut = Fixtures.solanaBytes("vexor/shred_parse-crash-83b.bin");
+  void refusesABareHeaderAndAnEmptyMerkleProof() {
+    byte[] cut = Arrays.copyOf(live(DATA), 83);
     assertNotEquals(ShredRefusal.NONE, view.parse(cut, 0, cut.length));
-    byte[] zeroProof = Fixtures.solanaBytes("vexor/merkle_data_zero_proof.bin");
+    byte[] zeroProof = live(DATA);
+    zeroProof[64] = (byte) (DATA & 0xf0); // the low bits of the variant are the proof size
     ShredRefusal refusal = view.parse(zeroProof, 0, zeroProof.length);
     if (refusal == ShredRefusal.NONE) {
       refusal = new ShredFilter(view.version(), 0, Long.MAX_VALUE).check(view);
