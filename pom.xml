@@ -71,6 +71,7 @@
     <!-- What a library is called on a module path; each says its own. -->
     <module.name>org.vexor</module.name>
     <format.mode>check</format.mode>
+    <vexor.useJdk>Never</vexor.useJdk>
     <vexor.test.patience>5 m</vexor.test.patience>
     <vexor.fixtures>${maven.multiModuleProjectDirectory}/../shared/fixtures</vexor.fixtures>
   </properties>
@@ -452,7 +453,7 @@
             </goals>
             <configuration>
               <version>[25,)</version>
-              <useJdk>Never</useJdk>
+              <useJdk>${vexor.useJdk}</useJdk>
             </configuration>
           </execution>
         </executions>
@@ -534,6 +535,82 @@
                 <goals>
                   <goal>jar-no-fork</goal>
                 </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- -Dexec.skip skips all static analysis: the format check, lint, Error Prone and NullAway. The launcher and the package
+           build use it. If Maven runs on JDK 25, javac runs in its JVM. -->
+      <id>unchecked</id>
+      <activation>
+        <property>
+          <name>exec.skip</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <vexor.useJdk>IfMatch</vexor.useJdk>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <fork>false</fork>
+                <compilerArgs combine.self="override">
+                  <arg>--add-modules=jdk.incubator.vector</arg>
+                </compilerArgs>
+                <annotationProcessorPaths combine.self="override"/>
+                <!-- The plugin always creates this directory, which marks the module for the next profile. -->
+                <generatedSourcesDirectory>${project.build.directory}/generated-unchecked</generatedSourcesDirectory>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- Classes of an unchecked build look up to date, so the analysis would never see their sources. Delete them first. -->
+      <id>recheck</id>
+      <activation>
+        <property>
+          <name>exec.skip</name>
+          <value>!true</value>
+        </property>
+        <file>
+          <exists>${basedir}/target/generated-unchecked</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>delete-unchecked-classes</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}</directory>
+                      <includes>
+                        <include>classes/**</include>
+                        <include>test-classes/**</include>
+                        <include>generated-*/**</include>
+                      </includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
               </execution>
             </executions>
           </plugin>
