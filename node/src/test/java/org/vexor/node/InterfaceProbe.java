@@ -1,0 +1,229 @@
+package org.vexor.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.vexor.testkit.Fixtures;
+
+/// Runs `vexor` as a process and lists the names that users depend on, one per line.
+///
+/// To record a release, run [#main] with that release's jars on the class path, and remove the
+/// lines that depend on the host or on timing.
+final class InterfaceProbe {
+  private static final JsonMapper JSON = new JsonMapper();
+  private static final Pattern SUBCOMMAND =
+      Pattern.compile("__fish_seen_subcommand_from ([\\w-]+)");
+  private static final Pattern FLAG = Pattern.compile(" -([ls]) ([\\w-]+)");
+  private static final Pattern TABLE_OR_KEY = Pattern.compile("#?\\[+([\\w.]+)]+|#?(\\w+) = .*");
+  private static final Pattern LABEL = Pattern.compile("[{,](\\w+)=\"");
+
+  private final SortedSet<String> names = new TreeSet<>();
+  private final Path directory;
+
+  private InterfaceProbe(Path directory) {
+    this.directory = directory;
+  }
+
+  /// The argument is an empty directory that only its owner can access.
+  public static void main(String[] arguments) throws Exception {
+    observe(Path.of(arguments[0])).forEach(System.out::println);
+  }
+
+  static SortedSet<String> observe(Path directory) throws Exception {
+    var probe = new InterfaceProbe(directory);
+    probe.flags();
+    probe.configurationKeys();
+    probe.json("version", run("version", "--json"));
+    probe.json(
+        "decode",
+        run(
+            "shreds",
+            "decode",
+            "--json",
+            Fixtures.solana("alpenglow/certificates.shreds.gz").toString()));
+    probe.cluster();
+    probe.proxy();
+    return probe.names;
+  }
+
+  private void flags() throws Exception {
+    for (String line : run("completion", "fish")) {
+      String rule = line.split(" -d ", 2)[0];
+      String command =
+          String.join(
+              " ", SUBCOMMAND.matcher(rule).results().map(match -> match.group(1)).toList());
+      FLAG.matcher(rule)
+          .results()
+          .forEach(
+              flag ->
+                  names.add(
+                      "flag "
+                          + command
+                          + (flag.group(1).equals("l") ? " --" : " -")
+                          + flag.group(2)));
+    }
+  }
+
+  private void configurationKeys() throws Exception {
+    String table = "";
+    for (String line : run("config", "init", "-")) {
+      Matcher match = TABLE_OR_KEY.matcher(line);
+      if (!match.matches()) {
+        continue;
+      }
+      if (match.group(1) != null) {
+        table = match.group(1) + ".";
+      } else {
+        names.add("key " + table + match.group(2));
+      }
+    }
+  }
+
+  private void cluster() throws Exception {
+    int rpcPort = freePort();
+    try (var localnet =
+        start("localnet", "--json", "--nodes=2", "--tps=10", "--slot-ms=500", "--rpc=" + rpcPort)) {
+      String entrypoint = "--entrypoint=" + awaitField(localnet, "gossip_entrypoint");
+      node(entrypoint, "--rpc=" + awaitField(localnet, "http"));
+      json("spy", run("spy", entrypoint, "--json", "--until=2", "--seconds=60"));
+      metrics("localnet", rpcPort);
+      localnet.terminate();
+      json("localnet", localnet.out());
+    }
+  }
+
+  private void node(String entrypoint, String rpc) throws Exception {
+    int http = freePort();
+    int grpc = freePort();
+    String socket = "--status-socket=" + directory.resolve("node.sock");
+    String ledger = directory.resolve("ledger").toString();
+    try (var node =
+        start(
+            "run",
+            entrypoint,
+            rpc,
+            socket,
+            "--tvu-bind=127.0.0.1:0",
+            "--backend=udp",
+            "--events=-",
+            "--retransmit",
+            "--metrics=" + http,
+            "--grpc=" + grpc,
+            "--ledger=" + ledger)) {
+      node.await(
+          () -> node.out().stream().filter(line -> line.contains("\"total_stake\"")).count() >= 8);
+      try (var stream = start("stream", "http://127.0.0.1:" + grpc, "--json")) {
+        stream.await(() -> !stream.out().isEmpty());
+        json("stream", List.of(stream.out().getFirst()));
+      }
+      json("status", run("status", "--json", socket));
+      metrics("run", http);
+      node.terminate();
+      json("run", node.out().stream().filter(line -> line.startsWith("{")).toList());
+    }
+    json("ledger-info", run("ledger", "info", "--json", ledger));
+  }
+
+  private void proxy() throws Exception {
+    int http = freePort();
+    String socket = "--status-socket=" + directory.resolve("proxy.sock");
+    try (var proxy =
+        start(
+            "proxy",
+            "--json",
+            socket,
+            "--listen=127.0.0.1:0",
+            "--self-signed=" + directory,
+            "--metrics=" + http)) {
+      proxy.await(() -> !proxy.out().isEmpty() && Files.exists(directory.resolve("proxy.sock")));
+      json("proxy-status", run("status", "--json", socket));
+      metrics("proxy", http);
+      proxy.terminate();
+      json("proxy", proxy.out());
+    }
+  }
+
+  private void metrics(String command, int port) throws IOException {
+    var connection = URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openConnection();
+    connection.setReadTimeout(60_000);
+    try (InputStream in = connection.getInputStream()) {
+      for (String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList()) {
+        if (line.startsWith("# TYPE ")) {
+          names.add(line.replace("# TYPE", "metric " + command));
+        } else if (!line.startsWith("#")) {
+          LABEL
+              .matcher(line)
+              .results()
+              .forEach(
+                  label ->
+                      names.add(
+                          "metric %s %s{%s}"
+                              .formatted(
+                                  command, line.substring(0, line.indexOf('{')), label.group(1))));
+        }
+      }
+    }
+  }
+
+  private void json(String command, List<String> lines) throws IOException {
+    try (var documents =
+        JSON.readerFor(JsonNode.class).<JsonNode>readValues(String.join("\n", lines))) {
+      for (JsonNode document : documents.readAll()) {
+        fields("json " + command + " " + document.path("event").asText(), document);
+      }
+    }
+  }
+
+  private void fields(String path, JsonNode value) {
+    if (value.isObject()) {
+      value.forEachEntry(
+          (name, child) -> {
+            names.add(path + "." + name);
+            fields(path + "." + name, child);
+          });
+    } else {
+      value.forEach(element -> fields(path + "[]", element));
+    }
+  }
+
+  private static String awaitField(VexorProcess process, String field) throws IOException {
+    Predicate<String> hasField = line -> line.contains('"' + field + "\":");
+    process.await(() -> process.out().stream().anyMatch(hasField));
+    return JSON.readTree(process.out().stream().filter(hasField).findFirst().orElseThrow())
+        .path(field)
+        .asText();
+  }
+
+  private static VexorProcess start(String... arguments) throws IOException {
+    return VexorProcess.startWith(Map.of("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1"), arguments);
+  }
+
+  private static List<String> run(String... arguments) throws Exception {
+    try (var process = start(arguments)) {
+      assertEquals(0, process.awaitEnd(), () -> List.of(arguments) + ": " + process.err());
+      return process.out();
+    }
+  }
+
+  private static int freePort() throws IOException {
+    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return socket.getLocalPort();
+    }
+  }
+}
