@@ -23,7 +23,7 @@ public enum TransactionRefusal {
   TOO_FEW_ACCOUNTS,
   /// Every signer is read-only, so nobody can pay the fee.
   NO_WRITABLE_SIGNER,
-  /// More accounts than an index byte, or version 1's limit of 64, can name.
+  /// More accounts than an index byte, or version 1's limit of 96, can name.
   TOO_MANY_ACCOUNTS,
   /// More instructions than version 1's limit of 64.
   TOO_MANY_INSTRUCTIONS,

@@ -51,10 +51,10 @@ final class TransactionSanitizer {
     if (view.requiredSignatures() > TransactionView.V1_MAXIMUM_SIGNATURES) {
       return TransactionRefusal.SIGNATURE_COUNT;
     }
-    if (view.accountCount() > TransactionView.V1_MAXIMUM_ITEMS) {
+    if (view.accountCount() > TransactionView.V1_MAXIMUM_ACCOUNTS) {
       return TransactionRefusal.TOO_MANY_ACCOUNTS;
     }
-    if (view.instructionCount() > TransactionView.V1_MAXIMUM_ITEMS) {
+    if (view.instructionCount() > TransactionView.V1_MAXIMUM_INSTRUCTIONS) {
       return TransactionRefusal.TOO_MANY_INSTRUCTIONS;
     }
     int mask = view.configMask();
@@ -84,7 +84,7 @@ final class TransactionSanitizer {
     byte[] bytes = view.bytes();
     for (int i = 1;
         i < view.accountCount();
-        i++) { // at most 37 keys fit 1232 bytes, 64 in version 1
+        i++) { // at most 37 keys fit 1232 bytes, 96 in version 1
       int key = view.accountOffset(i);
       for (int j = 0; j < i; j++) {
         int other = view.accountOffset(j);

@@ -11,6 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
+import org.vexor.solana.crypto.Keypair;
 import org.vexor.testkit.Fixtures;
 
 final class TransactionTest {
@@ -244,6 +246,30 @@ final class TransactionTest {
             List.of(instruction),
             List.of(),
             TransactionConfig.NONE);
+    return new Transaction(List.of(Signature.of(new byte[64])), message).sanitize();
+  }
+
+  @Test
+  void version1AllowsUpTo96Accounts() {
+    assertEquals(TransactionRefusal.NONE, sanitizeV1(96));
+    assertEquals(TransactionRefusal.TOO_MANY_ACCOUNTS, sanitizeV1(97));
+  }
+
+  private static TransactionRefusal sanitizeV1(int accounts) {
+    List<AccountMeta> others =
+        Stream.generate(() -> AccountMeta.writable(Keypair.generate().publicKey()))
+            .limit(accounts - 2L)
+            .toList();
+    Message message =
+        new MessageBuilder(Keypair.generate().publicKey())
+            .add(new Instruction(Pubkey.ZERO, others, Octets.of(new byte[0])))
+            .buildV1(
+                BLOCKHASH,
+                TransactionConfig.of(
+                    OptionalLong.empty(),
+                    OptionalInt.empty(),
+                    OptionalInt.empty(),
+                    OptionalInt.empty()));
     return new Transaction(List.of(Signature.of(new byte[64])), message).sanitize();
   }
 }
