@@ -11,7 +11,7 @@ import java.util.List;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.bls.BlsPublicKey;
 
-/// Reads rank maps: the answer of RPC getRankMap, with its envelopes or without.
+/// Reads rank maps: the answer of RPC getVatActiveSetRankMap, with its envelopes or without.
 public final class RankMapJson {
   private static final JsonMapper MAPPER = JsonMapper.builder().build();
 

@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.List;
 import java.util.Optional;
 import org.vexor.solana.Pubkey;
+import org.vexor.solana.cluster.AddressSpace;
 
 /// A node as getClusterNodes lists it; what it does not say, or says as no address, is empty.
 public record ClusterNode(
@@ -28,6 +30,26 @@ public record ClusterNode(
             address(node.path("gossip")),
             address(node.path("tpuQuic")),
             address(node.path("tpuVote"))));
+  }
+
+  /// Removes private addresses if the cluster is public, that is, if most gossip addresses are.
+  static List<ClusterNode> withoutPrivateAddresses(List<ClusterNode> nodes) {
+    long global = nodes.stream().filter(node -> global(node.gossip).isPresent()).count();
+    return 2 * global <= nodes.size()
+        ? List.copyOf(nodes)
+        : nodes.stream()
+            .map(
+                node ->
+                    new ClusterNode(
+                        node.identity,
+                        global(node.gossip),
+                        global(node.tpuQuic),
+                        global(node.tpuVote)))
+            .toList();
+  }
+
+  private static Optional<InetSocketAddress> global(Optional<InetSocketAddress> socket) {
+    return socket.filter(address -> AddressSpace.GLOBAL.contains(address.getAddress()));
   }
 
   private static Optional<InetSocketAddress> address(JsonNode node) {

@@ -214,7 +214,8 @@ public final class ClusterRpc {
         : Optional.of(Hash.of(data, NONCE_AT));
   }
 
-  /// The nodes that the node's gossip knows; entries without a key are left out.
+  /// The nodes that the node's gossip knows; entries without a key are left out, and so are private
+  /// addresses if most nodes have a public one.
   public List<ClusterNode> clusterNodes() throws RpcException {
     return client.ask(
         "getClusterNodes",
@@ -224,7 +225,7 @@ public final class ClusterRpc {
           }
           List<ClusterNode> nodes = new ArrayList<>();
           answer.forEach(node -> ClusterNode.read(node).ifPresent(nodes::add));
-          return List.copyOf(nodes);
+          return ClusterNode.withoutPrivateAddresses(nodes);
         });
   }
 

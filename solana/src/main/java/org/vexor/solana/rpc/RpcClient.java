@@ -9,6 +9,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -34,7 +35,7 @@ public final class RpcClient implements AutoCloseable {
   /// Errors at which another node may know more: the method is not served there, the node is behind
   /// or starting, it keeps no history (agave rpc-client-api/src/custom_error.rs).
   private static final Set<Integer> ANOTHER_MAY =
-      Set.of(RpcException.METHOD_NOT_FOUND, NODE_BEHIND, -32011);
+      Set.of(RpcException.METHOD_NOT_FOUND, NODE_BEHIND, -32011, RpcException.WRONG_CLUSTER);
 
   private final List<RpcEndpoint> endpoints;
   private final HttpClient http;
@@ -56,20 +57,26 @@ public final class RpcClient implements AutoCloseable {
   }
 
   /// @param urls at least one, the best first
-  /// @param timeout of each question to each, connecting included
+  /// @param timeout for a whole call to one URL, from connecting to the last byte
   public RpcClient(List<RpcUrl> urls, Duration timeout) {
-    if (urls.isEmpty()) {
-      throw new IllegalArgumentException("a client needs the address of a node");
-    }
+    this(new RpcClients(urls, timeout, Optional.empty(), InstantSource.system()), false);
+  }
+
+  RpcClient(RpcClients shared, boolean hasPriority) {
+    Duration timeout = shared.timeout();
     patience = PATIENCE;
     mapper = new JsonMapper();
     ids = new AtomicLong();
     http =
-        HttpClients.builder(urls.stream().anyMatch(RpcUrl::isEncrypted))
+        HttpClients.builder(
+                shared.targets().stream().anyMatch(target -> target.url().isEncrypted()))
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(timeout)
             .build();
-    endpoints = urls.stream().map(url -> new RpcEndpoint(url, timeout, http, mapper)).toList();
+    endpoints =
+        shared.targets().stream()
+            .map(target -> new RpcEndpoint(target, hasPriority, timeout, http, mapper))
+            .toList();
   }
 
   private RpcClient(RpcClient like, Duration patience) {
@@ -164,7 +171,7 @@ public final class RpcClient implements AutoCloseable {
       } catch (RpcException e) {
         boolean isAnswer = e.code() != RpcException.NO_ANSWER;
         endpoint.answered(
-            isAnswer ? Optional.empty() : Optional.of(String.valueOf(e.getMessage())));
+            isAnswer && e.code() != RpcException.WRONG_CLUSTER ? Optional.empty() : Optional.of(e));
         if (isAnswer && !ANOTHER_MAY.contains(e.code())) {
           throw e;
         }
@@ -190,6 +197,12 @@ public final class RpcClient implements AutoCloseable {
         : endpoints.stream().sorted(Comparator.comparing(RpcEndpoint::isDown)).toList();
   }
 
+  /// How far the local clock is ahead of the RPC node's (negative: behind), by the `Date` header of
+  /// its latest response; accurate to about a second. Empty if there was no such header.
+  public Optional<Duration> clockOffset() {
+    return inOrder().getFirst().clockOffset();
+  }
+
   /// Which of the nodes do not answer, and why.
   public List<String> troubles() {
     return endpoints.stream().flatMap(endpoint -> endpoint.trouble().stream()).toList();
@@ -205,7 +218,7 @@ public final class RpcClient implements AutoCloseable {
     try {
       return reader.read(result);
     } catch (IllegalArgumentException | ArithmeticException e) {
-      String text = result.toString();
+      String text = of.url().redact(result.toString());
       throw new RpcException(
           "%s of %s: an answer of another form: %s"
               .formatted(method, of.url(), text.substring(0, Math.min(200, text.length()))),

@@ -7,15 +7,24 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// One address of a node: a question, its answer, and for how long not to ask again. Any thread.
+/// One RPC URL: sends a request, classifies the response, and tracks health. Thread-safe.
 final class RpcEndpoint {
   private static final int OK = 200;
   private static final int PROXY_LOGIN = 407;
@@ -33,16 +42,35 @@ final class RpcEndpoint {
 
   private static final long DOWN_NS = Duration.ofSeconds(10).toNanos();
 
+  /// Longer, because each attempt on a stalled node costs a whole timeout.
+  private static final long DOWN_AFTER_TIMEOUT_NS = Duration.ofMinutes(1).toNanos();
+
+  /// Lets the HTTP client's own, more specific timeouts fire first.
+  private static final long GRACE_MS = 100;
+
+  private static final String GENESIS_REQUEST =
+      "{\"jsonrpc\":\"2.0\",\"id\":0,\"method\":\"getGenesisHash\",\"params\":[]}";
+
+  private final RpcClients.Target target;
+  private final boolean hasPriority;
   private final RpcUrl url;
   private final Duration timeout;
   private final HttpClient http;
   private final JsonMapper mapper;
-  private volatile long notBeforeNs = System.nanoTime();
-  private volatile long downUntilNs = notBeforeNs;
+  private volatile boolean isGenesisVerified;
+  private volatile Optional<Duration> clockOffset = Optional.empty();
+  private volatile long downUntilNs = System.nanoTime();
   private volatile Optional<String> trouble = Optional.empty();
 
-  RpcEndpoint(RpcUrl url, Duration timeout, HttpClient http, JsonMapper mapper) {
-    this.url = url;
+  RpcEndpoint(
+      RpcClients.Target target,
+      boolean hasPriority,
+      Duration timeout,
+      HttpClient http,
+      JsonMapper mapper) {
+    this.target = target;
+    this.hasPriority = hasPriority;
+    this.url = target.url();
     this.timeout = timeout;
     this.http = http;
     this.mapper = mapper;
@@ -52,9 +80,8 @@ final class RpcEndpoint {
     return url;
   }
 
-  /// For how long the node wants to be left alone.
-  Duration pause() {
-    return Duration.ofNanos(Math.max(0, notBeforeNs - System.nanoTime()));
+  Optional<Duration> clockOffset() {
+    return clockOffset;
   }
 
   /// Whether it did not answer a short while ago, so that others are asked first.
@@ -68,15 +95,47 @@ final class RpcEndpoint {
   }
 
   /// It gave an answer, or did not.
-  void answered(Optional<String> failure) {
-    trouble = failure;
-    downUntilNs = System.nanoTime() + (failure.isPresent() ? DOWN_NS : 0);
+  void answered(Optional<RpcException> failure) {
+    trouble = failure.map(e -> String.valueOf(e.getMessage()));
+    downUntilNs =
+        System.nanoTime()
+            + failure
+                .map(
+                    e ->
+                        e.getCause() instanceof HttpTimeoutException
+                            ? DOWN_AFTER_TIMEOUT_NS
+                            : DOWN_NS)
+                .orElse(0L);
   }
 
   JsonNode ask(String method, String request) throws RpcException {
-    Duration pause = pause();
+    if (!isGenesisVerified && target.genesis().isPresent()) {
+      String actual = post("getGenesisHash", GENESIS_REQUEST).asText("");
+      if (actual.isEmpty()) {
+        throw unanswered("getGenesisHash", "the result is not a hash", null);
+      }
+      if (!actual.equals(target.genesis().get().toString())) {
+        throw new RpcException(
+            "%s serves another cluster: its genesis hash is %s, expected %s"
+                .formatted(url, start(actual), target.genesis().get()),
+            RpcException.WRONG_CLUSTER);
+      }
+      isGenesisVerified = true;
+    }
+    return post(method, request);
+  }
+
+  private JsonNode post(String method, String request) throws RpcException {
+    Duration pause = target.limiter().remainingPause();
     if (!pause.isZero()) {
       throw tooMany(method, pause);
+    }
+    Duration wait = target.limiter().tryAcquire(method, hasPriority);
+    if (!wait.isZero()) {
+      throw new RpcException(
+          "%s of %s: deferred to stay within the public endpoint's rate limit"
+              .formatted(method, url),
+          wait);
     }
     HttpRequest.Builder post =
         HttpRequest.newBuilder(url.uri())
@@ -86,9 +145,9 @@ final class RpcEndpoint {
     url.authorization().ifPresent(user -> post.header("Authorization", user));
     try {
       ProxyLogin.on(url.uri()).ifPresent(login -> post.header(ProxyLogin.HEADER, login));
-      var body =
-          HttpResponse.BodyHandlers.limiting(HttpResponse.BodyHandlers.ofString(), MOST_BYTES);
-      return result(method, http.send(post.build(), body));
+      HttpResponse<String> response = exchange(post.build());
+      target.limiter().received(response.body().length());
+      return result(method, response);
     } catch (RpcException e) {
       throw e;
     } catch (IOException e) {
@@ -99,6 +158,45 @@ final class RpcEndpoint {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw unanswered(method, "interrupted", e);
+    }
+  }
+
+  /// The timeout of an [HttpRequest] ends with the response headers; this one covers the body too.
+  private HttpResponse<String> exchange(HttpRequest request)
+      throws IOException, InterruptedException {
+    var body = HttpResponse.BodyHandlers.limiting(HttpResponse.BodyHandlers.ofString(), MOST_BYTES);
+    Future<HttpResponse<String>> response =
+        http.sendAsync(
+            request,
+            head -> {
+              // The header is truncated to seconds: assume the middle of that second.
+              clockOffset =
+                  date(head.headers(), "Date")
+                      .map(
+                          date -> Duration.between(date.plusMillis(500), target.clock().instant()));
+              return body.apply(head);
+            });
+    try {
+      return response.get(timeout.toMillis() + GRACE_MS, TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      var expired = new HttpTimeoutException("incomplete response");
+      expired.initCause(e);
+      throw expired;
+    } catch (ExecutionException e) {
+      Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+      throw cause instanceof IOException failure ? failure : new IOException(cause.getMessage(), e);
+    } finally {
+      response.cancel(true); // closes the connection unless the response is complete
+    }
+  }
+
+  private static Optional<Instant> date(HttpHeaders headers, String name) {
+    try {
+      return headers
+          .firstValue(name)
+          .map(text -> DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from));
+    } catch (DateTimeParseException _) {
+      return Optional.empty(); // an invalid date counts as absent
     }
   }
 
@@ -153,7 +251,7 @@ final class RpcEndpoint {
 
   private RpcException leftAlone(String method, Duration pause) {
     Duration held = pause.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : pause;
-    notBeforeNs = System.nanoTime() + held.toNanos();
+    target.limiter().pause(held);
     return tooMany(method, held);
   }
 
@@ -164,23 +262,37 @@ final class RpcEndpoint {
         pause);
   }
 
-  /// Seconds; a date, which is allowed too (RFC 9110 §10.2.3), no node sends.
-  private static Optional<Duration> header(HttpResponse<?> response) {
+  /// `Retry-After`, in seconds or as a date (RFC 9110 §10.2.3).
+  private Optional<Duration> header(HttpResponse<?> response) {
     return response
         .headers()
         .firstValue("Retry-After")
         .filter(text -> text.matches("[0-9]{1,6}"))
-        .map(text -> Duration.ofSeconds(Math.max(1, Long.parseLong(text))));
+        .map(Long::parseLong)
+        .or(
+            () ->
+                date(response.headers(), "Retry-After")
+                    .map(
+                        until ->
+                            Duration.between(
+                                    date(response.headers(), "Date")
+                                        .orElseGet(target.clock()::instant),
+                                    until)
+                                .toSeconds()))
+        .map(seconds -> Duration.ofSeconds(Math.max(1, seconds)));
   }
 
-  private static String start(String text) {
+  private String start(String quoted) {
+    String text = url.redact(quoted);
     return text.length() <= LONGEST_TEXT ? text : text.substring(0, LONGEST_TEXT) + "...";
   }
 
   /// HttpClient leaves the message of most failures empty.
   private String reason(IOException e) {
-    if (e.getCause() instanceof UnresolvedAddressException) {
-      return "no such host";
+    for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+      if (cause instanceof UnresolvedAddressException) {
+        return "no such host";
+      }
     }
     return switch (e) {
       case HttpConnectTimeoutException _ -> "no connection within " + timeout.toSeconds() + " s";

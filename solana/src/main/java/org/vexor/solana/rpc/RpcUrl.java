@@ -3,10 +3,13 @@ package org.vexor.solana.rpc;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -24,6 +27,7 @@ public final class RpcUrl {
   /// Names in paths are shorter (`v2`, `solana-mainnet`), keys are not.
   private static final int SHORTEST_KEY = 16;
 
+  private static final int MIN_SECRET_LENGTH = 4;
   private static final String HIDDEN = "...";
 
   private final URI uri;
@@ -85,6 +89,40 @@ public final class RpcUrl {
   /// Where to ask, keys included, without user and password.
   public URI uri() {
     return uri;
+  }
+
+  /// Whether this is one of Solana's rate-limited public endpoints.
+  boolean isPublicEndpoint() {
+    return String.valueOf(uri.getHost())
+        .toLowerCase(Locale.ROOT)
+        .matches("api\\.[a-z-]+\\.solana\\.com");
+  }
+
+  /// Removes this URL's secrets from a server's text, which may quote the request.
+  String redact(String text) {
+    List<String> secrets = new ArrayList<>();
+    for (String path : Arrays.asList(uri.getRawPath(), uri.getPath())) {
+      Arrays.stream(Objects.toString(path, "").split("/", -1))
+          .filter(RpcUrl::isKey)
+          .forEach(secrets::add);
+    }
+    for (String query : Arrays.asList(uri.getRawQuery(), uri.getQuery())) {
+      for (String part : Objects.toString(query, "").split("&", -1)) {
+        secrets.add(part.substring(part.indexOf('=') + 1));
+      }
+    }
+    if (authorization.isPresent()) {
+      String token = authorization.get().substring("Basic ".length());
+      secrets.add(token);
+      secrets.addAll(
+          List.of(
+              new String(Base64.getDecoder().decode(token), StandardCharsets.UTF_8).split(":", 2)));
+    }
+    String redacted = text;
+    for (String secret : secrets) {
+      redacted = secret.length() < MIN_SECRET_LENGTH ? redacted : redacted.replace(secret, HIDDEN);
+    }
+    return redacted;
   }
 
   /// Whether it is asked by TLS.

@@ -1,0 +1,80 @@
+package org.vexor.solana.rpc;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/// Decides when an RPC endpoint may be called: not during a `Retry-After` pause and, for Solana's
+/// public endpoints, only within their limits per IP address (solana.com/docs/references/clusters).
+/// Thread-safe.
+final class RateLimiter {
+  private static final long CALL_WINDOW_NS = TimeUnit.SECONDS.toNanos(10);
+  private static final int MAX_CALLS = 100;
+  private static final int MAX_CALLS_PER_METHOD = 40;
+  private static final long BYTE_WINDOW_NS = TimeUnit.SECONDS.toNanos(30);
+  private static final long MAX_BYTES = 100_000_000;
+
+  /// The share of each limit that ordinary callers may use.
+  private static final int ORDINARY_PERCENT = 80;
+
+  /// The same for priority callers; the rest is a margin for jitter.
+  private static final int PRIORITY_PERCENT = 95;
+
+  private record Call(long atNs, String method) {}
+
+  private record Response(long atNs, long bytes) {}
+
+  private final boolean isPublic;
+  private final LongSupplier clockNs;
+  private final ArrayDeque<Call> calls = new ArrayDeque<>();
+  private final ArrayDeque<Response> responses = new ArrayDeque<>();
+  private long pausedUntilNs;
+
+  RateLimiter(boolean isPublic, LongSupplier clockNs) {
+    this.isPublic = isPublic;
+    this.clockNs = clockNs;
+    pausedUntilNs = clockNs.getAsLong();
+  }
+
+  /// Pauses all calls, at the server's request.
+  synchronized void pause(Duration duration) {
+    if (duration.compareTo(remainingPause()) > 0) {
+      pausedUntilNs = clockNs.getAsLong() + duration.toNanos();
+    }
+  }
+
+  synchronized Duration remainingPause() {
+    return Duration.ofNanos(Math.max(0, pausedUntilNs - clockNs.getAsLong()));
+  }
+
+  /// Takes a permit and returns zero, or returns how long to wait before trying again.
+  synchronized Duration tryAcquire(String method, boolean hasPriority) {
+    if (!isPublic) {
+      return Duration.ZERO;
+    }
+    long nowNs = clockNs.getAsLong();
+    calls.removeIf(call -> nowNs - call.atNs() >= CALL_WINDOW_NS);
+    responses.removeIf(response -> nowNs - response.atNs() >= BYTE_WINDOW_NS);
+    int percent = hasPriority ? PRIORITY_PERCENT : ORDINARY_PERCENT;
+    List<Call> ofMethod = calls.stream().filter(call -> call.method().equals(method)).toList();
+    if (ofMethod.size() >= MAX_CALLS_PER_METHOD * percent / 100) {
+      return Duration.ofNanos(ofMethod.getFirst().atNs() + CALL_WINDOW_NS - nowNs);
+    }
+    if (calls.size() >= MAX_CALLS * percent / 100) {
+      return Duration.ofNanos(calls.getFirst().atNs() + CALL_WINDOW_NS - nowNs);
+    }
+    if (responses.stream().mapToLong(Response::bytes).sum() >= MAX_BYTES * percent / 100) {
+      return Duration.ofNanos(responses.getFirst().atNs() + BYTE_WINDOW_NS - nowNs);
+    }
+    calls.add(new Call(nowNs, method));
+    return Duration.ZERO;
+  }
+
+  synchronized void received(long bytes) {
+    if (isPublic) {
+      responses.add(new Response(clockNs.getAsLong(), bytes));
+    }
+  }
+}
