@@ -70,7 +70,8 @@ public final class Bootstrap {
         : new Outcome.Learned(address, versions.getFirst());
   }
 
-  private static List<IpEchoClient.Outcome> askAll(List<Endpoint> entrypoints, int timeoutMs) {
+  /// Queries all entrypoints in parallel; the outcomes are in their order.
+  public static List<IpEchoClient.Outcome> askAll(List<Endpoint> entrypoints, int timeoutMs) {
     var outcomes = new ArrayList<IpEchoClient.Outcome>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<IpEchoClient.Outcome>> asked =

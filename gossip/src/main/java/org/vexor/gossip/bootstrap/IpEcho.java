@@ -30,6 +30,18 @@ final class IpEcho {
     return request;
   }
 
+  /// A request for one datagram to each of up to [#PORTS] UDP ports.
+  static byte[] request(List<Integer> udpPorts) {
+    if (udpPorts.size() > PORTS) {
+      throw new IllegalArgumentException("an IP echo probes at most 4 ports, got " + udpPorts);
+    }
+    byte[] request = request();
+    var out = new WireWriter(request);
+    out.u32(0).u64(0);
+    udpPorts.forEach(out::u16);
+    return request;
+  }
+
   /// Ports that the one who asks wants to be tried.
   record Ports(List<Integer> tcp, List<Integer> udp) {}
 

@@ -3,6 +3,7 @@ package org.vexor.gossip.bootstrap;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.List;
 import java.util.Optional;
 import org.vexor.packet.Endpoint;
 
@@ -24,11 +25,16 @@ public final class IpEchoClient {
 
   /// Asks and waits, for at most `timeoutMs` to connect and as long for the answer.
   public static Outcome ask(Endpoint entrypoint, int timeoutMs) {
+    return ask(entrypoint, List.of(), timeoutMs);
+  }
+
+  /// Also has the entrypoint send one datagram to each of up to four UDP ports of this host.
+  public static Outcome ask(Endpoint entrypoint, List<Integer> udpPorts, int timeoutMs) {
     InetSocketAddress address = entrypoint.toSocketAddress();
     try (var socket = new Socket()) {
       socket.connect(address, timeoutMs);
       socket.setSoTimeout(timeoutMs);
-      socket.getOutputStream().write(IpEcho.request());
+      socket.getOutputStream().write(IpEcho.request(udpPorts));
       socket.getOutputStream().flush();
       // An answer may come in parts, and the server closes after it.
       byte[] response = socket.getInputStream().readNBytes(IpEcho.RESPONSE_BYTES);

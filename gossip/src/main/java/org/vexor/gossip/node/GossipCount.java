@@ -63,7 +63,9 @@ public enum GossipCount {
   /// Values in the pushes sent.
   SENT_PUSHED_VALUES,
   /// Messages that the port had no room for.
-  SEND_FULL;
+  SEND_FULL,
+  /// Not sent: the destination is a private address on a public cluster.
+  SEND_PRIVATE;
 
   /// The name in metrics.
   public String text() {

@@ -58,7 +58,7 @@ public final class GossipNode implements AutoCloseable {
   private final MpscAtomicArrayQueue<LongFunction<List<CrdsData>>> published =
       new MpscAtomicArrayQueue<>(MAXIMUM_PUBLISHED);
   private final Hearing hearing;
-  private CrdsValue self;
+  private final Destinations destinations;
   private volatile Stakes newStakes = Stakes.NONE;
   private volatile boolean isTower = true;
   private volatile Map<SocketKey, Endpoint> sockets;
@@ -95,7 +95,8 @@ public final class GossipNode implements AutoCloseable {
     this.port = engine.open(portOptions, intake);
     this.options = wanted.bound(port.localEndpoint().port());
     this.sockets = options.sockets();
-    var outbox = new Outbox(port, signer, counters);
+    this.destinations = new Destinations(options);
+    var outbox = new Outbox(port, signer, counters, destinations);
     var pings = new PingCache(options.pingCapacity(), random);
     var shared =
         new Shared(
@@ -115,7 +116,7 @@ public final class GossipNode implements AutoCloseable {
     pullBudget.refill(0, nowMs);
     this.timers = new GossipTimers(nowMs, rounds::phase);
     hearing.onTaken(rounds::news, counters);
-    this.self = introduce(nowMs);
+    introduce(nowMs);
   }
 
   /// Moves datagrams, acts on what was verified, and does what is due. Bounded, never blocks.
@@ -143,12 +144,13 @@ public final class GossipNode implements AutoCloseable {
   private int onTime(long nowMs) {
     int due = 0;
     if (timers.isRefreshDue(nowMs)) {
-      self = introduce(nowMs);
+      introduce(nowMs);
       rounds.refresh();
       due++;
     }
     if (timers.isPullDue(nowMs)) {
-      rounds.pull(self, nowMs);
+      // Peers reject a stale caller, and withhold values newer than its wallclock.
+      rounds.pull(contactInfo(nowMs), destinations.entrypoints(), nowMs);
       peerCount = rounds.peerCount();
       due++;
     }
@@ -168,19 +170,31 @@ public final class GossipNode implements AutoCloseable {
   }
 
   /// Signs our contact info anew and puts it among the news.
-  private CrdsValue introduce(long nowMs) {
-    CrdsValue value =
-        CrdsValue.sign(
-            ContactInfo.of(
-                signer.publicKey(),
-                nowMs,
-                options.outsetUs(),
-                options.shredVersion(),
-                options.version(),
-                sockets),
-            signer);
-    table.insertOwn(value, nowMs);
-    return value;
+  private void introduce(long nowMs) {
+    table.insertOwn(contactInfo(nowMs), nowMs);
+  }
+
+  private CrdsValue contactInfo(long nowMs) {
+    return CrdsValue.sign(
+        ContactInfo.of(
+            signer.publicKey(),
+            nowMs,
+            options.outsetUs(),
+            options.shredVersion(),
+            options.version(),
+            sockets),
+        signer);
+  }
+
+  /// Replaces the entrypoints, after their names were resolved again. Thread-safe.
+  public void entrypoints(List<Endpoint> resolved) {
+    destinations.entrypoints(resolved);
+  }
+
+  /// Whether packets may be sent to an advertised address: on a public cluster, not to a private
+  /// one. Thread-safe.
+  public boolean mayContact(Endpoint address) {
+    return destinations.allows(address);
   }
 
   /// Where others reach what we serve, from now on; they are told at once. Any thread.
@@ -190,7 +204,7 @@ public final class GossipNode implements AutoCloseable {
     sockets = Map.copyOf(changed);
     return publish(
         nowMs -> {
-          self = introduce(nowMs);
+          introduce(nowMs);
           return List.of();
         });
   }
@@ -275,7 +289,9 @@ public final class GossipNode implements AutoCloseable {
         entry -> {
           if (entry.value().data() instanceof ContactInfo info
               && !info.owner().equals(signer.publicKey())
-              && info.socket(SocketKey.GOSSIP).filter(options.entrypoints()::contains).isEmpty()) {
+              && info.socket(SocketKey.GOSSIP)
+                  .filter(destinations.entrypoints()::contains)
+                  .isEmpty()) {
             values.add(entry.value());
           }
         });

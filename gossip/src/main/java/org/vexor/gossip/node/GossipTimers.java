@@ -6,7 +6,7 @@ import java.util.function.LongUnaryOperator;
 final class GossipTimers {
   private static final long PUSH_MS = 100;
   private static final long PULL_MS = 500;
-  private static final long REFRESH_MS = 7_500;
+  static final long REFRESH_MS = 7_500;
   private static final long PURGE_MS = 1_000;
 
   private final Timer push;

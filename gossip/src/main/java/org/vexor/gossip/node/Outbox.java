@@ -17,11 +17,13 @@ import org.vexor.solana.codec.WireWriter;
 /// Writes messages into the port's frames.
 final class Outbox {
   private final PacketPort port;
+  private final Destinations destinations;
   private final GossipSigner signer;
   private final GossipCounters counters;
   private final WireWriter writer = new WireWriter();
 
-  Outbox(PacketPort port, GossipSigner signer, GossipCounters counters) {
+  Outbox(PacketPort port, GossipSigner signer, GossipCounters counters, Destinations destinations) {
+    this.destinations = destinations;
     this.port = port;
     this.signer = signer;
     this.counters = counters;
@@ -80,6 +82,10 @@ final class Outbox {
   }
 
   private void send(GossipMessage message, GossipCount count, Endpoint to) {
+    if (!destinations.allows(to)) {
+      counters.count(GossipCount.SEND_PRIVATE);
+      return;
+    }
     long offset = port.reserve(MessageReader.MAXIMUM_BYTES);
     if (offset == PacketPort.FULL) {
       port.flush();

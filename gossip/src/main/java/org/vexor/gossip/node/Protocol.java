@@ -100,7 +100,9 @@ final class Protocol {
       counters.count(GossipCount.CALLERS_UNVERIFIED);
       return;
     }
-    insert(request.caller(), Route.PULL_REQUEST, nowMs);
+    if (request.caller().data() instanceof ContactInfo info && isNews(info)) {
+      insert(request.caller(), Route.PULL_REQUEST, nowMs);
+    }
     table.touch(caller, nowMs);
     int budgetBytes = pullBudget.available(caller, nowMs);
     if (budgetBytes < MessageWriter.VALUES_BYTES) {
@@ -190,5 +192,17 @@ final class Protocol {
       PruneData data = PruneData.sign(signer, origins.subList(first, last), peer, nowMs);
       outbox.prune(new GossipMessage.Prune(data), to);
     }
+  }
+
+  /// Callers sign their contact info for each pull round. Storing each one would push it through
+  /// the cluster twice a second, so a new wallclock alone counts once per refresh period.
+  private boolean isNews(ContactInfo info) {
+    return table
+        .contact(info.owner())
+        .filter(
+            known ->
+                info.wallclockMs() - known.wallclockMs() <= GossipTimers.REFRESH_MS
+                    && known.at(info.wallclockMs()).equals(info))
+        .isEmpty();
   }
 }

@@ -86,11 +86,11 @@ final class Rounds {
   /// Asks for a part of what we lack: each filter goes to one peer, drawn by weight. Who knows
   /// nobody asks the entrypoints for everything; one that has not told us who it is is asked as
   /// long as it has not.
-  void pull(CrdsValue caller, long nowMs) {
+  void pull(CrdsValue caller, List<Endpoint> entrypoints, long nowMs) {
     contacts.retry(nowMs);
     peers = contacts.verified(nowMs);
     List<CrdsFilter> round = filters.round(caller.length());
-    for (Endpoint entrypoint : options.entrypoints()) {
+    for (Endpoint entrypoint : entrypoints) {
       boolean isMissing = table.ownerOfGossip(entrypoint).isEmpty();
       if (peers.isEmpty()) {
         round.forEach(filter -> request(filter, caller, entrypoint));
@@ -105,14 +105,14 @@ final class Rounds {
       }
     }
     keepUp();
-    introduce(caller, nowMs);
+    table.entry(caller.label()).ifPresent(own -> introduce(own.value(), entrypoints, nowMs));
   }
 
   /// Entrypoints hear from us at each refresh, whoever is in the active set: a newcomer that nobody
   /// knows is not pulled from, and in a large cluster its dozen peers may be slow to pass it on.
   /// When the first peers come into the active set, what we said at the start is said again.
-  private void introduce(CrdsValue self, long nowMs) {
-    for (Endpoint entrypoint : options.entrypoints()) {
+  private void introduce(CrdsValue self, List<Endpoint> entrypoints, long nowMs) {
+    for (Endpoint entrypoint : entrypoints) {
       boolean isVerified =
           table
               .ownerOfGossip(entrypoint)

@@ -62,6 +62,12 @@ final class AcceptRules {
   /// What others have of us from before we started is older than what we say; anything else is a
   /// second process.
   private static InsertOutcome own(CrdsValue value, @Nullable ContactInfo contact) {
+    if (value.data() instanceof ContactInfo info
+        && contact != null
+        && info.wallclockMs() > contact.wallclockMs()
+        && contact.at(info.wallclockMs()).equals(info)) {
+      return InsertOutcome.DUPLICATE; // the caller of one of our pull requests, which a peer stored
+    }
     return value.data() instanceof ContactInfo info
             && contact != null
             && Long.compareUnsigned(info.outsetUs(), contact.outsetUs()) > 0

@@ -79,21 +79,25 @@ final class TroubleTest {
     assertEquals(Optional.of(Endpoint.parse("10.7.7.7:9000")), gossipOf(cluster.member(1), 3));
   }
 
-  /// Its requests are refused, but its pushes are within 30 s, so it stays known.
+  /// Its requests and pushes are outside the 15 s window; peers keep its last contact info.
   @Test
   void aClockThatIsOffCostsAnswersButNotThePlace() {
     cluster.member(3).clockOffsetMs = 20_000;
     cluster.run(20_000);
     assertTrue(cluster.sum(GossipCount.CALLERS_REFUSED) > 10);
     assertEquals(NODES, cluster.complete());
-    long heardMs =
-        cluster.member(5).node.contacts().stream()
-            .filter(contact -> contact.info().owner().equals(key(3)))
-            .findFirst()
-            .orElseThrow()
-            .info()
-            .wallclockMs();
-    assertTrue(heardMs > cluster.nowMs(), "it is heard of, at a time to come");
+    assertFalse(
+        cluster.members().stream()
+            .flatMap(member -> member.node.contacts().stream())
+            .map(KnownContact::info)
+            .anyMatch(info -> info.owner().equals(key(3)) && info.wallclockMs() > cluster.nowMs()));
+  }
+
+  @Test
+  void pullsOfANodeWhoseClockIsTwelveSecondsBehindAreServed() {
+    cluster.member(3).clockOffsetMs = -12_000;
+    cluster.run(40_000);
+    assertEquals(0, cluster.sum(GossipCount.CALLERS_REFUSED));
   }
 
   @Test

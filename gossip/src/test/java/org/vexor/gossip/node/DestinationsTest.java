@@ -1,0 +1,55 @@
+package org.vexor.gossip.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.vexor.gossip.crds.SocketKey;
+import org.vexor.gossip.signature.GossipSigner;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.PacketEngine;
+import org.vexor.packet.PortOptions;
+import org.vexor.packet.memory.MemoryNetwork;
+import org.vexor.solana.Hash;
+import org.vexor.solana.crypto.Keypair;
+
+/// One node on an in-memory network.
+final class DestinationsTest {
+  private static final Endpoint PUBLIC = Endpoint.parse("192.0.2.1:8001");
+  private static final Endpoint PRIVATE = Endpoint.parse("10.0.0.1:8001");
+
+  private static Destinations joinedAt(Endpoint... entrypoints) {
+    return new Destinations(
+        GossipOptions.of(
+            1, Map.of(SocketKey.GOSSIP, Endpoint.loopback(1)), 0, List.of(entrypoints)));
+  }
+
+  @Test
+  void theEntrypointsDecideWhetherTheClusterIsPublic() {
+    assertTrue(joinedAt().allows(PRIVATE));
+    assertTrue(joinedAt(PRIVATE).allows(PRIVATE.withPort(1)));
+    assertTrue(joinedAt(PRIVATE, PUBLIC).allows(PRIVATE));
+    assertFalse(joinedAt(PRIVATE, PUBLIC).allows(PRIVATE.withPort(1)));
+  }
+
+  @Test
+  void packetsToPrivateAddressesAreDroppedAndCounted() {
+    try (PacketEngine engine = new MemoryNetwork(1, () -> 0).engine(EngineOptions.DEFAULT)) {
+      var counters = new GossipCounters();
+      var outbox =
+          new Outbox(
+              engine.open(PortOptions.bind(PUBLIC.withPort(1)), (_, _) -> {}),
+              GossipSigner.of(Keypair.generate()),
+              counters,
+              joinedAt(PUBLIC));
+      outbox.ping(Hash.ZERO, PRIVATE);
+      outbox.ping(Hash.ZERO, PUBLIC.withPort(2));
+      assertEquals(1, counters.get(GossipCount.SEND_PRIVATE));
+      assertEquals(1, counters.get(GossipCount.SENT_PINGS));
+    }
+  }
+}
