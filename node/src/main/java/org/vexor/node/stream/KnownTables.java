@@ -2,16 +2,21 @@ package org.vexor.node.stream;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.vexor.node.status.ComponentSource;
+import org.vexor.node.status.ComponentStatus;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.entry.EntryBatchReader;
@@ -20,24 +25,38 @@ import org.vexor.solana.transaction.LookupCursor;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.turbine.entries.EntryListener;
 
-/// The address tables by which transactions name accounts, as far as they are known: those that
-/// were made in blocks which came here, or all that an RPC node knows, from soon after the first
-/// use. Any thread.
-public final class KnownTables implements EntryListener, AutoCloseable {
-  /// Some 40 MB, if all are full.
-  private static final int MOST = 2048;
+/// Resolves the accounts that transactions load from address lookup tables. With an RPC node, a
+/// table is fetched after its first use; without, only tables created in received blocks are known.
+/// One thread delivers entries; everything else is thread-safe.
+public final class KnownTables implements EntryListener, ComponentSource, AutoCloseable {
+  /// The default cache size: 8,000 full tables, or 30,000 of 64 addresses.
+  public static final int DEFAULT_MIB = 64;
 
-  private static final int LONGEST = 256;
+  private static final int MAX_ADDRESSES = 256;
+  private static final int MAX_PENDING = 16_384;
 
-  /// What an RPC node answers at once.
-  private static final int MOST_ASKED = 100;
+  /// The limit of `getMultipleAccounts`.
+  private static final int MAX_BATCH = 100;
 
-  private static final long AGAIN_NS = TimeUnit.SECONDS.toNanos(5);
-  private static final long PAUSE_MS = 200;
+  private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(2);
 
-  private final Map<Pubkey, List<Pubkey>> tables = limited();
-  private final Map<Pubkey, Long> askedNs = limited();
-  private final LinkedBlockingQueue<Pubkey> wanted = new LinkedBlockingQueue<>(MOST);
+  /// 25 calls in 10 s; the public endpoints allow 40 per method.
+  private static final long PAUSE_MS = 400;
+
+  private static final byte[] EMPTY = {};
+
+  private final TableCache tables;
+  private final LongSupplier clockNs;
+
+  /// When tables were last requested, oldest first; entries expire after [#RETRY_NS].
+  private final Map<Pubkey, Long> requestedNs = new LinkedHashMap<>();
+
+  private final LinkedHashSet<Pubkey> pending = new LinkedHashSet<>();
+  private long resolved;
+  private long unresolved;
+  private long fetchFailures;
+  private long fetchesDropped;
+  private Optional<String> failure = Optional.empty();
   private final EntryBatchReader reader = new EntryBatchReader();
 
   /// Of slots that are still coming in, by the first shred of their batch.
@@ -67,35 +86,36 @@ public final class KnownTables implements EntryListener, AutoCloseable {
     }
   }
 
-  /// Learns from blocks alone.
+  /// Learns from blocks alone, with the default cache size.
   public KnownTables() {
-    asker = Optional.empty();
+    this(Optional.empty(), (long) DEFAULT_MIB << 20, System::nanoTime);
   }
 
-  /// Asks a node for what is wanted, on a thread of its own.
+  /// Fetches tables, with the default cache size.
   public KnownTables(Source source) {
+    this(Optional.of(source), (long) DEFAULT_MIB << 20, System::nanoTime);
+  }
+
+  /// @param source called on a dedicated thread; empty to learn from blocks alone
+  /// @param maxBytes the cache size
+  /// @param clockNs monotonic nanoseconds
+  public KnownTables(Optional<Source> source, long maxBytes, LongSupplier clockNs) {
+    this.tables = new TableCache(maxBytes);
+    this.clockNs = clockNs;
     asker =
-        Optional.of(Thread.ofPlatform().name("address-tables").daemon().start(() -> ask(source)));
+        source.map(
+            rpc -> Thread.ofPlatform().name("address-tables").daemon().unstarted(() -> fetch(rpc)));
+    asker.ifPresent(Thread::start);
   }
 
-  private static <T> Map<Pubkey, T> limited() {
-    return new LinkedHashMap<>(16, 0.75f, true) {
-      @Override
-      protected boolean removeEldestEntry(Map.Entry<Pubkey, T> eldest) {
-        return size() > MOST;
-      }
-    };
-  }
-
-  private void ask(Source source) {
+  private void fetch(Source source) {
     try {
       while (true) {
-        List<Pubkey> keys = new ArrayList<>(List.of(wanted.take()));
-        wanted.drainTo(keys, MOST_ASKED - 1);
+        List<Pubkey> keys = nextBatch();
         try {
-          source.tables(keys).forEach(this::put);
-        } catch (IOException e) {
-          // The node's own row tells of it; what is still wanted is asked for again.
+          fetched(source.tables(keys));
+        } catch (IOException | RuntimeException e) {
+          failed(keys, e);
         }
         Thread.sleep(PAUSE_MS);
       }
@@ -104,8 +124,67 @@ public final class KnownTables implements EntryListener, AutoCloseable {
     }
   }
 
-  private synchronized void put(AddressTable table) {
-    tables.put(table.key(), table.addresses());
+  private synchronized List<Pubkey> nextBatch() throws InterruptedException {
+    while (pending.isEmpty()) {
+      wait();
+    }
+    long nowNs = clockNs.getAsLong();
+    requestedNs.values().removeIf(thenNs -> nowNs - thenNs >= RETRY_NS);
+    List<Pubkey> keys = new ArrayList<>();
+    while (keys.size() < MAX_BATCH && !pending.isEmpty()) {
+      keys.add(pending.removeFirst());
+      requestedNs.put(keys.getLast(), nowNs);
+    }
+    return keys;
+  }
+
+  private synchronized void fetched(List<AddressTable> found) {
+    failure = Optional.empty();
+    for (AddressTable table : found) {
+      byte[] addresses = append(EMPTY, table.addresses());
+      byte[] known = tables.get(table.key());
+      // A prefix of what is known comes from an RPC node that lags.
+      if (known == null || Arrays.mismatch(known, addresses) != addresses.length) {
+        tables.put(table.key(), addresses);
+      }
+    }
+  }
+
+  private synchronized void failed(List<Pubkey> keys, Exception e) {
+    fetchFailures++;
+    failure = Optional.of(String.valueOf(e.getMessage()));
+    keys.forEach(this::enqueue);
+  }
+
+  private static byte[] append(byte[] table, List<Pubkey> added) {
+    int count = Math.min(added.size(), MAX_ADDRESSES - table.length / Pubkey.LENGTH);
+    byte[] longer = Arrays.copyOf(table, table.length + count * Pubkey.LENGTH);
+    for (int i = 0; i < count; i++) {
+      added.get(i).copyTo(longer, table.length + i * Pubkey.LENGTH);
+    }
+    return longer;
+  }
+
+  /// `resolved` and `unresolved` count a transaction once for each output that looks it up.
+  @Override
+  public synchronized List<ComponentStatus> status() {
+    Map<String, Number> figures = new LinkedHashMap<>();
+    figures.put("tables", tables.size());
+    figures.put("bytes", tables.bytes());
+    figures.put("evictions", tables.evictions());
+    figures.put("resolved", resolved);
+    figures.put("unresolved", unresolved);
+    figures.put("fetches_pending", pending.size());
+    figures.put("fetches_dropped", fetchesDropped);
+    figures.put("fetch_failures", fetchFailures);
+    return List.of(
+        new ComponentStatus(
+            "Lookup tables",
+            failure.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
+            failure.orElse("%,d cached, %,d evicted".formatted(tables.size(), tables.evictions())),
+            "%,d lookups resolved, %,d unresolved".formatted(resolved, unresolved),
+            failure.isEmpty() ? "" : "check the RPC node (--rpc)",
+            figures));
   }
 
   /// All accounts of a transaction that are known.
@@ -126,7 +205,7 @@ public final class KnownTables implements EntryListener, AutoCloseable {
     byte[] bytes = transaction.bytes();
     while (lookup.next()) {
       Pubkey key = Pubkey.of(bytes, lookup.tableOffset());
-      List<Pubkey> table = tables.getOrDefault(key, List.of());
+      byte[] table = Objects.requireNonNullElse(tables.get(key), EMPTY);
       int missing =
           look(table, bytes, lookup.writableOffset(), lookup.writableCount(), writable)
               + look(table, bytes, lookup.readonlyOffset(), lookup.readonlyCount(), readonly);
@@ -135,17 +214,21 @@ public final class KnownTables implements EntryListener, AutoCloseable {
         want(key);
       }
     }
+    if (isWhole) {
+      resolved++;
+    } else {
+      unresolved++;
+    }
     return new Loaded(writable, readonly, isWhole);
   }
 
   /// @return how many are not known
-  private static int look(
-      List<Pubkey> table, byte[] bytes, int offset, int count, List<Pubkey> found) {
+  private static int look(byte[] table, byte[] bytes, int offset, int count, List<Pubkey> found) {
     int missing = 0;
     for (int i = offset; i < offset + count; i++) {
       int index = bytes[i] & 0xff;
-      if (index < table.size()) {
-        found.add(table.get(index));
+      if (index < table.length / Pubkey.LENGTH) {
+        found.add(Pubkey.of(table, index * Pubkey.LENGTH));
       } else {
         missing++;
       }
@@ -154,10 +237,17 @@ public final class KnownTables implements EntryListener, AutoCloseable {
   }
 
   private void want(Pubkey key) {
-    long now = System.nanoTime();
-    if (asker.isPresent() && now - askedNs.getOrDefault(key, now - AGAIN_NS) >= AGAIN_NS) {
-      askedNs.put(key, now);
-      boolean _ = wanted.offer(key);
+    Long thenNs = requestedNs.get(key);
+    if (asker.isPresent() && (thenNs == null || clockNs.getAsLong() - thenNs >= RETRY_NS)) {
+      enqueue(key);
+    }
+  }
+
+  private synchronized void enqueue(Pubkey key) {
+    if (pending.size() >= MAX_PENDING && !pending.contains(key)) {
+      fetchesDropped++;
+    } else if (pending.add(key)) {
+      notifyAll();
     }
   }
 
@@ -175,17 +265,21 @@ public final class KnownTables implements EntryListener, AutoCloseable {
     }
   }
 
-  /// Where a node can be asked, what it says is better: the transaction may fail.
+  /// The transaction may fail, so with an RPC node a change only triggers a refresh. The cached
+  /// addresses stay valid meanwhile, since tables are append-only.
   private synchronized void change(TableChange change) {
-    if (asker.isPresent() || change.kind() == TableChange.Kind.GONE) {
+    byte[] known = tables.get(change.table());
+    if (asker.isPresent()) {
+      requestedNs.remove(change.table());
+      if (known != null && change.kind() == TableChange.Kind.LONGER) {
+        enqueue(change.table());
+      }
+    } else if (change.kind() == TableChange.Kind.GONE) {
       tables.remove(change.table());
-      askedNs.remove(change.table());
     } else if (change.kind() == TableChange.Kind.MADE) {
-      tables.put(change.table(), List.of());
-    } else if (tables.containsKey(change.table())) {
-      List<Pubkey> all = new ArrayList<>(tables.getOrDefault(change.table(), List.of()));
-      all.addAll(change.added());
-      tables.put(change.table(), List.copyOf(all.subList(0, Math.min(all.size(), LONGEST))));
+      tables.put(change.table(), known == null ? EMPTY : known);
+    } else if (known != null) {
+      tables.put(change.table(), append(known, change.added()));
     }
   }
 

@@ -2,11 +2,15 @@ package org.vexor.node.stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -108,6 +112,12 @@ final class KnownTablesTest {
         assertTrue(System.nanoTime() < lastNs);
         Thread.sleep(1);
       }
+      tell(tables, 5, 0, change(2, key(9)), change(4));
+      tables.finished(5, Optional.empty());
+      assertTrue(tables.accounts(transfer()).contains(TO), "kept across changes that may fail");
+      Map<String, Number> figures = tables.status().getFirst().figures();
+      assertEquals(2L, figures.get("resolved"));
+      assertNotEquals(0L, figures.get("unresolved"));
     }
   }
 
@@ -120,5 +130,18 @@ final class KnownTablesTest {
     assertEquals(Optional.of(CONTENT), AddressTable.ofAccount(TABLE, data));
     assertEquals(Optional.empty(), AddressTable.ofAccount(TABLE, new byte[56]));
     assertEquals(Optional.empty(), AddressTable.ofAccount(TABLE, new byte[9]));
+  }
+
+  @Test
+  void theCacheEvictsTheLeastRecentlyUsedBytes() {
+    var cache = new TableCache(2L * (64 + TableCache.OVERHEAD_BYTES));
+    cache.put(key(1), new byte[64]);
+    cache.put(key(2), new byte[32]);
+    cache.put(key(2), new byte[64]);
+    assertNotNull(cache.get(key(1)));
+    cache.put(key(3), new byte[32]);
+    assertNull(cache.get(key(2)));
+    assertEquals(1, cache.evictions());
+    assertEquals(96 + 2 * TableCache.OVERHEAD_BYTES, cache.bytes());
   }
 }
