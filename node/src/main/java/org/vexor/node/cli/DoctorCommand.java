@@ -1,13 +1,19 @@
 package org.vexor.node.cli;
 
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.node.config.ConfigException;
+import org.vexor.node.doctor.ClusterDoctor;
+import org.vexor.node.doctor.ClusterReport;
 import org.vexor.node.doctor.DiagnosisText;
 import org.vexor.node.doctor.ProxyDiagnosisJson;
 import org.vexor.node.doctor.ProxyDiagnosisText;
@@ -43,6 +49,9 @@ import picocli.CommandLine.Spec;
       "With --proxy instead: walk through every step to a MASQUE proxy and through it, over each HTTP"
           + " version (name, UDP, handshake, SETTINGS, tunnel, echo, path MTU), and tell which fails"
           + " and what mends it.",
+      "With --cluster, or --entrypoint and --rpc: join the cluster for up to a minute and check"
+          + " entrypoints, ports, clock, RPC methods, shreds, repair and a certificate. The output"
+          + " contains no secrets. Example: vexor doctor --cluster testnet",
       ""
     },
     mixinStandardHelpOptions = true,
@@ -50,7 +59,7 @@ import picocli.CommandLine.Spec;
       "",
       "Exit codes: 0 the best (the backend AF_XDP; with --proxy, the best HTTP version allowed) would"
           + " be used, 1 something better can be had (the output says how), 2 the command line is"
-          + " wrong."
+          + " wrong. For a cluster: 0 no problem found, 1 a check failed."
     })
 final class DoctorCommand implements Callable<Integer> {
   private static final int SOMETHING_BETTER = 1;
@@ -61,7 +70,7 @@ final class DoctorCommand implements Callable<Integer> {
       names = "--tvu-bind",
       paramLabel = "ADDR:PORT",
       defaultValue = "0.0.0.0:9004",
-      description = "choose for a port bound there (default ${DEFAULT-VALUE})")
+      description = "TVU address to examine (default ${DEFAULT-VALUE})")
   private String tvuBind = "";
 
   /// How it is printed.
@@ -118,12 +127,26 @@ final class DoctorCommand implements Callable<Integer> {
   @ArgGroup(exclusive = false, heading = "%nA MASQUE proxy instead of this host:%n")
   private @Nullable ProxyQuestion proxy;
 
+  @Mixin private ClusterAccessOptions cluster = new ClusterAccessOptions();
+
+  @Option(
+      names = "--cluster-timeout",
+      paramLabel = "SECONDS",
+      defaultValue = "60",
+      description =
+          "Maximum wait for shreds, a repair response and a certificate, in seconds"
+              + " (default ${DEFAULT-VALUE})")
+  private int clusterTimeout;
+
   @Spec private CommandSpec spec;
 
   DoctorCommand() {}
 
   @Override
   public Integer call() throws UserException, InterruptedException {
+    if (cluster.isGiven()) {
+      return examineCluster();
+    }
     if (proxy != null) {
       return examine(proxy);
     }
@@ -146,6 +169,45 @@ final class DoctorCommand implements Callable<Integer> {
     }
     out.flush();
     return diagnosis.isBest() ? 0 : SOMETHING_BETTER;
+  }
+
+  private int examineCluster() throws UserException, InterruptedException {
+    if (proxy != null || other != null || form.fixScript) {
+      throw new UserException(
+          "a cluster check cannot be combined with --proxy, --for or --fix-script");
+    }
+    if (!cluster.hasEntrypoints() || !cluster.hasRpc()) {
+      throw new UserException(
+          "a cluster check needs --cluster NAME, or both --entrypoint and --rpc");
+    }
+    if (clusterTimeout < 1) {
+      throw new UserException("--cluster-timeout " + clusterTimeout + ": must be at least 1 s");
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    ClusterReport report = form.json ? new ClusterReport(_ -> {}) : ClusterReport.printing(out);
+    var doctor =
+        new ClusterDoctor(
+            cluster.config(),
+            GossipNodeOptions.endpoint("--tvu-bind", tvuBind),
+            InstantSource.system(),
+            System::nanoTime,
+            report);
+    String version;
+    try {
+      version = BuildVersion.version();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    if (!form.json) {
+      out.println("vexor " + version + ": cluster check");
+      out.flush();
+    }
+    doctor.examine(Duration.ofSeconds(clusterTimeout));
+    if (form.json) {
+      out.println(report.json().put("version", version).toPrettyString());
+    }
+    out.flush();
+    return report.passed() ? 0 : 1;
   }
 
   private int examineFor(Other wanted) throws UserException {

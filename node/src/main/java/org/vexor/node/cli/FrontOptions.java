@@ -68,7 +68,8 @@ final class FrontOptions {
     }
     Membership joined = parts.membership().orElseThrow();
     EpochFollower follower = parts.setup().follower().orElseThrow();
-    feed.get().connect(() -> joined.node().contacts(), parts.receiver()::newestSlot);
+    feed.get()
+        .connect(() -> joined.node().contacts(), joined::mayContact, parts.receiver()::newestSlot);
     try {
       NodeFront front =
           NodeFront.open(

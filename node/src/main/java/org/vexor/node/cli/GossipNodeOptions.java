@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.vexor.node.cluster.Entrypoints;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.Mixin;
@@ -12,6 +13,8 @@ import picocli.CommandLine.Option;
 
 /// Who we are in gossip, and where.
 final class GossipNodeOptions {
+  private static final System.Logger LOG = System.getLogger(GossipNodeOptions.class.getName());
+
   @Mixin private final IdentityOption identity = new IdentityOption();
 
   @Option(
@@ -32,12 +35,30 @@ final class GossipNodeOptions {
     return Optional.ofNullable(contacts);
   }
 
+  /// The addresses of the entrypoints. A name that does not resolve is a warning if another does.
   static List<Endpoint> entrypoints(List<String> texts) throws UserException {
     var endpoints = new ArrayList<Endpoint>();
-    for (String text : texts) {
-      endpoints.add(endpoint("--entrypoint", text));
+    var failures = new ArrayList<UserException>();
+    for (String text : entrypointNames(texts).names()) {
+      try {
+        endpoints.add(endpoint("--entrypoint", text));
+      } catch (UserException e) {
+        failures.add(e);
+      }
     }
+    if (endpoints.isEmpty() && !failures.isEmpty()) {
+      throw failures.getFirst();
+    }
+    failures.forEach(e -> LOG.log(System.Logger.Level.WARNING, "{0}", e.getMessage()));
     return endpoints;
+  }
+
+  static Entrypoints entrypointNames(List<String> texts) throws UserException {
+    try {
+      return new Entrypoints(texts);
+    } catch (IllegalArgumentException e) {
+      throw new UserException("--entrypoint: " + e.getMessage(), e);
+    }
   }
 
   static Endpoint endpoint(String option, String text) throws UserException {

@@ -1,7 +1,6 @@
 package org.vexor.node.cli;
 
 import java.util.Optional;
-import org.vexor.gossip.crds.SocketKey;
 import org.vexor.node.cluster.Membership;
 import org.vexor.node.route.WayOut;
 import org.vexor.node.run.Retransmit;
@@ -20,15 +19,15 @@ final class RetransmitOptions {
   @Option(
       names = "--retransmit",
       description =
-          "pass shreds on to the nodes beneath this one in turbine's tree, as validators do; off by"
-              + " default, since it costs bandwidth: the more stake, the more")
+          "Retransmit shreds to this node's children in the turbine tree. Bandwidth grows with stake;"
+              + " an unstaked node on a public cluster has no children (default: off)")
   private boolean retransmit;
 
   @Option(
       names = "--retransmit-limit",
       paramLabel = "MBIT",
       defaultValue = "500",
-      description = "most that it sends, in Mbit/s (default ${DEFAULT-VALUE})")
+      description = "Retransmit rate limit in Mbit/s (default ${DEFAULT-VALUE})")
   private int mbit;
 
   private Optional<RetransmitQueue> queue = Optional.empty();
@@ -62,14 +61,13 @@ final class RetransmitOptions {
     if (queue.isEmpty() || membership.isEmpty() || leaders.isEmpty()) {
       return Optional.empty();
     }
-    Membership joined = membership.get();
-    Endpoint tvu = joined.sockets().getOrDefault(SocketKey.TVU, bound);
+
     var cluster =
         new Retransmit.Cluster(
             setup.join().orElseThrow().identity(),
-            tvu,
-            joined.node()::contacts,
-            setup.stakes(),
+            bound,
+            membership.get(),
+            setup.epochStakes(),
             leaders.get());
     try {
       return Optional.of(

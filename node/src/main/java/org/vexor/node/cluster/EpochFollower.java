@@ -46,6 +46,7 @@ public final class EpochFollower implements AutoCloseable {
       Thread.ofPlatform().name("vexor-epochs").daemon().unstarted(this::run);
   private long epochOfStakes = -1;
   private volatile boolean closed;
+  private volatile Optional<String> clockSkew = Optional.empty();
   private volatile long retainedSlot = Long.MAX_VALUE;
   private volatile long answeredNs;
   private volatile Map<Pubkey, Long> stakes = Map.of();
@@ -133,6 +134,7 @@ public final class EpochFollower implements AutoCloseable {
           source() + " reports the invalid slot " + slot, RpcException.NO_ANSWER);
     }
     answeredNs = clockNs.getAsLong();
+    checkClock();
     publish(slot);
     long epoch = epochs.epoch(slot);
     long oldest = oldestEpoch(slot);
@@ -160,6 +162,14 @@ public final class EpochFollower implements AutoCloseable {
     if (moreSchedules || moreSets) {
       wakeup.release();
     }
+  }
+
+  private void checkClock() {
+    Optional<String> skew = rpc.client().clockOffset().flatMap(ClockSkew::describe);
+    if (skew.isPresent() && clockSkew.isEmpty()) {
+      LOG.log(System.Logger.Level.WARNING, "{0}: {1}", skew.get(), ClockSkew.FIX);
+    }
+    clockSkew = skew;
   }
 
   private long oldestEpoch(long slot) {
@@ -206,6 +216,16 @@ public final class EpochFollower implements AutoCloseable {
   /// Whether the cluster runs Alpenglow and the RPC node has no method for validator sets.
   boolean lacksRankMethod() {
     return sets.isUnsupported() && terms.consensus() instanceof Consensus.Alpenglow;
+  }
+
+  /// Describes the offset of the local clock, if it is large enough to matter.
+  Optional<String> clockSkew() {
+    return clockSkew;
+  }
+
+  /// The latest failure of each RPC URL that is not in use because of it.
+  List<String> endpointFailures() {
+    return rpc.client().troubles();
   }
 
   /// Time since the RPC node last reported its slot.

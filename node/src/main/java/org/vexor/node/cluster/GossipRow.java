@@ -3,13 +3,15 @@ package org.vexor.node.cluster;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.vexor.gossip.node.GossipCounters;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.node.status.ComponentSource;
 import org.vexor.node.status.ComponentStatus;
 import org.vexor.node.status.ComponentStatus.State;
+import org.vexor.node.status.Hearing;
 
-/// The row of gossip: degraded while nobody is known.
+/// The status of gossip: degraded without peers, without traffic, or with a known fault.
 public final class GossipRow implements ComponentSource {
   private final Membership membership;
 
@@ -24,14 +26,19 @@ public final class GossipRow implements ComponentSource {
     State state = State.READY;
     String why = "port " + membership.node().port().localEndpoint();
     String action = "";
+    Optional<Hearing.Trouble> diagnosis = membership.diagnosis();
     if (!membership.isRunning()) {
       state = State.OFF;
       why = "it ended by a fault, which the log names";
       action = "start the node anew";
-    } else if (contacts.isEmpty()) {
+    } else if (diagnosis.isPresent()) {
       state = State.DEGRADED;
-      why += ", no entrypoint answered yet";
-      action = "see that UDP passes both ways between this port and the entrypoints";
+      why += ", " + diagnosis.get().why();
+      action = diagnosis.get().action();
+    } else if (contacts.isEmpty() || membership.isSilent()) {
+      state = State.DEGRADED;
+      why += contacts.isEmpty() ? ", no entrypoint answered yet" : ", no updates from any peer";
+      action = "check that UDP passes between this port and the entrypoints, and the system time";
     }
     String performance =
         "%d peers, %d of them with stake, %d that answer pings"

@@ -2,7 +2,9 @@ package org.vexor.node.cluster;
 
 import java.io.PrintWriter;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -16,6 +18,7 @@ import org.vexor.gossip.node.GossipNode;
 import org.vexor.gossip.node.GossipOptions;
 import org.vexor.gossip.service.GossipService;
 import org.vexor.gossip.table.Stakes;
+import org.vexor.node.status.Hearing;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
@@ -25,11 +28,20 @@ import org.vexor.solana.Pubkey;
 
 /// A node's place in the cluster: others know from it what the node serves, and it knows them.
 public final class Membership implements AutoCloseable {
+  /// Peers refresh their contact info every 7.5 s.
+  private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(20);
+
   private final GossipService service;
   private final Supplier<Map<Pubkey, Long>> stakes;
   private final PrintWriter messages;
   private final Instances instances;
-  private final JoinPlan plan;
+  private volatile JoinPlan plan;
+  private Optional<EntrypointMonitor> monitor = Optional.empty();
+  private long valuesReceived = -1;
+  private long valueReceivedNs;
+  private volatile boolean isGossipSilent;
+  private volatile boolean isTurbineSilent;
+  private volatile Optional<String> versionMismatch = Optional.empty();
   private volatile Map<SocketKey, Endpoint> sockets;
   private Map<Pubkey, Long> told = Map.of();
   private int printed = -1;
@@ -53,7 +65,7 @@ public final class Membership implements AutoCloseable {
   ///
   /// @param served where the node is bound for what it serves besides gossip
   /// @param stakes lamports by identity, as known at each moment
-  /// @param ousted called when a later process with our identity is seen: this one has to end
+  /// @param ousted called when the node must exit; see [#isOusted]
   /// @throws org.vexor.packet.PortException when the gossip port cannot be bound
   public static Membership join(
       JoinPlan plan,
@@ -68,7 +80,7 @@ public final class Membership implements AutoCloseable {
   ///
   /// @param served where the node is bound for what it serves besides gossip
   /// @param stakes lamports by identity, as known at each moment
-  /// @param ousted called when a later process with our identity is seen: this one has to end
+  /// @param ousted called when the node must exit; see [#isOusted]
   /// @param votes is told each vote that gossip brings, on gossip's thread
   /// @throws org.vexor.packet.PortException when the gossip port cannot be bound
   public static Membership join(
@@ -87,7 +99,7 @@ public final class Membership implements AutoCloseable {
   /// @param engine closed with this, and when this fails
   /// @param served where the node is bound for what it serves besides gossip
   /// @param stakes lamports by identity, as known at each moment
-  /// @param ousted called when a later process with our identity is seen: this one has to end
+  /// @param ousted called when the node must exit; see [#isOusted]
   /// @throws org.vexor.packet.PortException when the gossip port cannot be bound
   public static Membership join(
       JoinPlan plan,
@@ -109,11 +121,12 @@ public final class Membership implements AutoCloseable {
       Instances instances) {
     Map<SocketKey, Endpoint> sockets = new EnumMap<>(SocketKey.class);
     served.forEach((key, local) -> sockets.put(key, plan.reached(local)));
-    sockets.put(SocketKey.GOSSIP, plan.reached(plan.bind()));
+    Endpoint bind = gossipBind(plan, messages);
+    sockets.put(SocketKey.GOSSIP, plan.reached(bind));
     GossipService service =
         GossipService.start(
             engine,
-            PortOptions.bind(plan.bind()),
+            PortOptions.bind(bind),
             plan.identity(),
             GossipOptions.of(
                 plan.shredVersion(),
@@ -131,12 +144,32 @@ public final class Membership implements AutoCloseable {
     return new Membership(plan, service, stakes, messages, instances, sockets);
   }
 
+  private static Endpoint gossipBind(JoinPlan plan, PrintWriter messages) {
+    Endpoint bind = plan.bind();
+    boolean isDefault = plan.supervision().filter(JoinPlan.Supervision::isPortDefault).isPresent();
+    if (!isDefault || bind.port() == 0 || PortCheck.isFree(bind)) {
+      return bind;
+    }
+    messages.println(
+        "warning: cannot bind the default gossip address %s, using a random port; set --gossip-bind"
+            .formatted(bind));
+    return bind.withPort(0);
+  }
+
   private static void announce(
       JoinPlan plan, Map<SocketKey, Endpoint> sockets, PrintWriter messages) {
     messages.println("gossip joined as " + plan.identity().publicKey());
     messages.println("  shred version " + plan.shredVersion());
     sockets.forEach(
         (key, endpoint) -> messages.println("  %-13s %s".formatted(key.text(), endpoint)));
+    for (Endpoint local :
+        plan.supervision().map(JoinPlan.Supervision::unreachable).orElse(List.of())) {
+      if (sockets.containsValue(plan.reached(local))) { // else the port is at a proxy
+        messages.println(
+            "warning: the entrypoint cannot reach UDP %s; check the firewall and NAT port forwarding"
+                .formatted(plan.reached(local)));
+      }
+    }
     messages.flush();
   }
 
@@ -161,6 +194,12 @@ public final class Membership implements AutoCloseable {
 
   /// Does what is due; to be called once a second, by one thread.
   public void tick() {
+    tick(System.nanoTime());
+  }
+
+  /// The same, at a given monotonic time.
+  public void tick(long nowNs) {
+    supervise(nowNs);
     moved(SocketKey.GOSSIP, service.node().port().localEndpoint());
     Map<Pubkey, Long> now = stakes.get();
     if (!now.equals(told)) {
@@ -168,11 +207,87 @@ public final class Membership implements AutoCloseable {
       told = now;
     }
     int peers = service.node().contacts().size();
-    if (peers != printed) {
-      messages.println("gossip: " + peers + " peers");
-      messages.flush();
+    // On a public cluster the count changes every second: log only when it doubles or halves.
+    if (peers != printed && (peers >= 2 * printed || 2 * peers < printed)) {
+      print("gossip: " + peers + " peers");
       printed = peers;
     }
+  }
+
+  private void supervise(long nowNs) {
+    GossipCounters counters = node().counters();
+    long values =
+        counters.get(GossipCount.VALUES_INSERTED) + counters.get(GossipCount.VALUES_REPLACED);
+    if (values != valuesReceived) {
+      valuesReceived = values;
+      valueReceivedNs = nowNs;
+    }
+    isGossipSilent = nowNs - valueReceivedNs >= SILENCE_NS;
+    if (monitor.isEmpty()) {
+      monitor =
+          plan.supervision()
+              .map(
+                  given -> new EntrypointMonitor(given.query(), Thread::startVirtualThread, nowNs));
+    }
+    monitor
+        .flatMap(running -> running.poll(plan, isGossipSilent || isTurbineSilent, nowNs))
+        .ifPresent(this::apply);
+  }
+
+  private void apply(EntrypointMonitor.Changes changes) {
+    if (!changes.entrypoints().isEmpty()) {
+      node().entrypoints(changes.entrypoints());
+    }
+    if (changes.address().isPresent()) {
+      plan = plan.withSeen(changes.address().get()); // advertised by the next calls of moved()
+    }
+    if (changes.shredVersion().isEmpty()) {
+      versionMismatch = Optional.empty();
+    } else if (versionMismatch.isEmpty()) {
+      String why =
+          "the cluster restarted: its shred version changed from %d to %d"
+              .formatted(plan.shredVersion(), changes.shredVersion().getAsInt());
+      versionMismatch = Optional.of(why);
+      if (plan.supervision().orElseThrow().isVersionPinned()) {
+        print("warning: " + why + "; update or remove --shred-version");
+      } else {
+        // A restart may roll slots back, which invalidates the state of every stage.
+        print("gossip: " + why + "; exiting with status 1 to rejoin at the next start");
+        instances.seen = true;
+        instances.ousted.run();
+      }
+    }
+  }
+
+  private void print(String line) {
+    messages.println(line);
+    messages.flush();
+  }
+
+  /// Whether packets may be sent to an address that a peer advertises: on a public cluster, not to
+  /// a private one. Thread-safe; does not allocate.
+  public boolean mayContact(Endpoint address) {
+    return node().mayContact(address);
+  }
+
+  void turbineSilent(boolean isSilent) {
+    isTurbineSilent = isSilent;
+  }
+
+  /// Whether no new gossip value has arrived lately. Staked peers stay in the table regardless.
+  boolean isSilent() {
+    return isGossipSilent;
+  }
+
+  /// A known reason for peers to ignore this node.
+  Optional<Hearing.Trouble> diagnosis() {
+    return versionMismatch
+        .map(why -> new Hearing.Trouble(why, "update or remove --shred-version, and restart"))
+        .or(
+            () ->
+                plan.supervision()
+                    .flatMap(given -> given.clockSkew().get())
+                    .map(why -> new Hearing.Trouble(why, ClockSkew.FIX)));
   }
 
   /// The node of gossip, for what it offers to other threads.
@@ -190,7 +305,7 @@ public final class Membership implements AutoCloseable {
     return service.isRunning();
   }
 
-  /// Whether a later process with our identity was seen.
+  /// Whether the node must exit: a newer process has its identity, or the cluster restarted.
   public boolean isOusted() {
     return instances.seen;
   }

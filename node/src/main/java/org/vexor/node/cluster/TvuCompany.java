@@ -33,4 +33,14 @@ public record TvuCompany(Membership membership) implements Hearing.Company {
         .map(Object::toString)
         .findFirst();
   }
+
+  @Override
+  public void silent(boolean isSilent) {
+    membership.turbineSilent(isSilent);
+  }
+
+  @Override
+  public Optional<Hearing.Trouble> diagnosis() {
+    return membership.diagnosis();
+  }
 }

@@ -52,6 +52,8 @@ public final class FrontSource implements RpcSource, AutoCloseable {
       Thread.ofPlatform().name("vexor-front").daemon().unstarted(this::follow);
   private volatile Consumer<SlotTold> listener = slot -> {};
   private volatile boolean closed;
+  private long root;
+  private long nextRootPollNs = System.nanoTime();
 
   /// What it stands on.
   ///
@@ -117,13 +119,18 @@ public final class FrontSource implements RpcSource, AutoCloseable {
     }
   }
 
-  /// 0 where the node behind does not say.
+  /// The upstream node's finalized slot, polled at most once a second; 0 until it has responded.
   private long root(long of) {
-    try {
-      return Math.min(of, wiring.rpc().slot(Commitment.FINALIZED.text()));
-    } catch (RpcException e) {
-      return 0;
+    long nowNs = System.nanoTime();
+    if (nowNs - nextRootPollNs >= 0) {
+      nextRootPollNs = nowNs + TimeUnit.SECONDS.toNanos(1);
+      try {
+        root = wiring.rpc().slot(Commitment.FINALIZED.text());
+      } catch (RpcException e) {
+        // The last root is still final; the client's status row reports the outage.
+      }
     }
+    return Math.min(of, root);
   }
 
   @Override

@@ -4,10 +4,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.node.landing.BlockSightings;
 import org.vexor.node.landing.GossipContacts;
+import org.vexor.packet.Endpoint;
 import org.vexor.solana.Signature;
 import org.vexor.tpu.landing.ClusterFeed;
 import org.vexor.tpu.leader.LeaderContacts;
@@ -25,10 +27,12 @@ public final class NodeFeed implements ClusterFeed, BlockListener {
   private long parent;
 
   private volatile Supplier<List<KnownContact>> known = List::of;
+  private volatile Predicate<Endpoint> mayContact = _ -> false;
   private volatile LongSupplier newest = () -> -1;
   private volatile Optional<CompleteBlocks> blocks = Optional.empty();
   private volatile Consumer<BlockSummary> summaries = block -> {};
-  private final GossipContacts contacts = new GossipContacts(() -> known.get());
+  private final GossipContacts contacts =
+      new GossipContacts(() -> known.get(), address -> mayContact.test(address));
 
   /// To be shown every transaction of the node's blocks.
   public TransactionVisitor visitor() {
@@ -38,8 +42,11 @@ public final class NodeFeed implements ClusterFeed, BlockListener {
   /// Says what the node knows, once it does.
   ///
   /// @param nodes that gossip knows now
+  /// @param allowed whether an advertised address may be used
   /// @param newestSlot of which a verified shred came
-  public void connect(Supplier<List<KnownContact>> nodes, LongSupplier newestSlot) {
+  public void connect(
+      Supplier<List<KnownContact>> nodes, Predicate<Endpoint> allowed, LongSupplier newestSlot) {
+    mayContact = allowed;
     known = nodes;
     newest = newestSlot;
   }

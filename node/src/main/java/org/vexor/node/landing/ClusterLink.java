@@ -58,7 +58,12 @@ public final class ClusterLink implements ClusterFeed {
     this.messages = messages;
     contacts =
         new GossipContacts(
-            () -> membership.map(joined -> joined.node().contacts()).orElse(List.of()));
+            () -> membership.map(joined -> joined.node().contacts()).orElse(List.of()),
+            this::mayContact);
+  }
+
+  private boolean mayContact(Endpoint address) {
+    return membership.filter(joined -> joined.mayContact(address)).isPresent();
   }
 
   /// Opens the ports and joins.
@@ -131,7 +136,9 @@ public final class ClusterLink implements ClusterFeed {
         .map(KnownContact::info)
         .forEach(
             node ->
-                node.socket(key).ifPresent(at -> sockets.put(node.owner(), at.toSocketAddress())));
+                node.socket(key)
+                    .filter(this::mayContact)
+                    .ifPresent(at -> sockets.put(node.owner(), at.toSocketAddress())));
     return sockets;
   }
 

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.SocketKey;
@@ -18,12 +19,15 @@ import org.vexor.tpu.leader.LeaderContacts;
 /// does not tell. Any thread.
 public final class GossipContacts implements LeaderContacts {
   private final Supplier<List<KnownContact>> known;
+  private final Predicate<Endpoint> mayContact;
   private volatile Index index = new Index(List.of(), Map.of());
 
   private record Index(List<KnownContact> of, Map<Pubkey, LeaderContact> byIdentity) {}
 
   /// @param known the nodes that gossip knows now; the same list object as long as nothing changed
-  public GossipContacts(Supplier<List<KnownContact>> known) {
+  /// @param mayContact whether an advertised address may be used
+  public GossipContacts(Supplier<List<KnownContact>> known, Predicate<Endpoint> mayContact) {
+    this.mayContact = mayContact;
     this.known = known;
   }
 
@@ -39,7 +43,7 @@ public final class GossipContacts implements LeaderContacts {
     return Optional.ofNullable(current.byIdentity().get(identity));
   }
 
-  private static Index index(List<KnownContact> contacts) {
+  private Index index(List<KnownContact> contacts) {
     Map<Pubkey, LeaderContact> byIdentity = HashMap.newHashMap(contacts.size());
     for (KnownContact contact : contacts) {
       ContactInfo info = contact.info();
@@ -54,7 +58,7 @@ public final class GossipContacts implements LeaderContacts {
     return new Index(contacts, byIdentity);
   }
 
-  private static Optional<InetSocketAddress> socket(ContactInfo info, SocketKey key) {
-    return info.socket(key).map(Endpoint::toSocketAddress);
+  private Optional<InetSocketAddress> socket(ContactInfo info, SocketKey key) {
+    return info.socket(key).filter(mayContact).map(Endpoint::toSocketAddress);
   }
 }

@@ -121,6 +121,8 @@ public final class LocalnetRpc implements RpcSource {
         }
         default -> {}
       }
+    } else if (method.equals("getAgGenesisCert")) {
+      return Optional.of(JsonNodeFactory.instance.nullNode()); // Tower consensus
     }
     return accounts.isPresent() ? accounts.get().call(method, params) : Optional.empty();
   }

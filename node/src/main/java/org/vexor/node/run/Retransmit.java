@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.SleepingIdleStrategy;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.KnownContact;
+import org.vexor.node.cluster.EpochStakes;
+import org.vexor.node.cluster.Membership;
 import org.vexor.node.status.ComponentSource;
 import org.vexor.node.status.ComponentStatus;
 import org.vexor.node.status.ComponentStatus.State;
@@ -25,37 +26,52 @@ import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.turbine.retransmit.RetransmitQueue;
 import org.vexor.turbine.retransmit.Retransmitter;
+import org.vexor.turbine.retransmit.Topology;
 import org.vexor.turbine.tree.TreeNode;
 import org.vexor.turbine.tree.TurbineTree;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// Passes shreds on to the nodes that turbine's tree has beneath this one, by a thread of its own.
+/// Retransmits shreds to this node's children in the turbine tree, on its own thread.
 public final class Retransmit implements ComponentSource, AutoCloseable {
   private static final long IDLE_NS = Duration.ofNanos(200_000).toNanos();
 
   private final Retransmitter retransmitter;
   private final AgentRunner runner;
 
-  /// Who is in the tree.
+  /// The cluster according to gossip.
   ///
-  /// @param tvu where this node takes shreds
-  /// @param contacts that gossip knows now
-  /// @param stakes lamports by identity, as known at each moment
+  /// @param bound the local TVU address
   public record Cluster(
       Keypair identity,
-      Endpoint tvu,
-      Supplier<List<KnownContact>> contacts,
-      Supplier<Map<Pubkey, Long>> stakes,
-      SlotLeaders leaders) {
+      Endpoint bound,
+      Membership membership,
+      EpochStakes stakes,
+      SlotLeaders leaders)
+      implements Topology {
     private static final int LOOPBACK = 127;
 
-    TurbineTree tree() {
-      Map<Pubkey, Long> staked = stakes.get();
+    @Override
+    public long epoch(long slot) {
+      return stakes.epoch(slot);
+    }
+
+    @Override
+    public boolean mayContact(Endpoint address) {
+      return membership.mayContact(address);
+    }
+
+    @Override
+    public Optional<TurbineTree> tree(long epoch) {
+      return stakes.of(epoch).map(this::weightedBy);
+    }
+
+    private TurbineTree weightedBy(Map<Pubkey, Long> staked) {
+      Endpoint tvu = membership.sockets().getOrDefault(SocketKey.TVU, bound);
       Pubkey self = identity.publicKey();
       Set<Pubkey> seen = new HashSet<>(Set.of(self));
       List<TreeNode> nodes = new ArrayList<>();
       nodes.add(new TreeNode(self, staked.getOrDefault(self, 0L), Optional.of(tvu)));
-      for (KnownContact contact : contacts.get()) {
+      for (KnownContact contact : membership.node().contacts()) {
         Pubkey owner = contact.info().owner();
         if (seen.add(owner)) {
           Optional<Endpoint> to = contact.info().socket(SocketKey.TVU);
@@ -92,7 +108,7 @@ public final class Retransmit implements ComponentSource, AutoCloseable {
                 new Ed25519Signer(cluster.identity()),
                 queue,
                 cluster.leaders(),
-                cluster::tree,
+                cluster,
                 bytesPerSecond,
                 System::nanoTime,
                 new SecureRandom().nextLong()));
@@ -106,14 +122,22 @@ public final class Retransmit implements ComponentSource, AutoCloseable {
     figures.put("shreds", retransmitter.shreds());
     figures.put("packets", retransmitter.packets());
     figures.put("unsent", retransmitter.unsent());
+    figures.put("withheld", retransmitter.withheld());
+    Retransmitter.Role role = retransmitter.role();
+    boolean lacksStakes = role == Retransmitter.Role.NO_STAKES;
     return List.of(
         new ComponentStatus(
             "retransmit",
-            State.READY,
-            "to the nodes beneath this one",
+            lacksStakes ? State.DEGRADED : State.READY,
+            switch (role) {
+              case RELAY -> "to this node's children in the turbine tree";
+              case LEAF ->
+                  "idle: this node has no children in the turbine tree; only staked nodes do";
+              case NO_STAKES -> "paused: the validator set of this epoch is unknown";
+            },
             "%,d shreds passed on in %,d packets, %,d not sent"
                 .formatted(retransmitter.shreds(), retransmitter.packets(), retransmitter.unsent()),
-            "",
+            lacksStakes ? "check the RPC node (--rpc), or give --stakes" : "",
             figures));
   }
 

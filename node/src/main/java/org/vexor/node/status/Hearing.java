@@ -29,6 +29,14 @@ public final class Hearing {
 
     /// Another node that tells the same address as its own.
     Optional<String> twin();
+
+    /// Called on every tick with whether valid shreds have stopped arriving.
+    default void silent(boolean isSilent) {}
+
+    /// A known reason for peers to ignore this node.
+    default Optional<Trouble> diagnosis() {
+      return Optional.empty();
+    }
   }
 
   private static final long SECOND_NS = 1_000_000_000L;
@@ -72,6 +80,7 @@ public final class Hearing {
     IntakeCounters counters = receiver.counters();
     long nowNs = clockNs.getAsLong();
     long goodNow = counters.kept() + counters.duplicates() + counters.surplus();
+    company.ifPresent(joined -> joined.silent(goodNow <= good && nowNs - goodNs >= USELESS_NS));
     if (goodNow > good) {
       good = goodNow;
       goodNs = nowNs;
@@ -138,6 +147,10 @@ public final class Hearing {
           "join a cluster with --entrypoint, or have somebody send to port " + port);
     }
     Company others = cluster.get();
+    Optional<Trouble> known = others.diagnosis();
+    if (known.isPresent()) {
+      return new Trouble(what + known.get().why(), known.get().action());
+    }
     Optional<String> twin = others.twin();
     if (twin.isPresent()) {
       return new Trouble(

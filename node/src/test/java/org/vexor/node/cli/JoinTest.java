@@ -92,10 +92,11 @@ final class JoinTest {
     for (String[] wrong :
         new String[][] {
           {"run"},
-          {"run", "--entrypoint", "127.0.0.1:1"},
+          {"run", "--entrypoint", "127.0.0.1"},
+          {"run", "--cluster", "nonesuch"},
           {"run", "--shred-version", "70000"},
           {"run", "--shred-version", "5", "--rpc", "ftp://127.0.0.1"},
-          {"run", "--shred-version", "5", "--rpc", "http://127.0.0.1:1"},
+          {"run", "--shred-version", "5", "--expected-genesis-hash", "1"},
           {"run", "--shred-version", "5", "--stakes", "/nowhere"}
         }) {
       CliRun run = CliRun.of(wrong);

@@ -165,4 +165,23 @@ final class EpochFollowerTest {
     assertEquals(before + 3, rpc.calls("getLeaderSchedule"));
     assertEquals(Optional.empty(), follower.known().failing());
   }
+
+  @Test
+  void theRowIsDegradedByLagAndByAStalledPoll() {
+    ComponentStatus lagging = new LeadersRow(follower, () -> 510).status().getFirst();
+    assertEquals(ComponentStatus.State.DEGRADED, lagging.state());
+    assertEquals(500L, lagging.figures().get("rpc_lag_slots"));
+    nowNs += TimeUnit.SECONDS.toNanos(31);
+    assertTrue(
+        new LeadersRow(follower).status().getFirst().why().endsWith("no RPC response for 31 s"));
+  }
+
+  @Test
+  void turbineStakesAreThoseOfTheValidatorSet() {
+    followAt(80);
+    var stakes = new EpochStakes(Optional.empty(), Optional.of(follower));
+    assertEquals(Optional.of(Map.of(leader, 2L)), stakes.of(stakes.epoch(127)));
+    assertEquals(Optional.of(Map.of(leader, 3L)), stakes.of(stakes.epoch(128)));
+    assertEquals(Optional.empty(), stakes.of(3));
+  }
 }

@@ -20,7 +20,7 @@ import org.vexor.tpu.leader.LeaderContact;
 final class GossipContactsTest {
   private final Pubkey leader = Keypair.generate().publicKey();
   private final AtomicReference<List<KnownContact>> known = new AtomicReference<>(List.of());
-  private final GossipContacts contacts = new GossipContacts(known::get);
+  private final GossipContacts contacts = new GossipContacts(known::get, _ -> true);
 
   private KnownContact listens(Map<SocketKey, Endpoint> sockets) {
     ContactInfo info = ContactInfo.of(leader, 1_000, 1, 7, ClientVersion.VEXOR, sockets);

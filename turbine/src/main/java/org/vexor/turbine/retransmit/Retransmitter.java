@@ -1,6 +1,8 @@
 package org.vexor.turbine.retransmit;
 
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -25,6 +27,7 @@ import org.vexor.turbine.verify.SlotLeaders;
 /// drives and closes the engine; the counters are for any thread.
 public final class Retransmitter implements Agent {
   private static final int MOST_AT_ONCE = 64;
+  private static final int MAX_TREES = 8;
   private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 
   /// As often as Agave looks who is there.
@@ -33,7 +36,7 @@ public final class Retransmitter implements Agent {
   /// What it needs of its surroundings.
   ///
   /// @param signer of this node's identity, used by this thread alone
-  /// @param tree of the nodes that are there now; called every five seconds
+  /// @param topology provides the tree of each epoch
   /// @param bytesPerSecond the most that it sends
   /// @param clockNs monotonic nanoseconds
   /// @param seed that others do not know
@@ -43,10 +46,55 @@ public final class Retransmitter implements Agent {
       Ed25519Signer signer,
       RetransmitQueue queue,
       SlotLeaders leaders,
-      Supplier<TurbineTree> tree,
+      Topology topology,
       long bytesPerSecond,
       LongSupplier clockNs,
-      long seed) {}
+      long seed) {
+    /// With the same stakes in all epochs.
+    ///
+    /// @param tree of the currently known nodes; called every five seconds
+    public Wiring(
+        PacketEngine engine,
+        PortOptions port,
+        Ed25519Signer signer,
+        RetransmitQueue queue,
+        SlotLeaders leaders,
+        Supplier<TurbineTree> tree,
+        long bytesPerSecond,
+        LongSupplier clockNs,
+        long seed) {
+      this(
+          engine,
+          port,
+          signer,
+          queue,
+          leaders,
+          _ -> Optional.of(tree.get()),
+          bytesPerSecond,
+          clockNs,
+          seed);
+    }
+
+    /// The tree of a wiring that has the same stakes in all epochs.
+    ///
+    /// @deprecated trees depend on the epoch; use [#topology]
+    @Deprecated
+    public Supplier<TurbineTree> tree() {
+      return () -> topology.tree(0).orElseThrow();
+    }
+  }
+
+  /// This node's role in the epoch of the latest shred.
+  public enum Role {
+    /// It has children for some shreds.
+    RELAY,
+    /// It has no children for any shred, like every unstaked node on a public cluster.
+    LEAF,
+    /// The stakes of the epoch are unknown, so nothing is sent.
+    NO_STAKES
+  }
+
+  private record EpochTree(long epoch, Optional<TurbineTree> tree, Role role) {}
 
   private final Wiring wiring;
   private final PacketPort port;
@@ -61,7 +109,9 @@ public final class Retransmitter implements Agent {
   private final AtomicLong shreds = new AtomicLong();
   private final AtomicLong packets = new AtomicLong();
   private final AtomicLong unsent = new AtomicLong();
-  private TurbineTree tree;
+  private final AtomicLong withheld = new AtomicLong();
+  private final List<EpochTree> trees = new ArrayList<>();
+  private volatile Role role = Role.RELAY;
   private Pubkey lastLeader = Pubkey.ZERO;
   private long nextTreeNs;
   private long budgetEndsNs;
@@ -71,7 +121,6 @@ public final class Retransmitter implements Agent {
   public Retransmitter(Wiring wiring) {
     this.wiring = wiring;
     passedOn = new PassedOn(wiring.seed());
-    tree = wiring.tree().get();
     long now = wiring.clockNs().getAsLong();
     nextTreeNs = now + TREE_NS;
     budgetEndsNs = now;
@@ -82,7 +131,7 @@ public final class Retransmitter implements Agent {
   public int doWork() {
     long now = wiring.clockNs().getAsLong();
     if (now - nextTreeNs >= 0) {
-      tree = wiring.tree().get();
+      trees.clear();
       nextTreeNs = now + TREE_NS;
     }
     if (now - budgetEndsNs >= 0) {
@@ -97,10 +146,20 @@ public final class Retransmitter implements Agent {
   private void take(int at, int length) {
     wiring.queue().copy(at, length, shred);
     if (view.parse(shred, 0, length) != ShredRefusal.NONE
-        || !wiring.leaders().leader(view.slot(), leader)
-        || !passedOn.add(view)) {
+        || !wiring.leaders().leader(view.slot(), leader)) {
       return;
     }
+    EpochTree current = treeOf(wiring.topology().epoch(view.slot()));
+    if (role != current.role()) {
+      role = current.role();
+    }
+    if (current.role() == Role.NO_STAKES) {
+      withheld.incrementAndGet();
+    }
+    if (current.role() != Role.RELAY || !passedOn.add(view)) {
+      return;
+    }
+    TurbineTree tree = current.tree().orElseThrow();
     if (!lastLeader.matches(leader, 0)) {
       lastLeader = Pubkey.of(leader);
     }
@@ -121,7 +180,31 @@ public final class Retransmitter implements Agent {
     }
   }
 
+  private EpochTree treeOf(long epoch) {
+    for (int i = 0; i < trees.size(); i++) {
+      if (trees.get(i).epoch() == epoch) {
+        return trees.get(i);
+      }
+    }
+    if (trees.size() == MAX_TREES) {
+      trees.removeFirst();
+    }
+    Optional<TurbineTree> tree = wiring.topology().tree(epoch);
+    Pubkey self = wiring.signer().publicKey();
+    trees.add(
+        new EpochTree(
+            epoch,
+            tree,
+            tree.map(known -> known.canHaveChildren(self) ? Role.RELAY : Role.LEAF)
+                .orElse(Role.NO_STAKES)));
+    return trees.getLast();
+  }
+
   private void send(int length, Endpoint to) {
+    if (!wiring.topology().mayContact(to)) {
+      withheld.incrementAndGet();
+      return;
+    }
     boolean isSent = budget >= length && port.send(segment, 0, length, to);
     if (!isSent && budget >= length) {
       port.flush(); // makes room
@@ -159,5 +242,15 @@ public final class Retransmitter implements Agent {
   /// no room before. Any thread.
   public long unsent() {
     return unsent.get() + wiring.queue().dropped();
+  }
+
+  /// Packets for excluded addresses, and shreds of epochs with unknown stakes. Thread-safe.
+  public long withheld() {
+    return withheld.get();
+  }
+
+  /// This node's role in the epoch of the latest shred. Thread-safe.
+  public Role role() {
+    return role;
   }
 }

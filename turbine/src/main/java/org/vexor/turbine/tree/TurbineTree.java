@@ -161,6 +161,16 @@ public final class TurbineTree {
     return false;
   }
 
+  /// Whether the node has children in the tree of any shred. Unstaked nodes are drawn after all
+  /// staked ones, so they have none if the staked nodes other than the leader fill the inner
+  /// positions.
+  public boolean canHaveChildren(Pubkey node) {
+    Integer place = places.get(node);
+    return place != null
+        && senders > 0
+        && (nodes.get(place).stake() != 0 || nodes.get(senders).stake() == 0);
+  }
+
   /// Whom the leader sends a shred to; none if there is nobody else.
   public Optional<TreeNode> root(Pubkey leader, long slot, int index, ShredKind kind) {
     begin(leader, slot, index, kind);

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
@@ -16,6 +17,7 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.memory.Impairment;
 import org.vexor.packet.memory.MemoryNetwork;
+import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.solana.crypto.Keypair;
@@ -24,6 +26,7 @@ import org.vexor.turbine.block.BlockChecks;
 import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.fec.ShredSink;
+import org.vexor.turbine.shred.ShredKind;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.shredder.Shredder;
@@ -44,6 +47,7 @@ final class RetransmitterTest {
   private final MemoryNetwork network = new MemoryNetwork(5, () -> nowNs[0]);
   private final List<Node> nodes = new ArrayList<>();
   private final Keypair leader = key(0);
+  private Topology topology = _ -> Optional.of(tree());
 
   private final class Node {
     private final TvuReceiver receiver;
@@ -83,7 +87,7 @@ final class RetransmitterTest {
                   new Ed25519Signer(key(number)),
                   queue,
                   SlotLeaders.always(leader.publicKey()),
-                  RetransmitterTest::tree,
+                  topology,
                   bytesPerSecond,
                   () -> nowNs[0],
                   number));
@@ -208,6 +212,61 @@ final class RetransmitterTest {
         passed.add(passedOn.add(view));
       }
       assertEquals(List.of(true, false, true, false, false, false), passed);
+    }
+  }
+
+  @Test
+  void usesTheTreeOfTheShredsEpoch() {
+    topology =
+        new Topology() {
+          @Override
+          public long epoch(long slot) {
+            return slot / 102;
+          }
+
+          @Override
+          public Optional<TurbineTree> tree(long epoch) {
+            return epoch == 0 ? Optional.of(RetransmitterTest.tree()) : Optional.empty();
+          }
+        };
+    run(PLENTY);
+    assertEquals((NODES - 1L) * SHREDS / 2, packets());
+    assertEquals(SHREDS / 2, nodes.stream().mapToLong(node -> node.retransmitter.withheld()).sum());
+  }
+
+  @Test
+  void sendsNothingToExcludedAddresses() {
+    topology =
+        new Topology() {
+          @Override
+          public Optional<TurbineTree> tree(long epoch) {
+            return Optional.of(RetransmitterTest.tree());
+          }
+
+          @Override
+          public boolean mayContact(Endpoint address) {
+            return false;
+          }
+        };
+    run(PLENTY);
+    assertEquals(0, packets());
+  }
+
+  @Test
+  void anUnstakedNodeIsALeafExactlyIfNoShredGivesItChildren() {
+    Pubkey self = key(NODES).publicKey();
+    for (int staked = 1; staked < NODES; staked++) {
+      List<TreeNode> members = new ArrayList<>();
+      for (int i = 0; i <= NODES; i++) {
+        members.add(new TreeNode(key(i).publicKey(), i < staked ? 100 : 0, Optional.of(tvu(i))));
+      }
+      var tree = new TurbineTree(members, FANOUT, true);
+      assertEquals(
+          IntStream.range(0, 500)
+              .anyMatch(
+                  index -> tree.findChildren(self, leader.publicKey(), 1, index, ShredKind.DATA)),
+          tree.canHaveChildren(self),
+          staked + " staked");
     }
   }
 }

@@ -1,0 +1,88 @@
+package org.vexor.node.cli;
+
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.vexor.node.cluster.ClusterConfig;
+import org.vexor.node.cluster.PublicCluster;
+import org.vexor.solana.Hash;
+import picocli.CommandLine.Option;
+
+/// The options that select a cluster, shared by `run` and `doctor`.
+final class ClusterAccessOptions {
+  @Option(
+      names = "--cluster",
+      paramLabel = "NAME",
+      description =
+          "Public cluster: mainnet-beta, testnet or devnet. Sets the defaults of --entrypoint,"
+              + " --rpc and --expected-genesis-hash")
+  private @Nullable String cluster;
+
+  @Option(
+      names = "--entrypoint",
+      paramLabel = "HOST:PORT",
+      description = "Gossip entrypoint of the cluster to join; may be repeated")
+  private List<String> entrypoints = List.of();
+
+  @Option(
+      names = "--gossip-bind",
+      paramLabel = "ADDR:PORT",
+      description =
+          "UDP address for gossip, which peers must reach (default: port "
+              + ClusterConfig.DEFAULT_GOSSIP_PORT
+              + " on the address of --tvu-bind; any free port if that is loopback or has port 0)")
+  private @Nullable String gossipBind;
+
+  @Option(
+      names = {"--rpc", "-u", "--url"},
+      paramLabel = "URL",
+      description =
+          "RPC node for leader schedules, stakes and validator sets: a URL, mainnet-beta,"
+              + " testnet, devnet or localhost. Repeat it for failover")
+  private List<String> rpc = List.of();
+
+  @Option(
+      names = "--expected-genesis-hash",
+      paramLabel = "HASH",
+      description = "Use only RPC nodes that report this genesis hash (base58)")
+  private @Nullable String genesis;
+
+  boolean hasEntrypoints() {
+    return cluster != null || !entrypoints.isEmpty();
+  }
+
+  boolean hasRpc() {
+    return cluster != null || !rpc.isEmpty();
+  }
+
+  boolean isGiven() {
+    return hasEntrypoints() || hasRpc() || genesis != null || gossipBind != null;
+  }
+
+  ClusterConfig config() throws UserException {
+    var config =
+        new ClusterConfig(
+            GossipNodeOptions.entrypointNames(entrypoints),
+            RpcUrls.read(rpc),
+            genesis(),
+            gossipBind == null
+                ? Optional.empty()
+                : Optional.of(GossipNodeOptions.endpoint("--gossip-bind", gossipBind)));
+    return cluster == null
+        ? config
+        : config.withDefaults(
+            BackendOptions.word(
+                "--cluster", cluster, PublicCluster.values(), PublicCluster::moniker));
+  }
+
+  private Optional<Hash> genesis() throws UserException {
+    if (genesis != null && !hasRpc()) {
+      throw new UserException("--expected-genesis-hash needs --rpc URL, which reports the hash");
+    }
+    try {
+      return Optional.ofNullable(genesis).map(Hash::fromBase58);
+    } catch (IllegalArgumentException e) {
+      throw new UserException("--expected-genesis-hash: " + e.getMessage(), e);
+    }
+  }
+}
