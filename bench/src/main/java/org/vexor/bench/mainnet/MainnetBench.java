@@ -16,6 +16,7 @@ public final class MainnetBench {
   private static final int DISCOVERY_MS = 8_000;
 
   private static final int PROGRESS_MS = 10_000;
+  private static final int MAX_LAG_MS = 1_000;
 
   private final BenchOptions options;
   private final Timeline timeline;
@@ -163,6 +164,10 @@ public final class MainnetBench {
         "simulator",
         "%.2f cores, at most %d ms behind schedule, %d datagrams not sent"
             .formatted(meter.cores(), network.maxLagMs(), network.dropped()));
+    if (network.maxLagMs() > MAX_LAG_MS) {
+      Verdict.line(
+          "WARNING", "the simulator stalled, which can fail a correct node; use an idle host");
+    }
     Verdict.line("RPC calls", rpc.summary());
     Verdict.line("repair requests", repair.summary());
   }

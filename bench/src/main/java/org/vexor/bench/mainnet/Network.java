@@ -75,10 +75,10 @@ final class Network implements AutoCloseable {
     }
     selector.selectedKeys().clear();
     long nowMs = Timeline.monotonicMs();
-    boolean steady = timeline.steady.contains(timeline.nowMs());
+    boolean producing = timeline.nowMs() >= 0;
     while (!queue.isEmpty() && queue.element().dueMs() <= nowMs) {
       Delivery next = queue.remove();
-      if (steady) {
+      if (producing) {
         maxLagMs = Math.max(maxLagMs, nowMs - next.dueMs());
       }
       if (up && next.socket().send(next.datagram(), next.to()) == 0) {
@@ -92,7 +92,7 @@ final class Network implements AutoCloseable {
     return dropped;
   }
 
-  /// How far sending fell behind schedule in the steady state.
+  /// How far sending fell behind schedule since the first slot.
   long maxLagMs() {
     return maxLagMs;
   }
