@@ -134,13 +134,14 @@ public final class ClusterDoctor {
           check(
               "rpc",
               () ->
-                  "%s: version %s, genesis hash %s"
+                  "%s: slot %d, version %s, genesis hash %s"
                       .formatted(
                           config.rpc().stream()
                               .map(RpcUrl::toString)
                               .collect(Collectors.joining(", ")),
-                          client.call("getVersion").path("solana-core").asText("unknown"),
-                          rpc.genesisHash()));
+                          rpc.slot(),
+                          orUnknown(() -> client.call("getVersion").path("solana-core").asText()),
+                          orUnknown(() -> rpc.genesisHash().toString())));
       clock(client.clockOffset());
       if (!responds) {
         report.skipped("needs an RPC node", "lookup_tables", "leader_schedule", "validator_set");
@@ -162,6 +163,15 @@ public final class ClusterDoctor {
       report.problem("leader_schedule", String.valueOf(e.getMessage()), RPC_FIX);
       report.skipped("needs the leader schedule", "validator_set");
       return Optional.empty();
+    }
+  }
+
+  /// For a detail whose method a node does not need, and a provider may block.
+  private static String orUnknown(RpcCheck detail) {
+    try {
+      return detail.run();
+    } catch (RpcException e) {
+      return "unknown (error " + e.code() + ")";
     }
   }
 

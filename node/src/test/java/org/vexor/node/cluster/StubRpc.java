@@ -50,7 +50,7 @@ public final class StubRpc implements AutoCloseable {
                 case "getVoteAccounts" ->
                     "{\"current\":[{\"nodePubkey\":\"%s\",\"activatedStake\":%d}],\"delinquent\":[]}"
                         .formatted(leader, 1_000_000_000L * (1 + slot / SLOTS));
-                case "getVersion" -> "{\"solana-core\":\"4.5.0\"}";
+
                 case "getClusterNodes" -> "[]";
                 case "isBlockhashValid" -> "{\"context\":{\"slot\":1},\"value\":true}";
                 case "getSignatureStatuses" ->
