@@ -194,8 +194,7 @@ public final class Errno {
   public static String generalRemedy(int errno) {
     return switch (errno) {
       case EPERM, EACCES ->
-          "run as root, or give the process the capability by systemd AmbientCapabilities= or by"
-              + " setcap on the java launcher";
+          "grant the process the capability, for example with AmbientCapabilities= in its systemd unit";
       case ENOSYS -> "run a newer kernel, or one whose seccomp profile allows the call";
       case ENODEV, ENXIO -> "name an interface that exists in this network namespace";
       case ENOBUFS, ENOMEM -> "raise the limit of locked memory (ulimit -l) or ask for less memory";

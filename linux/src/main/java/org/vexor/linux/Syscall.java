@@ -69,7 +69,8 @@ public enum Syscall {
   IO_URING_REGISTER(427, 427),
   MEMFD_CREATE(319, 279),
   UNAME(63, 160),
-  GETXATTR(191, 8);
+  GETXATTR(191, 8),
+  EXECVE(59, 221);
 
   private final int x86;
   private final int arm;

@@ -74,6 +74,7 @@ final class SyscallTest {
       memfd_create        319  279
       uname                63  160
       getxattr            191    8
+      execve               59  221
       """;
 
   @Test

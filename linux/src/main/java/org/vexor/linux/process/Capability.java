@@ -17,6 +17,11 @@ public enum Capability {
     this.bit = bit;
   }
 
+  /// The kernel's number of this capability.
+  public int number() {
+    return bit;
+  }
+
   /// Whether a mask of /proc/self/status has this capability.
   public boolean in(long mask) {
     return (mask >>> bit & 1) != 0;

@@ -27,6 +27,7 @@ final class DoctorSituationsTest {
             System.getProperty("java.home") + "/bin/java",
             "-XX:TieredStopAtLevel=1",
             "--enable-native-access=ALL-UNNAMED",
+            "-Dvexor.script=vexor",
             "-cp",
             System.getProperty("java.class.path", ""),
             main));
@@ -82,7 +83,9 @@ final class DoctorSituationsTest {
     JsonNode remedy = finding.path("remedies").path(0);
     assertEquals("command", remedy.path("kind").asText());
     assertTrue(remedy.path("paste").asText().contains("setcap "), remedy::toString);
-    assertTrue(remedy.path("undo").asText().contains("setcap -r "), remedy::toString);
+    assertTrue(remedy.path("undo").asText().contains("rm -f "), remedy::toString);
+    assertTrue(remedy.path("paste").asText().contains("-m 0500"), remedy::toString);
+    assertFalse(remedy.path("paste").asText().contains("java"), remedy::toString);
   }
 
   @Test

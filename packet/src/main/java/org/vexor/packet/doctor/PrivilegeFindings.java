@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import org.vexor.linux.host.HostFiles;
 import org.vexor.linux.process.Capability;
 import org.vexor.linux.process.ProcessStatus;
+import org.vexor.packet.probe.AsRoot;
 import org.vexor.packet.probe.CapabilityRemedy;
 import org.vexor.packet.probe.JavaLauncher;
 import org.vexor.packet.probe.Privileges;
@@ -35,6 +36,16 @@ final class PrivilegeFindings {
       findings.add(noNewPrivileges());
     }
     here.launcher().ifPresent(java -> findings.add(launcher(java)));
+    if (CapabilityRemedy.isSetOnScript()) {
+      String script = CapabilityRemedy.script().orElseThrow().toString();
+      findings.add(
+          Finding.of(
+              "launcher_script",
+              State.WARN,
+              script + " has file capabilities",
+              "setcap has no effect on a script; see the finding 'capabilities'",
+              removal(script)));
+    }
     findings.add(container());
     return findings;
   }
@@ -42,7 +53,7 @@ final class PrivilegeFindings {
   private Finding noNewPrivileges() {
     String topic = "no_new_privileges";
     String fact = "NoNewPrivs is set";
-    String meaning = "capabilities of the java program file are ignored; ambient ones count";
+    String meaning = "file capabilities are ignored; ambient capabilities apply";
     return privileges.missingForXdp().isEmpty()
         ? Finding.of(topic, State.OK, fact, meaning)
         : Finding.of(
@@ -82,7 +93,7 @@ final class PrivilegeFindings {
                 ways.add(
                     Remedy.command(command, remedy.undoSetcap())
                         .withNote(
-                            "every user who may run this java has them then; an update of the JDK takes them away")));
+                            "grants them to this user only and survives upgrades; for a single start use sudo vexor run --user NAME")));
     remedy
         .prefix(gid(here.files()))
         .ifPresent(
@@ -127,11 +138,7 @@ final class PrivilegeFindings {
           topic,
           State.OK,
           path + " gives no capabilities",
-          "they come from the user or the service that starts it"
-              + (java.findable()
-                  ? ""
-                  : "; with capabilities of its own it would not find libjli.so in "
-                      + java.libraries()));
+          "they come from the user or the service that starts it");
     }
     String fact = path + " gives " + names(java.capabilities().get().permitted());
     if (!java.findable()) {
@@ -141,9 +148,7 @@ final class PrivilegeFindings {
           fact,
           "other users than root cannot start it: a program with capabilities ignores its own"
               + " library path ($ORIGIN), so libjli.so is not found",
-          Remedy.command(
-              "echo " + java.libraries() + " > /etc/ld.so.conf.d/vexor-java.conf && ldconfig",
-              "rm -f /etc/ld.so.conf.d/vexor-java.conf && ldconfig"));
+          removal(path));
     }
     if (remedy.isGivenInVain() && !privileges.missingForXdp().isEmpty()) {
       return Finding.of(
@@ -151,17 +156,24 @@ final class PrivilegeFindings {
           State.PROBLEM,
           fact + (java.nosuid() ? ", on a file system mounted nosuid" : ""),
           "and yet this process has not got them",
-          Remedy.advice(
-              java.nosuid()
-                  ? "use a JDK on a file system that is not mounted nosuid"
-                  : "start it where NoNewPrivs is not set and the bounding set has them"));
+          removal(path));
     }
     return Finding.of(
         topic,
-        State.OK,
+        State.WARN,
         fact,
-        "every user who may run it has them; LD_LIBRARY_PATH is ignored, and jcmd and jstack of"
-            + " the same user cannot attach");
+        "every user who can execute it gets these capabilities for any Java program",
+        removal(path));
+  }
+
+  private static Remedy removal(String path) {
+    return new Remedy(
+        Remedy.Kind.COMMAND,
+        "setcap -r " + AsRoot.quote(path),
+        true,
+        Optional.empty(),
+        true,
+        "check first that no other service relies on them");
   }
 
   private Finding container() {

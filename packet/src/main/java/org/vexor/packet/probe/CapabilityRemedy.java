@@ -1,5 +1,7 @@
 package org.vexor.packet.probe;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -12,13 +14,14 @@ import org.vexor.linux.process.FileCapabilities;
 /// How this process, started again, gets the capabilities that AF_XDP takes.
 ///
 /// ```
-///  setcap on java       the same command works for every user from then on; java needs its
-///                       libraries in the loader's cache, see JavaLauncher
+///  helper               a copy of setpriv with file capabilities that only this user can execute;
+///                       Vexor's launchers start the JVM through it
 ///  setpriv, systemd     ambient capabilities: for one start, nothing stays behind
 ///  container            nothing in here helps: its runtime has taken them out of the bounding set
 /// ```
 public final class CapabilityRemedy {
-  private static final String CONFIGURATION = "/etc/ld.so.conf.d/vexor-java.conf";
+  /// Followed by the user id. The launchers look for it there.
+  private static final String HELPER = "/usr/local/libexec/vexor/xdp-";
 
   private final Privileges privileges;
   private final Optional<JavaLauncher> launcher;
@@ -49,31 +52,30 @@ public final class CapabilityRemedy {
         .toList();
   }
 
-  /// What root runs once so that the same command works; empty where it would not help.
-  public Optional<String> setcap() {
-    if (launcher.isEmpty()
-        || launcher.get().nosuid()
-        || privileges.status().noNewPrivileges()
-        || !outOfReach().isEmpty()) {
-      return Optional.empty();
-    }
-    JavaLauncher java = launcher.get();
-    String command = "setcap " + names(wanted(), "") + "+ep " + word(java.program().toString());
-    return Optional.of(
-        java.findable()
-            ? command
-            : "echo "
-                + word(java.libraries().toString())
-                + " > "
-                + CONFIGURATION
-                + " && ldconfig && "
-                + command);
+  /// The launcher script that started this JVM; empty in a program that embeds the library.
+  public static Optional<Path> script() {
+    return Optional.ofNullable(System.getProperty("vexor.script")).map(Path::of);
   }
 
-  /// What root runs to take [#setcap] back.
+  /// Whether setcap was applied to [#script], where Linux ignores it.
+  public static boolean isSetOnScript() {
+    return script().filter(Files::isReadable).flatMap(FileCapabilities::of).isPresent();
+  }
+
+  /// The command with which root installs the helper for this user; empty where it would not help.
+  public Optional<String> setcap() {
+    if (script().isEmpty() || privileges.status().noNewPrivileges() || !outOfReach().isEmpty()) {
+      return Optional.empty();
+    }
+    String helper = HELPER + privileges.uid();
+    return Optional.of(
+        "install -D -o %d -m 0500 /usr/bin/setpriv %s && setcap %s+p %s"
+            .formatted(privileges.uid(), helper, names(wanted(), ""), helper));
+  }
+
+  /// The command that undoes [#setcap].
   public String undoSetcap() {
-    String program = launcher.map(java -> java.program().toString()).orElse("");
-    return "setcap -r " + word(program) + " && rm -f " + CONFIGURATION + " && ldconfig";
+    return "rm -f " + HELPER + privileges.uid();
   }
 
   /// What root puts before the command that starts the program, to run it as this user with the
@@ -137,10 +139,5 @@ public final class CapabilityRemedy {
 
   private static String lower(Capability capability) {
     return shortName(capability).toLowerCase(Locale.ROOT);
-  }
-
-  /// As one word of sh.
-  private static String word(String path) {
-    return path.matches("[\\w./+-]+") ? path : AsRoot.quote(path);
   }
 }

@@ -8,13 +8,13 @@ import org.vexor.linux.KernelException;
 import org.vexor.linux.host.HostFiles;
 import org.vexor.linux.process.FileCapabilities;
 
-/// The `java` program that runs us, as far as capabilities can be given to it.
+/// The `java` program that runs us, to diagnose file capabilities on it.
 ///
 /// A program with file capabilities is started in secure mode (AT_SECURE): the loader then ignores
 /// LD_LIBRARY_PATH, and `$ORIGIN` in its library path unless that lies under one of the loader's
 /// system folders (glibc, elf/dl-load.c). Those of Debian are /lib and /usr/lib, so a JDK under
 /// /usr/lib/jvm starts there; others have /lib64 and /usr/lib64. Elsewhere java says "libjli.so:
-/// cannot open shared object file" until its folder is in /etc/ld.so.conf.d.
+/// cannot open shared object file" and exits.
 ///
 /// @param program the real file, links followed
 /// @param capabilities what the file gives; empty when it gives none

@@ -51,7 +51,14 @@ final class Refusals {
     if (!missing.isEmpty()) {
       String names = missing.stream().map(Capability::name).collect(Collectors.joining(", "));
       return new Probe.Unsupported(
-          Cause.CAPABILITY, refused.failure() + ", this process lacks " + names, remedy.line());
+          Cause.CAPABILITY,
+          refused.failure()
+              + ", this process lacks "
+              + names
+              + (CapabilityRemedy.isSetOnScript()
+                  ? " (setcap on the vexor launcher has no effect: it is a script)"
+                  : ""),
+          remedy.line());
     }
     if (mapsAreCharged() && refused.call().equals("bpf")) {
       return new Probe.Unsupported(

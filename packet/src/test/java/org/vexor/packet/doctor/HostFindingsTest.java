@@ -112,7 +112,7 @@ final class HostFindingsTest {
     Finding low = memory(NET_RAW_ADMIN_BPF);
     assertEquals(State.PROBLEM, low.state());
     assertEquals("limit of locked memory: 8 MiB", low.fact());
-    assertTrue(low.remedies().getFirst().text().startsWith("setcap "), low::toString);
+    assertTrue(low.remedies().getFirst().text().contains("+ipc_lock"), low::toString);
     assertEquals(
         "mend the finding 'capabilities': CAP_IPC_LOCK comes with it",
         memory(0).remedies().getFirst().text(),
@@ -130,14 +130,13 @@ final class HostFindingsTest {
   }
 
   @Test
-  void capabilitiesAreNamedWithThreeWaysToHaveThem() {
+  void capabilitiesAreNamedWithWaysToHaveThem() {
     Finding found = privilege(status(1L << 13), java(Optional.empty(), false), "capabilities");
     assertEquals(State.PROBLEM, found.state());
     assertEquals("AF_XDP cannot be used: missing CAP_NET_ADMIN, CAP_BPF", found.meaning());
     assertEquals(
-        List.of(Remedy.Kind.COMMAND, Remedy.Kind.PREFIX, Remedy.Kind.ADVICE),
+        List.of(Remedy.Kind.PREFIX, Remedy.Kind.ADVICE),
         found.remedies().stream().map(Remedy::kind).toList());
-    assertTrue(found.remedies().getFirst().undo().isPresent());
   }
 
   @Test
@@ -146,9 +145,9 @@ final class HostFindingsTest {
     Finding lost = privilege(status(ALL), java(Optional.of(all), false), "java_launcher");
     assertEquals(State.PROBLEM, lost.state());
     assertTrue(lost.meaning().contains("libjli.so"), lost.meaning());
-    assertTrue(lost.remedies().getFirst().text().contains("/opt/jdk/lib"), lost::toString);
+    assertTrue(lost.remedies().getFirst().text().startsWith("setcap -r "), lost::toString);
     assertEquals(
-        State.OK, privilege(status(ALL), java(Optional.of(all), true), "java_launcher").state());
+        State.WARN, privilege(status(ALL), java(Optional.of(all), true), "java_launcher").state());
     Finding vain = privilege(status(0), java(Optional.of(all), true), "java_launcher");
     assertEquals(State.PROBLEM, vain.state());
     assertTrue(vain.meaning().contains("has not got them"), vain.meaning());

@@ -64,7 +64,7 @@ final class ProbeTest {
         "loading XDP program: bpf() failed: EPERM, this process lacks CAP_BPF, CAP_NET_ADMIN",
         found.why());
     assertEquals(
-        "sudo setcap cap_net_admin,cap_net_raw,cap_ipc_lock,cap_bpf+ep /opt/jdk/bin/java",
+        "run it as a systemd service with AmbientCapabilities=CAP_NET_ADMIN CAP_NET_RAW CAP_IPC_LOCK CAP_BPF",
         found.remedy());
   }
 
@@ -129,12 +129,9 @@ final class ProbeTest {
   }
 
   @Test
-  void aJdkThatTheLoaderWouldNotFindIsMadeKnownFirst() {
+  void anEmbeddingProgramIsNeverToldToChangeItsJdk() {
     Privileges user = process(NONE, Seccomp.OFF, NO_CONTAINER);
-    assertEquals(
-        "sudo sh -c 'echo /opt/jdk/lib > /etc/ld.so.conf.d/vexor-java.conf && ldconfig && setcap"
-            + " cap_net_admin,cap_net_raw,cap_ipc_lock,cap_bpf+ep /opt/jdk/bin/java'",
-        remedy(user, false).line());
+    assertEquals(Optional.empty(), remedy(user, false).setcap());
     assertEquals(
         Optional.of(
             "setpriv --reuid=1000 --regid=100 --init-groups"
