@@ -99,6 +99,16 @@ public interface PacketPort extends AutoCloseable {
     return false;
   }
 
+  /// Drops datagrams that are shorter than a Solana shred, or have another shred version, before
+  /// they reach this process. Best effort: the handler must still check. The drops are counted as
+  /// [TrafficCounters#filtered]; use it on one port number per interface.
+  ///
+  /// @param shredVersion 0 to 65535; negative turns the filter off
+  /// @return false when the backend has no such filter; only AF_XDP has
+  default boolean requireShreds(int shredVersion) {
+    return false;
+  }
+
   /// Joins a multicast group, whose datagrams are received from then on.
   ///
   /// @param group its address; the number plays no part

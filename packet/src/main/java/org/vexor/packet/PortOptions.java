@@ -50,6 +50,12 @@ public record PortOptions(
     return new PortOptions(endpoint, RECEIVE_BUFFER_BYTES, SEND_BUFFER_BYTES, false, false);
   }
 
+  /// The same options on another address.
+  public PortOptions withBind(Endpoint other) {
+    return new PortOptions(
+        other, receiveBufferBytes, sendBufferBytes, reusePort, reuseAddress, senders);
+  }
+
   public PortOptions withReusePort() {
     return new PortOptions(bind, receiveBufferBytes, sendBufferBytes, true, reuseAddress, senders);
   }

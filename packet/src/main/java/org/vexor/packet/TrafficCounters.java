@@ -15,7 +15,9 @@ public final class TrafficCounters {
   private static final int SENT = 2;
   private static final int SENT_BYTES = 3;
   private static final int REFUSED = 4;
-  private static final int DROPS = 5;
+  private static final int TOO_SHORT = 5;
+  private static final int WRONG_VERSION = 6;
+  private static final int DROPS = 7;
 
   private final long[] counts = new long[DROPS + REASONS.length];
   private final TrafficCounters[] parents;
@@ -49,6 +51,24 @@ public final class TrafficCounters {
 
   public void dropped(DropReason reason, long datagrams) {
     add(DROPS + reason.ordinal(), datagrams);
+  }
+
+  /// Counts datagrams that [PacketPort#requireShreds] rejected on the handler's behalf. They count
+  /// as received, as they would if the handler had rejected them; their bytes do not.
+  public void filtered(long tooShort, long wrongVersion) {
+    add(RECEIVED, tooShort + wrongVersion);
+    add(TOO_SHORT, tooShort);
+    add(WRONG_VERSION, wrongVersion);
+  }
+
+  /// Datagrams [#filtered] because of their size.
+  public long filteredTooShort() {
+    return get(TOO_SHORT);
+  }
+
+  /// Datagrams [#filtered] because of their shred version.
+  public long filteredWrongVersion() {
+    return get(WRONG_VERSION);
   }
 
   /// A reservation found no room.

@@ -38,6 +38,7 @@ public final class BpfMap implements AutoCloseable {
   }
 
   private static final int BPF_F_NO_PREALLOC = 1;
+  private static final int BPF_F_MMAPABLE = 1 << 10;
 
   private final FileDescriptor file;
   private final int keyBytes;
@@ -55,16 +56,30 @@ public final class BpfMap implements AutoCloseable {
   /// @throws org.vexor.linux.KernelException EPERM without CAP_BPF
   public static BpfMap create(
       Type type, int keyBytes, int valueBytes, int maxEntries, String name) {
+    // The kernel has no preallocated trie.
+    return create(
+        type,
+        keyBytes,
+        valueBytes,
+        maxEntries,
+        name,
+        type == Type.LPM_TRIE ? BPF_F_NO_PREALLOC : 0);
+  }
+
+  /// Creates an ARRAY whose values can be memory-mapped through [#file] (Linux 5.5).
+  public static BpfMap createMappable(int valueBytes, int entries, String name) {
+    return create(Type.ARRAY, Integer.BYTES, valueBytes, entries, name, BPF_F_MMAPABLE);
+  }
+
+  private static BpfMap create(
+      Type type, int keyBytes, int valueBytes, int maxEntries, String name, int flags) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment attribute = arena.allocate(Bpf.ATTRIBUTE_BYTES, Long.BYTES);
       attribute.set(JAVA_INT, Bpf.MapCreate.TYPE, type.number);
       attribute.set(JAVA_INT, Bpf.MapCreate.KEY_SIZE, keyBytes);
       attribute.set(JAVA_INT, Bpf.MapCreate.VALUE_SIZE, valueBytes);
       attribute.set(JAVA_INT, Bpf.MapCreate.MAX_ENTRIES, maxEntries);
-      if (type == Type.LPM_TRIE) {
-        // The kernel has no other kind.
-        attribute.set(JAVA_INT, Bpf.MapCreate.FLAGS, BPF_F_NO_PREALLOC);
-      }
+      attribute.set(JAVA_INT, Bpf.MapCreate.FLAGS, flags);
       Bpf.putName(attribute, Bpf.MapCreate.NAME, name);
       String what = "bpf map " + name + " (" + type + ", " + maxEntries + " entries)";
       long number = Syscall.BPF.check(Bpf.call(Bpf.BPF_MAP_CREATE, attribute), what, REMEDY);

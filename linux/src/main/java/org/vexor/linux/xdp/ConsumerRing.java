@@ -34,6 +34,11 @@ public abstract sealed class ConsumerRing permits CompletionRing, ReceiveRing {
     return Math.min(count, limit);
   }
 
+  /// Entries that the kernel has published and that are not released yet.
+  public final int backlog() {
+    return producerAcquire() - consumer;
+  }
+
   /// Whether the kernel has put anything here since the ring was made. Any thread.
   public final boolean wasUsed() {
     return producerAcquire() != 0;

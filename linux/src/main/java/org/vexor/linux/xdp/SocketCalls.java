@@ -76,7 +76,8 @@ final class SocketCalls {
   static String bindRemedy(int errno) {
     return switch (errno) {
       case Errno.EBUSY -> "another AF_XDP socket has this queue: stop that program, or use another";
-      case Errno.EINVAL -> "use a queue that the interface has (ethtool -l IF)";
+      case Errno.EINVAL ->
+          "use a queue that the interface has (ethtool -l IF); zero-copy also needs an MTU of at most 3000";
       case Errno.EOPNOTSUPP -> "use copy mode, the driver has no zero-copy";
       default -> "";
     };

@@ -13,6 +13,7 @@ import org.vexor.packet.probe.Cause;
 import org.vexor.packet.probe.DeviceFacts;
 import org.vexor.packet.probe.DeviceProbe;
 import org.vexor.packet.probe.Probe;
+import org.vexor.packet.xdp.device.DriverPolicy;
 
 /// One interface: link, driver, program, MTU, queues, offloads.
 final class DeviceFindings {
@@ -77,6 +78,10 @@ final class DeviceFindings {
             .driver()
             .map(info -> info.driver() + (info.bus().isEmpty() ? "" : " at " + info.bus()))
             .orElse("no driver told");
+    if (device.link().mac() < 0) {
+      return on(
+          "driver", State.OK, driver + ": no Ethernet headers", "received through kernel sockets");
+    }
     if (device.features().isEmpty()) {
       return on(
           "driver", State.UNKNOWN, driver, "the kernel does not tell its XDP (it does since 6.3)");
@@ -96,6 +101,10 @@ final class DeviceFindings {
       can.add("frames in several buffers");
     }
     String fact = driver + ": " + (can.isEmpty() ? "no XDP of its own" : String.join(", ", can));
+    DriverPolicy policy = DriverPolicy.of(device.driverName());
+    if (features.hasRedirect() && !policy.nativeMode()) {
+      return on("driver", State.OK, fact, "AF_XDP in generic mode, because " + policy.evidence());
+    }
     return features.hasNativeXdp() && features.hasRedirect()
         ? on("driver", State.OK, fact, "AF_XDP in native mode")
         : on("driver", State.WARN, fact, "AF_XDP in generic mode: works, and costs more a packet");

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.vexor.linux.ethtool.Channels;
 import org.vexor.packet.probe.DeviceFacts;
+import org.vexor.packet.xdp.device.DriverPolicy;
 
 /// One interface, as another validator's AF_XDP would find it.
 final class ValidatorFindings {
@@ -62,8 +63,20 @@ final class ValidatorFindings {
     boolean zeroCopy = device.features().get().hasZeroCopy() && !WITHOUT_ZERO_COPY.contains(driver);
     boolean inDriver =
         device.features().get().hasNativeXdp() && device.features().get().hasRedirect();
+    if (driver.equals("ice")) {
+      return on(
+          "driver",
+          State.WARN,
+          driver + ": zero-copy is reported unsafe",
+          DriverPolicy.of(driver).evidence(),
+          Remedy.advice("leave zero-copy and native mode off"));
+    }
     if (zeroCopy) {
-      return on("driver", State.OK, driver + ": zero-copy", "its fastest mode");
+      return on(
+          "driver",
+          State.OK,
+          driver + ": zero-copy",
+          "supported by the driver; test it with console access first");
     }
     return validator == Validator.AGAVE
         ? on(

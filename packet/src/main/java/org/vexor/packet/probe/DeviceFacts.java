@@ -123,6 +123,11 @@ public record DeviceFacts(
         .orElse(-1);
   }
 
+  /// The name of the driver; empty when unknown.
+  public String driverName() {
+    return driver.map(DriverInfo::driver).orElse("");
+  }
+
   /// Queues that packets come in by.
   public int receiveQueues() {
     return channels.map(Channels::receiveQueues).filter(count -> count > 0).orElse(link.rxQueues());

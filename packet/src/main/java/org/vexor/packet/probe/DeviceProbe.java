@@ -5,6 +5,7 @@ import java.util.stream.Collectors;
 import org.vexor.linux.bpf.AttachedXdp;
 import org.vexor.linux.bpf.XdpMode;
 import org.vexor.linux.netlink.NetdevFeatures;
+import org.vexor.packet.xdp.device.DriverPolicy;
 
 /// Whether an XDP program of ours would attach to an interface, and how, by what is known of it:
 /// trying would disturb the host's traffic.
@@ -82,7 +83,9 @@ public final class DeviceProbe {
     if (!features.hasNativeXdp() || !features.hasRedirect()) {
       return new Probe.Unsupported(Cause.DRIVER, driver + " has no native XDP", "");
     }
-    return device.link().mtu() > NATIVE_MTU
+    boolean multiBuffer =
+        features.hasFragments() && DriverPolicy.of(device.driverName()).multiBuffer();
+    return device.link().mtu() > NATIVE_MTU && !multiBuffer
         ? new Probe.Unsupported(
             Cause.MTU,
             "MTU %d of %s is over %d, too much for native XDP"

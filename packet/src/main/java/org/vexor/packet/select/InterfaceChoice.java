@@ -56,7 +56,8 @@ sealed interface InterfaceChoice {
   private static InterfaceChoice byName(List<Link> links, String name) {
     for (Link link : links) {
       if (link.name().equals(name)) {
-        return new Chosen(link, "asked for");
+        // The loopback interface has Ethernet headers.
+        return link.isLoopback() ? new Chosen(link, "asked for") : fit(link, "asked for");
       }
     }
     return new None("there is no interface " + name, "name one that exists: " + names(links));

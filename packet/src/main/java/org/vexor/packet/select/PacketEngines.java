@@ -1,8 +1,10 @@
 package org.vexor.packet.select;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.vexor.packet.Backend;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
@@ -41,6 +43,29 @@ public final class PacketEngines {
   /// @throws org.vexor.packet.PortException when the backend asked for does not work here
   public static PacketEngine open(Selection selection, UnaryOperator<SocketEngine> wrapping) {
     return new Ladder(onKernelSockets(wrapping)).open(selection);
+  }
+
+  /// Opens engines for up to `threads` receive threads. AF_XDP engines divide the NIC's queues, so
+  /// there is at most one per queue. Open the same port on each with
+  /// [org.vexor.packet.PortOptions#withReusePort].
+  ///
+  /// @throws org.vexor.packet.PortException as [#open(Selection)]; nothing stays open then
+  public static List<PacketEngine> openGroup(Selection selection, int threads) {
+    boolean isXdp =
+        threads > 1
+            && prospects(selection).getFirst() instanceof Prospect.Open(Backend backend, String _)
+            && backend == Backend.AF_XDP;
+    List<Selection> shares = isXdp ? XdpCandidate.split(selection, threads) : List.of();
+    List<PacketEngine> engines = new ArrayList<>();
+    try {
+      for (Selection share : shares.isEmpty() ? Collections.nCopies(threads, selection) : shares) {
+        engines.add(open(share));
+      }
+      return List.copyOf(engines);
+    } catch (RuntimeException e) {
+      engines.forEach(PacketEngine::close);
+      throw e;
+    }
   }
 
   /// What [#open] would find now, best first; the first [Prospect.Open] is what would be used.

@@ -7,6 +7,9 @@ import java.util.regex.Pattern;
 
 /// Which receive queues of a device to use.
 public sealed interface QueueChoice {
+  /// Every queue, except those that another program holds or a validator on this host may need.
+  record Auto() implements QueueChoice {}
+
   /// Every queue, so that no flow is missed.
   record All() implements QueueChoice {}
 
@@ -26,11 +29,14 @@ public sealed interface QueueChoice {
     }
   }
 
-  /// Reads `all`, a count such as `2`, or a list of numbers and ranges such as `0,2,4-7`. A single
-  /// queue other than the first is a range: `3-3`.
+  /// Reads `auto`, `all`, a count such as `2`, or a list of numbers and ranges such as `0,2,4-7`. A
+  /// single queue other than the first is a range: `3-3`.
   ///
   /// @throws IllegalArgumentException when it is none of these
   static QueueChoice parse(String text) {
+    if (text.equals("auto")) {
+      return new Auto();
+    }
     if (text.equals("all")) {
       return new All();
     }
@@ -43,7 +49,9 @@ public sealed interface QueueChoice {
       Matcher matcher = range.matcher(part);
       if (!matcher.matches()) {
         throw new IllegalArgumentException(
-            "'" + text + "' is no choice of queues; give all, a count, or a list as 0,2,4-7");
+            "'"
+                + text
+                + "' is not a valid queue selection; use auto, all, a count, or a list such as 0,2,4-7");
       }
       int first = Integer.parseInt(matcher.group(1));
       int last = matcher.group(2) == null ? first : Integer.parseInt(matcher.group(2));

@@ -30,7 +30,7 @@ public record Selection(
         bind,
         Optional.empty(),
         DeviceMode.AUTO,
-        new QueueChoice.All(),
+        new QueueChoice.Auto(),
         0,
         EngineOptions.DEFAULT);
   }

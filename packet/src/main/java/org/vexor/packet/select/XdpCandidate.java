@@ -19,6 +19,7 @@ import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.xdp.MemoryPlan;
 import org.vexor.packet.xdp.XdpEngine;
 import org.vexor.packet.xdp.XdpOptions;
+import org.vexor.packet.xdp.device.NicLayout;
 
 /// AF_XDP on one interface, around the best engine on sockets.
 final class XdpCandidate implements Candidate {
@@ -74,7 +75,8 @@ final class XdpCandidate implements Candidate {
           case ZERO_COPY -> probes.zeroCopy(device);
         };
     XdpOptions options = options(selection, device);
-    long locked = MemoryPlan.of(options, engine(selection, device)).lockedBytes(1);
+    long locked =
+        MemoryPlan.of(options, engine(selection, options.queues(), device)).lockedBytes(1);
     for (Probe probe :
         List.of(
             here.xdp().socket(),
@@ -95,7 +97,7 @@ final class XdpCandidate implements Candidate {
   private static XdpOptions options(Selection selection, DeviceFacts device) {
     String name = device.link().name();
     List<Integer> queues = numbers(selection.queues(), device, name);
-    int entries = entries(engine(selection, device).receiveFrames() / used(queues, device));
+    int entries = entries(engine(selection, queues, device).receiveFrames() / used(queues, device));
     return XdpOptions.on(name)
         .withMode(selection.xdpMode())
         .withQueues(queues)
@@ -105,16 +107,37 @@ final class XdpCandidate implements Candidate {
 
   /// How many of these queues the device has in use now.
   private static int used(List<Integer> queues, DeviceFacts device) {
-    return Math.toIntExact(
-        Math.max(1, queues.stream().filter(queue -> queue < device.receiveQueues()).count()));
+    NicLayout nic = NicLayout.read(device.link().name());
+    return new NicLayout(Math.max(nic.queues(), device.receiveQueues()), nic.ringEntries())
+        .inUse(queues);
   }
 
   /// With frames for a burst on each queue.
-  private static EngineOptions engine(Selection selection, DeviceFacts device) {
-    int queues = used(numbers(selection.queues(), device, device.link().name()), device);
+  private static EngineOptions engine(
+      Selection selection, List<Integer> numbers, DeviceFacts device) {
+    int queues = used(numbers, device);
     EngineOptions asked = selection.engine();
     int frames = Math.min(queues * LEAST_ENTRIES, MOST_FRAMES);
     return asked.withFrames(Math.max(asked.receiveFrames(), frames), asked.sendFrames());
+  }
+
+  /// Divides the selected queues among at most `engines` selections; empty without an interface.
+  static List<Selection> split(Selection selection, int engines) {
+    if (!(choose(selection) instanceof InterfaceChoice.Chosen(Link link, String _))) {
+      return List.of();
+    }
+    DeviceFacts device = DeviceFacts.read(link, Surroundings.here().files());
+    List<Integer> queues =
+        numbers(selection.queues(), device, link.name()).stream()
+            .filter(queue -> queue < Math.max(1, device.receiveQueues()))
+            .toList();
+    int parts = Math.min(engines, queues.size());
+    return IntStream.range(0, parts)
+        .mapToObj(
+            part ->
+                queues.subList(part * queues.size() / parts, (part + 1) * queues.size() / parts))
+        .map(share -> selection.withQueues(new QueueChoice.Only(share)))
+        .toList();
   }
 
   private static Prospect.Closed closed(String outcome, String remedy) {
@@ -151,7 +174,8 @@ final class XdpCandidate implements Candidate {
     List<Attempt> within = new ArrayList<>();
     SocketEngine sockets = beneath(selection, within);
     try {
-      return new Opened(XdpEngine.open(options, sockets, engine(selection, device)), within);
+      return new Opened(
+          XdpEngine.open(options, sockets, engine(selection, options.queues(), device)), within);
     } catch (PortException e) {
       sockets.close();
       // The kernel's errno has several causes; the probes tell them apart.
@@ -183,7 +207,8 @@ final class XdpCandidate implements Candidate {
   }
 
   private static List<Integer> numbers(QueueChoice choice, DeviceFacts device, String name) {
-    return numbers(choice, device.receiveQueues(), device.link().rxQueues(), name);
+    List<Integer> numbers = numbers(choice, device.receiveQueues(), device.link().rxQueues(), name);
+    return choice instanceof QueueChoice.Auto ? QueueSharing.available(numbers, device) : numbers;
   }
 
   /// @param there how many receive queues the device has; 0 when it does not say
@@ -191,12 +216,12 @@ final class XdpCandidate implements Candidate {
   static List<Integer> numbers(QueueChoice choice, int there, int possible, String name) {
     List<Integer> wanted =
         switch (choice) {
-          case QueueChoice.All() ->
+          case QueueChoice.All _, QueueChoice.Auto _ ->
               IntStream.range(0, Math.max(1, Math.max(there, possible))).boxed().toList();
           case QueueChoice.First(int count) -> IntStream.range(0, count).boxed().toList();
           case QueueChoice.Only(List<Integer> queues) -> queues;
         };
-    boolean listed = !(choice instanceof QueueChoice.All);
+    boolean listed = !(choice instanceof QueueChoice.All || choice instanceof QueueChoice.Auto);
     if (listed && there > 0 && wanted.getLast() >= there) {
       throw new PortException(
           "queue %d of %s does not exist, there are %d".formatted(wanted.getLast(), name, there),

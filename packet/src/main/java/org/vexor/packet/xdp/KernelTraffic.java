@@ -149,6 +149,9 @@ final class KernelTraffic {
   }
 
   private String cause(Why why) {
+    if (why == Why.NONE && !device.allQueues()) {
+      return "they arrive on receive queues that Vexor does not use (see --queues)";
+    }
     if (why == Why.NONE && device.isGeneric()) {
       return "programs or virtual machines of this host send them, perhaps several as one, which the"
           + " kernel alone can cut apart";

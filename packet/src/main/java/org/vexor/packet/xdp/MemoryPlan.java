@@ -1,6 +1,12 @@
 package org.vexor.packet.xdp;
 
+import java.util.List;
 import org.vexor.packet.EngineOptions;
+import org.vexor.packet.xdp.device.DeviceMode;
+import org.vexor.packet.xdp.device.NicLayout;
+import org.vexor.packet.xdp.device.PacketMemory;
+import org.vexor.packet.xdp.device.RingSizes;
+import org.vexor.packet.xdp.device.XdpQueue;
 import org.vexor.packet.xdp.header.HeaderWriter;
 
 /// The packet memory that an engine will want.
@@ -20,11 +26,49 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
         Math.max(KERNEL_HEADROOM_BYTES, HeaderWriter.HEADROOM_BYTES)
             + HeaderWriter.frameBytes(false)
             + options.maxPayloadBytes();
+    // Intel drivers round a zero-copy buffer down to whole KiB: a small frame would hold 1024
+    // bytes.
+    boolean zeroCopy = xdp.mode() == DeviceMode.ZERO_COPY;
     return new MemoryPlan(
-        options.receiveFrames(),
+        options.receiveFrames() + (zeroCopy ? hostFrames(xdp) : 0),
         // A port can queue all it may while the ring is full of others'.
         xdp.transmitEntries() + 2 * options.sendFrames(),
-        longest <= SMALL_FRAME_BYTES ? SMALL_FRAME_BYTES : LARGE_FRAME_BYTES);
+        longest <= SMALL_FRAME_BYTES && !zeroCopy ? SMALL_FRAME_BYTES : LARGE_FRAME_BYTES);
+  }
+
+  private static int hostFrames(XdpOptions xdp) {
+    NicLayout nic = NicLayout.read(xdp.networkInterface());
+    return nic.inUse(xdp.queues()) * nic.hostFrames(xdp.mode());
+  }
+
+  PacketMemory allocate(EngineOptions options) {
+    int notRetainable =
+        receiveFrames - options.receiveFrames() + Math.max(1, options.receiveFrames() / 8);
+    return new PacketMemory(receiveFrames, transmitFrames, notRetainable, frameBytes);
+  }
+
+  /// The engine's queues, each with an equal share of the frames.
+  List<XdpQueue> queues(XdpOptions xdp, PacketMemory memory) {
+    NicLayout nic = NicLayout.read(xdp.networkInterface());
+    int hostFrames = nic.hostFrames(xdp.mode());
+    // The fill ring must be smaller than the UMEM.
+    int fill =
+        Math.min(
+            Integer.highestOneBit(2 * (xdp.fillEntries() + hostFrames) - 1),
+            Integer.highestOneBit(frames() - 1));
+    // A full ring would need a read of the kernel's index for every frame returned.
+    int filled = Math.max(fill - fill / 4, Math.min(fill, xdp.receiveEntries())) + hostFrames;
+    int share = Math.max(1, receiveFrames / nic.inUse(xdp.queues()));
+    var sizes =
+        new RingSizes(
+            xdp.receiveEntries(),
+            fill,
+            xdp.transmitEntries(),
+            Math.min(filled, share),
+            xdp.busyPollMicros());
+    return xdp.queues().stream()
+        .map(number -> new XdpQueue(number, memory, sizes, hostFrames))
+        .toList();
   }
 
   /// All frames.

@@ -5,9 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.xdp.XdpStatistics;
+import org.vexor.linux.xdp.program.FilterDrops;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.socket.SocketEngine;
+import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.packet.xdp.device.QueueSession;
 import org.vexor.packet.xdp.device.XdpDevice;
 import org.vexor.packet.xdp.device.XdpQueue;
@@ -27,13 +29,19 @@ final class QueueCare {
   private int using;
   private boolean over;
   private long completed;
-  private long refused;
+  private FilterDrops countedDrops = FilterDrops.NONE;
+  private TrafficCounters filtered;
   private int still;
 
   QueueCare(XdpQueue queue, XdpDevice device, TrafficCounters counters) {
     this.queue = queue;
     this.device = device;
     this.counters = counters;
+    filtered = counters;
+  }
+
+  void countFilteredIn(TrafficCounters portCounters) {
+    filtered = portCounters;
   }
 
   XdpQueue queue() {
@@ -62,7 +70,9 @@ final class QueueCare {
       }
       case OPENED -> {
         session.fill();
-        device.nudge();
+        if (session.state() != QueueSession.State.OPENED) {
+          device.nudge();
+        }
       }
       case CLOSED -> {
         session.rings().reclaim();
@@ -108,9 +118,7 @@ final class QueueCare {
   /// Once a second.
   void tick(boolean carrying) {
     count(queue.sampled());
-    long refusedNow = queue.refused();
-    drop(DropReason.RECEIVE_NOT_ALLOWED, refusedNow - refused);
-    refused = refusedNow;
+
     Optional<QueueSession> session = queue.session();
     if (using == 0 || session.isEmpty()) {
       still = 0;
@@ -132,12 +140,21 @@ final class QueueCare {
   /// Counts what the kernel lost since the last time.
   void count(XdpStatistics now) {
     drop(DropReason.RECEIVE_BUFFER_FULL, now.rxRingFull() - counted.rxRingFull());
-    drop(DropReason.RECEIVE_NO_FRAME, now.fillRingEmpty() - counted.fillRingEmpty());
-    // What lacked a frame is in both; the rest did not fit one.
-    drop(
-        DropReason.RECEIVE_TRUNCATED,
-        (now.rxDropped() - now.fillRingEmpty()) - (counted.rxDropped() - counted.fillRingEmpty()));
+    long dropped = now.rxDropped() - counted.rxDropped();
+    // In zero-copy mode fillRingEmpty counts the driver's refill attempts, not packets.
+    long noFrame =
+        device.asked() == DeviceMode.ZERO_COPY ? 0 : now.fillRingEmpty() - counted.fillRingEmpty();
+    drop(DropReason.RECEIVE_NO_FRAME, noFrame);
+    drop(DropReason.RECEIVE_TRUNCATED, dropped - noFrame);
     counted = now;
+
+    FilterDrops drops = queue.drops();
+    drop(DropReason.RECEIVE_NOT_ALLOWED, drops.notAllowed() - countedDrops.notAllowed());
+    drop(DropReason.RECEIVE_BUFFER_FULL, drops.noCredit() - countedDrops.noCredit());
+    filtered.filtered(
+        drops.tooShort() - countedDrops.tooShort(),
+        drops.wrongVersion() - countedDrops.wrongVersion());
+    countedDrops = drops;
   }
 
   private void drop(DropReason reason, long datagrams) {

@@ -20,7 +20,6 @@ import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.device.PacketMemory;
 import org.vexor.packet.xdp.device.QueueSession;
-import org.vexor.packet.xdp.device.RingSizes;
 import org.vexor.packet.xdp.device.SharedNumber;
 import org.vexor.packet.xdp.device.XdpDevice;
 import org.vexor.packet.xdp.device.XdpQueue;
@@ -134,23 +133,8 @@ public final class XdpEngine implements PacketEngine {
       XdpOptions xdp, SocketEngine beneath, EngineOptions options, Clock clock) {
     try {
       MemoryPlan plan = MemoryPlan.of(xdp, options);
-      int receiveFrames = plan.receiveFrames();
-      var memory =
-          new PacketMemory(
-              receiveFrames,
-              plan.transmitFrames(),
-              Math.max(1, receiveFrames / 8),
-              plan.frameBytes());
-      // The kernel takes no fill ring that could hold all frames.
-      int fill = Math.min(xdp.fillEntries(), Integer.highestOneBit(plan.frames() - 1));
-      // Not to the brim: then how far the kernel is must be looked up for each frame given back,
-      // in a cache line that it writes.
-      int most = Math.max(fill - fill / 4, Math.min(fill, xdp.receiveEntries()));
-      var sizes =
-          new RingSizes(
-              xdp.receiveEntries(), fill, xdp.transmitEntries(), most, xdp.busyPollMicros());
-      List<XdpQueue> queues =
-          xdp.queues().stream().map(number -> new XdpQueue(number, memory, sizes)).toList();
+      PacketMemory memory = plan.allocate(options);
+      List<XdpQueue> queues = plan.queues(xdp, memory);
       XdpDevice device =
           XdpDevice.join(
               xdp.networkInterface(),
@@ -203,6 +187,13 @@ public final class XdpEngine implements PacketEngine {
     return port;
   }
 
+  void requireShreds(XdpPort port, int shredVersion) {
+    for (QueueCare care : cares) {
+      care.countFilteredIn(port.counters());
+    }
+    device.requireShreds(port.localEndpoint().port(), shredVersion);
+  }
+
   void closed(XdpPort port) {
     device.spare(port.localEndpoint(), queues);
     ports.remove(port);
@@ -249,6 +240,7 @@ public final class XdpEngine implements PacketEngine {
       care.giveUpOld();
       if (session.isPresent()) {
         int received = receiver.receive(session.get().rings());
+        session.get().grantCredit();
         if (received == 0) {
           int _ = session.get().wakeReceive();
         }

@@ -233,6 +233,12 @@ final class XdpPort implements PacketPort {
   }
 
   @Override
+  public boolean requireShreds(int shredVersion) {
+    engine.requireShreds(this, shredVersion);
+    return true;
+  }
+
+  @Override
   public boolean join(Endpoint group, int interfaceIndex) {
     return beneath.join(group, interfaceIndex);
   }

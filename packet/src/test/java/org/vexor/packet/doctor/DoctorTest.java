@@ -62,7 +62,7 @@ final class DoctorTest {
     var jumbo = VirtualHosts.Options.standard().withMtu(9000).withQueues(2);
     try (VirtualHosts hosts = VirtualHosts.create("doctor", jumbo);
         var _ = NetworkNamespace.enter(hosts.left().path())) {
-      assertEquals(State.WARN, find("mtu").state());
+      assertEquals(State.OK, find("mtu").state(), "veth supports multi-buffer XDP");
       assertEquals("MTU 9000", find("mtu").fact());
       assertTrue(find("driver").fact().startsWith("veth: native XDP"), find("driver").fact());
       assertEquals("2 receive queues of 2", find("queues").fact());

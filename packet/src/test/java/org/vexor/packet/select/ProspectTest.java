@@ -84,19 +84,19 @@ final class ProspectTest {
   }
 
   @Test
-  void agreeOnAnMtuTooLargeForNativeMode() {
+  void agreeOnNativeModeWithJumboFrames() {
     inLeft(
         CABLE.withMtu(9000),
         host -> {
           bothSay(Backend.AF_XDP, V0);
-          bothSay(Backend.IO_URING, V0.withXdpMode(DeviceMode.NATIVE));
+          bothSay(Backend.AF_XDP, V0.withXdpMode(DeviceMode.NATIVE));
         });
     inLeft(
         CABLE.withMtu(DeviceProbe.NATIVE_MTU),
         host -> bothSay(Backend.AF_XDP, V0.withXdpMode(DeviceMode.NATIVE)));
     inLeft(
         CABLE.withMtu(DeviceProbe.NATIVE_MTU + 1),
-        host -> bothSay(Backend.IO_URING, V0.withXdpMode(DeviceMode.NATIVE)));
+        host -> bothSay(Backend.AF_XDP, V0.withXdpMode(DeviceMode.NATIVE)));
   }
 
   @Test

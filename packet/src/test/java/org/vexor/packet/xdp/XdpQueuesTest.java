@@ -2,12 +2,16 @@ package org.vexor.packet.xdp;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.vexor.linux.host.HostFiles;
+import org.vexor.linux.host.KernelVersion;
 import org.vexor.packet.Backend;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketEngine;
+import org.vexor.packet.PacketPort;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
 import org.vexor.packet.select.Wanted;
@@ -46,6 +50,52 @@ final class XdpQueuesTest {
         }
         assertTrue(all4, () -> near.report().toText());
       }
+    }
+  }
+
+  @Test
+  void aGroupDividesTheQueues() {
+    try (var hosts =
+        VirtualHosts.create("packet-xdp", VirtualHosts.Options.standard().withQueues(4))) {
+      Selection selection = Selection.automatic(Endpoint.parse("0.0.0.0:0")).withInterface("v0");
+      List<PacketEngine> group =
+          XdpLab.in(hosts.left(), () -> PacketEngines.openGroup(selection, 2));
+      try {
+        assertEquals(
+            List.of(List.of(0, 1), List.of(2, 3)),
+            group.stream().map(engine -> engine.report().device().orElseThrow().queues()).toList());
+      } finally {
+        group.forEach(PacketEngine::close);
+      }
+    }
+  }
+
+  @Test
+  void jumboFramesKeepNativeMode() {
+    assumeTrue(
+        KernelVersion.read(HostFiles.here()).orElseThrow().isAtLeast(6, 3), "needs Linux 6.3");
+    try (var lab =
+        new XdpLab(
+            VirtualHosts.Options.standard().withMtu(9000), options -> options, XdpLab.FRAMES)) {
+      PacketPort near = lab.near("10.77.0.1", 0);
+      lab.exchange(lab.far("10.77.0.2", 0), "x".repeat(1228), near.localEndpoint());
+      assertEquals("native, copy", lab.xdp().report().mode());
+      assertEquals(0, XdpLab.byKernel(near).received());
+    }
+  }
+
+  @Test
+  void countsFilteredDatagramsOnQueuesWithoutASocket() {
+    try (var lab =
+        new XdpLab(
+            VirtualHosts.Options.standard().withQueues(4), options -> options, XdpLab.FRAMES)) {
+      PacketPort near = lab.near("10.77.0.1", 0);
+      assertTrue(near.requireShreds(1));
+      for (int flow = 0; flow < 16; flow++) {
+        XdpLab.send(lab.far("10.77.0.2", 0), "short", near.localEndpoint());
+      }
+      lab.await(() -> near.counters().filteredTooShort() == 16, "all are counted");
+      assertEquals(List.of(), lab.received());
     }
   }
 }

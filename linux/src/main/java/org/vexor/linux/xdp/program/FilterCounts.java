@@ -15,6 +15,13 @@ public record FilterCounts(long taken, long unfinished, long refused) {
   static final int TAKEN = 0;
   static final int UNFINISHED = 8;
   static final int REFUSED = 16;
+  static final int TOO_SHORT = 24;
+  static final int WRONG_VERSION = 32;
+  static final int NO_CREDIT = 40;
+
+  /// Written by [RedirectCredit]: the value of `taken` at which redirecting stops, plus one. 0
+  /// means unlimited.
+  static final int LIMIT = 48;
 
   /// Of a program that saw nothing.
   public static final FilterCounts NONE = new FilterCounts(0, 0, 0);

@@ -6,8 +6,8 @@ import org.vexor.linux.bpf.BpfMap;
 
 /// What the program of [XdpFilter] looks things up in.
 ///
-/// @param ports ARRAY of 65536 one-byte values by port as loaded (network order): 0 for closed,
-///   else [#OPEN] or [#RESTRICTED]
+/// @param ports ARRAY of 65536 values by port as loaded (network order): 0 for closed, else [#OPEN]
+///   or [#RESTRICTED] (u8); whether only shreds pass (u8); their shred version (u16)
 /// @param near ARRAY of one value: how many are open (u64), a mask for port and queue (u64), and
 ///   the keys of the first of them
 /// @param open HASH of one-byte values by address of 16 bytes, port as loaded, receive queue
@@ -33,13 +33,13 @@ record FilterMaps(
   static FilterMaps create(int queues) {
     List<BpfMap> maps = new ArrayList<>();
     try {
-      maps.add(BpfMap.create(BpfMap.Type.ARRAY, 4, 1, PORTS, "vexor_ports"));
+      maps.add(BpfMap.create(BpfMap.Type.ARRAY, 4, 4, PORTS, "vexor_ports"));
       maps.add(BpfMap.create(BpfMap.Type.ARRAY, 4, FilterProgram.NEAR_BYTES, 1, "vexor_near"));
       maps.add(BpfMap.create(BpfMap.Type.HASH, FilterProgram.KEY_BYTES, 1, MAX_OPEN, "vexor_open"));
       maps.add(BpfMap.create(BpfMap.Type.XSKMAP, 4, 4, queues, "vexor_sockets"));
       maps.add(
           BpfMap.create(BpfMap.Type.LPM_TRIE, ALLOWED_KEY_BYTES, 1, MAX_ALLOWED, "vexor_allowed"));
-      maps.add(BpfMap.create(BpfMap.Type.ARRAY, 4, FilterCounts.BYTES, queues, "vexor_counts"));
+      maps.add(BpfMap.createMappable(FilterCounts.BYTES, queues, "vexor_counts"));
       return new FilterMaps(
           maps.get(0), maps.get(1), maps.get(2), maps.get(3), maps.get(4), maps.get(5));
     } catch (RuntimeException e) {

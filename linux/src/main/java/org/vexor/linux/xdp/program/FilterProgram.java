@@ -118,6 +118,7 @@ final class FilterProgram {
         .load64(R0, R2, ADDRESSES_V6 + 8)
         .store64(R10, FilterVerdict.SOURCE + 8, R0)
         .load16(R5, R2, ETHERNET + 40 + 2);
+    FilterVerdict.noteShredVersion(a, ETHERNET + 40, "noted 6");
     if (unfinished) {
       sum(a, ADDRESSES_V6, 8);
       FilterVerdict.noteChecksum(a, ETHERNET + 40, "whole 6");
@@ -169,6 +170,7 @@ final class FilterProgram {
     }
     a.label("udp");
     bound(a, ETHERNET + 8).load16(R5, R2, ETHERNET + 2);
+    FilterVerdict.noteShredVersion(a, ETHERNET, "noted 4");
     if (unfinished) {
       FilterVerdict.noteChecksum(a, ETHERNET, "whole 4");
     }
@@ -186,7 +188,7 @@ final class FilterProgram {
         .loadMap(R1, ports)
         .call(MAP_LOOKUP_ELEM)
         .jumpIfEqual(R0, 0, "pass")
-        .load8(R0, R0, 0)
+        .load32(R0, R0, 0)
         .jumpIfEqual(R0, 0, "pass")
         .store64(R10, FilterVerdict.OPENNESS, R0);
   }

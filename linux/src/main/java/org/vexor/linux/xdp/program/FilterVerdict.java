@@ -17,6 +17,8 @@ import org.vexor.linux.bpf.BpfMap;
 /// ```
 /// checksum unfinished? -- yes, if wanted --> PASS
 /// port restricted, and the sender not allowed? -- yes --> DROP
+/// only shreds wanted, and too short or of another version? -- yes --> DROP
+/// credit of the queue used up? -- yes --> DROP
 /// XSKMAP[rx queue], PASS when empty
 /// ```
 ///
@@ -41,6 +43,17 @@ final class FilterVerdict {
   /// Where the value of the port is put.
   static final int OPENNESS = ALLOWED_KEY - 8;
 
+  /// The payload's shred version, [#SHORT] or [#UNREADABLE].
+  private static final int VERSION = OPENNESS - 8;
+
+  private static final int SHORT = 1 << 16;
+  private static final int UNREADABLE = 2 << 16;
+
+  // Counted from the UDP header. Constants, because without CAP_PERFMON the verifier rejects
+  // variable packet offsets.
+  private static final int MIN_SHRED_LENGTH = 8 + 1203;
+  private static final int VERSION_OFFSET = 8 + 77;
+
   /// The protocol's number, and a length, as words that a little-endian load has read.
   private static final int PROTOCOL = 17 << 8;
 
@@ -63,29 +76,69 @@ final class FilterVerdict {
         .store64(R10, CHECKSUM, R9);
   }
 
+  /// Saves the shred version while the packet pointer is at hand. Overwrites r4 and r9.
+  static void noteShredVersion(Assembler a, int udp, String label) {
+    a.load8(R4, R2, udp + 4).shiftLeft(R4, 8).load8(R9, R2, udp + 5).plus(R4, R9);
+    a.move(R9, SHORT).jumpIfLess(R4, MIN_SHRED_LENGTH, label).move(R9, UNREADABLE);
+    a.move(R4, R2).plus(R4, udp + VERSION_OFFSET + 2).jumpIfGreater(R4, R3, label);
+    a.load16(R9, R2, udp + VERSION_OFFSET).label(label).store64(R10, VERSION, R9);
+  }
+
   static void give(Assembler a, FilterMaps maps, boolean unfinished) {
     if (unfinished) {
       a.load64(R0, R10, CHECKSUM).jumpIfNotEqual(R0, 0, "unfinished");
     }
     a.load64(R0, R10, OPENNESS)
+        .and(R0, 0xff)
         .jumpIfEqual(R0, FilterMaps.OPEN, "allowed")
         .store32(R10, ALLOWED_KEY, ALLOWED_BITS)
         .store32(R10, ALLOWED_KEY + 4, R9); // the port; the queue is in the upper half
     lookup(a, maps.allowed(), ALLOWED_KEY);
     a.jumpIfEqual(R0, 0, "refused").label("allowed");
-    count(a, maps.counts(), FilterCounts.TAKEN);
+    checkShred(a);
+    takeCredit(a, maps.counts());
     a.load32(R2, R6, FilterProgram.MD_RX_QUEUE_INDEX)
         .loadMap(R1, maps.sockets())
         .move(R3, FilterProgram.XDP_PASS) // the answer for an empty slot; 0 would be ABORTED
         .call(REDIRECT_MAP)
-        .exit()
-        .label("refused");
-    count(a, maps.counts(), FilterCounts.REFUSED);
-    a.move(R0, XDP_DROP).exit();
+        .exit();
+    drop(a, maps, "refused", FilterCounts.REFUSED);
+    drop(a, maps, "too short", FilterCounts.TOO_SHORT);
+    drop(a, maps, "wrong version", FilterCounts.WRONG_VERSION);
+    drop(a, maps, "no credit", FilterCounts.NO_CREDIT);
     if (unfinished) {
       a.label("unfinished");
       count(a, maps.counts(), FilterCounts.UNFINISHED);
     }
+  }
+
+  private static void checkShred(Assembler a) {
+    a.load64(R0, R10, OPENNESS)
+        .shiftRight(R0, 8)
+        .jumpIfEqual(R0, 0, "wanted")
+        .shiftRight(R0, 8)
+        .load64(R1, R10, VERSION)
+        .jumpIfEqual(R1, SHORT, "too short")
+        .jumpIfEqual(R1, UNREADABLE, "wanted")
+        .jumpIfNotEqual(R1, R0, "wrong version")
+        .label("wanted");
+  }
+
+  private static void takeCredit(Assembler a, BpfMap counts) {
+    a.load32(R1, R6, FilterProgram.MD_RX_QUEUE_INDEX).store32(R10, COUNT_KEY, R1);
+    lookup(a, counts, COUNT_KEY);
+    a.jumpIfEqual(R0, 0, "pass")
+        .load64(R1, R0, FilterCounts.TAKEN)
+        .plus(R1, 1)
+        .load64(R2, R0, FilterCounts.LIMIT)
+        .plus(R2, -1) // 0 becomes the largest unsigned value
+        .jumpIfGreater(R1, R2, "no credit")
+        .store64(R0, FilterCounts.TAKEN, R1);
+  }
+
+  private static void drop(Assembler a, FilterMaps maps, String label, int counter) {
+    count(a.label(label), maps.counts(), counter);
+    a.move(R0, XDP_DROP).exit();
   }
 
   private static void count(Assembler a, BpfMap counts, int field) {

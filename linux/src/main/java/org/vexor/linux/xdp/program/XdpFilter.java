@@ -1,5 +1,7 @@
 package org.vexor.linux.xdp.program;
 
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -7,7 +9,9 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import org.vexor.linux.MappedMemory;
 import org.vexor.linux.bpf.BpfProgram;
 import org.vexor.linux.bpf.XdpLink;
 import org.vexor.linux.bpf.XdpMode;
@@ -29,8 +33,7 @@ public final class XdpFilter implements AutoCloseable {
   private static final long PORT_MASK = 0xffff_ffffL;
 
   private static final byte[] YES = {FilterMaps.OPEN};
-  private static final byte[] RESTRICTED = {FilterMaps.RESTRICTED};
-  private static final byte[] NO = {0};
+  private static final byte[] NO = new byte[4];
 
   private final FilterMaps maps;
   private final BpfProgram program;
@@ -43,6 +46,7 @@ public final class XdpFilter implements AutoCloseable {
   private final Set<ByteBuffer> keys = new LinkedHashSet<>();
 
   private final Map<Integer, List<SourceRange>> allowed = new HashMap<>();
+  private final Map<Integer, Integer> shredVersions = new HashMap<>();
   private boolean queuesCount = true;
 
   private XdpFilter(FilterMaps maps, BpfProgram program, int queues) {
@@ -99,7 +103,35 @@ public final class XdpFilter implements AutoCloseable {
   }
 
   private byte[] openness(int port) {
-    return allowed.getOrDefault(port, List.of()).isEmpty() ? YES : RESTRICTED;
+    byte access =
+        allowed.getOrDefault(port, List.of()).isEmpty() ? FilterMaps.OPEN : FilterMaps.RESTRICTED;
+    int version = shredVersions.getOrDefault(port, -1);
+    return version < 0
+        ? new byte[] {access, 0, 0, 0}
+        : new byte[] {access, 1, (byte) version, (byte) (version >>> 8)};
+  }
+
+  /// Drops datagrams to a port that are shorter than a Solana shred or have another shred version.
+  ///
+  /// @param shredVersion 0 to 65535; negative turns the check off
+  public synchronized void requireShreds(int port, int shredVersion) {
+    shredVersions.put(port, shredVersion);
+    if (openings[port] > 0) {
+      maps.ports().put(portKey(port), openness(port));
+    }
+  }
+
+  /// The flow control of a queue. It stays safe to use after this filter is closed.
+  public RedirectCredit credit(int queue) {
+    MemorySegment all =
+        MappedMemory.mapShared(
+            Arena.ofAuto(), maps.counts().file(), (long) queues * FilterCounts.BYTES, 0);
+    return new RedirectCredit(all.asSlice((long) queue * FilterCounts.BYTES, FilterCounts.BYTES));
+  }
+
+  /// What the program dropped on one queue since it was loaded.
+  public FilterDrops drops(int queue) {
+    return counters(queue).map(FilterDrops::of).orElse(FilterDrops.NONE);
   }
 
   /// What the program did since it was loaded.
@@ -113,8 +145,12 @@ public final class XdpFilter implements AutoCloseable {
 
   /// What it did with packets of one queue.
   public FilterCounts counts(int queue) {
+    return counters(queue).map(FilterCounts::of).orElse(FilterCounts.NONE);
+  }
+
+  private Optional<byte[]> counters(int queue) {
     byte[] key = ByteBuffer.allocate(4).order(ByteOrder.nativeOrder()).putInt(queue).array();
-    return maps.counts().get(key).map(FilterCounts::of).orElse(FilterCounts.NONE);
+    return maps.counts().get(key);
   }
 
   /// Says whether it matters by which queue a datagram came in: not where one engine has all

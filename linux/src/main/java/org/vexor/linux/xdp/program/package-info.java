@@ -6,8 +6,8 @@
 /// ```
 ///
 /// Invariants: never aborts; whatever it does not fully understand passes; it drops only what comes
-/// to an open port from senders that the port's owner refuses. The tests hold it against a model in
-/// Java for every port and for mutated frames. Entry type: [XdpFilter].
+/// to an open port and is counted in [FilterDrops]. The tests hold it against a model in Java for
+/// every port and for mutated frames. Entry type: [XdpFilter].
 @NullMarked
 package org.vexor.linux.xdp.program;
 

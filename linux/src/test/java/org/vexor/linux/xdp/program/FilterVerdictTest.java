@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -100,6 +101,47 @@ final class FilterVerdictTest {
       assertEquals(new FilterCounts(4, 2, 0), generic.counts());
       generic.clearSocket(0);
     }
+  }
+
+  @Test
+  void redirectsNoMoreThanGrantedAndPassesOtherTraffic() throws UnknownHostException {
+    filter.open(InetAddress.getByName(LOCAL_V4), PORT, 0);
+    byte[] ours = frame(LOCAL_V4, PORT);
+    byte[] other = frame(LOCAL_V4, PORT + 1);
+    RedirectCredit credit = filter.credit(0);
+    credit.grantUpTo(0);
+    assertEquals(XDP_DROP, runner.run(ours, ours.length));
+    credit.grantUpTo(1);
+    assertEquals(XDP_REDIRECT, runner.run(ours, ours.length));
+    assertEquals(XDP_DROP, runner.run(ours, ours.length));
+    assertEquals(XDP_PASS, runner.run(other, other.length));
+    assertEquals(1, credit.redirected());
+    assertEquals(new FilterDrops(0, 0, 0, 2), filter.drops(0));
+  }
+
+  @Test
+  void dropsWrongSizesAndShredVersions() throws UnknownHostException {
+    for (String host : List.of(LOCAL_V4, LOCAL_V6)) {
+      filter.open(InetAddress.getByName(host), PORT, 0);
+      for (int version : new int[] {0, 0xc3ad}) {
+        filter.requireShreds(PORT, version);
+        assertEquals(XDP_REDIRECT, verdict(host, 1203, version));
+        assertEquals(XDP_REDIRECT, verdict(host, 1232, version));
+        assertEquals(XDP_DROP, verdict(host, 1202, version));
+        assertEquals(XDP_DROP, verdict(host, 1228, version + 1));
+      }
+      filter.requireShreds(PORT, -1);
+      assertEquals(XDP_REDIRECT, verdict(host, 100, 5));
+    }
+    assertEquals(new FilterDrops(0, 4, 4, 0), filter.drops(0));
+  }
+
+  private int verdict(String host, int bytes, int version) throws UnknownHostException {
+    byte[] address = InetAddress.getByName(host).getAddress();
+    byte[] addresses = ByteBuffer.allocate(2 * address.length).put(address).put(address).array();
+    byte[] payload = with(with(new byte[bytes], 77, version), 78, version >> 8);
+    byte[] frame = XdpFrames.udp(new byte[12], addresses, 4242, PORT, payload);
+    return runner.run(frame, frame.length);
   }
 
   /// As the kernel leaves it for a device to finish: the sum of the pseudo header alone.

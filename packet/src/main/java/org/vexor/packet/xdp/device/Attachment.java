@@ -1,10 +1,15 @@
 package org.vexor.packet.xdp.device;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.vexor.linux.bpf.AttachedXdp;
 import org.vexor.linux.bpf.XdpLink;
 import org.vexor.linux.bpf.XdpMode;
 import org.vexor.linux.netlink.Link;
+import org.vexor.linux.xdp.program.FilterDrops;
 import org.vexor.linux.xdp.program.XdpFilter;
 
 /// Our XDP program for an interface, loaded and, once sockets wait behind it, attached.
@@ -13,7 +18,8 @@ final class Attachment implements AutoCloseable {
   private final int interfaceIndex;
   private final ModePlan plan;
   private final XdpFilter filter;
-  private final int queues;
+  private final Map<Integer, FilterDrops> reported = new HashMap<>();
+  private int queues;
   private final int programId;
   private boolean zeroCopy;
   private Optional<XdpLink> link = Optional.empty();
@@ -31,12 +37,13 @@ final class Attachment implements AutoCloseable {
   ///
   /// @param queues receive queues in use now
   /// @param maxFrameBytes longer frames pass
-  static Attachment load(int number, Link link, int queues, int maxFrameBytes, ModePlan plan) {
+  static Attachment load(
+      int number, Link link, int queues, int maxFrameBytes, ModePlan plan, String driver) {
     XdpFilter filter =
         XdpFilter.load(
             Math.max(queues, link.rxQueues()),
             maxFrameBytes,
-            false,
+            ModePolicy.usesMultiBuffer(link, driver, plan),
             plan.attach() == XdpMode.GENERIC);
     return new Attachment(number, link.index(), queues, plan, filter);
   }
@@ -68,7 +75,25 @@ final class Attachment implements AutoCloseable {
     return number;
   }
 
-  /// Receive queues that the interface had in use when this was made.
+  /// Accepts queues that the driver activated because of the program, as virtio_net does.
+  void growTo(int inUse) {
+    queues = Math.max(queues, inUse);
+  }
+
+  /// Adds the program's new drops to their queues; those of a queue without a socket to the first.
+  void reportDrops(List<Member> members) {
+    var owned = new TreeMap<Integer, XdpQueue>();
+    members.forEach(member -> member.queues().forEach(queue -> owned.put(queue.number(), queue)));
+    for (int queue = 0; queue < queues && !owned.isEmpty(); queue++) {
+      FilterDrops total = filter.drops(queue);
+      owned
+          .getOrDefault(queue, owned.firstEntry().getValue())
+          .addDrops(total.minus(reported.getOrDefault(queue, FilterDrops.NONE)));
+      reported.put(queue, total);
+    }
+  }
+
+  /// Receive queues that the interface had in use when the program was attached.
   int queues() {
     return queues;
   }

@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /// How an interface is to be used, best first in cost for each packet.
 public enum DeviceMode {
-  /// What is known to be safe for the driver and kernel at hand: see [ModePolicy].
+  /// Native or generic mode, as [DriverPolicy] says for the driver and kernel.
   AUTO,
   /// In the driver, and the NIC writes into our memory; only where the driver can.
   ZERO_COPY,

@@ -13,8 +13,11 @@ final class ModeNotes {
   private ModeNotes() {}
 
   static List<Note> of(Plans plans, Link link, String driver, boolean aboveOthers) {
+    DriverPolicy policy = DriverPolicy.of(driver);
     if (plans.current().attach() != XdpMode.GENERIC) {
-      return List.of();
+      return policy.nativeMode()
+          ? List.of()
+          : List.of(new Note("this mode may be unsafe: " + policy.evidence(), "--xdp-mode auto"));
     }
     if (!plans.disproof().isEmpty()) {
       return List.of(new Note("generic mode, as in native mode " + plans.disproof(), ""));
@@ -26,6 +29,12 @@ final class ModeNotes {
           new Note(
               "generic mode, as the driver refuses native mode: " + refused.failure(),
               remedy(refused.errno(), link, driver)));
+    }
+    if (!aboveOthers && ModePolicy.withholdsNative(link, driver)) {
+      return List.of(
+          new Note(
+              "generic mode, because " + policy.evidence(),
+              "to try native mode, with console access to the host: --xdp-mode native"));
     }
     return aboveOthers
         ? List.of(

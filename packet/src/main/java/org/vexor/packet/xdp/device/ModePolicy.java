@@ -11,19 +11,13 @@ import org.vexor.linux.netlink.NetdevFeatures;
 
 /// Which modes are tried for a driver, in order.
 ///
-/// Zero-copy is taken unasked only where it has proven itself, since elsewhere hosts froze (ixgbe),
-/// panicked (ice) or flapped their links; native mode wherever the driver says that it redirects,
-/// but on a device that passes others' packets on: its program would run on those others, and a
-/// socket takes packets of its own device only (net/xdp/xsk.c, xsk_rcv_check), so all were lost.
+/// Native mode is used where [DriverPolicy] allows it and the driver supports redirects, except on
+/// a device that receives through others: its program would run on those others, and a socket takes
+/// packets of its own device only (net/xdp/xsk.c, xsk_rcv_check), so all were lost.
 final class ModePolicy {
   /// They take native programs and hand them down: drivers/net/bonding/bond_main.c (bond_xdp_set),
   /// drivers/net/hyperv/netvsc_bpf.c (netvsc_vf_setxdp).
   private static final Set<String> HANDING_DOWN = Set.of("bonding", "hv_netvsc", "team");
-
-  /// The first kernel whose mlx5 numbers zero-copy queues like the others.
-  private static final int MLX5_MAJOR = 6;
-
-  private static final int MLX5_MINOR = 1;
 
   private ModePolicy() {}
 
@@ -64,10 +58,24 @@ final class ModePolicy {
     if (features.isPresent() && !features.get().hasRedirect()) {
       return List.of(ModePlan.GENERIC_COPY);
     }
-    if (driver.equals("mlx5_core") && isAtLeast(kernel, MLX5_MAJOR, MLX5_MINOR)) {
-      return List.of(ModePlan.NATIVE_ZERO_COPY, ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY);
+    if (!DriverPolicy.of(driver, kernel).nativeMode()) {
+      return List.of(ModePlan.GENERIC_COPY);
     }
     return List.of(ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY);
+  }
+
+  /// Whether the program must declare multi-buffer support to attach at this MTU, and may.
+  static boolean usesMultiBuffer(Link link, String driver, ModePlan plan) {
+    return plan.equals(ModePlan.NATIVE_COPY)
+        && link.mtu() > DriverPolicy.SINGLE_BUFFER_MTU
+        && DriverPolicy.of(driver).multiBuffer()
+        && features(link.index()).filter(NetdevFeatures::hasFragments).isPresent();
+  }
+
+  /// Whether only the lack of evidence keeps the interface out of native mode.
+  static boolean withholdsNative(Link link, String driver) {
+    return !DriverPolicy.of(driver).nativeMode()
+        && features(link.index()).map(NetdevFeatures::hasRedirect).orElse(link.kind().isEmpty());
   }
 
   private static Optional<NetdevFeatures> features(int interfaceIndex) {

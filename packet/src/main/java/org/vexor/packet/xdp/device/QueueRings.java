@@ -64,6 +64,12 @@ public final class QueueRings {
     return filled;
   }
 
+  /// Packets that can still arrive without filling the RX ring or using the last `hostFrames`.
+  int spare(int hostFrames) {
+    int entries = receive.size() - Math.min(QueueSession.UNPUBLISHED, receive.size() / 2);
+    return Math.max(0, Math.min(entries, filled - hostFrames) - receive.backlog());
+  }
+
   /// Packets on their way out.
   public int sending() {
     return sending;
@@ -115,7 +121,7 @@ public final class QueueRings {
   /// Gives the kernel free frames until it has as many as it should, when a good number is missing.
   public void refill() {
     int wanted = target - filled;
-    if (wanted < Math.min(TOGETHER, Math.max(1, target / 8))) {
+    if (wanted < Math.min(TOGETHER, Math.max(1, Math.min(target, receive.size()) / 8))) {
       return;
     }
     int room = fill.reserve(wanted);

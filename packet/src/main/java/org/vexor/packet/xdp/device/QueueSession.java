@@ -1,10 +1,12 @@
 package org.vexor.packet.xdp.device;
 
+import java.util.Optional;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.xdp.BindMode;
 import org.vexor.linux.xdp.XdpSocket;
 import org.vexor.linux.xdp.XdpSocketOptions;
 import org.vexor.linux.xdp.XdpStatistics;
+import org.vexor.linux.xdp.program.RedirectCredit;
 
 /// One AF_XDP socket on one queue, from its opening to the return of its last frame.
 ///
@@ -30,6 +32,9 @@ public final class QueueSession {
   /// The kernel's own NAPI budget.
   private static final int BUSY_POLL_BUDGET = 64;
 
+  /// Packets that may be redirected but not yet visible on the RX ring: one NAPI poll, doubled.
+  static final int UNPUBLISHED = 2 * BUSY_POLL_BUDGET;
+
   /// What the kernel charges for one of an Ethernet MTU: its buffer and its bookkeeping.
   private static final int BYTES_OF_A_PACKET = 4096;
 
@@ -38,6 +43,8 @@ public final class QueueSession {
   private final QueueRings rings;
   private final boolean busyPoll;
   private boolean kickAlways = true;
+  private Optional<RedirectCredit> credit = Optional.empty();
+  private int hostFrames;
   private volatile State state = State.OPENED;
 
   private QueueSession(XdpSocket socket, PacketMemory memory, RingSizes sizes, int attachment) {
@@ -109,7 +116,29 @@ public final class QueueSession {
   /// Engine.
   public void fill() {
     rings.refill();
-    state = State.FILLED;
+    // A socket without frames would swallow its queue's traffic: stay unbound until there are some.
+    if (rings.filled() > hostFrames / 2) {
+      state = State.FILLED;
+    }
+  }
+
+  void reserveForHost(int frames) {
+    hostFrames = frames;
+  }
+
+  void limitBy(RedirectCredit granted) {
+    credit = Optional.of(granted);
+    grantCredit();
+  }
+
+  /// In zero-copy mode, lets the XDP program redirect as many packets as neither fill the RX ring
+  /// nor take the driver's last frames, even if the engine never runs again. Engine.
+  public void grantCredit() {
+    if (credit.isPresent()) {
+      // Read before the backlog, so that a packet arriving in between lowers the grant.
+      long redirected = credit.get().redirected();
+      credit.get().grantUpTo(redirected + rings.spare(hostFrames));
+    }
   }
 
   /// Binds it. Control.

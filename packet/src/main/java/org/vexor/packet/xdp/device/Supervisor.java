@@ -11,9 +11,7 @@ import org.vexor.linux.KernelException;
 import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetworkSnapshot;
 import org.vexor.packet.BackendReport.Note;
-import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
-import org.vexor.packet.PortOptions;
 
 /// Keeps a device in use for its members: attaches, watches, gives up, tries again.
 ///
@@ -130,12 +128,8 @@ final class Supervisor implements AutoCloseable {
     neighbourhood.inUse(hops, count);
   }
 
-  void take(Endpoint local, List<XdpQueue> ours, PortOptions options) {
-    takings.add(local, ours, options);
-  }
-
-  void spare(Endpoint local, List<XdpQueue> ours) {
-    takings.remove(local, ours);
+  Takings takings() {
+    return takings;
   }
 
   /// @throws KernelException when queues or program are refused; nothing is left then
@@ -186,21 +180,21 @@ final class Supervisor implements AutoCloseable {
   }
 
   private Attachment load(Link link, Member member) {
-    return Attachment.load(
-        ++attachments, link, queues, member.queues().getFirst().maxFrameBytes(), plans.current());
+    queues = queueCount.of(link);
+    int maxFrameBytes = member.queues().getFirst().maxFrameBytes();
+    return Attachment.load(++attachments, link, queues, maxFrameBytes, plans.current(), driver);
   }
 
   private void carry(Attachment made) {
+    if (attachment.isEmpty()) {
+      queues = queueCount.of(state.link());
+      made.growTo(queues);
+    }
     attachment = Optional.of(made);
     takings.use(Optional.of(made.filter()));
     notes = ModeNotes.of(plans, state.link(), driver, aboveOthers);
     publish(state.carriedBy(made, clock.instant()));
-    LOG.log(
-        Level.INFO,
-        "AF_XDP in use on {0}: {1}, driver={2}",
-        name,
-        state.mode(),
-        driver.isEmpty() ? "unknown" : driver);
+    LOG.log(Level.INFO, "AF_XDP in use on {0}: {1}, driver={2}", name, state.mode(), driver);
   }
 
   /// Ends the use by the engine with these queues.
@@ -208,6 +202,7 @@ final class Supervisor implements AutoCloseable {
   /// @return whether nobody is left
   boolean remove(List<XdpQueue> queues) {
     synchronized (work) {
+      attachment.ifPresent(made -> made.reportDrops(members));
       members.removeIf(member -> member.queues().equals(queues));
       if (members.isEmpty()) {
         attachment.ifPresent(Attachment::detach);
@@ -227,6 +222,7 @@ final class Supervisor implements AutoCloseable {
   }
 
   private void drop() {
+    attachment.ifPresent(made -> made.reportDrops(members));
     takings.use(Optional.empty());
     attachment.ifPresent(Attachment::close);
     attachment = Optional.empty();
@@ -265,7 +261,8 @@ final class Supervisor implements AutoCloseable {
     if (now - ticked >= SECOND_NS) {
       ticked = now;
       long second = ticks.incrementAndGet();
-      members.forEach(member -> member.among(queues).forEach(queue -> queue.sample(attachment)));
+      members.forEach(member -> member.among(queues).forEach(XdpQueue::sample));
+      attachment.ifPresent(made -> made.reportDrops(members));
       neighbourhood.refresh(state.link().index(), second);
       takings.lookForOthers();
       int inUse = queueCount.of(state.link());
@@ -379,10 +376,7 @@ final class Supervisor implements AutoCloseable {
 
   private void publish(DeviceState fresh) {
     state = fresh;
-    wake();
-  }
 
-  private void wake() {
     members.forEach(member -> member.wake().run());
   }
 

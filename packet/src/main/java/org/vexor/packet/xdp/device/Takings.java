@@ -32,6 +32,7 @@ final class Takings {
   private Set<Opening> shown = new HashSet<>();
 
   private final Map<Integer, List<Subnet>> senders = new HashMap<>();
+  private final Map<Integer, Integer> shredVersions = new HashMap<>();
 
   /// Numbers that other sockets may have too, each on an address of its own (SO_REUSEADDR).
   private final Set<Integer> sharedNumbers = new HashSet<>();
@@ -54,6 +55,7 @@ final class Takings {
   synchronized void use(Optional<XdpFilter> other) {
     if (!other.equals(filter)) {
       filter = other;
+      other.ifPresent(fresh -> shredVersions.forEach(fresh::requireShreds));
       shown = new HashSet<>();
       queuesCount = true;
     }
@@ -100,8 +102,14 @@ final class Takings {
     }
     if (wanted.keySet().stream().noneMatch(other -> other.local.port() == local.port())) {
       senders.put(local.port(), List.of());
+      requireShreds(local.port(), -1);
     }
     show();
+  }
+
+  synchronized void requireShreds(int port, int shredVersion) {
+    shredVersions.put(port, shredVersion);
+    filter.ifPresent(current -> current.requireShreds(port, shredVersion));
   }
 
   private static List<SourceRange> ranges(List<Subnet> subnets) {

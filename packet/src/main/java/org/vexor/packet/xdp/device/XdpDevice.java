@@ -121,12 +121,17 @@ public final class XdpDevice {
   /// @param options of the port: whose datagrams it takes, and whether other sockets may have the
   ///   number on addresses of their own, where what comes stays theirs
   public void take(Endpoint local, List<XdpQueue> queues, PortOptions options) {
-    supervisor.take(local, queues, options);
+    supervisor.takings().add(local, queues, options);
   }
 
   /// Leaves them to the kernel again.
   public void spare(Endpoint local, List<XdpQueue> queues) {
-    supervisor.spare(local, queues);
+    supervisor.takings().remove(local, queues);
+  }
+
+  /// See [org.vexor.packet.PacketPort#requireShreds].
+  public void requireShreds(int port, int shredVersion) {
+    supervisor.takings().requireShreds(port, shredVersion);
   }
 
   /// The program may stay attached.

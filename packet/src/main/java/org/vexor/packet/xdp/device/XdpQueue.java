@@ -2,6 +2,7 @@ package org.vexor.packet.xdp.device;
 
 import java.util.Optional;
 import org.vexor.linux.xdp.XdpStatistics;
+import org.vexor.linux.xdp.program.FilterDrops;
 
 /// One receive queue of a device, as one engine uses it: its session, and those before it.
 ///
@@ -19,11 +20,17 @@ public final class XdpQueue {
   private volatile Optional<QueueSession> session = Optional.empty();
   private volatile XdpStatistics sampled = NOTHING;
   private XdpStatistics before = NOTHING;
-  private int refusing;
-  private long refusedBefore;
-  private volatile long refused;
+  private final int hostFrames;
+  private volatile FilterDrops drops = FilterDrops.NONE;
 
+  /// A queue for copy mode.
   public XdpQueue(int number, PacketMemory memory, RingSizes sizes) {
+    this(number, memory, sizes, 0);
+  }
+
+  /// @param hostFrames see [NicLayout#hostFrames]
+  public XdpQueue(int number, PacketMemory memory, RingSizes sizes, int hostFrames) {
+    this.hostFrames = hostFrames;
     this.number = number;
     this.memory = memory;
     this.sizes = sizes;
@@ -71,7 +78,10 @@ public final class XdpQueue {
   /// @param queues of its engine that are in use: they share the frames
   synchronized void open(Attachment attachment, int queues) {
     RingSizes own = sizes.withFilled(Math.min(sizes.filled(), memory.receiveFrames() / queues));
-    session = Optional.of(QueueSession.open(memory, own, attachment.number()));
+    QueueSession opened = QueueSession.open(memory, own, attachment.number());
+    // Queues that were added later shrink every share, possibly below the NIC's ring.
+    opened.reserveForHost(own.filled() > hostFrames ? hostFrames : own.filled() / 2);
+    session = Optional.of(opened);
   }
 
   /// Whether [#bind] can be called: the session that registered the packet memory is bound, or this
@@ -90,6 +100,9 @@ public final class XdpQueue {
         attachment.plan().bind(),
         memory.registered(attachment.number()).orElse(filled));
     attachment.obtained(filled.zeroCopy());
+    if (filled.zeroCopy()) {
+      filled.limitBy(attachment.filter().credit(number));
+    }
     attachment.filter().setSocket(number, filled.socket());
     filled.hand();
   }
@@ -102,23 +115,23 @@ public final class XdpQueue {
   }
 
   /// Reads what the kernel counted. Control.
-  void sample(Optional<Attachment> attachment) {
+  void sample() {
     sampled = statistics();
-    if (attachment.isPresent()) {
-      Attachment now = attachment.get();
-      if (now.number() != refusing) {
-        // Another program counts from 0 again.
-        refusing = now.number();
-        refusedBefore = refused;
-      }
-      refused = refusedBefore + now.filter().counts(number).refused();
-    }
+  }
+
+  synchronized void addDrops(FilterDrops more) {
+    drops = drops.plus(more);
+  }
+
+  /// What the XDP program dropped, as of the last sample. Thread-safe.
+  public FilterDrops drops() {
+    return drops;
   }
 
   /// Packets that the program dropped a moment ago or before, since their senders are not allowed.
   /// Any thread.
   public long refused() {
-    return refused;
+    return drops.notAllowed();
   }
 
   /// What the kernel had counted a moment ago. Any thread, without waiting.

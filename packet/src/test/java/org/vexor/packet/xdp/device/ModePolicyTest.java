@@ -17,15 +17,17 @@ final class ModePolicyTest {
   private static final NetdevFeatures NO_REDIRECT = new NetdevFeatures(1, 0, 0);
 
   @Test
-  void zeroCopyIsTakenUnaskedOnlyWhereItHasProvenItself() {
+  void nativeModeNeedsEvidenceAndZeroCopyIsNeverAutomatic() {
     List<ModePlan> cautious = List.of(ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY);
-    for (String driver : new String[] {"ixgbe", "ice", "i40e", "veth", ""}) {
+    List<ModePlan> generic = List.of(ModePlan.GENERIC_COPY);
+    for (String driver : List.of("mlx5_core", "i40e", "igb", "virtio_net")) {
       assertEquals(cautious, ModePolicy.automatic(driver, "6.18.1", Optional.of(ALL)));
     }
-    assertEquals(cautious, ModePolicy.automatic("mlx5_core", "6.0.9", Optional.of(ALL)));
-    assertEquals(
-        ModePlan.NATIVE_ZERO_COPY,
-        ModePolicy.automatic("mlx5_core", "6.1.0-13-amd64", Optional.of(ALL)).getFirst());
+    for (String driver : List.of("ixgbe", "ice", "")) {
+      assertEquals(generic, ModePolicy.automatic(driver, "6.18.1", Optional.of(ALL)));
+    }
+    assertEquals(generic, ModePolicy.automatic("mlx5_core", "6.4.9", Optional.of(ALL)));
+    assertEquals(generic, ModePolicy.automatic("i40e", "5.15.0", Optional.empty()));
     assertEquals(cautious, ModePolicy.automatic("veth", "5.15.0", Optional.empty()));
     assertEquals(
         List.of(ModePlan.GENERIC_COPY),

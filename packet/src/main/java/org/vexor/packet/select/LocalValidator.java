@@ -1,0 +1,75 @@
+package org.vexor.packet.select;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// A validator that runs on this host or is installed to, and would fail to start without its share
+/// of the NIC.
+///
+/// @param evidence where it was found
+/// @param needsProgram whether it attaches its own XDP program, as Firedancer and Agave in
+///   zero-copy mode do; otherwise it needs queue 0
+record LocalValidator(String evidence, boolean needsProgram) {
+  private static final Pattern PROGRAM =
+      Pattern.compile(
+          "(?:\\S*/)?(agave-validator|fdctl|firedancer|[\\w-]*validator\\.sh)(?:\\s|$)");
+  private static final Pattern EXEC_START = Pattern.compile("(?m)^ExecStart=(.*)");
+
+  /// Searches the running processes and the enabled systemd services.
+  ///
+  /// @param root of the file system
+  static Optional<LocalValidator> find(Path root) {
+    List<LocalValidator> found = new ArrayList<>();
+    for (Path process : list(root.resolve("proc"), "[0-9]*")) {
+      of(read(process.resolve("cmdline")).replace('\0', ' '), "process " + process.getFileName())
+          .ifPresent(found::add);
+    }
+    for (Path unit :
+        list(root.resolve("etc/systemd/system/multi-user.target.wants"), "*.service")) {
+      EXEC_START
+          .matcher(read(unit).replace("\\\n", " "))
+          .results()
+          .forEach(
+              line -> of(line.group(1), String.valueOf(unit.getFileName())).ifPresent(found::add));
+    }
+    return found.stream().max(Comparator.comparing(LocalValidator::needsProgram));
+  }
+
+  private static Optional<LocalValidator> of(String command, String where) {
+    Matcher program = PROGRAM.matcher(command);
+    if (!program.lookingAt()) {
+      return Optional.empty();
+    }
+    String name = program.group(1);
+    return Optional.of(
+        new LocalValidator(
+            name + ", " + where, !name.contains("validator") || command.contains("xdp-zero-copy")));
+  }
+
+  private static List<Path> list(Path directory, String glob) {
+    List<Path> entries = new ArrayList<>();
+    try (DirectoryStream<Path> stream = Files.newDirectoryStream(directory, glob)) {
+      stream.forEach(entries::add);
+      return entries;
+    } catch (IOException _) {
+      return entries; // no systemd, or hidden from this process
+    }
+  }
+
+  private static String read(Path file) {
+    try {
+      return Files.readString(file, StandardCharsets.ISO_8859_1);
+    } catch (IOException _) {
+      return ""; // the process exited, or the file is private
+    }
+  }
+}

@@ -1,0 +1,43 @@
+package org.vexor.packet.xdp.device;
+
+import java.util.List;
+import java.util.Optional;
+import org.vexor.linux.KernelException;
+import org.vexor.linux.ethtool.Channels;
+import org.vexor.linux.ethtool.Ethtool;
+import org.vexor.linux.ethtool.Rings;
+
+/// The properties of a NIC that size an engine's memory.
+///
+/// @param queues receive queues in use once the XDP program is attached
+/// @param ringEntries descriptors of each hardware receive ring
+public record NicLayout(int queues, int ringEntries) {
+  private static final int ASSUMED_RING_ENTRIES = 1024;
+
+  /// Queries the driver in the calling thread's network namespace. A missing interface gives one
+  /// queue; attaching to it reports the error.
+  public static NicLayout read(String name) {
+    try (Ethtool ethtool = Ethtool.open()) {
+      Optional<Channels> channels = ethtool.channels(name);
+      int queues = Math.max(1, channels.map(Channels::receiveQueues).orElse(1));
+      if (channels.isPresent() && ModePolicy.driver(name).equals("virtio_net")) {
+        // virtnet_xdp_set activates spare queues when a program is attached.
+        queues = Math.max(queues, channels.get().maxCombined());
+      }
+      return new NicLayout(
+          queues, ethtool.rings(name).map(Rings::receive).orElse(ASSUMED_RING_ENTRIES));
+    } catch (KernelException _) {
+      return new NicLayout(1, ASSUMED_RING_ENTRIES);
+    }
+  }
+
+  /// How many of these queues will be in use; at least 1.
+  public int inUse(List<Integer> numbers) {
+    return (int) Math.max(1, numbers.stream().filter(number -> number < queues).count());
+  }
+
+  /// Frames per queue that must stay with the driver so that the host's own traffic flows.
+  public int hostFrames(DeviceMode mode) {
+    return mode == DeviceMode.ZERO_COPY ? ringEntries + QueueSession.UNPUBLISHED : 0;
+  }
+}

@@ -1,0 +1,47 @@
+package org.vexor.packet.select;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.packet.PortException;
+
+final class QueueSharingTest {
+  private static final List<Integer> FOUR = List.of(0, 1, 2, 3);
+
+  @Test
+  void leavesQueueZeroOfAPhysicalNicAndSkipsTakenQueues() {
+    assertEquals(FOUR, QueueSharing.available(FOUR, 4, List.of(), false, Optional.empty()));
+    assertEquals(
+        List.of(1, 3), QueueSharing.available(FOUR, 4, List.of(2), true, Optional.empty()));
+  }
+
+  @Test
+  void yieldsToAValidatorThatHasNotStartedYet(@TempDir Path root) throws IOException {
+    Path units =
+        Files.createDirectories(root.resolve("etc/systemd/system/multi-user.target.wants"));
+    Files.writeString(
+        units.resolve("sol.service"), "[Service]\nExecStart=/home/sol/bin/validator.sh\n");
+    Optional<LocalValidator> found = LocalValidator.find(root);
+    assertEquals(List.of(1, 2, 3), QueueSharing.available(FOUR, 2, List.of(), false, found));
+    assertThrows(
+        PortException.class, () -> QueueSharing.available(FOUR, 1, List.of(), false, found));
+  }
+
+  @Test
+  void leavesTheInterfaceToAValidatorWithItsOwnProgram(@TempDir Path root) throws IOException {
+    Path command = Files.createDirectories(root.resolve("proc/7")).resolve("cmdline");
+    Files.writeString(command, "less\0/bin/agave-validator\0");
+    assertEquals(Optional.empty(), LocalValidator.find(root));
+    Files.writeString(command, "/bin/agave-validator\0--xdp-zero-copy\0");
+    Optional<LocalValidator> found = LocalValidator.find(root);
+    assertThrows(
+        PortException.class, () -> QueueSharing.available(FOUR, 4, List.of(), true, found));
+  }
+}

@@ -1,0 +1,90 @@
+package org.vexor.packet.xdp;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.vexor.linux.process.NetworkNamespace;
+import org.vexor.packet.Backend;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.PacketEngine;
+import org.vexor.packet.PacketPort;
+import org.vexor.packet.PacketPortContract;
+import org.vexor.packet.PortOptions;
+import org.vexor.packet.batch.BatchEngine;
+import org.vexor.packet.select.PacketEngines;
+import org.vexor.packet.select.QueueChoice;
+import org.vexor.packet.select.Selection;
+import org.vexor.packet.select.Wanted;
+import org.vexor.packet.xdp.device.DeviceMode;
+
+/// The contract in zero-copy mode. It needs a NIC that is cabled to a second one in another network
+/// namespace: `-Dvexor.nic=INTERFACE,ADDRESS,PEER_NAMESPACE,PEER_ADDRESS`. Attaching resets the
+/// NIC.
+@EnabledIfSystemProperty(
+    named = "vexor.nic",
+    matches = ".+",
+    disabledReason = "needs a NIC with zero-copy")
+final class XdpZeroCopyTest extends PacketPortContract {
+  private static final long TIMEOUT_NS = 60_000_000_000L;
+
+  private final String[] setup = System.getProperty("vexor.nic", "").split(",", -1);
+  private final Path peer = Path.of("/run/netns", setup[2]);
+
+  @Override
+  protected PacketEngine nearEngine(EngineOptions options) {
+    try (var _ = NetworkNamespace.enter(peer)) {
+      return new VisitingEngine(new BatchEngine(options), peer);
+    }
+  }
+
+  @Override
+  protected PacketEngine farEngine(EngineOptions options) {
+    PacketEngine engine =
+        PacketEngines.open(
+            Selection.automatic(farAddress())
+                .withWanted(Wanted.AF_XDP)
+                .withInterface(setup[0])
+                .withXdpMode(DeviceMode.ZERO_COPY)
+                .withQueues(new QueueChoice.All())
+                .withEngine(options));
+    awaitLink(engine, options);
+    assertEquals("native, zero-copy", engine.report().mode());
+    return engine;
+  }
+
+  /// Waits until a datagram arrives through the rings after the reset.
+  private void awaitLink(PacketEngine engine, EngineOptions options) {
+    try (PacketEngine sender = nearEngine(options);
+        PacketPort to = engine.open(PortOptions.bind(farAddress()), (_, _) -> {})) {
+      PacketPort from = sender.open(PortOptions.bind(nearAddress()), (_, _) -> {});
+      long start = System.nanoTime();
+      while (to.counters().received() == XdpLab.byKernel(to).received()
+          || engine.report().backend() != Backend.AF_XDP) {
+        assertTrue(System.nanoTime() - start < TIMEOUT_NS, () -> engine.report().toText());
+        XdpLab.send(from, "probe", to.localEndpoint());
+        int _ = sender.doWork();
+        engine.await(200_000_000);
+        int _ = engine.doWork();
+      }
+    }
+  }
+
+  @Override
+  protected Endpoint nearAddress() {
+    return XdpLab.endpoint(setup[3], 0);
+  }
+
+  @Override
+  protected Endpoint farAddress() {
+    return XdpLab.endpoint(setup[1], 0);
+  }
+
+  /// Of the sending peer.
+  @Override
+  protected Backend backend() {
+    return Backend.UDP;
+  }
+}
