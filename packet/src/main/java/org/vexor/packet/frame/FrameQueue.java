@@ -5,6 +5,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.vexor.packet.Datagram;
 import org.vexor.packet.PacketEngine;
+import org.vexor.packet.overload.SourceKey;
 
 /// Received frames on their way from the thread that drives an engine to one other thread, by
 /// reference: the bytes stay where they are, retained, until the taker is done with them.
@@ -52,6 +53,7 @@ public final class FrameQueue {
   private final int[] lengths;
   private final long[] frames;
   private final long[] times;
+  private final long[] sources;
 
   /// Places written and places drained, both free-running.
   private final int[] indexes = new int[INDEXES];
@@ -79,6 +81,7 @@ public final class FrameQueue {
     lengths = new int[places];
     frames = new long[places];
     times = new long[places];
+    sources = new long[places];
     indexes[PRODUCED] = start;
     indexes[CONSUMED] = start;
     drainedSeen = start;
@@ -106,6 +109,7 @@ public final class FrameQueue {
     lengths[place] = datagram.length();
     times[place] = datagram.receivedNs();
     frames[place] = frame;
+    sources[place] = SourceKey.of(datagram);
     release(PRODUCED, at + 1); // pairs with the acquire in drain
     return Offer.TAKEN;
   }
@@ -128,6 +132,11 @@ public final class FrameQueue {
       }
     }
     return count;
+  }
+
+  /// The [SourceKey] of the frame being drained; valid inside [Taker#onFrame].
+  public long source() {
+    return sources[indexes[CONSUMED] & mask];
   }
 
   /// Frames offered and not drained yet. Any thread.

@@ -67,18 +67,16 @@ final class Askers {
     return RepairPackets.sha256().digest(in.array());
   }
 
-  /// Takes the hash of a pong whose signature was checked.
-  ///
-  /// @return whether it answers a ping of late
-  boolean answered(Asker asker, byte[] hash, long nowNs) {
+  /// Whether a pong's hash answers a recent ping. Much cheaper than checking its signature.
+  boolean expects(Asker asker, byte[] hash, long nowNs) {
     long period = Math.floorDiv(nowNs, PERIOD_NS);
-    boolean isOurs =
-        Arrays.equals(hash, RepairPackets.pongHash(tokenOf(asker, period), 0))
-            || Arrays.equals(hash, RepairPackets.pongHash(tokenOf(asker, period - 1), 0));
-    if (isOurs) {
-      answeredNs.remove(asker); // so that it becomes the youngest
-      answeredNs.put(asker, nowNs);
-    }
-    return isOurs;
+    return Arrays.equals(hash, RepairPackets.pongHash(tokenOf(asker, period), 0))
+        || Arrays.equals(hash, RepairPackets.pongHash(tokenOf(asker, period - 1), 0));
+  }
+
+  /// Records an expected pong with a valid signature.
+  void answered(Asker asker, long nowNs) {
+    answeredNs.remove(asker); // so that it becomes the youngest
+    answeredNs.put(asker, nowNs);
   }
 }

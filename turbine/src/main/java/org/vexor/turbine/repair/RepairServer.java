@@ -17,6 +17,9 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
+import org.vexor.packet.overload.SourceKey;
+import org.vexor.packet.overload.TopSources;
+import org.vexor.packet.overload.VerificationBudget;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.SignatureVerifier;
@@ -30,7 +33,9 @@ public final class RepairServer implements Agent {
   private static final int BYTES_PER_SECOND = 12_000_000;
 
   private static final int REQUESTS_AT_ONCE = 1024;
-  private static final int PONGS_AT_ONCE = 256;
+
+  /// Far below the budgets for all checks, so that invalid signatures cannot drain those.
+  private static final int WASTED_PER_SECOND = 200;
 
   /// What is looked at to find those with the most stake.
   private static final int MOST_WAITING = 4 * REQUESTS_AT_ONCE;
@@ -83,13 +88,14 @@ public final class RepairServer implements Agent {
   private final PerSecond bytes;
   private final PerSecond checks;
   private final PerSecond strangers;
+  private final VerificationBudget budget;
+  private final TopSources rejected = new TopSources();
   private final AtomicLong asked = new AtomicLong();
   private final AtomicLong answered = new AtomicLong();
   private final AtomicLong refused = new AtomicLong();
   private final AtomicLong shed = new AtomicLong();
   private Map<Pubkey, Long> stakes = Map.of();
   private long nextRoundNs;
-  private int pongs;
 
   /// @throws org.vexor.packet.PortException when it cannot be bound
   public RepairServer(Wiring wiring) {
@@ -100,6 +106,7 @@ public final class RepairServer implements Agent {
     bytes = new PerSecond(BYTES_PER_SECOND, nextRoundNs);
     checks = new PerSecond(CHECKS_PER_SECOND, nextRoundNs);
     strangers = new PerSecond(STRANGERS_PER_SECOND, nextRoundNs);
+    budget = new VerificationBudget(WASTED_PER_SECOND, nextRoundNs);
     port = wiring.engine().open(wiring.port(), (from, datagram) -> take(datagram));
   }
 
@@ -110,7 +117,7 @@ public final class RepairServer implements Agent {
       nextRoundNs = now + ROUND_NS;
       stakes = wiring.stakes().get();
     }
-    pongs = 0;
+
     int work = wiring.engine().doWork();
     waiting.sort(MOST_STAKE_FIRST);
     for (int i = 0; i < waiting.size(); i++) {
@@ -142,43 +149,61 @@ public final class RepairServer implements Agent {
     } else if (waiting.size() == MOST_WAITING) {
       shed.incrementAndGet();
     } else {
-      long stake = stakes.getOrDefault(request.get().sender(), 0L);
+      // Anyone can claim a staked identity: it counts only at an address that answered a ping.
+      var asker = new Askers.Asker(request.get().sender(), datagram.source());
+      long stake =
+          askers.isKnown(asker, wiring.clockNs().getAsLong())
+              ? stakes.getOrDefault(asker.identity(), 0L)
+              : -1;
       waiting.add(new Waiting(request.get(), packet, datagram.source(), stake));
     }
   }
 
   private void takePong(byte[] packet, Endpoint from) {
-    if (pongs++ >= PONGS_AT_ONCE) {
-      shed.incrementAndGet();
-      return;
-    }
+    long now = wiring.clockNs().getAsLong();
+    long source = SourceKey.of(from.high(), from.low());
     Askers.Asker asker = new Askers.Asker(Pubkey.of(packet, 4), from);
-    boolean isGood =
-        RepairPackets.isPong(packet, wiring.verifier())
-            && askers.answered(
-                asker, Arrays.copyOfRange(packet, 36, 68), wiring.clockNs().getAsLong());
-    if (!isGood) {
-      refused.incrementAndGet();
+    if (!askers.expects(asker, Arrays.copyOfRange(packet, 36, 68), now)) {
+      reject(refused, source);
+    } else if (askers.isFresh(asker, now)) {
+      return; // a duplicate
+    } else if (!budget.admits(source, now) && !budget.admitsPriority(now)) {
+      reject(shed, source);
+    } else if (RepairPackets.isPong(packet, wiring.verifier())) {
+      askers.answered(asker, now);
+      budget.useful(source);
+    } else {
+      budget.wasted(source, 1);
+      reject(refused, source);
     }
   }
 
+  private void reject(AtomicLong counter, long source) {
+    counter.incrementAndGet();
+    rejected.add(source);
+  }
+
   private void answer(Waiting one, long now) {
+    Endpoint to = one.from.address();
+    long source = SourceKey.of(to.high(), to.low());
     boolean isKnown = askers.isKnown(one.from, now);
-    if (!(isKnown ? checks : strangers).take(1, now)) {
-      shed.incrementAndGet();
+    boolean isAdmitted = budget.admits(source, now) || (isKnown && budget.admitsPriority(now));
+    if (!isAdmitted || !(isKnown ? checks : strangers).take(1, now)) {
+      reject(shed, source);
       return;
     }
     if (!RepairPackets.isSigned(one.packet, wiring.verifier())) {
-      refused.incrementAndGet();
+      budget.wasted(source, 1);
+      reject(refused, source);
       return;
     }
-    Endpoint to = one.from.address();
     if (!askers.isFresh(one.from, now)) {
       byte[] token = askers.token(one.from, now);
       send(packets.ping(one.request.kind().pingTag(), token), to, now);
     }
     if (isKnown) {
       asked.incrementAndGet();
+      budget.useful(source);
       for (byte[] answer : answers.to(one.request)) {
         if (send(answer, to, now)) {
           answered.incrementAndGet();
@@ -230,5 +255,10 @@ public final class RepairServer implements Agent {
   /// Packets left unread or unsent, because a budget was used up. Any thread.
   public long shed() {
     return shed.get();
+  }
+
+  /// The addresses with the most rejected requests and pongs, highest first. Thread-safe.
+  public Map<String, Long> topRejectedSources(int limit) {
+    return TopSources.top(List.of(rejected), limit);
   }
 }

@@ -1,9 +1,14 @@
 package org.vexor.turbine.tvu;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.Stream;
+import org.vexor.packet.TrafficCounters;
+import org.vexor.packet.overload.TopSources;
 import org.vexor.turbine.block.BlockAssembler;
 import org.vexor.turbine.fec.ShredFate;
 import org.vexor.turbine.shred.ShredRefusal;
@@ -16,69 +21,111 @@ public final class IntakeCounters {
 
   private static final ShedReason[] SHEDS = ShedReason.values();
 
-  /// Written by the thread that receives: datagrams, refusals, what was shed.
-  private final AtomicLongArray received = new AtomicLongArray(1 + REFUSALS.length + SHEDS.length);
+  private static final int RECEIVED = 0;
+  private static final int REPAIRED = 1;
+  private static final int SOURCED = 2;
+  private static final int REFUSED = 3;
+  private static final int SHED = REFUSED + REFUSALS.length;
+  private static final int UNVERIFIED = SHED + SHEDS.length;
 
-  /// Written by the thread that verifies: outcomes, refusals of what the first stage let pass, and
-  /// what repair and other sources brought.
-  private final AtomicLongArray verified =
-      new AtomicLongArray(OUTCOMES.length + REFUSALS.length + 2);
-
-  private static final int REPAIRED = OUTCOMES.length + REFUSALS.length;
-  private static final int SOURCED = REPAIRED + 1;
-
+  // An instance has one writer. Readers add those of the other threads and of the XDP program.
+  private final AtomicLongArray counts = new AtomicLongArray(UNVERIFIED + OUTCOMES.length);
+  private final TopSources blamed = new TopSources();
+  private final List<IntakeCounters> others = new CopyOnWriteArrayList<>();
+  private final List<TrafficCounters> ports = new CopyOnWriteArrayList<>();
   private final BlockAssembler assembler;
 
   IntakeCounters(BlockAssembler assembler) {
     this.assembler = assembler;
   }
 
+  IntakeCounters forAnotherThread() {
+    var other = new IntakeCounters(assembler);
+    others.add(other);
+    return other;
+  }
+
+  void include(TrafficCounters port) {
+    ports.add(port);
+  }
+
   void received() {
-    increment(received, 0);
+    increment(RECEIVED);
   }
 
   void refuse(ShredRefusal refusal) {
-    increment(received, 1 + refusal.ordinal());
-  }
-
-  /// What passed the filter on its way in, and not when its turn came.
-  void refuseQueued(ShredRefusal refusal) {
-    increment(verified, OUTCOMES.length + refusal.ordinal());
+    increment(REFUSED + refusal.ordinal());
   }
 
   void repaired() {
-    increment(verified, REPAIRED);
+    increment(REPAIRED);
   }
 
   void sourced() {
-    increment(verified, SOURCED);
+    increment(SOURCED);
   }
 
   void shed(ShedReason reason) {
-    increment(received, 1 + REFUSALS.length + reason.ordinal());
+    increment(SHED + reason.ordinal());
   }
 
   void unverified(VerifyOutcome outcome) {
-    increment(verified, outcome.ordinal());
+    increment(UNVERIFIED + outcome.ordinal());
   }
 
-  private static void increment(AtomicLongArray counts, int counter) {
-    counts.setRelease(counter, counts.getPlain(counter) + 1); // pairs with the acquire of readers
+  void blame(long source) {
+    blamed.add(source);
+  }
+
+  private void increment(int counter) {
+    counts.setRelease(counter, counts.getPlain(counter) + 1);
+  }
+
+  private long sum(int counter) {
+    long sum = counts.getAcquire(counter);
+    for (int i = 0; i < others.size(); i++) {
+      sum += others.get(i).sum(counter);
+    }
+    return sum;
+  }
+
+  private long filtered(ShredRefusal refusal) {
+    long sum = 0;
+    for (int i = 0; i < ports.size(); i++) {
+      sum +=
+          switch (refusal) {
+            case TOO_SHORT -> ports.get(i).filteredTooShort();
+            case WRONG_VERSION -> ports.get(i).filteredWrongVersion();
+            default -> 0;
+          };
+    }
+    return sum;
+  }
+
+  /// Datagrams that the XDP program dropped; they are included in [#datagrams] and [#refused].
+  public long droppedInXdp() {
+    return filtered(ShredRefusal.TOO_SHORT) + filtered(ShredRefusal.WRONG_VERSION);
+  }
+
+  /// The addresses that sent the most rejected datagrams, highest first; counts are lower bounds.
+  public Map<String, Long> topRejectedSources(int limit) {
+    return TopSources.top(
+        Stream.concat(Stream.of(this), others.stream()).map(each -> each.blamed).toList(), limit);
   }
 
   /// Datagrams that came in, whatever way.
   public long datagrams() {
-    return received.getAcquire(0) + repairedShreds() + sourcedDatagrams();
+    return sum(RECEIVED) + droppedInXdp() + repairedShreds() + sourcedDatagrams();
   }
 
   /// Those of them that came neither by turbine nor by repair.
   public long sourcedDatagrams() {
-    return verified.getAcquire(SOURCED);
+    return sum(SOURCED);
   }
 
   /// Those of them that were missing and asked for.
   public long repairedShreds() {
-    return verified.getAcquire(REPAIRED);
+    return sum(REPAIRED);
   }
 
   /// Shreds kept: new, verified, and of a block that was wanted.
@@ -93,13 +140,12 @@ public final class IntakeCounters {
 
   /// Datagrams refused as no shreds, or none of today.
   public long refused(ShredRefusal refusal) {
-    return received.getAcquire(1 + refusal.ordinal())
-        + verified.getAcquire(OUTCOMES.length + refusal.ordinal());
+    return sum(REFUSED + refusal.ordinal()) + filtered(refusal);
   }
 
   /// Shreds that found no way to the thread that verifies.
   public long shedCount(ShedReason reason) {
-    return received.getAcquire(1 + REFUSALS.length + reason.ordinal());
+    return sum(SHED + reason.ordinal());
   }
 
   /// Every reason for which a datagram was dropped, with its count, in the order of the checks;
@@ -114,7 +160,7 @@ public final class IntakeCounters {
       put(drops, reason.name(), shedCount(reason));
     }
     for (VerifyOutcome outcome : OUTCOMES) {
-      put(drops, outcome.name(), verified.getAcquire(outcome.ordinal()));
+      put(drops, outcome.name(), sum(UNVERIFIED + outcome.ordinal()));
     }
     for (ShredFate fate : ShredFate.values()) {
       if (fate.isDropped() && fate != ShredFate.SLOT_FINISHED) {

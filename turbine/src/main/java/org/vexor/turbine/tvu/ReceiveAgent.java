@@ -4,25 +4,36 @@ import org.vexor.packet.Datagram;
 import org.vexor.packet.DatagramHandler;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
-import org.vexor.packet.frame.FrameQueue;
+import org.vexor.packet.overload.SourceKey;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// The first stage on a thread of its own: drives the engine, filters by the headers in the lent
-/// frame, and hands what passes to the thread that verifies, where it lies. Nothing is copied but
-/// the headers, nothing allocated.
+/// The first stage: drives an engine and filters datagrams by their headers. Copies only the
+/// headers and allocates nothing.
 final class ReceiveAgent implements Stage, DatagramHandler {
+  /// The next stage.
+  interface Next {
+    void accept(Datagram datagram, ShredView headers);
+  }
+
   private final PacketEngine engine;
   private final SlotWindow window;
-  private final FrameQueue queue;
   private final IntakeCounters counters;
+  private final FloodFilter flood;
+  private final Next next;
   private final ShredView headers = new ShredView();
 
-  ReceiveAgent(PacketEngine engine, SlotWindow window, FrameQueue queue, IntakeCounters counters) {
+  ReceiveAgent(
+      PacketEngine engine,
+      SlotWindow window,
+      IntakeCounters counters,
+      FloodFilter flood,
+      Next next) {
     this.engine = engine;
     this.window = window;
-    this.queue = queue;
     this.counters = counters;
+    this.flood = flood;
+    this.next = next;
   }
 
   @Override
@@ -33,19 +44,18 @@ final class ReceiveAgent implements Stage, DatagramHandler {
     if (refusal == ShredRefusal.NONE) {
       refusal = window.filter().check(headers);
     }
-    if (refusal != ShredRefusal.NONE) {
+    if (refusal == ShredRefusal.NONE) {
+      next.accept(datagram, headers);
+    } else {
       counters.refuse(refusal);
-      return;
-    }
-    switch (queue.offer(datagram)) {
-      case TAKEN -> {}
-      case FULL -> counters.shed(ShedReason.VERIFY_QUEUE_FULL);
-      case NOT_RETAINED -> counters.shed(ShedReason.NO_FRAME_TO_SPARE);
+      counters.blame(SourceKey.of(datagram));
+      flood.refused(port, refusal);
     }
   }
 
   @Override
   public int doWork() {
+    flood.tick();
     return engine.doWork();
   }
 
@@ -54,7 +64,7 @@ final class ReceiveAgent implements Stage, DatagramHandler {
     return "tvu-receive";
   }
 
-  /// Closes the engine; what is queued stays good.
+  /// Closes the engine; queued frames stay valid.
   @Override
   public void onClose() {
     engine.close();

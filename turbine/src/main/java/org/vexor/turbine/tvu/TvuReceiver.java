@@ -4,12 +4,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
-import org.vexor.packet.DatagramHandler;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
-import org.vexor.packet.frame.FrameQueue;
 import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.turbine.block.AssemblerOptions;
 import org.vexor.turbine.block.BlockAssembler;
@@ -33,9 +31,6 @@ public final class TvuReceiver implements Agent {
   /// not looked at yet, 80 ms of a mainnet burst of 100,000 shreds a second, which is longer than a
   /// pause of the collector.
   private static final int RECEIVE_FRAMES = 16_384;
-
-  /// Shreds that wait to be verified, on top of that: another 80 ms.
-  private static final int QUEUE_PLACES = 8192;
 
   private final PacketEngine engine;
   private final PacketPort port;
@@ -165,6 +160,14 @@ public final class TvuReceiver implements Agent {
   ///
   /// @throws org.vexor.packet.PortException when the port cannot be bound
   public TvuReceiver(Wiring wiring, ThreadingMode threading) {
+    this(wiring, threading, Parallelism.NONE);
+  }
+
+  /// Opens the port on every engine. The first [#stages] drive the engines, in order.
+  ///
+  /// @param threading applies when `parallelism` has no verifiers
+  /// @throws org.vexor.packet.PortException when the port cannot be bound
+  public TvuReceiver(Wiring wiring, ThreadingMode threading, Parallelism parallelism) {
     engine = wiring.engine();
     sources = wiring.sources();
     assembler =
@@ -174,18 +177,13 @@ public final class TvuReceiver implements Agent {
     window = new SlotWindow(wiring.shredVersion(), wiring.clockNs().getAsLong());
     var verifier = new ShredVerifier(wiring.leaders(), wiring.signatures());
     var verification = new VerifyStage(window, verifier, assembler, counters, wiring);
-    DatagramHandler first;
-    if (threading == ThreadingMode.SHARED) {
-      var all = new SharedAgent(engine, window, verification, counters);
-      first = all;
-      stages = List.of(all);
+    var pipeline = new Pipeline(wiring, window, counters, verification);
+    if (!parallelism.verifiers().isEmpty()) {
+      stages = pipeline.parallel(parallelism);
     } else {
-      var queue = new FrameQueue(engine, QUEUE_PLACES);
-      var reception = new ReceiveAgent(engine, window, queue, counters);
-      first = reception;
-      stages = List.of(reception, new VerifyAgent(queue, window, verification, counters));
+      stages = threading == ThreadingMode.SHARED ? pipeline.shared() : pipeline.dedicated();
     }
-    port = engine.open(wiring.port(), first);
+    port = pipeline.port();
     wiring.repair().ifPresent(desk -> desk.onRepaired(this::wakeup));
   }
 
@@ -195,7 +193,7 @@ public final class TvuReceiver implements Agent {
     int waiting =
         switch (threading) {
           case SHARED -> 0;
-          case DEDICATED -> QUEUE_PLACES;
+          case DEDICATED -> Pipeline.QUEUE_PLACES;
         };
     return options.withFrames(RECEIVE_FRAMES + waiting, options.sendFrames());
   }

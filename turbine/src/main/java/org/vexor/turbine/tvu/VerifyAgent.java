@@ -31,9 +31,9 @@ final class VerifyAgent implements Stage, FrameQueue.Taker {
       refusal = window.filter().check(shred);
     }
     if (refusal == ShredRefusal.NONE) {
-      stage.take(shred, receivedNs);
+      stage.take(shred, queue.source(), receivedNs);
     } else {
-      counters.refuseQueued(refusal);
+      counters.refuse(refusal);
     }
   }
 

@@ -15,7 +15,6 @@ import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.source.ShredSources;
 import org.vexor.turbine.source.Standing;
 import org.vexor.turbine.verify.ShredVerifier;
-import org.vexor.turbine.verify.VerifyOutcome;
 
 /// What happens to a shred that passed the filter: its root, its leader's signature, its block. One
 /// owner.
@@ -26,7 +25,7 @@ final class VerifyStage {
   private static final int REPAIRED_LIMIT = 64;
 
   private final SlotWindow window;
-  private final ShredVerifier verifier;
+  private final BudgetedVerifier verifier;
   private final BlockAssembler assembler;
   private final IntakeCounters counters;
   private final ShredSink kept;
@@ -48,7 +47,7 @@ final class VerifyStage {
       IntakeCounters counters,
       TvuReceiver.Wiring wiring) {
     this.window = window;
-    this.verifier = verifier;
+
     this.assembler = assembler;
     this.counters = counters;
     kept = wiring.kept();
@@ -58,27 +57,33 @@ final class VerifyStage {
     clockNs = wiring.clockNs();
     nextPlanNs = clockNs.getAsLong();
     planner = new RepairPlanner(assembler, window);
+    this.verifier = new BudgetedVerifier(verifier, counters, this::assemble, nextPlanNs);
   }
 
   /// Takes a whole shred that turbine brought.
-  void take(ShredView shred, long receivedNs) {
-    take(shred, turbine, sources.turbine(), receivedNs, false);
+  void take(ShredView shred, long sender, long receivedNs) {
+    verifier.offer(shred, sender, BudgetedVerifier.TURBINE, receivedNs);
   }
 
-  private void take(
-      ShredView shred, ShredSink further, Standing by, long receivedNs, boolean staysHere) {
-    VerifyOutcome outcome = verifier.verify(shred);
-    if (outcome != VerifyOutcome.VERIFIED) {
-      counters.unverified(outcome);
-      return;
-    }
-    if (shred != repaired) {
+  /// Adds a verified shred to its block, and returns whether it was new.
+  boolean assemble(ShredView shred, byte[] root, int input, long receivedNs) {
+    boolean staysHere = input >= 0 && sources.source(input).staysHere();
+    if (input != BudgetedVerifier.REPAIR) {
       window.seen(shred.slot());
+      if (!staysHere) {
+        turbine.accept(shred.bytes(), shred.base(), shred.length());
+      }
     }
-    further.accept(shred.bytes(), shred.base(), shred.length());
     sources.offering(staysHere);
-    ShredFate fate = assembler.offer(shred, verifier.root(), 0, kept);
+    ShredFate fate = assembler.offer(shred, root, 0, kept);
+    Standing by =
+        switch (input) {
+          case BudgetedVerifier.TURBINE -> sources.turbine();
+          case BudgetedVerifier.REPAIR -> sources.repair();
+          default -> sources.standing(input);
+        };
     sources.offered(shred, fate, by, receivedNs);
+    return fate == ShredFate.KEPT;
   }
 
   /// Takes what other sources brought, gives up slots whose time has passed, and repairs the
@@ -90,6 +95,7 @@ final class VerifyStage {
     }
     taken += assembler.expire() + (repair.isPresent() ? repair(repair.get()) : 0);
     long now = clockNs.getAsLong();
+    verifier.tick(now);
     if (now - nextPlanNs >= 0) {
       nextPlanNs = now + PLAN_NS;
       window.tick(now);
@@ -110,11 +116,9 @@ final class VerifyStage {
       refusal = window.filter().check(sourced);
     }
     if (refusal == ShredRefusal.NONE) {
-      boolean staysHere = sources.source(source).staysHere();
-      ShredSink further = staysHere ? ShredSink.NONE : turbine;
-      take(sourced, further, sources.standing(source), receivedNs, staysHere);
+      verifier.offer(sourced, source, source, receivedNs);
     } else {
-      counters.refuseQueued(refusal);
+      counters.refuse(refusal);
     }
   }
 
@@ -143,14 +147,16 @@ final class VerifyStage {
       refusal = window.filter().check(repaired);
     }
     if (refusal == ShredRefusal.NONE) {
-      take(repaired, ShredSink.NONE, sources.repair(), clockNs.getAsLong(), false);
+      verifier.offer(
+          repaired, BudgetedVerifier.REPAIR, BudgetedVerifier.REPAIR, clockNs.getAsLong());
     } else {
-      counters.refuseQueued(refusal);
+      counters.refuse(refusal);
     }
   }
 
   /// Gives up every slot in flight, so that the listener hears of each.
   void finish() {
+    verifier.finish();
     assembler.finish();
   }
 }

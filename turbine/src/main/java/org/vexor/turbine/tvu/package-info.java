@@ -6,6 +6,8 @@
 ///  DEDICATED  PacketPort -> ReceiveAgent: headers -> ShredFilter ==FrameQueue==> VerifyAgent: parse -> VerifyStage ...
 ///             one thread                                   | frames, retained |            another thread
 ///                                                          full: shed, counted
+///
+///  parallel   ReceiveAgent (N) ==by FEC set==> VerifyWorker (M) ==> AssembleAgent: VerifyStage ...
 /// ```
 ///
 /// Where somebody repairs, the verifying stage reports what is missing to a
@@ -14,9 +16,9 @@
 ///
 /// Each stage counts under a name what ends with it; the verified slots move the filter's
 /// [SlotWindow] on. Invariant: datagrams received = refused + shed + unverified + the assembler's
-/// fates + those in the queue, at any time that no stage is inside a call. Entry type:
-/// [TvuReceiver]; [WarmUp] before the first burst. Knows nothing of who sends shreds, nor what
-/// becomes of blocks.
+/// fates + those queued or deferred by [BudgetedVerifier], at any time that no stage is inside a
+/// call. Entry type: [TvuReceiver]; [WarmUp] before the first burst. Knows nothing of who sends
+/// shreds, nor what becomes of blocks.
 @NullMarked
 package org.vexor.turbine.tvu;
 

@@ -69,6 +69,12 @@ public final class ShredVerifier {
     return VerifyOutcome.VERIFIED;
   }
 
+  /// Whether the shred carries the verified signature of its FEC set, so that [#verify] needs no
+  /// signature check. Reads only the headers.
+  public boolean knowsSetOf(ShredView shred) {
+    return verified[place(shred)].isOf(shred);
+  }
+
   private boolean hasRoot(ShredView shred, byte[] expected) {
     hasher.root(shred, root, 0);
     return Arrays.equals(root, expected);
@@ -106,9 +112,9 @@ public final class ShredVerifier {
   }
 
   private int place(ShredView shred) {
-    // Sets of a slot take neighbouring places, and slots are 61 apart: with about 40 sets each, the
-    // newest slots rarely meet. A clash costs one more check.
-    long mixed = shred.slot() * 61 + shred.fecSetIndex() / 32L;
+    // Sets of a slot take neighbouring places. Slots start a golden section of the table apart, so
+    // that the newest rarely overlap even when they are large. A clash costs one more check.
+    long mixed = shred.slot() * (verified.length * 618L / 1000 | 1) + shred.fecSetIndex() / 32L;
     return (int) mixed & (verified.length - 1);
   }
 }

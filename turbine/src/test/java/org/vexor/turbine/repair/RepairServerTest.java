@@ -2,6 +2,7 @@ package org.vexor.turbine.repair;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -196,5 +197,20 @@ final class RepairServerTest {
     forged[150] ^= 1;
     assertEquals(List.of(), send(forged));
     assertEquals(1, node.server.refused());
+  }
+
+  @Test
+  void aKnownPeerIsServedDuringAFloodOfForgedRequests() {
+    answerPing();
+    byte[] forged = request(8, 105, index(3));
+    forged[150] ^= 1;
+    PacketPort flooder = engine.open(PortOptions.bind(Endpoint.parse("10.0.0.3:1")), (_, _) -> {});
+    for (int i = 0; i < 500; i++) {
+      flooder.send(
+          MemorySegment.ofArray(forged), 0, forged.length, node.server.port().localEndpoint());
+    }
+    assertEquals(1, send(request(8, 105, index(3))).size());
+    assertTrue(node.server.refused() < 100, "few signatures were checked");
+    assertEquals(Map.of("10.0.0.3", 500L), node.server.topRejectedSources(3));
   }
 }

@@ -1,0 +1,31 @@
+package org.vexor.packet.overload;
+
+import org.vexor.packet.Datagram;
+import org.vexor.packet.Endpoint;
+
+/// A sender as one `long`: an IPv4 address, or the /64 of an IPv6 address.
+public final class SourceKey {
+  private SourceKey() {}
+
+  /// The key of a datagram's sender.
+  public static long of(Datagram datagram) {
+    return of(datagram.sourceHigh(), datagram.sourceLow());
+  }
+
+  /// The key of an address in the form of [Endpoint].
+  public static long of(long high, long low) {
+    return Endpoint.isIpv4(high, low) ? low : high;
+  }
+
+  static String toString(long key) {
+    return Endpoint.isIpv4(0, key)
+        ? Endpoint.address(0, key).getHostAddress()
+        : Endpoint.address(key, 0).getHostAddress() + "/64";
+  }
+
+  /// A table index of `bits` bits.
+  static int index(long key, int bits) {
+    long mixed = key * 0x9e3779b97f4a7c15L;
+    return (int) (((mixed ^ (mixed >>> 32)) * 0xbf58476d1ce4e5b9L) >>> (Long.SIZE - bits));
+  }
+}

@@ -1,0 +1,45 @@
+package org.vexor.packet.overload;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLongArray;
+
+/// The most frequent senders, by a majority vote in each of a few hash buckets. Counts are lower
+/// bounds. One thread adds; any thread may read.
+public final class TopSources {
+  private static final int BITS = 8;
+
+  private final AtomicLongArray keys = new AtomicLongArray(1 << BITS);
+  private final AtomicLongArray counts = new AtomicLongArray(1 << BITS);
+
+  /// Counts one packet of a [SourceKey].
+  public void add(long source) {
+    int bucket = SourceKey.index(source, BITS);
+    long count = counts.getPlain(bucket);
+    if (count == 0) {
+      keys.setRelease(bucket, source);
+    }
+    counts.setRelease(bucket, keys.getPlain(bucket) == source ? count + 1 : count - 1);
+  }
+
+  /// The top `limit` addresses of several tables with their counts, highest first.
+  public static Map<String, Long> top(List<TopSources> tables, int limit) {
+    Map<Long, Long> sums = new HashMap<>();
+    for (TopSources table : tables) {
+      for (int bucket = 0; bucket < 1 << BITS; bucket++) {
+        long count = table.counts.getAcquire(bucket);
+        if (count > 0) {
+          sums.merge(table.keys.getAcquire(bucket), count, Long::sum);
+        }
+      }
+    }
+    Map<String, Long> top = new LinkedHashMap<>();
+    sums.entrySet().stream()
+        .sorted(Map.Entry.<Long, Long>comparingByValue().reversed())
+        .limit(limit)
+        .forEach(entry -> top.put(SourceKey.toString(entry.getKey()), entry.getValue()));
+    return top;
+  }
+}

@@ -1,0 +1,45 @@
+package org.vexor.packet.overload;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.vexor.packet.Endpoint;
+
+final class VerificationBudgetTest {
+  @Test
+  void boundsAFloodFromEndlessAddressesAndStillAdmitsAProvenSource() {
+    var budget = new VerificationBudget(100, 0);
+    budget.useful(-1);
+    int checks = 0;
+    for (long source = 0; source < 1_000_000; source++) {
+      if (budget.admits(source, source * 100_000)) {
+        budget.wasted(source, 1);
+        checks++;
+      }
+      assertTrue(budget.admits(-1, source * 100_000));
+    }
+    assertEquals(2 * 100 * 100, checks, 60, "two buckets for 100 s");
+  }
+
+  @Test
+  void oneBadSourceLeavesRoomForNewOnesAndIsNotBanned() {
+    var budget = new VerificationBudget(100, 0);
+    while (budget.admits(7, 0)) {
+      budget.wasted(7, 1);
+    }
+    assertTrue(budget.admits(8, 0));
+    assertTrue(budget.admits(7, 10_000_000));
+  }
+
+  @Test
+  void namesTheHeaviestSourceAmongMany() {
+    var sources = new TopSources();
+    for (int i = 0; i < 100_000; i++) {
+      sources.add(Endpoint.ipv4Low(i % 10 == 0 ? 0x0a000001 : i));
+    }
+    assertEquals(Set.of("10.0.0.1"), TopSources.top(List.of(sources), 1).keySet());
+  }
+}

@@ -1,0 +1,69 @@
+package org.vexor.turbine.tvu;
+
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.lang.foreign.MemorySegment;
+import org.vexor.packet.frame.ByteRing;
+import org.vexor.turbine.shred.ShredLayout;
+import org.vexor.turbine.shred.ShredRefusal;
+import org.vexor.turbine.shred.ShredView;
+
+/// The last stage after [VerifyWorker]s: assembles blocks, and verifies what repair and additional
+/// sources deliver.
+final class AssembleAgent implements Stage {
+  private static final int RING_BYTES = 16 << 20;
+  private static final int LIMIT = 64;
+
+  // A message: receive time, Merkle root, shred.
+  private static final long ROOT = Long.BYTES;
+  private static final int SHRED = Long.BYTES + ShredLayout.ROOT_BYTES;
+
+  private final ByteRing ring = new ByteRing(RING_BYTES);
+  private final ByteRing.Reader read = this::read;
+  private final ShredView shred = new ShredView();
+  private final byte[] root = new byte[ShredLayout.ROOT_BYTES];
+  private final VerifyStage stage;
+
+  AssembleAgent(VerifyStage stage) {
+    this.stage = stage;
+  }
+
+  /// Queues a verified shred; false when the queue is full. Thread-safe.
+  boolean offer(ShredView verified, byte[] itsRoot, long receivedNs) {
+    int at = ring.claim(SHRED + verified.length());
+    if (at == ByteRing.FULL) {
+      return false;
+    }
+    MemorySegment memory = ring.memory();
+    memory.set(JAVA_LONG, at, receivedNs);
+    MemorySegment.copy(itsRoot, 0, memory, JAVA_BYTE, at + ROOT, ShredLayout.ROOT_BYTES);
+    MemorySegment.copy(
+        verified.bytes(), verified.base(), memory, JAVA_BYTE, (long) at + SHRED, verified.length());
+    ring.commit(at, SHRED + verified.length());
+    return true;
+  }
+
+  private void read(int at, int length) {
+    MemorySegment memory = ring.memory();
+    MemorySegment.copy(memory, JAVA_BYTE, at + ROOT, root, 0, root.length);
+    ShredRefusal _ = shred.parse(memory, (long) at + SHRED, length - SHRED);
+    boolean _ = stage.assemble(shred, root, BudgetedVerifier.TURBINE, memory.get(JAVA_LONG, at));
+  }
+
+  @Override
+  public int doWork() {
+    return ring.read(read, LIMIT) + stage.expire();
+  }
+
+  @Override
+  public String roleName() {
+    return "tvu-assemble";
+  }
+
+  @Override
+  public void onClose() {
+    int _ = ring.read(read, Integer.MAX_VALUE);
+    stage.finish();
+  }
+}

@@ -1,0 +1,138 @@
+package org.vexor.turbine.tvu;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.LongConsumer;
+import org.vexor.turbine.shred.ShredLayout;
+import org.vexor.turbine.shred.ShredRefusal;
+import org.vexor.turbine.shred.ShredView;
+
+/// Shreds that got no signature check, kept briefly in case another shred proves their FEC set. A
+/// ring whose entries are chained by a hash of slot, set and signature. Not thread-safe.
+final class DeferredShreds {
+  /// 50 ms of a flood of 80,000 shreds a second.
+  private static final int CAPACITY = 4096;
+
+  private static final long MAX_AGE_NS = 200_000_000;
+  private static final int BUCKET_BITS = 14;
+  private static final int MAX_PROBES = 8;
+
+  interface Handler {
+    void onShred(ShredView shred, long source, int input, long receivedNs);
+  }
+
+  private static final class Entry {
+    private final byte[] bytes = new byte[ShredLayout.MAX_SHRED_BYTES];
+    private boolean isWaiting;
+    private long key;
+    private long previous;
+    private long leaves;
+    private long source;
+    private int input;
+    private long receivedNs;
+    private long deferredNs;
+  }
+
+  private final List<Entry> entries = new ArrayList<>();
+  private final long[] newest = new long[1 << BUCKET_BITS];
+  private final ShredView view = new ShredView();
+  private final LongConsumer dropped;
+  private final long seed;
+  private long head;
+  private long tail;
+
+  /// @param dropped takes the source of each shred that leaves without being released
+  DeferredShreds(long seed, LongConsumer dropped) {
+    this.seed = seed;
+    this.dropped = dropped;
+    Arrays.fill(newest, -1);
+  }
+
+  /// The Merkle leaves, one bit each, that were deferred with this shred's set and signature.
+  long leaves(ShredView shred) {
+    long key = key(shred);
+    long at = newest[bucket(key)];
+    for (int probe = 0; probe < MAX_PROBES && at >= tail; probe++) {
+      Entry entry = entry(at);
+      if (entry.key == key) {
+        return entry.leaves;
+      }
+      at = entry.previous;
+    }
+    return 0;
+  }
+
+  /// Copies a shred, dropping the oldest if the ring is full.
+  void add(ShredView shred, long leaves, long source, int input, long receivedNs, long nowNs) {
+    if (head - tail == CAPACITY) {
+      dropOldest();
+    }
+    if (entries.size() < CAPACITY) {
+      entries.add(new Entry()); // only a node that is flooded pays for the ring
+    }
+    Entry entry = entry(head);
+    System.arraycopy(shred.bytes(), shred.base(), entry.bytes, 0, shred.length());
+    entry.isWaiting = true;
+    entry.key = key(shred);
+    entry.leaves = leaves;
+    entry.source = source;
+    entry.input = input;
+    entry.receivedNs = receivedNs;
+    entry.deferredNs = nowNs;
+    entry.previous = newest[bucket(entry.key)];
+    newest[bucket(entry.key)] = head++;
+  }
+
+  /// Hands over the shreds that have the set and signature of a verified one.
+  void release(ShredView verified, Handler handler) {
+    long key = key(verified);
+    for (long at = newest[bucket(key)]; at >= tail; at = entry(at).previous) {
+      Entry entry = entry(at);
+      if (entry.isWaiting && entry.key == key) {
+        entry.isWaiting = false;
+        ShredRefusal _ = view.parse(entry.bytes, 0, entry.bytes.length);
+        handler.onShred(view, entry.source, entry.input, entry.receivedNs);
+      }
+    }
+  }
+
+  void expire(long nowNs) {
+    while (tail < head && nowNs - entry(tail).deferredNs >= MAX_AGE_NS) {
+      dropOldest();
+    }
+  }
+
+  void clear() {
+    while (tail < head) {
+      dropOldest();
+    }
+  }
+
+  private void dropOldest() {
+    Entry entry = entry(tail++);
+    if (entry.isWaiting) {
+      dropped.accept(entry.source);
+    }
+  }
+
+  private Entry entry(long sequence) {
+    return entries.get((int) sequence & (CAPACITY - 1));
+  }
+
+  private long key(ShredView shred) {
+    long key = mix(mix(seed ^ shred.slot()) ^ shred.fecSetIndex());
+    for (int at = 0; at < ShredLayout.SIGNATURE_BYTES; at += Long.BYTES) {
+      key = mix(key ^ shred.longAt(at));
+    }
+    return key;
+  }
+
+  private static long mix(long value) {
+    return (value ^ (value >>> 32)) * 0x9e3779b97f4a7c15L;
+  }
+
+  private static int bucket(long key) {
+    return (int) (key >>> (Long.SIZE - BUCKET_BITS));
+  }
+}

@@ -1,0 +1,122 @@
+package org.vexor.turbine.tvu;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.vexor.packet.PacketEngine;
+import org.vexor.packet.PacketPort;
+import org.vexor.packet.PortOptions;
+import org.vexor.packet.frame.FrameQueue;
+import org.vexor.packet.overload.SourceKey;
+import org.vexor.solana.crypto.SignatureVerifier;
+import org.vexor.turbine.shred.ShredLayout;
+import org.vexor.turbine.shred.ShredRefusal;
+import org.vexor.turbine.shred.ShredView;
+import org.vexor.turbine.verify.ShredVerifier;
+
+/// Connects a receiver's stages and opens its ports.
+final class Pipeline {
+  /// Shreds that can wait for verification: 80 ms at 100,000 a second.
+  static final int QUEUE_PLACES = 8192;
+
+  private final TvuReceiver.Wiring wiring;
+  private final SlotWindow window;
+  private final IntakeCounters counters;
+  private final VerifyStage verification;
+  private final List<PacketPort> ports = new ArrayList<>();
+
+  Pipeline(
+      TvuReceiver.Wiring wiring,
+      SlotWindow window,
+      IntakeCounters counters,
+      VerifyStage verification) {
+    this.wiring = wiring;
+    this.window = window;
+    this.counters = counters;
+    this.verification = verification;
+  }
+
+  List<Stage> shared() {
+    var shred = new ShredView();
+    ReceiveAgent.Next next =
+        (datagram, _) -> {
+          ShredRefusal _ = shred.parse(datagram.segment(), datagram.offset(), datagram.length());
+          verification.take(shred, SourceKey.of(datagram), datagram.receivedNs());
+        };
+    return List.of(
+        new SharedAgent(receive(wiring.engine(), wiring.port(), counters, next), verification));
+  }
+
+  List<Stage> dedicated() {
+    var queue = new FrameQueue(wiring.engine(), QUEUE_PLACES);
+    IntakeCounters own = counters.forAnotherThread();
+    ReceiveAgent.Next next =
+        (datagram, _) -> {
+          switch (queue.offer(datagram)) {
+            case TAKEN -> {}
+            case FULL -> own.shed(ShedReason.VERIFY_QUEUE_FULL);
+            case NOT_RETAINED -> own.shed(ShedReason.NO_FRAME_TO_SPARE);
+          }
+        };
+    return List.of(
+        receive(wiring.engine(), wiring.port(), own, next),
+        new VerifyAgent(queue, window, verification, counters));
+  }
+
+  List<Stage> parallel(Parallelism parallelism) {
+    var assemble = new AssembleAgent(verification);
+    List<VerifyWorker> workers = new ArrayList<>();
+    for (SignatureVerifier signatures : parallelism.verifiers()) {
+      workers.add(
+          new VerifyWorker(
+              new ShredVerifier(wiring.leaders(), signatures),
+              window,
+              assemble,
+              counters.forAnotherThread(),
+              wiring.clockNs()));
+    }
+    List<Stage> stages = new ArrayList<>();
+    PortOptions options =
+        parallelism.moreEngines().isEmpty() ? wiring.port() : wiring.port().withReusePort();
+    if (options.reusePort() && !wiring.port().reusePort()) {
+      // Fails if another node has the port, which SO_REUSEPORT would silently share.
+      wiring.engine().open(wiring.port(), (_, _) -> {}).close();
+    }
+    stages.add(distribute(wiring.engine(), options, workers));
+    for (PacketEngine engine : parallelism.moreEngines()) {
+      stages.add(distribute(engine, options.withBind(port().localEndpoint()), workers));
+    }
+    stages.addAll(workers);
+    stages.add(assemble);
+    return stages;
+  }
+
+  private ReceiveAgent distribute(
+      PacketEngine engine, PortOptions options, List<VerifyWorker> workers) {
+    IntakeCounters own = counters.forAnotherThread();
+    ReceiveAgent.Next next =
+        (datagram, headers) -> {
+          long set = headers.slot() + headers.fecSetIndex() / ShredLayout.SET_SHREDS;
+          if (!workers.get(Math.floorMod(set, workers.size())).offer(datagram, headers.length())) {
+            own.shed(ShedReason.VERIFY_QUEUE_FULL);
+          }
+        };
+    return receive(engine, options, own, next);
+  }
+
+  private ReceiveAgent receive(
+      PacketEngine engine, PortOptions options, IntakeCounters own, ReceiveAgent.Next next) {
+    var agent =
+        new ReceiveAgent(
+            engine, window, own, new FloodFilter(wiring.shredVersion(), wiring.clockNs()), next);
+    PacketPort port = engine.open(options, agent);
+    // Another thread may turn the filter on for all queues: this port takes its own queues' counts.
+    boolean _ = port.requireShreds(-1);
+    ports.add(port);
+    counters.include(port.counters());
+    return agent;
+  }
+
+  PacketPort port() {
+    return ports.getFirst();
+  }
+}

@@ -1,0 +1,90 @@
+package org.vexor.turbine.tvu;
+
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.lang.foreign.MemorySegment;
+import java.util.function.LongSupplier;
+import org.vexor.packet.Datagram;
+import org.vexor.packet.frame.ByteRing;
+import org.vexor.packet.overload.SourceKey;
+import org.vexor.turbine.shred.ShredRefusal;
+import org.vexor.turbine.shred.ShredView;
+import org.vexor.turbine.verify.ShredVerifier;
+
+/// One of several verification threads. Each FEC set belongs to one worker, so its signature is
+/// checked once. Shreds are copied in from the receive threads, and out to [AssembleAgent].
+final class VerifyWorker implements Stage {
+  private static final int RING_BYTES = 8 << 20;
+  private static final int LIMIT = 64;
+
+  /// A worker does not learn whether a shred was new, so it takes older slots for replays.
+  private static final int RECENT_SLOTS = 8;
+
+  // A message: receive time, source key, shred.
+  private static final long SOURCE = 8;
+  private static final int SHRED = 16;
+
+  private final ByteRing ring = new ByteRing(RING_BYTES);
+  private final ByteRing.Reader read = this::read;
+  private final ShredView shred = new ShredView();
+  private final BudgetedVerifier verifier;
+  private final LongSupplier clockNs;
+
+  VerifyWorker(
+      ShredVerifier signatures,
+      SlotWindow window,
+      AssembleAgent next,
+      IntakeCounters counters,
+      LongSupplier clockNs) {
+    this.clockNs = clockNs;
+    BudgetedVerifier.Sink sink =
+        (verified, root, _, receivedNs) -> {
+          if (!next.offer(verified, root, receivedNs)) {
+            counters.shed(ShedReason.VERIFY_QUEUE_FULL);
+          }
+          return verified.slot() >= window.head() - RECENT_SLOTS;
+        };
+    verifier = new BudgetedVerifier(signatures, counters, sink, clockNs.getAsLong());
+  }
+
+  /// Queues the first `length` bytes of a datagram; false when the queue is full. Thread-safe.
+  boolean offer(Datagram datagram, int length) {
+    int at = ring.claim(SHRED + length);
+    if (at == ByteRing.FULL) {
+      return false;
+    }
+    ring.memory().set(JAVA_LONG, at, datagram.receivedNs());
+    ring.memory().set(JAVA_LONG, at + SOURCE, SourceKey.of(datagram));
+    MemorySegment.copy(
+        datagram.segment(), datagram.offset(), ring.memory(), (long) at + SHRED, length);
+    ring.commit(at, SHRED + length);
+    return true;
+  }
+
+  private void read(int at, int length) {
+    MemorySegment memory = ring.memory();
+    ShredRefusal _ = shred.parse(memory, (long) at + SHRED, length - SHRED);
+    verifier.offer(
+        shred,
+        memory.get(JAVA_LONG, at + SOURCE),
+        BudgetedVerifier.TURBINE,
+        memory.get(JAVA_LONG, at));
+  }
+
+  @Override
+  public int doWork() {
+    verifier.tick(clockNs.getAsLong());
+    return ring.read(read, LIMIT);
+  }
+
+  @Override
+  public String roleName() {
+    return "tvu-verify";
+  }
+
+  @Override
+  public void onClose() {
+    int _ = ring.read(read, Integer.MAX_VALUE);
+    verifier.finish();
+  }
+}
