@@ -28,6 +28,7 @@
     <module>turbine</module>
     <module>tpu</module>
     <module>votor</module>
+    <module>runtime</module>
     <module>localnet</module>
     <module>node</module>
     <module>examples</module>
@@ -152,6 +153,11 @@
       <dependency>
         <groupId>org.vexor</groupId>
         <artifactId>vexor-votor</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.vexor</groupId>
+        <artifactId>vexor-runtime</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

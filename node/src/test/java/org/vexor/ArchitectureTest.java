@@ -49,7 +49,10 @@ final class ArchitectureTest {
           Map.entry("tpu", Set.of("solana", "packet", "netty", "quic")),
           Map.entry("votor", Set.of("solana", "quic")),
           Map.entry(
-              "localnet", Set.of("solana", "packet", "quic", "gossip", "turbine", "tpu", "votor")),
+              "runtime", Set.of("solana", "packet", "quic", "gossip", "turbine", "tpu", "votor")),
+          Map.entry(
+              "localnet",
+              Set.of("runtime", "solana", "packet", "quic", "gossip", "turbine", "tpu", "votor")),
           Map.entry(
               "node",
               Set.of(
@@ -63,6 +66,7 @@ final class ArchitectureTest {
                   "turbine",
                   "tpu",
                   "votor",
+                  "runtime",
                   "localnet")),
           Map.entry("testkit", Set.of("linux", "packet", "solana")));
 

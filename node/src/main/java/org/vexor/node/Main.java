@@ -42,8 +42,28 @@ public final class Main {
     byte[] id = ByteBuffer.allocate(8).putLong(ThreadLocalRandom.current().nextLong()).array();
     byDefault(MACHINE, HexFormat.ofDelimiter(":").formatHex(id));
     byDefault(KEY_STORE_TURNS, "1");
+    Thread.setDefaultUncaughtExceptionHandler(Main::exitAfter);
     HttpWays.install(System.getenv());
     System.exit(VexorCommand.commandLineFor(arguments).execute(arguments));
+  }
+
+  /// A process that has lost a thread must not keep running: its service manager restarts it.
+  private static void exitAfter(Thread thread, Throwable failure) {
+    try {
+      OURS.log(
+          Level.SEVERE, "thread " + thread.getName() + " failed; exiting with status 1", failure);
+    } finally {
+      exitAsynchronously();
+    }
+  }
+
+  /// On another thread, since shutdown hooks may wait for the failed one.
+  private static void exitAsynchronously() {
+    try {
+      Thread.ofPlatform().name("exit").daemon(false).start(() -> System.exit(1));
+    } catch (OutOfMemoryError _) {
+      Runtime.getRuntime().halt(1);
+    }
   }
 
   private static void byDefault(String property, String value) {

@@ -7,6 +7,9 @@ import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.vexor.gossip.bootstrap.ContactFile;
 import org.vexor.gossip.node.GossipListener;
 import org.vexor.gossip.node.GossipNode;
@@ -53,7 +56,11 @@ public final class GossipService implements AutoCloseable {
   private final Thread nodeThread;
   private final Thread verifierThread;
   private final AtomicBoolean closed = new AtomicBoolean();
+  private final LongSupplier clockMs;
   private volatile boolean ended;
+  private volatile @Nullable Thread parkedVerifier;
+  private long saveMs;
+  private long savePeriodMs = FIRST_SAVE_MS;
 
   private GossipService(
       PacketEngine engine,
@@ -61,12 +68,16 @@ public final class GossipService implements AutoCloseable {
       Keypair identity,
       GossipOptions options,
       GossipListener listener,
-      Optional<Path> contactFile) {
+      Optional<Path> contactFile,
+      LongSupplier clockMs,
+      RandomGenerator random) {
+    this.clockMs = clockMs;
+    saveMs = clockMs.getAsLong() + FIRST_SAVE_MS;
     this.engine = engine;
     this.contactFile = contactFile;
     this.queue = new VerifyQueue(VERIFY_QUEUE);
     byte[] seed = new byte[ChaCha.SEED_LENGTH];
-    new SecureRandom().nextBytes(seed);
+    random.nextBytes(seed);
     this.node =
         new GossipNode(
             engine,
@@ -74,7 +85,7 @@ public final class GossipService implements AutoCloseable {
             GossipSigner.of(identity),
             options,
             queue,
-            System::currentTimeMillis,
+            clockMs,
             ChaCha.chaCha20().seed(seed, 0),
             listener);
     this.verifier =
@@ -101,17 +112,50 @@ public final class GossipService implements AutoCloseable {
       GossipOptions options,
       GossipListener listener,
       Optional<Path> contactFile) {
+    GossipService service =
+        open(
+            engine,
+            port,
+            identity,
+            options,
+            listener,
+            contactFile,
+            System::currentTimeMillis,
+            new SecureRandom());
+    service.startThreads();
+    return service;
+  }
+
+  /// As [#start], without threads: the caller drives [#doWork] and [#verify], and stops before
+  /// [#close].
+  ///
+  /// @param clockMs Unix time
+  public static GossipService open(
+      PacketEngine engine,
+      PortOptions port,
+      Keypair identity,
+      GossipOptions options,
+      GossipListener listener,
+      Optional<Path> contactFile,
+      LongSupplier clockMs,
+      RandomGenerator random) {
     GossipService service;
     try {
-      service = new GossipService(engine, port, identity, options, listener, contactFile);
+      service =
+          new GossipService(
+              engine, port, identity, options, listener, contactFile, clockMs, random);
     } catch (RuntimeException e) {
       engine.close();
       throw e;
     }
     service.load();
-    service.verifierThread.start();
-    service.nodeThread.start();
     return service;
+  }
+
+  /// Runs a service from [#open] on its own threads.
+  public void startThreads() {
+    verifierThread.start();
+    nodeThread.start();
   }
 
   private void load() {
@@ -136,28 +180,55 @@ public final class GossipService implements AutoCloseable {
     }
   }
 
+  /// One duty cycle of the protocol; returns the work count. Not thread-safe.
+  public int doWork() {
+    int work = node.doWork();
+    if (queue.waiting() > 0) {
+      LockSupport.unpark(parkedVerifier);
+    }
+    long nowMs = clockMs.getAsLong();
+    if (nowMs >= saveMs) {
+      save();
+      savePeriodMs = Math.min(2 * savePeriodMs, LONGEST_SAVE_MS);
+      saveMs = nowMs + savePeriodMs;
+    }
+    return work;
+  }
+
+  /// Blocks the thread of [#doWork] until there may be work.
+  public void await() {
+    engine.await(SLEEP_NS);
+  }
+
+  /// One duty cycle of signature verification, which may have its own thread; returns the work
+  /// count.
+  public int verify() {
+    return verifier.doWork();
+  }
+
+  /// Parks the thread of [#verify] until there may be work.
+  public void awaitUnverified() {
+    parkedVerifier = Thread.currentThread();
+    LockSupport.parkNanos(this, VERIFIER_PARK_NS);
+  }
+
   private void runNode() {
-    long saveMs = System.currentTimeMillis() + FIRST_SAVE_MS;
-    long periodMs = FIRST_SAVE_MS;
     try {
       while (!ended) {
-        int work = node.doWork();
-        if (queue.waiting() > 0) {
-          LockSupport.unpark(verifierThread);
-        }
-        if (work == 0) {
-          engine.await(SLEEP_NS);
-        }
-        long nowMs = System.currentTimeMillis();
-        if (nowMs >= saveMs) {
-          save();
-          periodMs = Math.min(2 * periodMs, LONGEST_SAVE_MS);
-          saveMs = nowMs + periodMs;
+        if (doWork() == 0) {
+          await();
         }
       }
+    } finally {
+      release();
+    }
+  }
+
+  private void release() {
+    ended = true;
+    try {
       save();
     } finally {
-      ended = true;
       node.close();
       engine.close();
     }
@@ -176,8 +247,8 @@ public final class GossipService implements AutoCloseable {
 
   private void runVerifier() {
     while (!ended) {
-      if (verifier.doWork() == 0) {
-        LockSupport.parkNanos(this, VERIFIER_PARK_NS);
+      if (verify() == 0) {
+        awaitUnverified();
       }
     }
   }
@@ -196,6 +267,10 @@ public final class GossipService implements AutoCloseable {
   @Override
   public void close() {
     if (closed.getAndSet(true)) {
+      return;
+    }
+    if (nodeThread.getState() == Thread.State.NEW) {
+      release();
       return;
     }
     ended = true;

@@ -3,8 +3,8 @@ package org.vexor.node.cli;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cluster.ClusterConfig;
-import org.vexor.node.cluster.PublicCluster;
+import org.vexor.runtime.cluster.ClusterConfig;
+import org.vexor.runtime.cluster.PublicCluster;
 import org.vexor.solana.Hash;
 import picocli.CommandLine.Option;
 

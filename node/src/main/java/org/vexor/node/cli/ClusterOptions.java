@@ -1,26 +1,15 @@
 package org.vexor.node.cli;
 
-import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.cluster.ClusterConfig;
-import org.vexor.node.cluster.ClusterStartup;
-import org.vexor.node.cluster.EpochFollower;
-import org.vexor.node.cluster.EpochStakes;
-import org.vexor.node.cluster.JoinPlan;
-import org.vexor.node.config.ConfigException;
 import org.vexor.node.config.TextFile;
-import org.vexor.packet.Endpoint;
+import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.StakesJson;
 import org.vexor.solana.crypto.Keypair;
-import org.vexor.solana.rpc.RpcClient;
-import org.vexor.solana.rpc.RpcClients;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -51,78 +40,13 @@ final class ClusterOptions {
 
   @Mixin private GossipNodeOptions nodeOptions = new GossipNodeOptions();
 
-  private @Nullable RpcClients clients;
-
-  /// What a node knows of its cluster before it starts; closing it ends the follower.
-  ///
-  /// @param join how to join; empty for a node that only receives
-  /// @param follower tells leaders and stakes as epochs roll; empty without an RPC node
-  /// @param epochStakes the stake distribution
-  record Setup(
-      int shredVersion,
-      Optional<JoinPlan> join,
-      Optional<EpochFollower> follower,
-      EpochStakes epochStakes)
-      implements AutoCloseable {
-    /// A live view of the lamports by identity.
-    Supplier<Map<Pubkey, Long>> stakes() {
-      return epochStakes::current;
+  void configure(NodeConfig.Builder node) throws UserException {
+    stakes().ifPresent(node::stakes);
+    node.cluster(access.config()).identity(nodeOptions.keypair());
+    nodeOptions.contactFile().ifPresent(node::contacts);
+    if (shredVersion != UNKNOWN) {
+      node.shredVersion(shredVersion);
     }
-
-    @Override
-    public void close() {
-      follower.ifPresent(EpochFollower::close);
-    }
-  }
-
-  /// Queries the RPC node and the entrypoints, and waits while either is down.
-  ///
-  /// @param tvu where shreds are to arrive
-  Setup setup(Endpoint tvu, PrintWriter messages) throws UserException {
-    Optional<Map<Pubkey, Long>> given = stakes();
-    ClusterConfig config = access.config();
-    OptionalInt pinned =
-        joins() && shredVersion == UNKNOWN ? OptionalInt.empty() : OptionalInt.of(shredVersion());
-    Keypair identity = nodeOptions.keypair();
-    var startup = new ClusterStartup(config, Thread::sleep, messages);
-    Optional<EpochFollower> follower = Optional.empty();
-    try {
-      if (asksRpc()) {
-        follower = Optional.of(startup.follow(clients()));
-      }
-      Optional<JoinPlan> join =
-          joins()
-              ? Optional.of(
-                  startup.plan(identity, tvu, pinned, nodeOptions.contactFile(), follower))
-              : Optional.empty();
-      return new Setup(
-          join.map(JoinPlan::shredVersion).orElse(shredVersion),
-          join,
-          follower,
-          new EpochStakes(given, follower));
-    } catch (ConfigException e) {
-      follower.ifPresent(EpochFollower::close);
-      throw new UserException(String.valueOf(e.getMessage()), e);
-    } catch (InterruptedException e) {
-      follower.ifPresent(EpochFollower::close);
-      Thread.currentThread().interrupt();
-      throw new UserException("interrupted while waiting for the cluster", e);
-    }
-  }
-
-  /// The shred version, where no entrypoint has to be asked for it.
-  private int shredVersion() throws UserException {
-    if (shredVersion == UNKNOWN) {
-      throw new UserException(
-          "which cluster? Give --cluster NAME, --entrypoint HOST:PORT or --shred-version V");
-    }
-    if (shredVersion < 0 || shredVersion > 0xffff) {
-      throw new UserException("--shred-version " + shredVersion + " is not between 0 and 65535");
-    }
-    if (shredVersion == 0 && joins()) {
-      throw new UserException("--shred-version 0 cannot be used to join a cluster");
-    }
-    return shredVersion;
   }
 
   /// The identity that was given.
@@ -138,21 +62,6 @@ final class ClusterOptions {
   /// Whether there is a node to ask.
   boolean asksRpc() {
     return access.hasRpc();
-  }
-
-  /// A new client, which the caller closes. All clients share the rate limits.
-  RpcClient rpcClient() throws UserException {
-    if (!asksRpc()) {
-      throw new UserException("which node is to be asked? Give --rpc URL");
-    }
-    return clients().open();
-  }
-
-  private RpcClients clients() throws UserException {
-    if (clients == null) {
-      clients = access.config().rpcClients(InstantSource.system());
-    }
-    return clients;
   }
 
   private Optional<Map<Pubkey, Long>> stakes() throws UserException {

@@ -5,6 +5,8 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.vexor.node.config.FileFailure;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.supervisor.NodeFailure;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.ParseResult;
@@ -16,7 +18,15 @@ final class ExecutionErrors implements IExecutionExceptionHandler {
   public int handleExecutionException(
       Exception error, CommandLine command, ParseResult parseResult) {
     PrintWriter err = command.getErr();
-    if (error instanceof UserException) {
+    if (error instanceof NodeFailure) {
+      err.println(
+          "vexor: "
+              + error.getMessage()
+              + (error.getCause() == null ? "" : "; details " + keepDetails(error)));
+      err.flush();
+      return CommandLine.ExitCode.SOFTWARE;
+    }
+    if (error instanceof UserException || error instanceof ConfigException) {
       err.println("vexor: " + FileFailure.explain(error));
       err.flush();
       return CommandLine.ExitCode.USAGE;

@@ -1,11 +1,8 @@
 package org.vexor.node.cli;
 
-import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.run.Ledger;
-import org.vexor.turbine.fec.ShredSink;
+import org.vexor.runtime.NodeConfig;
 import picocli.CommandLine.Option;
 
 /// Whether a node keeps its shreds.
@@ -13,43 +10,26 @@ final class LedgerOptions {
   @Option(
       names = "--ledger",
       paramLabel = "DIR",
-      description = "keep the shreds of all blocks in this folder; 'vexor ledger' reads it")
-  private @Nullable Path folder;
+      description =
+          "Directory that stores blocks and their finality; after a restart the node backfills from its end (default: none)")
+  private @Nullable Path directory;
 
   @Option(
       names = "--ledger-size",
       paramLabel = "GIB",
       defaultValue = "20",
       description =
-          "most room that takes; the oldest go first (default ${DEFAULT-VALUE} GiB, two hours of"
+          "Maximum ledger size; the oldest slots are purged first (default ${DEFAULT-VALUE} GiB, two hours of"
               + " mainnet)")
   private int gibibytes;
 
-  /// The ledger, if one is kept.
-  record Opened(Optional<Ledger> ledger) implements AutoCloseable {
-    /// Where received and rebuilt shreds go.
-    ShredSink sink() {
-      return ledger.map(Ledger::sink).orElse(ShredSink.NONE);
-    }
-
-    @Override
-    public void close() {
-      ledger.ifPresent(Ledger::close);
-    }
-  }
-
-  /// To be closed when no more shreds come.
-  Opened open() throws UserException {
-    if (folder == null) {
-      return new Opened(Optional.empty());
+  void configure(NodeConfig.Builder node) throws UserException {
+    if (directory == null) {
+      return;
     }
     if (gibibytes < 1) {
-      throw new UserException("--ledger-size " + gibibytes + ": it is 1 GiB or more");
+      throw new UserException("--ledger-size " + gibibytes + ": must be at least 1 GiB");
     }
-    try {
-      return new Opened(Optional.of(new Ledger(folder, (long) gibibytes << 30)));
-    } catch (IOException e) {
-      throw new UserException("--ledger " + LedgerCommand.unreadable(folder, e).getMessage(), e);
-    }
+    node.ledger(directory).ledgerBytes((long) gibibytes << 30);
   }
 }

@@ -11,9 +11,9 @@ import org.vexor.node.page.SlotsJson;
 import org.vexor.node.page.TrafficJson;
 import org.vexor.node.page.TransactionsJson;
 import org.vexor.node.page.Watched;
-import org.vexor.node.status.Components;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.packet.report.RateSampler;
+import org.vexor.runtime.status.Components;
 import org.vexor.turbine.tvu.TvuReceiver;
 import org.vexor.turbine.verify.SlotLeaders;
 

@@ -128,8 +128,9 @@ final class LogLines extends Writer {
     String message = line.toString();
     line.setLength(0);
     boolean isError = message.startsWith(ERROR);
-    if (!message.isBlank() && (isError || !isQuiet)) {
-      to.println(form.of(isError ? Level.SEVERE : Level.INFO, message));
+    boolean isWarning = message.startsWith("warning: ");
+    if (!message.isBlank() && (isError || isWarning || !isQuiet)) {
+      to.println(form.of(isError ? Level.SEVERE : isWarning ? Level.WARNING : Level.INFO, message));
     }
   }
 

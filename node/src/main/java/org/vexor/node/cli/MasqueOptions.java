@@ -8,13 +8,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.config.ConfigException;
 import org.vexor.node.masque.MasqueConfig;
 import org.vexor.node.masque.MasqueNode;
 import org.vexor.node.masque.ProxyUse;
 import org.vexor.node.masque.ProxyVerdict;
 import org.vexor.node.route.WayOut;
 import org.vexor.packet.PortException;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.Option;
 

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.node.http.HttpPort;
 import org.vexor.node.page.PageFeed;
 import org.vexor.node.page.Watched;
-import org.vexor.node.status.Components;
 import org.vexor.packet.Endpoint;
+import org.vexor.runtime.status.Components;
 import picocli.CommandLine.Option;
 
 /// Where one can look at a running program, if at all.

@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.aggregate.Uplink;
-import org.vexor.node.config.ConfigException;
 import org.vexor.node.config.TextFile;
 import org.vexor.node.page.Watched;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Option;
 
 /// To whom a program reports, if to anybody.

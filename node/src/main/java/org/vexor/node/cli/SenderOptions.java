@@ -2,9 +2,8 @@ package org.vexor.node.cli;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.vexor.packet.Endpoint;
-import org.vexor.packet.PortOptions;
 import org.vexor.packet.Subnet;
+import org.vexor.runtime.NodeConfig;
 import picocli.CommandLine.Option;
 
 /// Who may send to the port of a receiver.
@@ -19,10 +18,9 @@ final class SenderOptions {
               + " everybody's)")
   private List<String> allowed = new ArrayList<>();
 
-  /// The port of a receiver.
-  PortOptions port(Endpoint bind) throws UserException {
+  void configure(NodeConfig.Builder node) throws UserException {
     try {
-      return PortOptions.bind(bind).withSenders(allowed.stream().map(Subnet::parse).toList());
+      node.tvuSenders(allowed.stream().map(Subnet::parse).toList());
     } catch (IllegalArgumentException e) {
       throw new UserException("--tvu-allow: " + e.getMessage(), e);
     }

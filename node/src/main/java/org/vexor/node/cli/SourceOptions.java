@@ -9,17 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.run.IdleMode;
 import org.vexor.node.source.SourceAddress;
 import org.vexor.node.source.Sources;
 import org.vexor.packet.Endpoint;
-import org.vexor.packet.PortException;
+import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.tvu.IdleMode;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.crypto.KeypairFile;
-import org.vexor.turbine.fec.ShredSink;
-import org.vexor.turbine.source.ShredSource;
 import org.vexor.turbine.source.ShredSources;
-import org.vexor.turbine.tvu.TvuReceiver;
 import picocli.CommandLine.Option;
 
 /// Where a node gets shreds besides turbine and repair.
@@ -49,12 +46,15 @@ final class SourceOptions {
   private String shredstreamBind = "";
 
   private final List<SourceAddress> addresses = new ArrayList<>();
-  private final List<ShredSource> sources = new ArrayList<>();
 
-  /// Reads what was given, before anything is started.
-  ///
-  /// @param servesRepair whether the shreds that are kept are given to others
-  void check(boolean servesRepair) throws UserException {
+  /// @param networkInterface on which multicast groups are joined
+  /// @param identity the node's, if it was given
+  void configure(
+      NodeConfig.Builder node,
+      IdleMode idle,
+      Optional<String> networkInterface,
+      Optional<Keypair> identity)
+      throws UserException {
     if (urls.size() > ShredSources.MOST) {
       throw new UserException(
           "--source: %d are given, but %d is the most".formatted(urls.size(), ShredSources.MOST));
@@ -72,55 +72,13 @@ final class SourceOptions {
       } catch (IllegalArgumentException e) {
         throw new UserException("--source: " + e.getMessage(), e);
       }
-      if (SourceAddress.isPrivate(url) && servesRepair) {
-        throw new UserException(
-            "--source %s: --ledger would give its shreds to other nodes; add --no-serve-repair"
-                .formatted(url));
-      }
+    }
+    if (!urls.isEmpty()) {
+      node.service(new Sources(urls, idle, index(networkInterface), subscription(identity)));
     }
   }
 
-  /// All ways by which shreds come to a receiver.
-  ///
-  /// @param forward takes each shred that may leave, once
-  /// @param retransmit takes rebuilt ones that may
-  ShredSources open(ShredSink forward, ShredSink retransmit) {
-    sources.clear();
-    urls.forEach(url -> sources.add(new ShredSource(url, SourceAddress.isPrivate(url))));
-    return new ShredSources(sources, forward, retransmit);
-  }
-
-  /// Starts to bring shreds; none if there are no sources.
-  ///
-  /// @param networkInterface where groups are joined
-  /// @param identity the node's, if it was given
-  /// @param reached by which address others reach this host, if that is known
-  Optional<Sources> start(
-      TvuReceiver receiver,
-      IdleMode idle,
-      Optional<String> networkInterface,
-      Optional<Keypair> identity,
-      Optional<Endpoint> reached)
-      throws UserException {
-    if (sources.isEmpty()) {
-      return Optional.empty();
-    }
-    var started =
-        new Sources(
-            receiver, idle::forEngine, index(networkInterface), subscription(identity, reached));
-    for (int i = 0; i < sources.size(); i++) {
-      try {
-        started.start(addresses.get(i), sources.get(i));
-      } catch (PortException e) {
-        started.close();
-        throw new UserException("--source " + urls.get(i) + ": " + e.getMessage(), e);
-      }
-    }
-    return Optional.of(started);
-  }
-
-  private Sources.Subscription subscription(Optional<Keypair> identity, Optional<Endpoint> reached)
-      throws UserException {
+  private Sources.Subscription subscription(Optional<Keypair> identity) throws UserException {
     boolean isWanted = addresses.stream().anyMatch(SourceAddress.Shredstream.class::isInstance);
     if (isWanted && key == null && identity.isEmpty()) {
       throw new UserException(
@@ -129,7 +87,7 @@ final class SourceOptions {
     }
     try {
       Keypair known = key == null ? identity.orElseGet(Keypair::generate) : KeypairFile.read(key);
-      return new Sources.Subscription(known, Endpoint.parse(shredstreamBind), reached);
+      return new Sources.Subscription(known, Endpoint.parse(shredstreamBind), Optional.empty());
     } catch (IOException e) {
       throw new UserException("--shredstream-key " + key + ": " + e.getMessage(), e);
     } catch (IllegalArgumentException e) {

@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.status.Components;
 import org.vexor.node.status.StatusDocument;
 import org.vexor.node.status.StatusException;
 import org.vexor.node.status.StatusServer;
 import org.vexor.packet.report.EngineStatus;
+import org.vexor.runtime.status.Components;
 import picocli.CommandLine.Option;
 
 /// Where a running node can be asked how it is.

@@ -2,7 +2,7 @@ package org.vexor.node.cli;
 
 import java.util.Locale;
 import org.vexor.linux.process.TimeSlice;
-import org.vexor.node.run.IdleMode;
+import org.vexor.runtime.tvu.IdleMode;
 import org.vexor.turbine.tvu.ThreadingMode;
 import picocli.CommandLine.Option;
 

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.masque.ProxyClient;
-import org.vexor.node.config.ConfigException;
 import org.vexor.node.masque.ProxyAccess;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Option;
 
 /// The proxy behind a proxy.

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.vexor.runtime.status.ConfigException;
 
 /// Text files as people's editors save them: UTF-8 with or without a byte-order mark, UTF-16 with
 /// one, lines that end in any way. A pipe is as good as a file, and is read once.

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.vexor.runtime.status.ConfigException;
 
 /// A table of a TOML file, and the keys that it may have.
 public final class TomlTable {

@@ -3,6 +3,7 @@ package org.vexor.node.config;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
+import org.vexor.runtime.status.ConfigException;
 
 /// The file `vexor.toml`: one for all commands, a table for each and `[masque]` for those that
 /// send.

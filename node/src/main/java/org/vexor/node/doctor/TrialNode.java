@@ -1,7 +1,5 @@
 package org.vexor.node.doctor;
 
-import java.io.PrintWriter;
-import java.io.Writer;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -12,14 +10,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.KnownContact;
-import org.vexor.node.cluster.EpochFollower;
-import org.vexor.node.cluster.JoinPlan;
-import org.vexor.node.cluster.Membership;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.select.PacketEngines;
+import org.vexor.runtime.cluster.EpochFollower;
+import org.vexor.runtime.cluster.JoinPlan;
+import org.vexor.runtime.cluster.Membership;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.turbine.block.AssemblerOptions;
@@ -28,7 +26,6 @@ import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.repair.MissingShred;
 import org.vexor.turbine.repair.RepairClient;
 import org.vexor.turbine.repair.RepairDesk;
-import org.vexor.turbine.repair.RepairPeer;
 import org.vexor.turbine.tvu.ThreadingMode;
 import org.vexor.turbine.tvu.TvuReceiver;
 
@@ -74,7 +71,7 @@ final class TrialNode {
               plan,
               Map.of(SocketKey.TVU, receiver.port().localEndpoint()),
               () -> follower.map(EpochFollower::stakes).orElse(Map.of()),
-              new PrintWriter(Writer.nullWriter()),
+              (_, _) -> {},
               () -> {})) {
         var repair =
             new RepairClient(
@@ -84,7 +81,7 @@ final class TrialNode {
                     new Ed25519Signer(plan.identity()),
                     new Ed25519Verifier(),
                     desk,
-                    () -> repairPeers(membership),
+                    membership::repairPeers,
                     clockNs,
                     System::currentTimeMillis,
                     new SecureRandom()));
@@ -113,19 +110,6 @@ final class TrialNode {
             (_, _, _) -> turbineShreds++));
   }
 
-  private static List<RepairPeer> repairPeers(Membership membership) {
-    return membership.node().contacts().stream()
-        .flatMap(
-            peer ->
-                peer
-                    .info()
-                    .socket(SocketKey.SERVE_REPAIR)
-                    .filter(membership::mayContact)
-                    .map(at -> new RepairPeer(peer.info().owner(), at, peer.stakeLamports()))
-                    .stream())
-        .toList();
-  }
-
   private void drive(
       Membership membership, TvuReceiver receiver, RepairClient repair, Duration timeout)
       throws InterruptedException {
@@ -137,7 +121,7 @@ final class TrialNode {
       if (nowNs - startNs >= ticks * TICK_NS) {
         ticks++;
         membership.tick(nowNs);
-        hasRepairPeers = nowNs - startNs < DISCOVERY_NS || !repairPeers(membership).isEmpty();
+        hasRepairPeers = nowNs - startNs < DISCOVERY_NS || !membership.repairPeers().isEmpty();
         if (follower.isPresent() && repair.answered() == 0) {
           long slot = Math.max(1, follower.get().known().slot() - ticks % PROBED_SLOTS);
           boolean _ = desk.report(new MissingShred(slot, 0, true));
@@ -193,10 +177,10 @@ final class TrialNode {
     }
     String repairs =
         "%d of %d requests answered; %d peers serve repair"
-            .formatted(repair.answered(), repair.asked(), repairPeers(membership).size());
+            .formatted(repair.answered(), repair.asked(), membership.repairPeers().size());
     if (repair.answered() > 0) {
       report.ok("repair", repairs);
-    } else if (!peers.isEmpty() && repairPeers(membership).isEmpty()) {
+    } else if (!peers.isEmpty() && membership.repairPeers().isEmpty()) {
       report.warn(
           "repair",
           "no peer advertises a repair port",

@@ -2,7 +2,7 @@ package org.vexor.node.front;
 
 import java.util.LinkedHashMap;
 import java.util.Optional;
-import org.vexor.node.status.ComponentStatus;
+import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.tpu.history.HistoryCounts;
 import org.vexor.tpu.history.HistoryListener.Step;
 import org.vexor.tpu.landing.Landing;

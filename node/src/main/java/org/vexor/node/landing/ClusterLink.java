@@ -11,12 +11,13 @@ import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.CrdsData;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.KnownContact;
-import org.vexor.node.cluster.JoinPlan;
-import org.vexor.node.cluster.Membership;
-import org.vexor.node.run.IdleMode;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.select.PacketEngines;
+import org.vexor.runtime.cluster.JoinPlan;
+import org.vexor.runtime.cluster.Membership;
+import org.vexor.runtime.status.NodeLog;
+import org.vexor.runtime.tvu.IdleMode;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.solana.transaction.Octets;
@@ -78,7 +79,7 @@ public final class ClusterLink implements ClusterFeed {
                 plan,
                 served,
                 Map::of,
-                messages,
+                NodeLog.to(messages),
                 () -> {},
                 voters::heard)); // the line that says so is all that a client can do
   }

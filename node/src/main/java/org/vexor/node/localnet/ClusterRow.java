@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.vexor.localnet.LocalnetListener;
 import org.vexor.localnet.SlotReport;
-import org.vexor.node.status.ComponentSource;
-import org.vexor.node.status.ComponentStatus;
-import org.vexor.node.status.ComponentStatus.State;
+import org.vexor.runtime.status.ComponentSource;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ComponentStatus.State;
 
 /// The cluster as a part of the program: degraded while nothing becomes final. Hears what its
 /// output hears, and passes it on. One thread tells it, any asks.

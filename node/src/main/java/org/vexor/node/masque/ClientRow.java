@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import org.vexor.masque.client.ClientStatus;
 import org.vexor.masque.client.MasqueClient;
-import org.vexor.node.status.ComponentSource;
-import org.vexor.node.status.ComponentStatus;
+import org.vexor.runtime.status.ComponentSource;
+import org.vexor.runtime.status.ComponentStatus;
 
 /// The row of a client of a proxy in the table of components.
 public final class ClientRow implements ComponentSource {

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.vexor.masque.client.Credentials;
 import org.vexor.masque.proxy.access.CredentialLine;
-import org.vexor.node.config.ConfigException;
 import org.vexor.node.config.TextFile;
+import org.vexor.runtime.status.ConfigException;
 
 /// What a user says about credentials: a file, or the credentials themselves. No message of it has
 /// a secret in it.

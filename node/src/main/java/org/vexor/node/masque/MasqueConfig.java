@@ -8,10 +8,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.node.config.Choice;
-import org.vexor.node.config.ConfigException;
 import org.vexor.node.config.TomlTable;
 import org.vexor.node.config.VexorToml;
 import org.vexor.quic.path.RoutePolicy;
+import org.vexor.runtime.status.ConfigException;
 
 /// What a node is told about its proxy, from wherever.
 ///

@@ -14,16 +14,16 @@ import org.vexor.masque.tunnel.BoundEngine;
 import org.vexor.masque.tunnel.TunnelEngine;
 import org.vexor.masque.tunnel.TunnelOptions;
 import org.vexor.masque.uri.UdpTarget;
-import org.vexor.node.config.ConfigException;
 import org.vexor.node.masque.ProxyVerdict.Kind;
 import org.vexor.node.route.ProxyPath;
-import org.vexor.node.status.ComponentSource;
-import org.vexor.node.status.ComponentStatus;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.quic.path.RoutePolicy;
 import org.vexor.quic.tls.Ed25519Key;
 import org.vexor.quic.tls.TlsIdentity;
+import org.vexor.runtime.status.ComponentSource;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.crypto.Keypair;
 
 /// The proxy of a node: connected to at start, verified, watched, and offered to who sends. Any

@@ -12,11 +12,11 @@ import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.masque.uri.UriTemplate;
-import org.vexor.node.config.ConfigException;
 import org.vexor.quic.tls.Ed25519Key;
 import org.vexor.quic.tls.PeerTrust;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
+import org.vexor.runtime.status.ConfigException;
 
 /// How a proxy is reached, in a user's words.
 ///

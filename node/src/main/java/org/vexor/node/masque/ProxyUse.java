@@ -9,8 +9,8 @@ import org.vexor.node.outbound.HttpWays;
 import org.vexor.node.outbound.NamedProxy;
 import org.vexor.node.route.RouteBook;
 import org.vexor.node.route.WayOut;
-import org.vexor.node.status.Components;
 import org.vexor.quic.path.RoutePolicy;
+import org.vexor.runtime.status.Components;
 
 /// The proxy of a program, as its roles use it: each of their decisions is in one book. Any thread,
 /// but [#close] from none of the proxy's event loops, after those who use it were closed.

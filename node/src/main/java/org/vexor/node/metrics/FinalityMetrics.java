@@ -2,8 +2,8 @@ package org.vexor.node.metrics;
 
 import java.util.Locale;
 import java.util.Map;
-import org.vexor.node.finality.FinalBlock.How;
-import org.vexor.node.finality.FinalityFigures;
+import org.vexor.runtime.finality.FinalBlock.How;
+import org.vexor.runtime.finality.FinalityFigures;
 
 /// Which blocks are final.
 final class FinalityMetrics implements MetricsSource {

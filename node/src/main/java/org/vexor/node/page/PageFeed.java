@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import org.vexor.node.http.EventSource;
 import org.vexor.node.http.HttpCall;
 import org.vexor.node.http.SocketClient;
-import org.vexor.node.status.Components;
+import org.vexor.runtime.status.Components;
 
 /// What the page shows, topic by topic, to all who read it. Asks its sources on a thread of its
 /// own, and only while somebody reads.

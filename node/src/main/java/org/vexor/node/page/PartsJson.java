@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.Arrays;
 import java.util.List;
-import org.vexor.node.status.ComponentStatus;
-import org.vexor.node.status.ComponentStatus.State;
 import org.vexor.packet.Backend;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ComponentStatus.State;
 
 /// Topic `parts`: each part of the program as `vexor status` tells it, and whether somebody has to
 /// do something now.

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.vexor.masque.proxy.access.AccessList;
-import org.vexor.node.config.ConfigException;
 import org.vexor.node.config.TextFile;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Pubkey;
 
 /// Who may come, as the file of credentials says. A pipe gives them once, and they hold as long as

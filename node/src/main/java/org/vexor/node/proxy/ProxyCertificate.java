@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.vexor.masque.proxy.policy.AddressPolicy;
-import org.vexor.node.config.ConfigException;
 import org.vexor.quic.tls.LocalAuthority;
 import org.vexor.quic.tls.TlsIdentity;
+import org.vexor.runtime.status.ConfigException;
 
 /// What a proxy shows in TLS. It is read again when its files change, and renewed where the proxy
 /// signs it itself; connections that are there go on. One thread calls [#look] and [#ask].

@@ -15,12 +15,12 @@ import org.vexor.masque.proxy.policy.Network;
 import org.vexor.masque.proxy.policy.Rule;
 import org.vexor.masque.proxy.request.Wanted.Transport;
 import org.vexor.node.config.Choice;
-import org.vexor.node.config.ConfigException;
 import org.vexor.node.config.TomlTable;
 import org.vexor.node.config.VexorToml;
 import org.vexor.node.ip.IpEgress;
 import org.vexor.node.ip.ProxyIp;
 import org.vexor.packet.select.Wanted;
+import org.vexor.runtime.status.ConfigException;
 
 /// What a proxy is told, from wherever.
 ///

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.request.ProxySettings;
-import org.vexor.node.config.ConfigException;
+import org.vexor.runtime.status.ConfigException;
 
 /// Gives a running proxy other settings when one of its files changed, or when asked to. One thread
 /// calls [#look]; [#ask] is for any.

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Map;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.request.Wanted.Transport;
-import org.vexor.node.status.ComponentSource;
-import org.vexor.node.status.ComponentStatus;
+import org.vexor.runtime.status.ComponentSource;
+import org.vexor.runtime.status.ComponentStatus;
 
 /// The row of a proxy in the table of components.
 public final class ProxyRow implements ComponentSource {

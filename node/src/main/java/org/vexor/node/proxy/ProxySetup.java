@@ -15,7 +15,6 @@ import org.vexor.masque.proxy.policy.Network;
 import org.vexor.masque.proxy.policy.OwnAddresses;
 import org.vexor.masque.proxy.request.ProxySettings;
 import org.vexor.masque.uri.UriTemplate;
-import org.vexor.node.config.ConfigException;
 import org.vexor.node.ip.IpGateway;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.select.Selection;
@@ -23,6 +22,7 @@ import org.vexor.packet.select.Wanted;
 import org.vexor.quic.tls.ClientCertificate;
 import org.vexor.quic.tls.PeerTrust;
 import org.vexor.quic.tls.TlsOptions;
+import org.vexor.runtime.status.ConfigException;
 
 /// From what a proxy is told to what it is started with.
 public final class ProxySetup {

@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.vexor.node.status.ComponentSource;
-import org.vexor.node.status.ComponentStatus;
 import org.vexor.packet.Endpoint;
 import org.vexor.quic.path.RouteAttempt;
 import org.vexor.quic.path.RouteDecision;
+import org.vexor.runtime.status.ComponentSource;
+import org.vexor.runtime.status.ComponentStatus;
 
 /// How each peer was reached last: a line when that changes, a row in the table of components. Any
 /// thread; remembers a bounded number of peers, those of the latest decisions.

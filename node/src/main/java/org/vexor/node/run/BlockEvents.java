@@ -8,12 +8,12 @@ import java.util.Optional;
 import org.vexor.node.json.BlockJson;
 import org.vexor.node.json.StatusJson;
 import org.vexor.packet.BackendReport;
-import org.vexor.turbine.block.BlockListener;
+import org.vexor.runtime.NodeListener;
 import org.vexor.turbine.block.BlockSummary;
 
 /// Tells of each slot in one line: JSON for programs, or text for a person. Every line is flushed,
 /// since somebody waits for it.
-public final class BlockEvents implements BlockListener {
+public final class BlockEvents implements NodeListener {
   private final PrintWriter output;
   private final boolean json;
 
@@ -24,6 +24,7 @@ public final class BlockEvents implements BlockListener {
   }
 
   /// The backend that carries datagrams from now on.
+  @Override
   public void backend(BackendReport report) {
     if (json) {
       ObjectNode event = JsonNodeFactory.instance.objectNode();

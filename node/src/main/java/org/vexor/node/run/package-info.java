@@ -5,7 +5,7 @@
 ///                  ^ StopSignal (SIGINT, SIGTERM)
 ///               TvuWatch, once a second by Ticker: rates, changes of backend -> messages
 ///               Ledger, a thread that brings shreds to disk; Repair, one that asks others for missing ones
-///               RepairDuty, one that gives others those of the ledger; Retransmit, one that passes shreds on
+///               RepairDuty, one that gives others those of the ledger; RetransmitService, one that passes shreds on
 /// ```
 ///
 /// Invariants: each stage has one thread; nothing that prints runs on a thread that receives but

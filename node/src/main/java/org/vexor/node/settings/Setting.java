@@ -1,7 +1,7 @@
 package org.vexor.node.settings;
 
 import java.util.List;
-import org.vexor.node.config.ConfigException;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// An option that was said elsewhere than on the command line.

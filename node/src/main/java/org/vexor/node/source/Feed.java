@@ -1,6 +1,6 @@
 package org.vexor.node.source;
 
-import org.vexor.node.status.ComponentStatus.State;
+import org.vexor.runtime.status.ComponentStatus.State;
 
 /// Brings shreds from one place, on threads of its own, until it is closed.
 interface Feed extends AutoCloseable {

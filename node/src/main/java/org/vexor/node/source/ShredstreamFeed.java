@@ -3,8 +3,8 @@ package org.vexor.node.source;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import org.vexor.node.status.ComponentStatus.State;
 import org.vexor.packet.Endpoint;
+import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.solana.crypto.Ed25519Signer;
 
 /// Has a block engine send shreds to a port, by telling it again and again that they are wanted.

@@ -5,27 +5,32 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import org.agrona.concurrent.IdleStrategy;
+import java.util.function.Supplier;
 import org.vexor.node.source.Feed.Condition;
-import org.vexor.node.status.ComponentSource;
-import org.vexor.node.status.ComponentStatus;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
 import org.vexor.packet.select.PacketEngines;
+import org.vexor.runtime.NodeContext;
+import org.vexor.runtime.Service;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.supervisor.Worker;
+import org.vexor.runtime.tvu.IdleMode;
+import org.vexor.runtime.tvu.SourceText;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.turbine.source.ShredSource;
 import org.vexor.turbine.source.Standing;
-import org.vexor.turbine.tvu.TvuReceiver;
 
 /// All further sources of a running node.
-public final class Sources implements ComponentSource, AutoCloseable {
+public final class Sources implements Service {
   private static final double NS_PER_US = 1e3;
 
-  private final TvuReceiver receiver;
-  private final Function<PacketEngine, IdleStrategy> idle;
+  private final List<String> urls;
+  private final List<ShredSource> sources = new ArrayList<>();
+  private Supplier<List<Standing>> statistics = List::of;
+  private final IdleMode idle;
   private final int interfaceIndex;
   private final Subscription subscription;
   private final List<Feed> feeds = new ArrayList<>();
@@ -37,40 +42,62 @@ public final class Sources implements ComponentSource, AutoCloseable {
   /// @param reached by which address others reach this host, if that is known
   public record Subscription(Keypair key, Endpoint bind, Optional<Endpoint> reached) {}
 
-  /// @param receiver gets the shreds
+  /// @param urls valid for [SourceAddress#parse]
   /// @param idle of threads that receive
   /// @param interfaceIndex on which groups are joined; 0 for those by which their routes lead
   /// @param subscription for sources that want a login
-  public Sources(
-      TvuReceiver receiver,
-      Function<PacketEngine, IdleStrategy> idle,
-      int interfaceIndex,
-      Subscription subscription) {
+  public Sources(List<String> urls, IdleMode idle, int interfaceIndex, Subscription subscription) {
     this.subscription = subscription;
-    this.receiver = receiver;
+    this.urls = List.copyOf(urls);
     this.idle = idle;
     this.interfaceIndex = interfaceIndex;
   }
 
-  /// Starts one; in the order in which the receiver was given them, and before anybody asks for the
-  /// status.
-  ///
-  /// @throws PortException when there is no port for it
-  public void start(SourceAddress address, ShredSource source) {
-    feeds.add(
-        switch (address) {
-          case SourceAddress.Udp udp -> udp(udp.at(), source);
-          case SourceAddress.Shredstream engine ->
-              new ShredstreamFeed(engine, subscription, udp(subscription.bind(), source));
-          case SourceAddress.CaptureFile capture ->
-              new CaptureFeed(capture.file(), source, receiver::wakeup);
-        });
+  @Override
+  public void prepare(NodeContext node) throws ConfigException {
+    for (String url : urls) {
+      if (SourceAddress.isPrivate(url) && node.config().servesRepair()) {
+        throw new ConfigException(
+            "--source %s: --ledger would give its shreds to other nodes; add --no-serve-repair"
+                .formatted(url));
+      }
+      sources.add(new ShredSource(url, SourceAddress.isPrivate(url)));
+      node.subscribe().source(sources.getLast());
+    }
   }
 
-  private UdpFeed udp(Endpoint at, ShredSource source) {
+  @Override
+  public void start(NodeContext node) throws ConfigException {
+    for (int i = 0; i < urls.size(); i++) {
+      ShredSource source = sources.get(i);
+      try {
+        feeds.add(
+            switch (SourceAddress.parse(urls.get(i))) {
+              case SourceAddress.Udp udp -> udp(node, udp.at(), source);
+              case SourceAddress.Shredstream engine ->
+                  new ShredstreamFeed(
+                      engine,
+                      new Subscription(
+                          subscription.key(), subscription.bind(), node.publicAddress()),
+                      udp(node, subscription.bind(), source));
+              case SourceAddress.CaptureFile capture ->
+                  new CaptureFeed(capture.file(), source, node.receiver()::wakeup);
+            });
+      } catch (PortException e) {
+        throw new ConfigException("--source " + urls.get(i) + ": " + e.getMessage(), e);
+      }
+    }
+    statistics = node.receiver()::standings;
+  }
+
+  private UdpFeed udp(NodeContext node, Endpoint at, ShredSource source) {
     PacketEngine engine = PacketEngines.local(EngineOptions.DEFAULT);
     try {
-      return new UdpFeed(engine, at, interfaceIndex, source, idle.apply(engine), receiver::wakeup);
+      var feed = new UdpFeed(engine, at, interfaceIndex, source, node.receiver()::wakeup);
+      node.supervisor()
+          .add(
+              new Worker(feed, idle.forEngine(engine)::idle, engine::wakeup, Worker.Policy.RESUME));
+      return feed;
     } catch (PortException e) {
       engine.close();
       throw e;
@@ -80,7 +107,7 @@ public final class Sources implements ComponentSource, AutoCloseable {
   /// A row for turbine, for repair, and for each source.
   @Override
   public List<ComponentStatus> status() {
-    List<Standing> standings = receiver.standings();
+    List<Standing> standings = statistics.get();
     int asked = standings.size() - feeds.size();
     List<ComponentStatus> rows = new ArrayList<>();
     for (int i = 0; i < standings.size(); i++) {

@@ -1,8 +1,6 @@
 package org.vexor.node.source;
 
 import org.agrona.concurrent.Agent;
-import org.agrona.concurrent.AgentRunner;
-import org.agrona.concurrent.IdleStrategy;
 import org.vexor.packet.Datagram;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketEngine;
@@ -17,12 +15,11 @@ final class UdpFeed implements Feed, Agent {
   private final ShredSource source;
   private final Runnable wakeup;
   private final PacketPort port;
-  private final AgentRunner runner;
 
   /// Since the receiver was last told.
   private boolean hasBrought;
 
-  /// Opens the port and starts.
+  /// Opens the port .
   ///
   /// @param engine closed with this
   /// @param at where to be sent to; a group is joined, any sender's
@@ -31,12 +28,8 @@ final class UdpFeed implements Feed, Agent {
   /// @throws org.vexor.packet.PortException when the port cannot be bound, or the group not joined;
   ///   then the engine is open still
   UdpFeed(
-      PacketEngine engine,
-      Endpoint at,
-      int interfaceIndex,
-      ShredSource source,
-      IdleStrategy idle,
-      Runnable wakeup) {
+      PacketEngine engine, Endpoint at, int interfaceIndex, ShredSource source, Runnable wakeup) {
+
     this.engine = engine;
     this.source = source;
     this.wakeup = wakeup;
@@ -50,8 +43,6 @@ final class UdpFeed implements Feed, Agent {
       PortOptions options = PortOptions.bind(at);
       port = engine.open(at.isMulticast() ? options.withReuseAddress() : options, this::take);
     }
-    runner = new AgentRunner(idle, error -> {}, null, this);
-    AgentRunner.startOnThread(runner);
   }
 
   /// The port also gets what is sent to this host, and to groups that others joined. Not every
@@ -107,9 +98,7 @@ final class UdpFeed implements Feed, Agent {
     return Condition.ready("at " + port.localEndpoint());
   }
 
+  /// The engine is closed by whoever runs the agent.
   @Override
-  public void close() {
-    engine.wakeup();
-    runner.close();
-  }
+  public void close() {}
 }

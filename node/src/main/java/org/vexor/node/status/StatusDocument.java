@@ -8,6 +8,8 @@ import java.time.Instant;
 import java.util.function.Supplier;
 import org.vexor.node.json.StatusJson;
 import org.vexor.packet.report.EngineStatus;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.Components;
 
 /// What a node answers: who it is, a row for each component, and its engine in full.
 public final class StatusDocument implements Supplier<String> {

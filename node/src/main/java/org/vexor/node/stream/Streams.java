@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.vexor.node.status.ComponentSource;
-import org.vexor.node.status.ComponentStatus;
-import org.vexor.node.status.ComponentStatus.State;
 import org.vexor.node.stream.grpc.GrpcMethod;
 import org.vexor.node.stream.grpc.GrpcServer;
+import org.vexor.runtime.status.ComponentSource;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.turbine.block.BlockListener;
@@ -171,6 +171,7 @@ public final class Streams implements ComponentSource, AutoCloseable {
             "%d subscribers, %,d shreds lost to them".formatted(subscribers, dropped),
             "",
             Map.of("subscribers", subscribers, "dropped", dropped)));
+    rows.addAll(tables.status());
     nats.ifPresent(feed -> rows.addAll(feed.status()));
     return rows;
   }

@@ -5,11 +5,11 @@
 ///                            EntryEvents ─▶ server-sent events
 ///         │                ├─▶ NatsFeed
 ///         │                └─▶ KnownTables: accounts that transactions name by tables
-///         └─▶ Forward ─▶ the same shreds by UDP
+///         └─▶ ForwardService ─▶ the same shreds by UDP
 /// ledger ─▶ Replay ─▶ StoredSlots ─▶ GeyserFeed of one client: what went by, and final blocks
 /// ```
 ///
-/// Entry types: [Streams], [Forward].
+/// Entry types: [Streams], [ForwardService].
 @NullMarked
 package org.vexor.node.stream;
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.vexor.node.http.HttpPort;
 import org.vexor.node.page.PageFeed;
 import org.vexor.node.page.Watched;
-import org.vexor.node.status.Components;
+import org.vexor.runtime.status.Components;
 
 final class AggregatorTest {
   private static final String TOKEN = "0123456789abcdef";

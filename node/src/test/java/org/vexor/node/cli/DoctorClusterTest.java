@@ -15,10 +15,10 @@ import org.vexor.gossip.bootstrap.IpEchoServer;
 import org.vexor.localnet.Consensus;
 import org.vexor.localnet.LocalnetRules;
 import org.vexor.node.VexorProcess;
-import org.vexor.node.cluster.StubRpc;
 import org.vexor.node.localnet.RunningLocalnet;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.testkit.rpc.StubRpc;
 
 /// `vexor doctor` against clusters on loopback.
 final class DoctorClusterTest {
@@ -81,7 +81,7 @@ final class DoctorClusterTest {
 
   @Test
   void aClusterThatSendsNoUdpFailsTheLiveChecks() throws IOException {
-    try (var rpc = new StubRpc(Keypair.generate().publicKey());
+    try (var rpc = new StubRpc(Keypair.generate().publicKey().toString());
         var echo = IpEchoServer.start(Endpoint.loopback(0), 7)) {
       CliRun run = doctor(echo.localEndpoint(), rpc.url(), 1);
       assertState(run, "ok", "entrypoint", "clock", "validator_set");

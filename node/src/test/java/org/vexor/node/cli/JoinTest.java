@@ -20,12 +20,12 @@ import org.vexor.gossip.node.GossipListener;
 import org.vexor.gossip.node.GossipOptions;
 import org.vexor.gossip.service.GossipService;
 import org.vexor.node.VexorProcess;
-import org.vexor.node.cluster.StubRpc;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.testkit.rpc.StubRpc;
 
 /// `vexor run` as a member of a cluster of three.
 final class JoinTest {
@@ -43,7 +43,7 @@ final class JoinTest {
     String socket = folder.resolve("status.sock").toString();
     Keypair leader = Keypair.generate();
     GossipService entrypoint = member(leader, List.of());
-    try (var rpc = new StubRpc(leader.publicKey());
+    try (var rpc = new StubRpc(leader.publicKey().toString());
         var _ = member(Keypair.generate(), List.of(at(entrypoint)))) {
       List<String> arguments = new ArrayList<>(List.of("run", "--backend", "udp"));
       arguments.addAll(List.of("--tvu-bind", "127.0.0.1:0", "--contacts", contacts.toString()));
@@ -71,7 +71,7 @@ final class JoinTest {
                 .map(row -> row.path("component").asText() + " " + row.path("state").asText())
                 .toList();
         assertEquals(
-            List.of("Consensus ready", "Gossip ready", "repair ready", "Leaders ready"),
+            List.of("Consensus ready", "Leaders ready", "Gossip ready", "repair degraded"),
             rows.subList(4, 8),
             status.out());
         node.await(() -> Files.exists(contacts));

@@ -65,7 +65,13 @@ final class RunCommandTest {
           node.err().contains("  not AF_XDP    not tried, udp was asked for"), message(node));
       assertTrue(node.out().stream().allMatch(line -> line.contains(" complete: ")), message(node));
       assertEquals(
-          List.of("AF_XDP off", "io_uring off", "UDP ready", "TVU ready", "Consensus ready"),
+          List.of(
+              "AF_XDP off",
+              "io_uring off",
+              "UDP ready",
+              "TVU ready",
+              "Consensus ready",
+              "threads ready"),
           status.path("components").valueStream().map(RunCommandTest::state).toList());
       assertEquals(
           made.shreds(), status.path("engine").path("totals").path("received_packets").asLong());
@@ -143,7 +149,9 @@ final class RunCommandTest {
       assertEquals("info", first.path("level").asText());
       quiet.await(() -> Files.exists(socket));
       assertEquals(0, quiet.terminate());
-      assertEquals(List.of(), quiet.err());
+      assertEquals(
+          List.of("warning: leader signatures are NOT checked"),
+          quiet.err().stream().map(line -> line.replaceFirst(": give .*", "")).toList());
     }
     CliRun wrong = CliRun.of(with(node, "--quiet", "--threads", "many"));
     assertEquals(1, wrong.errLines().size(), wrong.err());

@@ -25,7 +25,6 @@ import org.vexor.gossip.node.GossipListener;
 import org.vexor.gossip.node.GossipOptions;
 import org.vexor.gossip.service.GossipService;
 import org.vexor.node.VexorProcess;
-import org.vexor.node.cluster.StubRpc;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortOptions;
@@ -40,6 +39,7 @@ import org.vexor.solana.transaction.MessageBuilder;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
+import org.vexor.testkit.rpc.StubRpc;
 import org.vexor.tpu.server.ServerLimits;
 import org.vexor.tpu.server.Stakes;
 import org.vexor.tpu.server.TpuServer;
@@ -108,7 +108,7 @@ final class RunFrontTest {
                 (transaction, _) -> received(transaction));
         GossipService entrypoint = entrypoint(tpu);
         IpEchoServer _ = IpEchoServer.start(entrypoint.node().port().localEndpoint(), VERSION);
-        StubRpc behind = new StubRpc(leader.publicKey());
+        StubRpc behind = new StubRpc(leader.publicKey().toString());
         VexorProcess node = node(entrypoint, behind)) {
       String line = node.awaitErr(each -> each.startsWith("  JSON-RPC"));
       URI url = URI.create(line.strip().split("[ ,]+", -1)[1]);

@@ -1,6 +1,7 @@
 package org.vexor.node.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,10 +10,17 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.vexor.gossip.bootstrap.IpEchoServer;
 import org.vexor.node.MadeCapture;
 import org.vexor.node.VexorProcess;
+import org.vexor.packet.Endpoint;
+import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.VexorNode;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.tvu.IdleMode;
 import picocli.CommandLine;
 
 /// `vexor run --source`.
@@ -76,12 +84,21 @@ final class RunSourcesTest {
   }
 
   @Test
-  void whatMustStayIsNotKeptWhereOthersMayAskForIt() throws Exception {
-    var options = new SourceOptions();
-    var _ = new CommandLine(options).parseArgs("--source=private+udp://127.0.0.1:1");
-    UserException refused = assertThrows(UserException.class, () -> options.check(true));
-    assertTrue(String.valueOf(refused.getMessage()).contains("--no-serve-repair"));
-    options.check(false);
+  void whatMustStayIsNotKeptWhereOthersMayAskForIt(@TempDir Path ledger) throws Exception {
+    try (var entrypoint = IpEchoServer.start(Endpoint.loopback(0), 7)) {
+      NodeConfig.Builder config =
+          NodeConfig.builder()
+              .entrypoint(entrypoint.localEndpoint().toString())
+              .tvuBind("127.0.0.1:0")
+              .ledger(ledger)
+              .warmUp(Optional.empty());
+      CommandLine.populateCommand(new SourceOptions(), "--source", "private+udp://127.0.0.1:7733")
+          .configure(config, IdleMode.SLEEP, Optional.empty(), Optional.empty());
+      NodeConfig serving = config.build();
+      var refused = assertThrows(ConfigException.class, () -> VexorNode.start(serving));
+      assertTrue(String.valueOf(refused.getMessage()).endsWith("add --no-serve-repair"));
+      assertFalse(config.serveRepair(false).build().servesRepair());
+    }
   }
 
   @Test

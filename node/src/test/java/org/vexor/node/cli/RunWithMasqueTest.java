@@ -68,7 +68,8 @@ final class RunWithMasqueTest {
                 "127.0.0.1",
                 "--masque-proxy-port",
                 "9")) {
-      String _ = without.awaitErr(line -> line.startsWith("leader signatures are NOT checked"));
+      String _ =
+          without.awaitErr(line -> line.startsWith("warning: leader signatures are NOT checked"));
       String line = with.awaitErr(each -> each.startsWith("MASQUE proxy 127.0.0.1:9 unreachable"));
       assertTrue(line.endsWith("; going on without it"), line);
       List<String> none = threads(without);

@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.client.Credentials;
 import org.vexor.masque.http.HttpVersion;
-import org.vexor.node.config.ConfigException;
 import org.vexor.quic.tls.PeerTrust;
+import org.vexor.runtime.status.ConfigException;
 
 final class ProxyAccessTest {
   private static final String SECRET = "hunter2";

@@ -15,9 +15,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.vexor.node.http.SocketClient;
-import org.vexor.node.status.ComponentStatus;
-import org.vexor.node.status.ComponentStatus.State;
-import org.vexor.node.status.Components;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.runtime.status.Components;
 
 final class PageFeedTest {
   private final Components components = new Components();

@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.vexor.node.config.ConfigException;
+import org.vexor.runtime.status.ConfigException;
 
 final class ProxyCertificateTest {
   @TempDir private Path folder;

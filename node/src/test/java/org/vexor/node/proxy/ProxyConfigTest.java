@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.masque.proxy.limit.ProxyLimits;
 import org.vexor.masque.proxy.policy.Rule;
 import org.vexor.masque.proxy.request.Wanted.Transport;
-import org.vexor.node.config.ConfigException;
+import org.vexor.runtime.status.ConfigException;
 
 final class ProxyConfigTest {
   @TempDir private Path folder;

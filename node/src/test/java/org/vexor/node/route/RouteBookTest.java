@@ -10,11 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.vexor.node.status.ComponentStatus;
 import org.vexor.quic.path.RouteAttempt;
 import org.vexor.quic.path.RouteDecision;
 import org.vexor.quic.path.RouteDecision.Reason;
 import org.vexor.quic.path.RoutePolicy;
+import org.vexor.runtime.status.ComponentStatus;
 
 final class RouteBookTest {
   private final List<String> lines = new ArrayList<>();

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.lang.foreign.MemorySegment;
 import java.net.NetworkInterface;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.agrona.concurrent.SleepingMillisIdleStrategy;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.linux.process.NetworkNamespace;
@@ -43,7 +42,6 @@ final class UdpFeedTest {
                 group,
                 on,
                 new ShredSource("group", true),
-                new SleepingMillisIdleStrategy(1),
                 brought::incrementAndGet);
       }
       try (PacketEngine far = in(hosts.right())) {
@@ -54,12 +52,12 @@ final class UdpFeedTest {
         long deadline = System.nanoTime() + PATIENCE_NS;
         while (brought.get() == 0 && System.nanoTime() - deadline < 0) {
           assertTrue(sender.send(MemorySegment.ofArray(new byte[9]), 0, 9, group));
-          int _ = far.doWork();
+          int _ = far.doWork() + feed.doWork();
           Thread.sleep(1);
         }
         assertTrue(brought.get() > 0);
       } finally {
-        feed.close();
+        feed.onClose();
       }
     }
   }

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.vexor.node.status.ComponentStatus.State;
 import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.BackendReport.Attempt;
@@ -18,6 +17,10 @@ import org.vexor.packet.DropReason;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.packet.report.Rates;
+import org.vexor.runtime.status.BackendRows;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.runtime.status.Components;
 
 final class BackendRowsTest {
   private static EngineStatus status(Backend inUse, Attempt... attempts) {

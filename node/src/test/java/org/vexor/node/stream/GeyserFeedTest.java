@@ -23,18 +23,18 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.vexor.node.cluster.StubRpc;
-import org.vexor.node.run.Ledger;
 import org.vexor.node.stream.grpc.GrpcClient;
 import org.vexor.node.stream.grpc.GrpcStatus;
 import org.vexor.node.stream.grpc.ProtoReader;
 import org.vexor.node.stream.grpc.ProtoWriter;
+import org.vexor.runtime.ledger.Ledger;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
+import org.vexor.testkit.rpc.StubRpc;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Blocks of a real validator, as a client of Yellowstone gets them.
@@ -99,7 +99,7 @@ final class GeyserFeedTest {
   @Test
   void whoWantsFinalBlocksGetsThemAlone(@TempDir Path folder) throws Exception {
     try (var ledger = new Ledger(folder, 64 << 20);
-        var rpc = new StubRpc(Pubkey.ZERO);
+        var rpc = new StubRpc(Pubkey.ZERO.toString());
         var asked = new RpcClient(rpc.url(), Duration.ofSeconds(30));
         var streams =
             new Streams(
@@ -238,7 +238,7 @@ final class GeyserFeedTest {
       var end = client.call(path, List.of(question), told::add);
       assertEquals(GrpcStatus.UNIMPLEMENTED.code(), end.get(2, TimeUnit.MINUTES).status());
     }
-    try (var rpc = new StubRpc(Pubkey.ZERO);
+    try (var rpc = new StubRpc(Pubkey.ZERO.toString());
         var asked = new RpcClient(rpc.url(), Duration.ofSeconds(30));
         var streams =
             new Streams(

@@ -38,7 +38,9 @@ public final class RpcClient implements AutoCloseable {
       Set.of(RpcException.METHOD_NOT_FOUND, NODE_BEHIND, -32011, RpcException.WRONG_CLUSTER);
 
   private final List<RpcEndpoint> endpoints;
-  private final HttpClient http;
+  private final Optional<HttpClient> http;
+  private final Optional<Handler> local;
+  private final RpcUrl address;
   private final Duration patience;
   private final JsonMapper mapper;
   private final AtomicLong ids;
@@ -67,7 +69,7 @@ public final class RpcClient implements AutoCloseable {
     patience = PATIENCE;
     mapper = new JsonMapper();
     ids = new AtomicLong();
-    http =
+    HttpClient client =
         HttpClients.builder(
                 shared.targets().stream().anyMatch(target -> target.url().isEncrypted()))
             .version(HttpClient.Version.HTTP_1_1)
@@ -75,8 +77,36 @@ public final class RpcClient implements AutoCloseable {
             .build();
     endpoints =
         shared.targets().stream()
-            .map(target -> new RpcEndpoint(target, hasPriority, timeout, http, mapper))
+            .map(target -> new RpcEndpoint(target, hasPriority, timeout, client, mapper))
             .toList();
+    http = Optional.of(client);
+    local = Optional.empty();
+    address = endpoints.getFirst().url();
+  }
+
+  /// Answers calls without a network.
+  @FunctionalInterface
+  public interface Handler {
+    /// The result of a call with an array of parameters.
+    JsonNode call(String method, JsonNode parameters) throws RpcException;
+  }
+
+  /// A client whose calls go to `handler`, on the calling thread and without retries: for simulated
+  /// clusters.
+  ///
+  /// @param address used only in messages
+  public static RpcClient inProcess(RpcUrl address, Handler handler) {
+    return new RpcClient(address, handler);
+  }
+
+  private RpcClient(RpcUrl address, Handler handler) {
+    this.address = address;
+    local = Optional.of(handler);
+    http = Optional.empty();
+    endpoints = List.of();
+    patience = Duration.ZERO;
+    mapper = new JsonMapper();
+    ids = new AtomicLong();
   }
 
   private RpcClient(RpcClient like, Duration patience) {
@@ -84,6 +114,8 @@ public final class RpcClient implements AutoCloseable {
     mapper = like.mapper;
     ids = like.ids;
     http = like.http;
+    local = like.local;
+    address = like.address;
     endpoints = like.endpoints;
   }
 
@@ -95,17 +127,17 @@ public final class RpcClient implements AutoCloseable {
 
   /// The first address, keys included: for asking, not for messages.
   public URI url() {
-    return endpoints.getFirst().url().uri();
+    return address.uri();
   }
 
   /// The first address.
   public RpcUrl address() {
-    return endpoints.getFirst().url();
+    return address;
   }
 
   /// Who is asked, for people.
   public String name() {
-    return endpoints.getFirst().url().toString();
+    return address.toString();
   }
 
   /// Calls a method.
@@ -125,6 +157,9 @@ public final class RpcClient implements AutoCloseable {
     ObjectNode request = JsonNodeFactory.instance.objectNode();
     request.put("jsonrpc", "2.0").put("id", ids.incrementAndGet()).put("method", method);
     request.set("params", mapper.valueToTree(parameters));
+    if (local.isPresent()) {
+      return read(address, method, local.get().call(method, request.path("params")), reader);
+    }
     String text = request.toString();
     long untilNs = System.nanoTime() + patience.toNanos();
     for (int passed = 1; ; ) {
@@ -165,7 +200,7 @@ public final class RpcClient implements AutoCloseable {
     List<RpcException> failures = new ArrayList<>();
     for (RpcEndpoint endpoint : inOrder()) {
       try {
-        T value = read(endpoint, method, endpoint.ask(method, request), reader);
+        T value = read(endpoint.url(), method, endpoint.ask(method, request), reader);
         endpoint.answered(Optional.empty());
         return value;
       } catch (RpcException e) {
@@ -200,7 +235,7 @@ public final class RpcClient implements AutoCloseable {
   /// How far the local clock is ahead of the RPC node's (negative: behind), by the `Date` header of
   /// its latest response; accurate to about a second. Empty if there was no such header.
   public Optional<Duration> clockOffset() {
-    return inOrder().getFirst().clockOffset();
+    return inOrder().stream().findFirst().flatMap(RpcEndpoint::clockOffset);
   }
 
   /// Which of the nodes do not answer, and why.
@@ -213,21 +248,21 @@ public final class RpcClient implements AutoCloseable {
         && than.retryAfter().map(pause -> e.retryAfter().get().compareTo(pause) < 0).orElse(true);
   }
 
-  private static <T> T read(RpcEndpoint of, String method, JsonNode result, Reader<T> reader)
+  private static <T> T read(RpcUrl of, String method, JsonNode result, Reader<T> reader)
       throws RpcException {
     try {
       return reader.read(result);
     } catch (IllegalArgumentException | ArithmeticException e) {
-      String text = of.url().redact(result.toString());
+      String text = of.redact(result.toString());
       throw new RpcException(
           "%s of %s: an answer of another form: %s"
-              .formatted(method, of.url(), text.substring(0, Math.min(200, text.length()))),
+              .formatted(method, of, text.substring(0, Math.min(200, text.length()))),
           e);
     }
   }
 
   @Override
   public void close() {
-    http.close();
+    http.ifPresent(HttpClient::close);
   }
 }

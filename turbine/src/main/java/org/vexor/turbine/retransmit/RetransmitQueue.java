@@ -24,6 +24,12 @@ public final class RetransmitQueue implements ShredSink {
     }
     MemorySegment.copy(bytes, offset, ring.memory(), ValueLayout.JAVA_BYTE, at, length);
     ring.commit(at, length);
+    ring.signal();
+  }
+
+  /// Parks the consumer until a shred is queued or the timeout expires.
+  public void await(long timeoutNs) {
+    ring.await(timeoutNs);
   }
 
   /// Hands on what is there, in order. One thread, always the same.

@@ -1,0 +1,100 @@
+package org.vexor.node.cli;
+
+import java.io.PrintWriter;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import org.vexor.node.front.RpcProxyService;
+import org.vexor.node.metrics.NodeMetrics;
+import org.vexor.node.page.GossipJson;
+import org.vexor.node.page.PageFeed;
+import org.vexor.node.page.RoutesJson;
+import org.vexor.node.page.SlotsJson;
+import org.vexor.node.page.TrafficJson;
+import org.vexor.node.page.TransactionsJson;
+import org.vexor.node.page.Watched;
+import org.vexor.runtime.NodeContext;
+import org.vexor.runtime.Service;
+import org.vexor.runtime.finality.FinalityFigures;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.Components;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.turbine.tvu.TvuReceiver;
+
+/// Publishes a node's state: dashboard, metrics, health checks and the status socket.
+final class MonitoringService implements Service {
+  private final HttpOptions http;
+  private final StatusOptions status;
+  private final ProxyEnvironment proxy;
+  private final Optional<RpcProxyService> rpc;
+  private final PrintWriter messages;
+  private final Components proxyRows = new Components();
+  private final ArrayDeque<StatusOptions.Served> servers = new ArrayDeque<>();
+
+  MonitoringService(
+      HttpOptions http,
+      StatusOptions status,
+      ProxyEnvironment proxy,
+      Optional<RpcProxyService> rpc,
+      PrintWriter messages) {
+    this.http = http;
+    this.status = status;
+    this.proxy = proxy;
+    this.rpc = rpc;
+    this.messages = messages;
+  }
+
+  @Override
+  public void start(NodeContext node) throws ConfigException {
+    proxy.use().ifPresent(use -> use.show(proxyRows));
+    var components = new Components();
+    components.add(node::status);
+    try {
+      servers.push(http.serve(watched(node, components), messages));
+    } catch (UserException e) {
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
+    }
+    servers.push(status.serve(components, node::engineStatus, messages));
+  }
+
+  private Watched watched(NodeContext node, Components components)
+      throws UserException, ConfigException {
+    TvuReceiver receiver = node.receiver();
+    FinalityFigures finality = node.finality().figures();
+    var metrics = new NodeMetrics(components, node::engineStatus, receiver);
+    metrics.add(finality);
+    PageFeed feed = HttpOptions.feed("run", components);
+    feed.add(
+        "slots",
+        1,
+        new SlotsJson(
+            receiver.progress(),
+            () -> finality.last().map(last -> last.block().slot()).orElse(-1L),
+            node.leaders().orElse((_, _) -> false)));
+    feed.add("traffic", 2, () -> TrafficJson.of(node.engineStatus(), receiver.counters()));
+    node.membership()
+        .ifPresent(
+            gossip -> {
+              metrics.add(gossip.node());
+              feed.add("gossip", 20, () -> GossipJson.of(gossip.node().contacts()));
+            });
+    rpc.flatMap(RpcProxyService::front)
+        .ifPresent(
+            front -> {
+              metrics.add(front.transactions());
+              feed.add("transactions", 2, () -> TransactionsJson.of(front.transactions()));
+            });
+    proxy.use().ifPresent(use -> feed.add("routes", 2, () -> RoutesJson.of(use.decisions())));
+    return new Watched(feed, metrics, node::obstacle);
+  }
+
+  @Override
+  public List<ComponentStatus> status() {
+    return proxyRows.status();
+  }
+
+  @Override
+  public void close() {
+    servers.forEach(StatusOptions.Served::close);
+  }
+}

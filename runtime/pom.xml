@@ -1,0 +1,50 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>org.vexor</groupId>
+    <artifactId>vexor</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+
+  <artifactId>vexor-runtime</artifactId>
+  <name>Vexor runtime</name>
+  <description>An embeddable, supervised Solana node: gossip, TVU, repair, finality and ledger.</description>
+
+  <properties>
+    <module.name>org.vexor.runtime</module.name>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>org.vexor</groupId>
+      <artifactId>vexor-gossip</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.vexor</groupId>
+      <artifactId>vexor-turbine</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.vexor</groupId>
+      <artifactId>vexor-tpu</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.vexor</groupId>
+      <artifactId>vexor-votor</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.agrona</groupId>
+      <artifactId>agrona</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.vexor</groupId>
+      <artifactId>vexor-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>

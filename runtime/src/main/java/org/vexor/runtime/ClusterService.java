@@ -1,0 +1,90 @@
+package org.vexor.runtime;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.vexor.runtime.cluster.ClusterStartup;
+import org.vexor.runtime.cluster.ConsensusWatch;
+import org.vexor.runtime.cluster.EpochFollower;
+import org.vexor.runtime.cluster.JoinPlan;
+import org.vexor.runtime.cluster.LeadersRow;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.solana.rpc.RpcClient;
+import org.vexor.solana.rpc.RpcClients;
+import org.vexor.turbine.tvu.TvuReceiver;
+
+/// Learns about the cluster before the other services start, and follows its epochs.
+final class ClusterService extends ReportingService {
+  private final List<RpcClient> opened = new CopyOnWriteArrayList<>();
+  private Optional<RpcClients> clients = Optional.empty();
+  private Optional<EpochFollower> follower = Optional.empty();
+  private Optional<JoinPlan> join = Optional.empty();
+
+  /// Queries the RPC node and the entrypoints, and waits while either is down.
+  void connect(NodeContext node) throws ConfigException, InterruptedException {
+    NodeConfig config = node.config;
+    NodeEnvironment host = node.environment();
+    var startup =
+        new ClusterStartup(
+            config.cluster,
+            () -> host.query(config.cluster.entrypoints()),
+            host::sleep,
+            node.log());
+    if (config.hasRpc()) {
+      clients =
+          Optional.of(
+              config.cluster.rpcClients(() -> Instant.ofEpochMilli(host.currentTimeMillis())));
+      EpochFollower epochs = startup.follow(open(host, true).orElseThrow(), host::nanoTime);
+      follower = Optional.of(epochs);
+      node.supervisor().add(epochs.worker());
+    }
+    if (config.joins()) {
+      join =
+          Optional.of(
+              startup.plan(
+                  node.identity(),
+                  node.bindAddress(),
+                  config.shredVersion.map(OptionalInt::of).orElseGet(OptionalInt::empty),
+                  config.contacts,
+                  follower));
+    }
+  }
+
+  @Override
+  public void start(NodeContext node) {
+    TvuReceiver receiver = node.receiver();
+    var consensus =
+        new ConsensusWatch(
+            follower, node.finality().figures()::newestSlot, receiver::finishedBlocks, node.log());
+    rows.add(consensus);
+    follower.ifPresent(epochs -> rows.add(new LeadersRow(epochs, receiver::newestSlot)));
+    node.supervisor()
+        .everySecond(
+            () -> {
+              consensus.tick();
+              node.membership.ifPresent(gossip -> gossip.tower(!consensus.isWholeEpoch()));
+              follower.ifPresent(epochs -> epochs.terms().slotMs().ifPresent(receiver::slotTime));
+            });
+  }
+
+  Optional<RpcClient> open(NodeEnvironment host, boolean hasPriority) {
+    Optional<RpcClient> client = clients.map(configured -> host.rpcClient(configured, hasPriority));
+    client.ifPresent(opened::add);
+    return client;
+  }
+
+  Optional<EpochFollower> follower() {
+    return follower;
+  }
+
+  Optional<JoinPlan> join() {
+    return join;
+  }
+
+  @Override
+  public void close() {
+    opened.forEach(RpcClient::close);
+  }
+}

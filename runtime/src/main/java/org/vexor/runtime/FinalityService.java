@@ -1,0 +1,49 @@
+package org.vexor.runtime;
+
+import java.util.Optional;
+import org.vexor.runtime.finality.ChainLimits;
+import org.vexor.runtime.finality.FinalityRow;
+import org.vexor.runtime.finality.FinalityTracker;
+import org.vexor.runtime.ledger.Ledger;
+import org.vexor.runtime.supervisor.Worker;
+
+/// Runs the finalized chain, and lets it steer the slot window, repair and the epochs retained.
+final class FinalityService extends ReportingService {
+  private Optional<FinalityRow> row = Optional.empty();
+
+  /// Creates the chain, once all services have subscribed and before the TVU opens.
+  void open(NodeContext node) {
+    var tracker =
+        new FinalityTracker(
+            node.ranks(),
+            node.shredVersion(),
+            node.config.repairs() ? node.config.repair : ChainLimits.WITHOUT_REPAIR,
+            node.ledger.map(Ledger::resumeAfter).orElse(-1L),
+            node.environment()::nanoTime,
+            node.subscribe().chain);
+    node.finality = tracker;
+    node.supervisor().add(Worker.parking(tracker, tracker::await).with(Worker.Policy.CRITICAL));
+  }
+
+  @Override
+  public void start(NodeContext node) {
+    node.finality()
+        .onProgress(
+            progress -> {
+              node.receiver().follow(progress);
+              if (progress.finalizedSlot() >= 0) {
+                node.epochs().ifPresent(epochs -> epochs.retainFrom(progress.nextSlot()));
+              }
+            });
+    boolean canVerify = node.config.hasRpc() || node.config.rankMap.isPresent();
+    var status =
+        new FinalityRow(node.finality().figures(), node.ranks(), node.receiver()::newestSlot);
+    rows.add(status);
+    row = canVerify ? Optional.of(status) : Optional.empty();
+  }
+
+  @Override
+  public Optional<String> obstacle() {
+    return row.flatMap(FinalityRow::obstacle);
+  }
+}

@@ -1,0 +1,378 @@
+package org.vexor.runtime;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.Subnet;
+import org.vexor.packet.select.Selection;
+import org.vexor.runtime.cluster.ClusterConfig;
+import org.vexor.runtime.cluster.Entrypoints;
+import org.vexor.runtime.finality.ChainLimits;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.status.NodeLog;
+import org.vexor.runtime.tvu.IdleMode;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.certificate.RankMap;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.rpc.RpcUrl;
+import org.vexor.turbine.tvu.ThreadingMode;
+import org.vexor.turbine.verify.SlotLeaders;
+
+/// The configuration of a [VexorNode]. Immutable; its services belong to one node.
+public final class NodeConfig {
+  final ClusterConfig cluster;
+  final Optional<Integer> shredVersion;
+  final Optional<Keypair> identity;
+  final Optional<Path> contacts;
+  final Optional<SlotLeaders> leaders;
+  final Optional<Map<Pubkey, Long>> stakes;
+  final Optional<RankMap> rankMap;
+  final Selection tvu;
+  final List<Subnet> tvuSenders;
+  final ThreadingMode threading;
+  final IdleMode idle;
+  final boolean digests;
+  final boolean checkTransactions;
+  final boolean checkPoh;
+  final Optional<Path> ledger;
+  final long ledgerBytes;
+  final ChainLimits repair;
+  final boolean serveRepair;
+  final Optional<Integer> serveRepairPort;
+  final Optional<Long> retransmit;
+  final List<Endpoint> forward;
+  final Optional<Endpoint> votor;
+  final Optional<Duration> warmUp;
+  final NodeEnvironment environment;
+  final NodeLog log;
+  final List<NodeListener> listeners;
+  final List<Service> services;
+
+  private NodeConfig(Builder builder) {
+    cluster = builder.cluster;
+    shredVersion = builder.shredVersion;
+    identity = builder.identity;
+    contacts = builder.contacts;
+    leaders = builder.leaders;
+    stakes = builder.stakes;
+    rankMap = builder.rankMap;
+    tvu = builder.tvu;
+    tvuSenders = builder.tvuSenders;
+    threading = builder.threading;
+    idle = builder.idle;
+    digests = builder.digests;
+    checkTransactions = builder.checkTransactions;
+    checkPoh = builder.checkPoh;
+    ledger = builder.ledger;
+    ledgerBytes = builder.ledgerBytes;
+    repair = builder.repair;
+    serveRepair = builder.serveRepair;
+    serveRepairPort = builder.serveRepairPort;
+    retransmit = builder.retransmit;
+    forward = builder.forward;
+    votor = builder.votor;
+    warmUp = builder.warmUp;
+    environment = builder.environment;
+    log = builder.log;
+    listeners = List.copyOf(builder.listeners);
+    services = List.copyOf(builder.services);
+  }
+
+  public static Builder builder() {
+    return new Builder();
+  }
+
+  /// Whether the node joins gossip.
+  public boolean joins() {
+    return !cluster.entrypoints().isEmpty();
+  }
+
+  /// Whether the node has an RPC URL.
+  public boolean hasRpc() {
+    return !cluster.rpc().isEmpty();
+  }
+
+  /// Whether the node answers repair requests.
+  public boolean servesRepair() {
+    return serveRepair && ledger.isPresent() && joins();
+  }
+
+  boolean repairs() {
+    return repair.repairs() && joins();
+  }
+
+  private void validate() throws ConfigException {
+    require(
+        joins() || shredVersion.isPresent(),
+        "which cluster? Give --cluster NAME, --entrypoint HOST:PORT or --shred-version V");
+    int version = shredVersion.orElse(1);
+    require(
+        version >= 0 && version <= 0xffff,
+        "--shred-version " + version + " is not between 0 and 65535");
+    require(version != 0 || !joins(), "--shred-version 0 cannot be used to join a cluster");
+    int port = serveRepairPort.orElse(1);
+    require(
+        port >= 1 && port <= 0xffff,
+        "--serve-repair-port " + port + ": must be between 1 and 65535");
+    require(
+        repair.backfillSlots() >= ChainLimits.MIN_BACKFILL_SLOTS
+            && repair.backfillSlots() <= ChainLimits.MAX_BACKFILL_SLOTS,
+        "--backfill-slots %d: must be between %d and %d"
+            .formatted(
+                repair.backfillSlots(),
+                ChainLimits.MIN_BACKFILL_SLOTS,
+                ChainLimits.MAX_BACKFILL_SLOTS));
+    require(repair.timeout().toSeconds() >= 1, "--repair-timeout: must be at least 1 second");
+    require(
+        retransmit.isEmpty() || (joins() && (hasRpc() || leaders.isPresent())),
+        "--retransmit: needs --entrypoint for the peers, and --rpc or --leader-schedule for the leaders");
+    require(
+        forward.size() <= ForwardService.MAX_TARGETS,
+        "--forward: %d addresses, but the maximum is %d"
+            .formatted(forward.size(), ForwardService.MAX_TARGETS));
+    require(
+        votor.isEmpty() || joins(),
+        "--votor-bind needs --entrypoint HOST:PORT: the address is advertised in gossip");
+  }
+
+  private static void require(boolean condition, String message) throws ConfigException {
+    if (!condition) {
+      throw new ConfigException(message);
+    }
+  }
+
+  /// Builds a configuration. An entrypoint or a shred version is required. Not thread-safe.
+  public static final class Builder {
+    private ClusterConfig cluster =
+        new ClusterConfig(
+            new Entrypoints(List.of()), List.of(), Optional.empty(), Optional.empty());
+    private Optional<Integer> shredVersion = Optional.empty();
+    private Optional<Keypair> identity = Optional.empty();
+    private Optional<Path> contacts = Optional.empty();
+    private Optional<SlotLeaders> leaders = Optional.empty();
+    private Optional<Map<Pubkey, Long>> stakes = Optional.empty();
+    private Optional<RankMap> rankMap = Optional.empty();
+    private Selection tvu = Selection.automatic(Endpoint.parse("0.0.0.0:9004"));
+    private List<Subnet> tvuSenders = List.of();
+    private ThreadingMode threading = ThreadingMode.SHARED;
+    private IdleMode idle = IdleMode.SLEEP;
+    private boolean digests;
+    private boolean checkTransactions;
+    private boolean checkPoh;
+    private Optional<Path> ledger = Optional.empty();
+    private long ledgerBytes = 20L << 30;
+    private ChainLimits repair = ChainLimits.DEFAULT;
+    private boolean serveRepair = true;
+    private Optional<Integer> serveRepairPort = Optional.empty();
+    private Optional<Long> retransmit = Optional.empty();
+    private List<Endpoint> forward = List.of();
+    private Optional<Endpoint> votor = Optional.empty();
+    private Optional<Duration> warmUp = Optional.of(Duration.ZERO);
+    private NodeEnvironment environment = NodeEnvironment.SYSTEM;
+    private NodeLog log = (_, _) -> {};
+    private final List<NodeListener> listeners = new ArrayList<>();
+    private final List<Service> services = new ArrayList<>();
+
+    private Builder() {}
+
+    /// The gossip entrypoints, each `HOST:PORT`.
+    public Builder entrypoint(String... names) {
+      return cluster(
+          new ClusterConfig(
+              new Entrypoints(List.of(names)),
+              cluster.rpc(),
+              cluster.genesis(),
+              cluster.gossipBind()));
+    }
+
+    /// The RPC nodes for leader schedules and validator sets, in failover order.
+    public Builder rpc(String... urls) {
+      return cluster(
+          new ClusterConfig(
+              cluster.entrypoints(),
+              Stream.of(urls).map(RpcUrl::parse).toList(),
+              cluster.genesis(),
+              cluster.gossipBind()));
+    }
+
+    /// The TVU address, `ADDR:PORT`, on the best packet backend.
+    public Builder tvuBind(String address) {
+      return tvu(Selection.automatic(Endpoint.parse(address)));
+    }
+
+    /// Entrypoints, RPC URLs, genesis hash and gossip address at once.
+    public Builder cluster(ClusterConfig value) {
+      cluster = value;
+      return this;
+    }
+
+    /// The expected shred version. Default: the one that the entrypoints report.
+    public Builder shredVersion(int value) {
+      shredVersion = Optional.of(value);
+      return this;
+    }
+
+    /// The node's identity. Default: a new one.
+    public Builder identity(Keypair value) {
+      identity = Optional.of(value);
+      return this;
+    }
+
+    /// A file that keeps gossip peers across restarts.
+    public Builder contacts(Path value) {
+      contacts = Optional.of(value);
+      return this;
+    }
+
+    /// A fixed leader schedule instead of the RPC node's.
+    public Builder leaders(SlotLeaders value) {
+      leaders = Optional.of(value);
+      return this;
+    }
+
+    /// Fixed stakes, in lamports by identity, instead of the RPC node's.
+    public Builder stakes(Map<Pubkey, Long> value) {
+      stakes = Optional.of(value);
+      return this;
+    }
+
+    /// The validator set of one epoch.
+    public Builder rankMap(RankMap value) {
+      rankMap = Optional.of(value);
+      return this;
+    }
+
+    /// The TVU address and its packet backend. Default: port 9004 on the best backend.
+    public Builder tvu(Selection value) {
+      tvu = value;
+      return this;
+    }
+
+    /// The only networks that shreds are accepted from. Default: all.
+    public Builder tvuSenders(List<Subnet> value) {
+      tvuSenders = List.copyOf(value);
+      return this;
+    }
+
+    /// Whether reception and verification share a thread, as by default.
+    public Builder threading(ThreadingMode value) {
+      threading = value;
+      return this;
+    }
+
+    /// What receiving threads do without packets. Default: sleep.
+    public Builder idle(IdleMode value) {
+      idle = value;
+      return this;
+    }
+
+    /// Whether block summaries carry SHA-256 digests of their contents. Default: no.
+    public Builder digests(boolean value) {
+      digests = value;
+      return this;
+    }
+
+    /// Whether transaction signatures are verified. Default: no.
+    public Builder checkTransactions(boolean value) {
+      checkTransactions = value;
+      return this;
+    }
+
+    /// Whether the proof of history of Tower blocks is verified. Default: no.
+    public Builder checkPoh(boolean value) {
+      checkPoh = value;
+      return this;
+    }
+
+    /// The directory that stores blocks and their finality. Default: none.
+    public Builder ledger(Path value) {
+      ledger = Optional.of(value);
+      return this;
+    }
+
+    /// The maximum size of the ledger. Default: 20 GiB.
+    public Builder ledgerBytes(long value) {
+      ledgerBytes = value;
+      return this;
+    }
+
+    /// Whether and how far missing blocks are repaired.
+    public Builder repair(ChainLimits value) {
+      repair = value;
+      return this;
+    }
+
+    /// Whether peers' repair requests are answered from the ledger. Default: yes.
+    public Builder serveRepair(boolean value) {
+      serveRepair = value;
+      return this;
+    }
+
+    /// The UDP port for repair requests. Default: the one after the TVU port, if it is free.
+    public Builder serveRepairPort(int value) {
+      serveRepairPort = Optional.of(value);
+      return this;
+    }
+
+    /// Retransmits shreds along the turbine tree, at up to so many bytes a second.
+    public Builder retransmit(long value) {
+      retransmit = Optional.of(value);
+      return this;
+    }
+
+    /// Addresses that are sent a copy of every shred.
+    public Builder forward(List<Endpoint> value) {
+      forward = List.copyOf(value);
+      return this;
+    }
+
+    /// An address on which to receive votes and certificates.
+    public Builder votor(Endpoint value) {
+      votor = Optional.of(value);
+      return this;
+    }
+
+    /// When to spend about three CPU seconds on compiling the receive path ahead of a burst; empty
+    /// for never. Default: at start.
+    public Builder warmUp(Optional<Duration> value) {
+      warmUp = value;
+      return this;
+    }
+
+    /// Clocks, sockets and RPC. Default: the host's.
+    public Builder environment(NodeEnvironment value) {
+      environment = value;
+      return this;
+    }
+
+    /// Receives log messages. Default: they are discarded.
+    public Builder log(NodeLog value) {
+      log = value;
+      return this;
+    }
+
+    /// Adds a listener.
+    public Builder listener(NodeListener value) {
+      listeners.add(value);
+      return this;
+    }
+
+    /// Adds a service, after the built-in ones.
+    public Builder service(Service value) {
+      services.add(value);
+      return this;
+    }
+
+    /// Validates the configuration. Errors name settings by their `vexor run` options.
+    public NodeConfig build() throws ConfigException {
+      var config = new NodeConfig(this);
+      config.validate();
+      return config;
+    }
+  }
+}

@@ -1,0 +1,173 @@
+package org.vexor.runtime;
+
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.vexor.gossip.crds.SocketKey;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.report.EngineStatus;
+import org.vexor.runtime.cluster.EpochFollower;
+import org.vexor.runtime.cluster.EpochStakes;
+import org.vexor.runtime.cluster.JoinPlan;
+import org.vexor.runtime.cluster.Membership;
+import org.vexor.runtime.finality.FinalityTracker;
+import org.vexor.runtime.finality.RankSource;
+import org.vexor.runtime.ledger.Ledger;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.NodeLog;
+import org.vexor.runtime.supervisor.Supervisor;
+import org.vexor.runtime.tvu.TvuWatch;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.rpc.RpcClient;
+import org.vexor.turbine.repair.RepairDesk;
+import org.vexor.turbine.tvu.TvuReceiver;
+import org.vexor.turbine.verify.SlotLeaders;
+
+/// The shared parts of a node, as its services see them. Thread-safe once the node has started.
+public final class NodeContext {
+  final NodeConfig config;
+  final ClusterService cluster = new ClusterService();
+  final Map<SocketKey, Supplier<Endpoint>> sockets = new EnumMap<>(SocketKey.class);
+  final List<Service> services = new CopyOnWriteArrayList<>();
+  Optional<Ledger> ledger = Optional.empty();
+  Optional<RepairDesk> repair = Optional.empty();
+  Optional<Membership> membership = Optional.empty();
+  @Nullable FinalityTracker finality;
+  @Nullable TvuReceiver receiver;
+  @Nullable TvuWatch watch;
+  volatile boolean isRunning;
+  private final Keypair identity;
+  private final Supervisor supervisor;
+  private final Subscriptions subscriptions = new Subscriptions();
+
+  NodeContext(NodeConfig config) {
+    this.config = config;
+    identity = config.identity.orElseGet(Keypair::generate);
+    supervisor = new Supervisor(config.environment::nanoTime, config.log);
+  }
+
+  public NodeConfig config() {
+    return config;
+  }
+
+  public NodeEnvironment environment() {
+    return config.environment;
+  }
+
+  public NodeLog log() {
+    return config.log;
+  }
+
+  public Supervisor supervisor() {
+    return supervisor;
+  }
+
+  public Subscriptions subscribe() {
+    return subscriptions;
+  }
+
+  public Keypair identity() {
+    return identity;
+  }
+
+  public int shredVersion() {
+    return cluster.join().map(JoinPlan::shredVersion).or(() -> config.shredVersion).orElseThrow();
+  }
+
+  /// The configured TVU address; other ports bind to the same IP address.
+  public Endpoint bindAddress() {
+    return config.tvu.bind();
+  }
+
+  /// This host's address as the entrypoints saw it at start.
+  public Optional<Endpoint> publicAddress() {
+    return cluster.join().map(JoinPlan::seen);
+  }
+
+  /// Leader schedules, stakes and validator sets; empty without an RPC node.
+  public Optional<EpochFollower> epochs() {
+    return cluster.follower();
+  }
+
+  /// The leader schedule; empty if there is none, and shred signatures are not verified.
+  public Optional<SlotLeaders> leaders() {
+    return config.leaders.or(() -> epochs().map(EpochFollower::leaders));
+  }
+
+  EpochStakes stakes() {
+    return new EpochStakes(config.stakes, epochs());
+  }
+
+  RankSource ranks() {
+    return RankSource.of(config.rankMap, epochs());
+  }
+
+  /// A new RPC client, closed with the node; empty without an RPC node. All clients share the rate
+  /// limits.
+  public Optional<RpcClient> rpcClient() {
+    return cluster.open(environment(), false);
+  }
+
+  public Optional<Ledger> ledger() {
+    return ledger;
+  }
+
+  /// Advertises a local port in gossip. The supplier is polled once a second.
+  public void advertise(SocketKey key, Supplier<Endpoint> local) {
+    sockets.put(key, local);
+  }
+
+  /// Gossip; empty without entrypoints, and before [Service#start].
+  public Optional<Membership> membership() {
+    return membership;
+  }
+
+  /// Available from [Service#start] on.
+  public TvuReceiver receiver() {
+    return started(receiver);
+  }
+
+  /// The TVU's backend and rates. Available from [Service#start] on.
+  public EngineStatus engineStatus() {
+    return watch().status();
+  }
+
+  TvuWatch watch() {
+    return started(watch);
+  }
+
+  /// Available from [Service#start] on.
+  public FinalityTracker finality() {
+    return started(finality);
+  }
+
+  private static <T> T started(@Nullable T part) {
+    if (part == null) {
+      throw new IllegalStateException("not available before Service.start");
+    }
+    return part;
+  }
+
+  /// The status rows of all components.
+  public List<ComponentStatus> status() {
+    return Stream.concat(
+            services.stream().flatMap(service -> service.status().stream()),
+            supervisor.status().stream())
+        .toList();
+  }
+
+  /// Why the node is not ready; empty if it is.
+  public Optional<String> obstacle() {
+    if (!isRunning) {
+      return Optional.of("the node is not running");
+    }
+    return supervisor
+        .obstacle()
+        .or(() -> services.stream().flatMap(service -> service.obstacle().stream()).findFirst());
+  }
+}

@@ -1,0 +1,74 @@
+package org.vexor.runtime;
+
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.random.RandomGenerator;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.PacketEngine;
+import org.vexor.packet.select.PacketEngines;
+import org.vexor.packet.select.Selection;
+import org.vexor.runtime.cluster.Entrypoints;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.solana.crypto.Ed25519Verifier;
+import org.vexor.solana.crypto.SignatureVerifier;
+import org.vexor.solana.rpc.RpcClient;
+import org.vexor.solana.rpc.RpcClients;
+
+/// Everything that a node takes from its host. Replace parts of it to route a node through a proxy,
+/// to inject faults, or to simulate it.
+public interface NodeEnvironment {
+  /// The host's clocks and sockets.
+  NodeEnvironment SYSTEM = new NodeEnvironment() {};
+
+  default long nanoTime() {
+    return System.nanoTime();
+  }
+
+  default long currentTimeMillis() {
+    return System.currentTimeMillis();
+  }
+
+  /// A new generator, for one thread.
+  default RandomGenerator random() {
+    return new SecureRandom();
+  }
+
+  /// A new engine for the TVU port.
+  default PacketEngine tvuEngine(Selection selection) throws ConfigException {
+    return PacketEngines.open(selection);
+  }
+
+  /// A new engine for another port.
+  ///
+  /// @param role `gossip`, `repair`, `serve-repair`, `retransmit`, `forward` or `votor`
+  default PacketEngine engine(String role, EngineOptions options) throws ConfigException {
+    return PacketEngines.local(options);
+  }
+
+  /// Queries the entrypoints for the shred version and this host's address. May block.
+  default Entrypoints.Survey query(Entrypoints entrypoints) {
+    return entrypoints.query();
+  }
+
+  /// A new client of the configured RPC nodes.
+  ///
+  /// @param hasPriority whether it may use the reserved part of the rate limit
+  default RpcClient rpcClient(RpcClients configured, boolean hasPriority) {
+    return hasPriority ? configured.openWithPriority() : configured.open();
+  }
+
+  /// Runs a task that may block.
+  default void background(Runnable task) {
+    Thread.startVirtualThread(task);
+  }
+
+  /// Waits between attempts to reach the cluster at start.
+  default void sleep(Duration duration) throws InterruptedException {
+    Thread.sleep(duration);
+  }
+
+  /// A new verifier of shred and repair signatures, for one thread.
+  default SignatureVerifier verifier() {
+    return new Ed25519Verifier();
+  }
+}

@@ -1,0 +1,27 @@
+package org.vexor.runtime;
+
+import org.vexor.packet.BackendReport;
+import org.vexor.runtime.finality.ChainListener;
+import org.vexor.runtime.finality.FinalBlock;
+import org.vexor.turbine.block.BlockListener;
+import org.vexor.turbine.block.BlockSummary;
+import org.vexor.turbine.store.ChainEntry;
+
+/// Receives a node's events, on the node's own threads. Methods must not block; an exception fails
+/// the node.
+public interface NodeListener extends BlockListener, ChainListener {
+  @Override
+  default void finished(BlockSummary block) {}
+
+  @Override
+  default void abandoned(BlockSummary partial, AbandonReason reason) {}
+
+  @Override
+  default void finalized(FinalBlock block) {}
+
+  @Override
+  default void gap(ChainEntry.Gap gap) {}
+
+  /// The packet backend of the TVU, at start and whenever it changes.
+  default void backend(BackendReport report) {}
+}

@@ -1,0 +1,45 @@
+package org.vexor.runtime;
+
+import java.util.function.LongSupplier;
+import org.vexor.runtime.status.ComponentStatus;
+
+/// Degrades a sender's status while it drops more than 1 % of its packets, over periods of 5 s.
+final class RecentDrops {
+  private static final int PERIOD_SAMPLES = 5;
+  private final LongSupplier dropped;
+  private final LongSupplier sent;
+  private long samples;
+  private long droppedBefore;
+  private long sentBefore;
+  private volatile long percent;
+
+  RecentDrops(LongSupplier dropped, LongSupplier sent) {
+    this.dropped = dropped;
+    this.sent = sent;
+  }
+
+  /// Called once a second, by one thread.
+  void sample() {
+    if (++samples % PERIOD_SAMPLES == 0) {
+      long drops = dropped.getAsLong() - droppedBefore;
+      long sends = sent.getAsLong() - sentBefore;
+      percent = 100 * drops / Math.max(1, drops + sends);
+      droppedBefore += drops;
+      sentBefore += sends;
+    }
+  }
+
+  /// Thread-safe.
+  ComponentStatus apply(ComponentStatus row, String action) {
+    long now = percent;
+    return now == 0 || row.state() != ComponentStatus.State.READY
+        ? row
+        : new ComponentStatus(
+            row.component(),
+            ComponentStatus.State.DEGRADED,
+            row.why() + "; dropping " + now + " % of packets",
+            row.performance(),
+            action,
+            row.figures());
+  }
+}

@@ -1,0 +1,74 @@
+package org.vexor.runtime;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.PacketEngine;
+import org.vexor.packet.PortException;
+import org.vexor.packet.PortOptions;
+import org.vexor.runtime.cluster.Membership;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.supervisor.Worker;
+import org.vexor.solana.crypto.Ed25519Signer;
+import org.vexor.turbine.repair.RepairClient;
+import org.vexor.turbine.repair.RepairDesk;
+
+/// Requests what turbine did not deliver from the peers that gossip knows.
+final class RepairService extends ReportingService {
+  private final RepairDesk desk = new RepairDesk();
+
+  @Override
+  public void prepare(NodeContext node) {
+    node.repair = Optional.of(desk);
+    desk.pauseBacklogWhile(node.subscribe()::isCongested);
+  }
+
+  @Override
+  public void start(NodeContext node) throws ConfigException {
+    NodeEnvironment host = node.environment();
+    Membership gossip = node.membership.orElseThrow();
+    PacketEngine engine = host.engine("repair", EngineOptions.DEFAULT);
+    try {
+      var client =
+          new RepairClient(
+              new RepairClient.Wiring(
+                  engine,
+                  PortOptions.bind(node.receiver().port().localEndpoint().withPort(0)),
+                  new Ed25519Signer(node.identity()),
+                  host.verifier(),
+                  desk,
+                  gossip::repairPeers,
+                  host::nanoTime,
+                  host::currentTimeMillis,
+                  new SplittableRandom(host.random().nextLong())));
+      node.supervisor().add(Worker.onEngine(client, engine, client::idleNs));
+      rows.add(() -> List.of(row(client)));
+    } catch (PortException e) {
+      engine.close();
+      throw new ConfigException("cannot open the repair port: " + e.getMessage(), e);
+    }
+  }
+
+  private static ComponentStatus row(RepairClient client) {
+    Map<String, Number> figures = new LinkedHashMap<>();
+    figures.put("asked", client.asked());
+    figures.put("answered", client.answered());
+    figures.put("peers", client.peers());
+    figures.put("responsive_peers", client.responsivePeers());
+    figures.put("timeouts", client.timeouts());
+    figures.put("dropped", client.dropped());
+    boolean works = client.responsivePeers() > 0;
+    return new ComponentStatus(
+        "repair",
+        works ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
+        "%,d peers serve repair, %d in use respond"
+            .formatted(client.peers(), client.responsivePeers()),
+        "%,d requests, %,d shreds received".formatted(client.asked(), client.answered()),
+        works ? "" : "check the Gossip row, and that the firewall passes responses to outgoing UDP",
+        figures);
+  }
+}

@@ -1,0 +1,158 @@
+package org.vexor.runtime;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.vexor.gossip.crds.SocketKey;
+import org.vexor.gossip.node.KnownContact;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.PacketEngine;
+import org.vexor.packet.PortException;
+import org.vexor.packet.PortOptions;
+import org.vexor.runtime.cluster.EpochStakes;
+import org.vexor.runtime.cluster.Membership;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.crypto.Ed25519Signer;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.turbine.retransmit.RetransmitQueue;
+import org.vexor.turbine.retransmit.Retransmitter;
+import org.vexor.turbine.retransmit.Topology;
+import org.vexor.turbine.tree.TreeNode;
+import org.vexor.turbine.tree.TurbineTree;
+import org.vexor.turbine.verify.SlotLeaders;
+
+/// Retransmits shreds to this node's children in the turbine tree.
+final class RetransmitService extends ReportingService {
+  private final RetransmitQueue queue = new RetransmitQueue();
+  private final long bytesPerSecond;
+
+  /// The cluster according to gossip.
+  ///
+  /// @param bound the local TVU address
+  record Cluster(
+      Keypair identity,
+      Endpoint bound,
+      Membership membership,
+      EpochStakes stakes,
+      SlotLeaders leaders)
+      implements Topology {
+    private static final int LOOPBACK = 127;
+
+    @Override
+    public long epoch(long slot) {
+      return stakes.epoch(slot);
+    }
+
+    @Override
+    public boolean mayContact(Endpoint address) {
+      return membership.mayContact(address);
+    }
+
+    @Override
+    public Optional<TurbineTree> tree(long epoch) {
+      return stakes.of(epoch).map(this::weightedBy);
+    }
+
+    private TurbineTree weightedBy(Map<Pubkey, Long> staked) {
+      Endpoint tvu = membership.sockets().getOrDefault(SocketKey.TVU, bound);
+      Pubkey self = identity.publicKey();
+      Set<Pubkey> seen = new HashSet<>(Set.of(self));
+      List<TreeNode> nodes = new ArrayList<>();
+      nodes.add(new TreeNode(self, staked.getOrDefault(self, 0L), Optional.of(tvu)));
+      for (KnownContact contact : membership.node().contacts()) {
+        Pubkey owner = contact.info().owner();
+        if (seen.add(owner)) {
+          Optional<Endpoint> to = contact.info().socket(SocketKey.TVU);
+          nodes.add(new TreeNode(owner, staked.getOrDefault(owner, 0L), to));
+        }
+      }
+      staked.forEach(
+          (owner, stake) -> {
+            if (seen.add(owner)) {
+              nodes.add(new TreeNode(owner, stake, Optional.empty()));
+            }
+          });
+      // A cluster on one machine has but one address, and all of its nodes are sent to.
+      boolean isOnOneMachine = tvu.isIpv4() && (tvu.low() >> 24 & 0xff) == LOOPBACK;
+      return new TurbineTree(nodes, TurbineTree.FANOUT, !isOnOneMachine);
+    }
+  }
+
+  RetransmitService(long bytesPerSecond) {
+    this.bytesPerSecond = bytesPerSecond;
+  }
+
+  @Override
+  public void prepare(NodeContext node) {
+    node.subscribe().retransmit = queue;
+  }
+
+  @Override
+  public void start(NodeContext node) throws ConfigException {
+    NodeEnvironment host = node.environment();
+    Endpoint tvu = node.receiver().port().localEndpoint();
+    var cluster =
+        new Cluster(
+            node.identity(),
+            tvu,
+            node.membership.orElseThrow(),
+            node.stakes(),
+            node.leaders().orElseThrow());
+    PacketEngine engine = host.engine("retransmit", EngineOptions.DEFAULT);
+    try {
+      var retransmitter =
+          new Retransmitter(
+              new Retransmitter.Wiring(
+                  engine,
+                  PortOptions.bind(tvu.withPort(0)),
+                  new Ed25519Signer(node.identity()),
+                  queue,
+                  cluster.leaders(),
+                  cluster,
+                  bytesPerSecond,
+                  host::nanoTime,
+                  host.random().nextLong()));
+      node.supervisor().add(SenderIdle.worker(retransmitter, queue));
+      var unsent = new RecentDrops(retransmitter::unsent, retransmitter::packets);
+      node.supervisor().everySecond(unsent::sample);
+      rows.add(
+          () ->
+              List.of(
+                  unsent.apply(
+                      row(retransmitter), "raise --retransmit-limit if the link allows it")));
+    } catch (PortException e) {
+      engine.close();
+      throw new ConfigException("cannot open the retransmit port: " + e.getMessage(), e);
+    }
+  }
+
+  private static ComponentStatus row(Retransmitter retransmitter) {
+    Map<String, Number> figures = new LinkedHashMap<>();
+    figures.put("shreds", retransmitter.shreds());
+    figures.put("packets", retransmitter.packets());
+    figures.put("unsent", retransmitter.unsent());
+    figures.put("withheld", retransmitter.withheld());
+    Retransmitter.Role role = retransmitter.role();
+    boolean lacksStakes = role == Retransmitter.Role.NO_STAKES;
+    return new ComponentStatus(
+        "retransmit",
+        lacksStakes ? State.DEGRADED : State.READY,
+        switch (role) {
+          case RELAY -> "to this node's children in the turbine tree";
+          case LEAF -> "idle: this node has no children in the turbine tree; only staked nodes do";
+          case NO_STAKES -> "paused: the validator set of this epoch is unknown";
+        },
+        "%,d shreds passed on in %,d packets, %,d not sent"
+            .formatted(retransmitter.shreds(), retransmitter.packets(), retransmitter.unsent()),
+        lacksStakes ? "check the RPC node (--rpc), or give --stakes" : "",
+        figures);
+  }
+}

@@ -1,0 +1,87 @@
+package org.vexor.runtime;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.vexor.gossip.crds.SocketKey;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.PacketEngine;
+import org.vexor.packet.PortException;
+import org.vexor.packet.PortOptions;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.supervisor.Worker;
+import org.vexor.solana.crypto.Ed25519Signer;
+import org.vexor.turbine.repair.RepairServer;
+
+/// Answers peers' repair requests from the ledger.
+final class ServeRepairService extends ReportingService {
+  @Override
+  public void start(NodeContext node) throws ConfigException {
+    PacketEngine engine = node.environment().engine("serve-repair", EngineOptions.DEFAULT);
+    RepairServer server;
+    try {
+      server = bind(node, engine);
+    } catch (PortException e) {
+      engine.close();
+      throw new ConfigException(
+          "--serve-repair-port " + node.config.serveRepairPort.orElse(0) + ": " + e.getMessage(),
+          e);
+    }
+    node.supervisor().add(Worker.onEngine(server, engine, () -> Worker.MAX_IDLE_NS));
+    node.advertise(SocketKey.SERVE_REPAIR, server.port()::localEndpoint);
+    var shed = new RecentDrops(server::shed, server::answered);
+    node.supervisor().everySecond(shed::sample);
+    rows.add(
+        () ->
+            List.of(
+                shed.apply(
+                    row(server),
+                    "peers exceed the rate limit; --no-serve-repair turns the service off")));
+  }
+
+  private static RepairServer bind(NodeContext node, PacketEngine engine) {
+    Endpoint tvu = node.receiver().port().localEndpoint();
+    try {
+      return open(
+          node,
+          engine,
+          tvu.withPort(node.config.serveRepairPort.orElse((tvu.port() + 1) & 0xffff)));
+    } catch (PortException e) {
+      if (node.config.serveRepairPort.isPresent()) {
+        throw e;
+      }
+      return open(node, engine, tvu.withPort(0));
+    }
+  }
+
+  private static RepairServer open(NodeContext node, PacketEngine engine, Endpoint bind) {
+    NodeEnvironment host = node.environment();
+    return new RepairServer(
+        new RepairServer.Wiring(
+            engine,
+            PortOptions.bind(bind),
+            new Ed25519Signer(node.identity()),
+            host.verifier(),
+            node.ledger.orElseThrow().content(),
+            node.stakes()::current,
+            host::nanoTime,
+            host::currentTimeMillis));
+  }
+
+  private static ComponentStatus row(RepairServer server) {
+    Map<String, Number> figures = new LinkedHashMap<>();
+    figures.put("asked", server.asked());
+    figures.put("answered", server.answered());
+    figures.put("refused", server.refused());
+    figures.put("shed", server.shed());
+    return new ComponentStatus(
+        "serve-repair",
+        ComponentStatus.State.READY,
+        "at " + server.port().localEndpoint(),
+        "%,d requests, %,d responses".formatted(server.asked(), server.answered()),
+        "",
+        figures);
+  }
+}

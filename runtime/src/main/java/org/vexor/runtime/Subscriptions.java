@@ -1,0 +1,97 @@
+package org.vexor.runtime;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.vexor.runtime.finality.ChainListener;
+import org.vexor.solana.certificate.BlockRef;
+import org.vexor.turbine.block.BlockListener;
+import org.vexor.turbine.block.BlockSummary;
+import org.vexor.turbine.block.TransactionVisitor;
+import org.vexor.turbine.fec.ShredSink;
+import org.vexor.turbine.source.ShredSource;
+import org.vexor.turbine.store.ChainEntry;
+
+/// Where a service subscribes to a node's data, in [Service#prepare]. Consumers run on the node's
+/// threads and must not block.
+public final class Subscriptions {
+  ShredSink shreds = ShredSink.NONE;
+  ShredSink forward = ShredSink.NONE;
+  ShredSink retransmit = ShredSink.NONE;
+  Optional<TransactionVisitor> visitor = Optional.empty();
+  final List<ShredSource> sources = new ArrayList<>();
+  final List<ChainListener> chain = new ArrayList<>();
+  private final List<BlockListener> blocks = new ArrayList<>();
+  private final List<BooleanSupplier> congestion = new ArrayList<>();
+
+  Subscriptions() {}
+
+  /// Every verified shred, received or recovered. The last subscriber is called first.
+  public void shreds(ShredSink sink) {
+    shreds = sink.and(shreds);
+  }
+
+  /// The outcome of every slot, before the finalized chain sees it. The last subscriber is called
+  /// first.
+  public void blocks(BlockListener listener) {
+    blocks.addFirst(listener);
+  }
+
+  /// The transactions of every block as it is decoded.
+  ///
+  /// @throws IllegalStateException if another service has subscribed to them
+  public void transactions(TransactionVisitor value) {
+    if (visitor.isPresent()) {
+      throw new IllegalStateException("a node has only one transaction visitor");
+    }
+    visitor = Optional.of(value);
+  }
+
+  /// The finalized chain: each block after its contents, or a gap.
+  public void chain(Consumer<ChainEntry> consumer) {
+    chain.add(ChainListener.of(consumer));
+  }
+
+  /// Pauses the backfill of old slots while `isCongested`, which must be thread-safe, returns true.
+  public void backPressure(BooleanSupplier isCongested) {
+    congestion.add(isCongested);
+  }
+
+  /// Adds a source of shreds besides turbine and repair.
+  public void source(ShredSource source) {
+    sources.add(source);
+  }
+
+  boolean isCongested() {
+    for (BooleanSupplier each : congestion) {
+      if (each.getAsBoolean()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// All subscribers to blocks, followed by `last`.
+  BlockListener blocksThen(BlockListener last) {
+    List<BlockListener> all = Stream.concat(blocks.stream(), Stream.of(last)).toList();
+    return new BlockListener() {
+      @Override
+      public void finished(BlockSummary block) {
+        all.forEach(each -> each.finished(block));
+      }
+
+      @Override
+      public void abandoned(BlockSummary partial, AbandonReason reason) {
+        all.forEach(each -> each.abandoned(partial, reason));
+      }
+
+      @Override
+      public void replaced(BlockRef by) {
+        all.forEach(each -> each.replaced(by));
+      }
+    };
+  }
+}

@@ -1,0 +1,157 @@
+package org.vexor.runtime;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.vexor.packet.PortException;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ConfigException;
+
+/// A node that follows a Solana cluster: gossip, TVU, repair, verified finality and a ledger.
+/// Thread-safe, except for [#doWork].
+///
+/// ```
+/// NodeConfig config = NodeConfig.builder().entrypoint(address).rpc(url).listener(listener).build();
+/// try (VexorNode node = VexorNode.start(config)) {
+///   node.termination().join(); // throws if a service fails
+/// }
+/// ```
+public final class VexorNode implements AutoCloseable {
+  private final NodeContext context;
+  private final boolean hasThreads;
+  private final CompletableFuture<Void> termination = new CompletableFuture<>();
+  private final AtomicBoolean isClosed = new AtomicBoolean();
+
+  private VexorNode(NodeConfig config, boolean hasThreads) {
+    context = new NodeContext(config);
+    this.hasThreads = hasThreads;
+    var _ = context.supervisor().failure().thenAccept(termination::completeExceptionally);
+  }
+
+  /// Starts a node on its own daemon threads. Waits while the RPC node or the entrypoints are down.
+  ///
+  /// @throws ConfigException if a port cannot be bound, or the configuration does not fit the
+  ///   cluster
+  public static VexorNode start(NodeConfig config) throws ConfigException, InterruptedException {
+    return open(config, true);
+  }
+
+  /// Starts a node without threads, which the caller drives with [#doWork].
+  public static VexorNode startEmbedded(NodeConfig config)
+      throws ConfigException, InterruptedException {
+    return open(config, false);
+  }
+
+  private static VexorNode open(NodeConfig config, boolean hasThreads)
+      throws ConfigException, InterruptedException {
+    var node = new VexorNode(config, hasThreads);
+    try {
+      node.assemble(config);
+      return node;
+    } catch (PortException e) {
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
+    } finally {
+      if (!node.context.isRunning) {
+        node.close();
+      }
+    }
+  }
+
+  private void assemble(NodeConfig config) throws ConfigException, InterruptedException {
+    var finality = new FinalityService();
+    var tvu = new TvuService();
+    List<Service> services = context.services;
+    services.addAll(List.of(tvu, context.cluster, finality));
+    config.ledger.map(LedgerService::new).ifPresent(services::add);
+    config.votor.map(VotorService::new).ifPresent(services::add);
+    if (config.servesRepair()) {
+      services.add(new ServeRepairService());
+    }
+    if (config.joins()) {
+      services.add(new MembershipService());
+    }
+    if (config.repairs()) {
+      services.add(new RepairService());
+    }
+    config.retransmit.map(RetransmitService::new).ifPresent(services::add);
+    if (!config.forward.isEmpty()) {
+      services.add(new ForwardService(config.forward));
+    }
+    config.warmUp.filter(_ -> hasThreads).map(WarmUpService::new).ifPresent(services::add);
+    services.addAll(config.services);
+
+    context.cluster.connect(context);
+    config.listeners.forEach(context.subscribe()::blocks);
+    context
+        .subscribe()
+        .chain
+        .addAll(
+            config.listeners); // before the ledger: a crash then repeats an event instead of losing
+    // it
+    for (Service service : services) {
+      service.prepare(context);
+    }
+    finality.open(context);
+    for (Service service : services) {
+      service.start(context);
+    }
+    context.isRunning = true;
+    if (hasThreads) {
+      context.supervisor().start();
+    }
+  }
+
+  /// Runs one duty cycle of every service of a node from [#startEmbedded].
+  ///
+  /// @return the amount of work done; 0 if the node is idle
+  public int doWork() {
+    if (hasThreads) {
+      throw new IllegalStateException("this node runs on its own threads; use startEmbedded");
+    }
+    return context.supervisor().doWork();
+  }
+
+  /// Completes when the node is closed, or exceptionally with a
+  /// [org.vexor.runtime.supervisor.NodeFailure] when it fails. A failed node must still be closed.
+  public CompletableFuture<Void> termination() {
+    return termination.copy();
+  }
+
+  /// The status rows of all components.
+  public List<ComponentStatus> status() {
+    return context.status();
+  }
+
+  /// Why the node is not ready; empty while it keeps up with its cluster.
+  public Optional<String> obstacle() {
+    return context.obstacle();
+  }
+
+  /// The node's parts.
+  public NodeContext context() {
+    return context;
+  }
+
+  /// Stops all threads, writes what is pending and closes all ports.
+  @Override
+  public void close() {
+    if (isClosed.getAndSet(true)) {
+      return;
+    }
+    boolean wasRunning = context.isRunning;
+    context.isRunning = false;
+    context.supervisor().close();
+    if (wasRunning) {
+      context.watch().printAccounts();
+    }
+    for (Service service : context.services.reversed()) {
+      try {
+        service.close();
+      } catch (RuntimeException e) {
+        context.log().warn("cannot close " + service.getClass().getSimpleName() + ": " + e);
+      }
+    }
+    termination.complete(null);
+  }
+}

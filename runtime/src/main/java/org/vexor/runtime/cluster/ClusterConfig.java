@@ -1,0 +1,53 @@
+package org.vexor.runtime.cluster;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import org.vexor.packet.Endpoint;
+import org.vexor.solana.Hash;
+import org.vexor.solana.rpc.RpcClients;
+import org.vexor.solana.rpc.RpcUrl;
+
+/// How to reach a cluster.
+///
+/// @param rpc in order of preference; may be empty
+/// @param genesis the genesis hash that RPC nodes must report
+/// @param gossipBind the configured gossip address
+public record ClusterConfig(
+    Entrypoints entrypoints,
+    List<RpcUrl> rpc,
+    Optional<Hash> genesis,
+    Optional<Endpoint> gossipBind) {
+  /// Not Agave's 8001, which a validator on the same host needs.
+  public static final int DEFAULT_GOSSIP_PORT = 9001;
+
+  private static final Duration RPC_TIMEOUT = Duration.ofSeconds(10);
+
+  public ClusterConfig {
+    rpc = List.copyOf(rpc);
+  }
+
+  /// Fills in from a preset what was not set explicitly.
+  public ClusterConfig withDefaults(PublicCluster preset) {
+    return new ClusterConfig(
+        entrypoints.isEmpty() ? preset.entrypoints() : entrypoints,
+        rpc.isEmpty() ? List.of(RpcUrl.parse(preset.moniker())) : rpc,
+        Optional.of(genesis.orElseGet(preset::genesis)),
+        gossipBind);
+  }
+
+  /// The gossip address: by default a fixed port, unless the TVU address shows that no firewall
+  /// rule is involved.
+  public Endpoint gossip(Endpoint tvu) {
+    boolean isEphemeral = tvu.port() == 0 || tvu.address().isLoopbackAddress();
+    return gossipBind.orElse(tvu.withPort(isEphemeral ? 0 : DEFAULT_GOSSIP_PORT));
+  }
+
+  /// A new client factory; a node creates one, so that its clients share rate limits.
+  ///
+  /// @throws IllegalArgumentException if there is no RPC URL
+  public RpcClients rpcClients(InstantSource clock) {
+    return new RpcClients(rpc, RPC_TIMEOUT, genesis, clock);
+  }
+}

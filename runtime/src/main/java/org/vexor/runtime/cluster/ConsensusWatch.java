@@ -1,0 +1,114 @@
+package org.vexor.runtime.cluster;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
+import org.vexor.runtime.status.ComponentSource;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.runtime.status.NodeLog;
+import org.vexor.solana.Epochs;
+
+/// Tells which consensus the cluster has: by what a node of it says, else by the blocks that come.
+/// One thread ticks; any thread reads.
+public final class ConsensusWatch implements ComponentSource {
+  private final Optional<EpochFollower> follower;
+  private final LongSupplier newestAlpenglow;
+  private final LongSupplier blocks;
+  private final NodeLog log;
+  private String printed = "";
+  private volatile OptionalLong seenSince = OptionalLong.empty();
+
+  /// @param follower of a node that is asked
+  /// @param newestAlpenglow slot of the newest whole block that has Alpenglow's form; negative
+  ///   before there is one
+  /// @param blocks of any form that were whole
+  /// @param log take a line when it becomes known, and when it changes
+  public ConsensusWatch(
+      Optional<EpochFollower> follower,
+      LongSupplier newestAlpenglow,
+      LongSupplier blocks,
+      NodeLog log) {
+    this.follower = follower;
+    this.newestAlpenglow = newestAlpenglow;
+    this.blocks = blocks;
+    this.log = log;
+  }
+
+  /// Looks at what has come; once a second or so.
+  public void tick() {
+    long newest = newestAlpenglow.getAsLong();
+    if (seenSince.isEmpty() && newest >= 0) {
+      seenSince = OptionalLong.of(newest);
+    }
+    String now = text();
+    if (!now.equals(printed) && !(consensus() instanceof Consensus.Unknown)) {
+      log.info("consensus: " + now);
+      printed = now;
+    }
+  }
+
+  /// What is known now. Blocks count before a node that says nothing, or is behind.
+  public Consensus consensus() {
+    Consensus told = told();
+    if (told instanceof Consensus.Alpenglow) {
+      return told;
+    }
+    if (seenSince.isPresent()) {
+      return new Consensus.Alpenglow(seenSince.getAsLong());
+    }
+    // The newest may not have been looked at yet.
+    return blocks.getAsLong() > 1 ? new Consensus.Tower() : told;
+  }
+
+  private Consensus told() {
+    return follower
+        .map(known -> known.terms().consensus())
+        .orElseGet(() -> new Consensus.Unknown());
+  }
+
+  /// Whether this whole epoch is Alpenglow's: then gossip carries no votes.
+  public boolean isWholeEpoch() {
+    long slot =
+        Math.max(
+            newestAlpenglow.getAsLong(), follower.map(known -> known.known().slot()).orElse(0L));
+    return consensus()
+        .isWholeEpoch(slot, follower.map(EpochFollower::epochs).orElse(Epochs.PUBLIC_CLUSTERS));
+  }
+
+  private String text() {
+    return switch (consensus()) {
+      case Consensus.Unknown _ -> "not known yet";
+      case Consensus.Tower _ -> "Tower";
+      case Consensus.Alpenglow(long since) -> {
+        if (!(told() instanceof Consensus.Alpenglow)) {
+          yield "Alpenglow, as its blocks show";
+        }
+        yield since == 0 ? "Alpenglow from the first slot" : "Alpenglow since slot " + since;
+      }
+    };
+  }
+
+  @Override
+  public List<ComponentStatus> status() {
+    boolean isKnown = !(consensus() instanceof Consensus.Unknown);
+    OptionalLong slotMs =
+        follower.map(known -> known.terms().slotMs()).orElseGet(OptionalLong::empty);
+    Map<String, Number> figures = new LinkedHashMap<>();
+    if (consensus() instanceof Consensus.Alpenglow(long since)) {
+      figures.put("alpenglow_since_slot", since);
+    }
+    slotMs.ifPresent(ms -> figures.put("slot_ms", ms));
+    return List.of(
+        new ComponentStatus(
+            "Consensus",
+            isKnown ? State.READY : State.OFF,
+            text(),
+            slotMs.isPresent() ? "slots of " + slotMs.getAsLong() + " ms" : "",
+            isKnown ? "" : "wait for a block, or give --rpc URL",
+            figures));
+  }
+}

@@ -1,0 +1,96 @@
+package org.vexor.runtime.cluster;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.vexor.gossip.bootstrap.Bootstrap;
+import org.vexor.gossip.bootstrap.IpEchoClient;
+import org.vexor.gossip.bootstrap.IpEchoClient.Outcome.Answered;
+import org.vexor.packet.Endpoint;
+
+/// Gossip entrypoints by name. Names are resolved anew for each query.
+///
+/// @param names each `HOST:PORT`
+public record Entrypoints(List<String> names) {
+  static final int TIMEOUT_MS = 3_000;
+  private static final Pattern HOST_PORT = Pattern.compile("[^/@\\s]+:([0-9]{1,5})");
+
+  /// @throws IllegalArgumentException if a name is malformed
+  public Entrypoints {
+    names = List.copyOf(names);
+    for (String name : names) {
+      Matcher matcher = HOST_PORT.matcher(name);
+      if (!matcher.matches() || Integer.parseInt(matcher.group(1)) > 0xffff) {
+        throw new IllegalArgumentException("'" + name + "' is not HOST:PORT");
+      }
+    }
+  }
+
+  /// The result of querying all entrypoints.
+  ///
+  /// @param resolved the addresses of the names that resolve
+  /// @param failures one line for each entrypoint without an answer
+  public record Survey(List<Endpoint> resolved, List<Answered> answers, List<String> failures) {
+    /// The shred versions reported, one per entrypoint that has one.
+    public List<Integer> versions() {
+      return answers.stream()
+          .map(each -> each.answer().shredVersion().orElse(0))
+          .filter(version -> version != 0)
+          .toList();
+    }
+
+    /// The version of the majority; entrypoints disagree while a cluster restarts.
+    public OptionalInt shredVersion() {
+      List<Integer> all = versions();
+      return all.stream()
+          .filter(version -> 2 * Collections.frequency(all, version) > all.size())
+          .mapToInt(Integer::intValue)
+          .findFirst();
+    }
+
+    /// This host's address as each entrypoint sees it, with port 0.
+    public List<Endpoint> addresses() {
+      return answers.stream().map(each -> each.answer().address().withPort(0)).toList();
+    }
+
+    /// Why there is no [#shredVersion].
+    public String problem() {
+      if (answers.isEmpty()) {
+        return "no entrypoint answers over TCP: " + String.join(", ", failures);
+      }
+      return versions().isEmpty()
+          ? "no entrypoint reports a shred version; give --shred-version"
+          : "the entrypoints report different shred versions: " + versions();
+    }
+  }
+
+  public boolean isEmpty() {
+    return names.isEmpty();
+  }
+
+  /// Resolves the names and sends each address an IP echo request. Blocks for some seconds.
+  public Survey query() {
+    List<Endpoint> resolved = new ArrayList<>();
+    List<String> failures = new ArrayList<>();
+    for (String name : names) {
+      try {
+        resolved.add(Endpoint.parse(name));
+      } catch (IllegalArgumentException e) {
+        failures.add(name + " (" + e.getMessage() + ")");
+      }
+    }
+    List<Endpoint> distinct = resolved.stream().distinct().toList();
+    List<Answered> answers = new ArrayList<>();
+    for (IpEchoClient.Outcome outcome : Bootstrap.askAll(distinct, TIMEOUT_MS)) {
+      switch (outcome) {
+        case Answered answered -> answers.add(answered);
+        case IpEchoClient.Outcome.Failed failed ->
+            failures.add(failed.entrypoint() + " (" + failed.why() + ")");
+      }
+    }
+    return new Survey(distinct, List.copyOf(answers), List.copyOf(failures));
+  }
+}

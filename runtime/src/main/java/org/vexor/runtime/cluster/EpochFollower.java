@@ -1,0 +1,283 @@
+package org.vexor.runtime.cluster;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import org.vexor.runtime.status.NodeLog;
+import org.vexor.runtime.supervisor.Supervisor;
+import org.vexor.runtime.supervisor.Worker;
+import org.vexor.solana.Epochs;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.certificate.RankMap;
+import org.vexor.solana.cluster.LeaderSchedule;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.solana.rpc.RpcClient;
+import org.vexor.solana.rpc.RpcException;
+import org.vexor.tpu.leader.SlotClock;
+import org.vexor.turbine.verify.SlotLeaders;
+
+/// Follows leader schedules, validator sets and stakes through an RPC node: those of the current
+/// epoch, of the next, and of past epochs as far back as repair needs them. Its [#worker] polls;
+/// all accessors are thread-safe and do not block.
+public final class EpochFollower implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(EpochFollower.class.getName());
+
+  private static final int POLLS_PER_EPOCH = 16;
+  private static final long MIN_PERIOD_MS = 1_000;
+  private static final long MAX_PERIOD_MS = 5_000;
+  private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long MIN_RETAINED_SLOTS = 1_024;
+
+  /// Bounds memory if the slot of [#retainFrom] stops advancing: 10 epochs of a public cluster.
+  private static final long MAX_RETAINED_SLOTS = 4_320_000;
+
+  private static final int BACKFILL_EPOCHS_PER_POLL = 8;
+
+  private final ClusterRpc rpc;
+  private final LongSupplier clockNs;
+  private final Epochs epochs;
+  private final RollingSchedule leaders = new RollingSchedule();
+  private final EpochCache<LeaderSchedule> schedules;
+  private final ValidatorSets sets;
+  private final ClusterTerms terms;
+  private final NodeLog log;
+  private Optional<Supervisor> standalone = Optional.empty();
+  private long polledNs;
+  private volatile boolean isDue;
+  private long epochOfStakes = -1;
+
+  private volatile Optional<String> clockSkew = Optional.empty();
+  private volatile long retainedSlot = Long.MAX_VALUE;
+  private volatile long answeredNs;
+  private volatile Map<Pubkey, Long> stakes = Map.of();
+  private volatile Known known = new Known(0, 0, -1, 0, Optional.empty());
+
+  /// The result of the latest poll.
+  ///
+  /// @param slot the RPC node's processed slot
+  /// @param epoch of that slot
+  /// @param lastSlot the last slot whose leader is known
+  /// @param failures number of failed polls
+  /// @param failing why the latest poll failed; empty if it succeeded
+  public record Known(
+      long slot, long epoch, long lastSlot, long failures, Optional<String> failing) {}
+
+  /// Polls once, without starting the thread.
+  EpochFollower(RpcClient client, LongSupplier clockNs, NodeLog log) throws RpcException {
+    this.log = log;
+    this.rpc = new ClusterRpc(client);
+    this.clockNs = clockNs;
+    this.epochs = rpc.epochs();
+    this.terms = new ClusterTerms(rpc, epochs);
+    this.schedules =
+        new EpochCache<>(epoch -> rpc.leaderSchedule(epochs.firstSlot(epoch), epochs), clockNs);
+    this.sets = new ValidatorSets(client, epochs, clockNs, log);
+    poll(1);
+    polledNs = clockNs.getAsLong();
+  }
+
+  /// Polls once and follows on its own thread, outside a node.
+  ///
+  /// @param rpc closed with the follower, or when this method fails
+  /// @throws RpcException if the RPC node does not respond or has no current leader schedule
+  public static EpochFollower start(RpcClient rpc) throws RpcException {
+    try {
+      var follower = new EpochFollower(rpc, System::nanoTime, LOG::log);
+      var supervisor = new Supervisor(System::nanoTime, LOG::log);
+      supervisor.add(follower.worker());
+      supervisor.start();
+      follower.standalone = Optional.of(supervisor);
+      return follower;
+    } catch (RpcException e) {
+      rpc.close();
+      throw e;
+    }
+  }
+
+  /// The worker that polls.
+  public Worker worker() {
+    return Worker.parking(
+            Worker.agent("epochs", this::pollIfDue), () -> LockSupport.parkNanos(IDLE_NS))
+        .with(Worker.Policy.BLOCKING);
+  }
+
+  private int pollIfDue() {
+    if (!isDue && clockNs.getAsLong() - polledNs < TimeUnit.MILLISECONDS.toNanos(periodMs())) {
+      return 0;
+    }
+    isDue = false;
+    follow();
+    polledNs = clockNs.getAsLong();
+    return 1;
+  }
+
+  private long periodMs() {
+    long slotMs = terms.slotMs().orElse(TimeUnit.NANOSECONDS.toMillis(SlotClock.DEFAULT_SLOT_NS));
+    return Math.clamp(
+        epochs.slots(known.epoch()) * slotMs / POLLS_PER_EPOCH, MIN_PERIOD_MS, MAX_PERIOD_MS);
+  }
+
+  /// Polls once. Logs the start and the end of an outage.
+  synchronized void follow() {
+    boolean wasFailing = known.failing().isPresent();
+    try {
+      poll(BACKFILL_EPOCHS_PER_POLL);
+      if (wasFailing) {
+        log.info(source() + " responds again");
+      }
+    } catch (RpcException | RuntimeException e) {
+      String why = e instanceof RpcException ? String.valueOf(e.getMessage()) : e.toString();
+      if (!wasFailing && !Thread.currentThread().isInterrupted()) {
+        log.warn("cannot refresh leader schedules and stakes, retrying: " + why);
+      }
+      publish(known.slot(), known.failures() + 1, Optional.of(why));
+    }
+  }
+
+  private void poll(int backfillEpochs) throws RpcException {
+    long slot = rpc.slot();
+    if (slot < 0) {
+      throw new RpcException(
+          source() + " reports the invalid slot " + slot, RpcException.NO_ANSWER);
+    }
+    answeredNs = clockNs.getAsLong();
+    checkClock();
+    publish(slot);
+    long epoch = epochs.epoch(slot);
+    long oldest = oldestEpoch(slot);
+    if (!schedules.load(epoch)) {
+      throw new RpcException(
+          source() + " has no leader schedule for epoch " + epoch, RpcException.NO_ANSWER);
+    }
+    schedules.evictBefore(Math.min(oldest, epoch - 1));
+    sets.evictBefore(Math.min(oldest, epoch - 1));
+    publish(slot);
+    terms.look(slot);
+    boolean moreSets = sets.refresh(oldest, epoch, terms.consensus());
+    boolean _ = schedules.load(epoch + 1);
+    publish(slot);
+    if (epochOfStakes != epoch) {
+      stakes = Map.copyOf(rpc.stakes());
+      epochOfStakes = epoch;
+    }
+    boolean moreSchedules = schedules.backfill(oldest, epoch - 1);
+    for (int i = 1; i < backfillEpochs; i++) {
+      moreSchedules = moreSchedules && schedules.backfill(oldest, epoch - 1);
+      moreSets = moreSets && sets.refresh(oldest, epoch, terms.consensus());
+    }
+    publish(slot, known.failures(), Optional.empty());
+    if (moreSchedules || moreSets) {
+      isDue = true;
+    }
+  }
+
+  private void checkClock() {
+    Optional<String> skew = rpc.client().clockOffset().flatMap(ClockSkew::describe);
+    if (skew.isPresent() && clockSkew.isEmpty()) {
+      log.warn(skew.get() + ": " + ClockSkew.FIX);
+    }
+    clockSkew = skew;
+  }
+
+  private long oldestEpoch(long slot) {
+    return epochs.epoch(
+        Math.max(
+            0, Math.clamp(retainedSlot, slot - MAX_RETAINED_SLOTS, slot - MIN_RETAINED_SLOTS)));
+  }
+
+  private void publish(long slot) {
+    publish(slot, known.failures(), known.failing());
+  }
+
+  private void publish(long slot, long failures, Optional<String> failing) {
+    List<LeaderSchedule> all = schedules.values();
+    leaders.replace(all);
+    long lastSlot = all.isEmpty() ? -1 : all.getFirst().firstSlot() + all.getFirst().slots() - 1;
+    known = new Known(slot, epochs.epoch(slot), lastSlot, failures, failing);
+  }
+
+  /// Keeps leader schedules and validator sets back to `slot`, and fetches missing ones at once if
+  /// the RPC node still has them. The last 1,024 slots and the previous epoch are always kept.
+  ///
+  /// @param slot the oldest slot still needed; negative for none
+  public void retainFrom(long slot) {
+    long now = known.slot();
+    long before = oldestEpoch(now);
+    retainedSlot = slot < 0 ? Long.MAX_VALUE : slot;
+    if (oldestEpoch(now) < before) {
+      isDue = true;
+    }
+  }
+
+  /// The validator set of the epoch of `slot`; empty if it has not been fetched.
+  public Optional<RankMap> ranks(long slot) {
+    return slot < 0 ? Optional.empty() : sets.get(epochs.epoch(slot));
+  }
+
+  /// Why the latest attempt to fetch validator sets failed. An outage of the RPC node as a whole is
+  /// in [Known#failing].
+  public Optional<String> ranksFailure() {
+    return sets.failure();
+  }
+
+  /// Whether the cluster runs Alpenglow and the RPC node has no method for validator sets.
+  boolean lacksRankMethod() {
+    return sets.isUnsupported() && terms.consensus() instanceof Consensus.Alpenglow;
+  }
+
+  /// Describes the offset of the local clock, if it is large enough to matter.
+  Optional<String> clockSkew() {
+    return clockSkew;
+  }
+
+  /// The latest failure of each RPC URL that is not in use because of it.
+  List<String> endpointFailures() {
+    return rpc.client().troubles();
+  }
+
+  /// Time since the RPC node last reported its slot.
+  Duration answerAge() {
+    long thenNs = answeredNs;
+    return Duration.ofNanos(clockNs.getAsLong() - thenNs);
+  }
+
+  /// A live view of the leader schedules.
+  public SlotLeaders leaders() {
+    return leaders;
+  }
+
+  /// Activated stake in lamports by identity, in the current epoch.
+  public Map<Pubkey, Long> stakes() {
+    return stakes;
+  }
+
+  /// The cluster's slot time and consensus protocol.
+  public ClusterTerms terms() {
+    return terms;
+  }
+
+  /// The cluster's epoch schedule.
+  public Epochs epochs() {
+    return epochs;
+  }
+
+  public Known known() {
+    return known;
+  }
+
+  /// The URL of the primary RPC node, without secrets.
+  public String source() {
+    return rpc.client().name();
+  }
+
+  /// Stops the thread, interrupting a call in progress.
+  @Override
+  public void close() {
+    standalone.ifPresent(Supervisor::close);
+    rpc.client().close();
+  }
+}

@@ -1,0 +1,58 @@
+package org.vexor.runtime.cluster;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.vexor.gossip.node.GossipCounters;
+import org.vexor.gossip.node.KnownContact;
+import org.vexor.runtime.status.ComponentSource;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.runtime.status.ReceiveHealth;
+
+/// The status of gossip: degraded without peers, without traffic, or with a known fault.
+public final class GossipRow implements ComponentSource {
+  private final Membership membership;
+
+  public GossipRow(Membership membership) {
+    this.membership = membership;
+  }
+
+  @Override
+  public List<ComponentStatus> status() {
+    List<KnownContact> contacts = membership.node().contacts();
+    long staked = contacts.stream().filter(contact -> contact.stakeLamports() > 0).count();
+    State state = State.READY;
+    String why = "port " + membership.node().port().localEndpoint();
+    String action = "";
+    Optional<ReceiveHealth.Trouble> diagnosis = membership.diagnosis();
+    if (!membership.isRunning()) {
+      state = State.OFF;
+      why = "it ended by a fault, which the log names";
+      action = "start the node anew";
+    } else if (diagnosis.isPresent()) {
+      state = State.DEGRADED;
+      why += ", " + diagnosis.get().why();
+      action = diagnosis.get().action();
+    } else if (contacts.isEmpty() || membership.isSilent()) {
+      state = State.DEGRADED;
+      why += contacts.isEmpty() ? ", no entrypoint answered yet" : ", no updates from any peer";
+      action = "check that UDP passes between this port and the entrypoints, and the system time";
+    }
+    String performance =
+        "%d peers, %d of them with stake, %d that answer pings"
+            .formatted(contacts.size(), staked, membership.node().peerCount());
+    return List.of(
+        new ComponentStatus("Gossip", state, why, performance, action, figures(contacts, staked)));
+  }
+
+  private Map<String, Number> figures(List<KnownContact> contacts, long staked) {
+    var figures = new LinkedHashMap<String, Number>();
+    GossipCounters counters = membership.node().counters();
+    figures.put("peers", contacts.size());
+    figures.put("staked_peers", staked);
+    figures.putAll(counters.all());
+    return figures;
+  }
+}

@@ -1,0 +1,46 @@
+package org.vexor.runtime.cluster;
+
+import java.util.Optional;
+import org.vexor.gossip.crds.ContactInfo;
+import org.vexor.gossip.crds.SocketKey;
+import org.vexor.gossip.node.KnownContact;
+import org.vexor.packet.Endpoint;
+import org.vexor.runtime.status.ReceiveHealth;
+
+/// How the cluster knows our receiver of shreds, as gossip shows it.
+public record GossipVisibility(Membership membership) implements ReceiveHealth.Company {
+  @Override
+  public int peers() {
+    return membership.node().contacts().size();
+  }
+
+  @Override
+  public String address() {
+    return ours().map(Endpoint::toString).orElse("no address");
+  }
+
+  private Optional<Endpoint> ours() {
+    return Optional.ofNullable(membership.sockets().get(SocketKey.TVU));
+  }
+
+  @Override
+  public Optional<String> twin() {
+    Optional<Endpoint> ours = ours();
+    return membership.node().contacts().stream()
+        .map(KnownContact::info)
+        .filter(info -> ours.isPresent() && info.socket(SocketKey.TVU).equals(ours))
+        .map(ContactInfo::owner)
+        .map(Object::toString)
+        .findFirst();
+  }
+
+  @Override
+  public void silent(boolean isSilent) {
+    membership.turbineSilent(isSilent);
+  }
+
+  @Override
+  public Optional<ReceiveHealth.Trouble> diagnosis() {
+    return membership.diagnosis();
+  }
+}

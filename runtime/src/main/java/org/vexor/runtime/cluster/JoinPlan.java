@@ -1,0 +1,63 @@
+package org.vexor.runtime.cluster;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.vexor.packet.Endpoint;
+import org.vexor.solana.crypto.Keypair;
+
+/// With what a node joins.
+///
+/// @param shredVersion of the cluster
+/// @param bind our gossip port; port 0 for any that is free
+/// @param seen the address by which others reach us; its port means nothing
+/// @param entrypoints whom to ask first
+/// @param contacts where known nodes are kept from one run to the next
+/// @param supervision present for a long-running node, which recovers by itself
+public record JoinPlan(
+    Keypair identity,
+    int shredVersion,
+    Endpoint bind,
+    Endpoint seen,
+    List<Endpoint> entrypoints,
+    Optional<Path> contacts,
+    Optional<Supervision> supervision) {
+  /// What a long-running node needs to diagnose and recover its membership.
+  ///
+  /// @param query queries the entrypoints again; blocks
+  /// @param isVersionPinned whether the operator set the shred version
+  /// @param isPortDefault whether any free gossip port may be used if the planned one is taken
+  /// @param unreachable local addresses that failed the port check
+  /// @param clockSkew describes a wrong clock
+  public record Supervision(
+      Supplier<Entrypoints.Survey> query,
+      boolean isVersionPinned,
+      boolean isPortDefault,
+      List<Endpoint> unreachable,
+      Supplier<Optional<String>> clockSkew) {}
+
+  public JoinPlan {
+    entrypoints = List.copyOf(entrypoints);
+  }
+
+  /// For a short-lived client.
+  public JoinPlan(
+      Keypair identity,
+      int shredVersion,
+      Endpoint bind,
+      Endpoint seen,
+      List<Endpoint> entrypoints,
+      Optional<Path> contacts) {
+    this(identity, shredVersion, bind, seen, entrypoints, contacts, Optional.empty());
+  }
+
+  JoinPlan withSeen(Endpoint address) {
+    return new JoinPlan(identity, shredVersion, bind, address, entrypoints, contacts, supervision);
+  }
+
+  /// Where others reach what is bound at `local`.
+  Endpoint reached(Endpoint local) {
+    return local.isAnyLocal() ? seen.withPort(local.port()) : local;
+  }
+}

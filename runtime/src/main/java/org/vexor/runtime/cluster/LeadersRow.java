@@ -1,0 +1,83 @@
+package org.vexor.runtime.cluster;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.vexor.runtime.status.ComponentSource;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.tpu.leader.SlotClock;
+
+/// The status of the leader schedule: degraded while the RPC node fails, stalls, lags behind the
+/// shreds, or cannot provide validator sets.
+public final class LeadersRow implements ComponentSource {
+  private static final Duration MAX_ANSWER_AGE = Duration.ofSeconds(30);
+
+  /// The distance at which Agave's `getHealth` reports a node as behind.
+  private static final long MAX_LAG_SLOTS = 128;
+
+  private final EpochFollower follower;
+  private final LongSupplier newestShredSlot;
+
+  /// Without the RPC node's lag.
+  public LeadersRow(EpochFollower follower) {
+    this(follower, () -> -1);
+  }
+
+  /// @param newestShredSlot the highest slot of a verified shred; negative before the first
+  public LeadersRow(EpochFollower follower, LongSupplier newestShredSlot) {
+    this.follower = follower;
+    this.newestShredSlot = newestShredSlot;
+  }
+
+  @Override
+  public List<ComponentStatus> status() {
+    EpochFollower.Known known = follower.known();
+    Duration age = follower.answerAge();
+    Map<String, Number> figures = new LinkedHashMap<>();
+    figures.put("epoch", known.epoch());
+    figures.put("last_slot", known.lastSlot());
+    figures.put("failures", known.failures());
+    figures.put("rpc_answer_age_ms", age.toMillis());
+    String performance =
+        "%d staked identities, last RPC response %d s ago"
+            .formatted(follower.stakes().size(), age.toSeconds());
+    long newest = newestShredSlot.getAsLong();
+    long slotMs =
+        follower.terms().slotMs().orElse(TimeUnit.NANOSECONDS.toMillis(SlotClock.DEFAULT_SLOT_NS));
+    long lag = Math.max(0, newest - known.slot() - age.toMillis() / slotMs);
+    if (newest >= 0) {
+      figures.put("rpc_lag_slots", lag);
+      performance += ", RPC lag " + lag + " slots";
+    }
+    Optional<String> problem = known.failing().or(() -> problem(age, lag));
+    String detail =
+        problem
+            .or(() -> follower.endpointFailures().stream().findFirst())
+            .map(why -> "; " + why)
+            .orElse("");
+    return List.of(
+        new ComponentStatus(
+            "Leaders",
+            problem.isEmpty() ? State.READY : State.DEGRADED,
+            "epoch %d, leaders known to slot %d%s"
+                .formatted(known.epoch(), known.lastSlot(), detail),
+            performance,
+            problem.isEmpty() ? "" : "check " + follower.source() + ", or give another --rpc",
+            figures));
+  }
+
+  private Optional<String> problem(Duration age, long lag) {
+    if (age.compareTo(MAX_ANSWER_AGE) > 0) {
+      return Optional.of("no RPC response for " + age.toSeconds() + " s");
+    }
+    if (lag > MAX_LAG_SLOTS) {
+      return Optional.of("the RPC node is " + lag + " slots behind the shreds");
+    }
+    return follower.lacksRankMethod() ? follower.ranksFailure() : Optional.empty();
+  }
+}

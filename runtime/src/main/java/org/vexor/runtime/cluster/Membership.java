@@ -1,0 +1,387 @@
+package org.vexor.runtime.cluster;
+
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.vexor.gossip.crds.ContactInfo;
+import org.vexor.gossip.crds.CrdsData;
+import org.vexor.gossip.crds.SocketKey;
+import org.vexor.gossip.node.GossipCount;
+import org.vexor.gossip.node.GossipCounters;
+import org.vexor.gossip.node.GossipListener;
+import org.vexor.gossip.node.GossipNode;
+import org.vexor.gossip.node.GossipOptions;
+import org.vexor.gossip.node.KnownContact;
+import org.vexor.gossip.service.GossipService;
+import org.vexor.gossip.table.Stakes;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.PacketEngine;
+import org.vexor.packet.PortOptions;
+import org.vexor.packet.select.PacketEngines;
+import org.vexor.runtime.status.NodeLog;
+import org.vexor.runtime.status.ReceiveHealth;
+import org.vexor.runtime.supervisor.Worker;
+import org.vexor.solana.Pubkey;
+import org.vexor.turbine.repair.RepairPeer;
+
+/// A node's place in the cluster: others know from it what the node serves, and it knows them.
+public final class Membership implements AutoCloseable {
+  /// Peers refresh their contact info every 7.5 s.
+  private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(20);
+
+  private final GossipService service;
+  private final Supplier<Map<Pubkey, Long>> stakes;
+  private final NodeLog log;
+  private final Instances instances;
+  private final Executor background;
+  private volatile JoinPlan plan;
+  private Optional<EntrypointMonitor> monitor = Optional.empty();
+  private long valuesReceived = -1;
+  private long valueReceivedNs;
+  private volatile boolean isGossipSilent;
+  private volatile boolean isTurbineSilent;
+  private volatile Optional<String> versionMismatch = Optional.empty();
+  private volatile Map<SocketKey, Endpoint> sockets;
+  private Map<Pubkey, Long> told = Map.of();
+  private int printed = -1;
+
+  private Membership(
+      JoinPlan plan,
+      GossipService service,
+      Supplier<Map<Pubkey, Long>> stakes,
+      NodeLog log,
+      Instances instances,
+      Map<SocketKey, Endpoint> sockets,
+      Executor background) {
+    this.background = background;
+    this.plan = plan;
+    this.sockets = Map.copyOf(sockets);
+    this.service = service;
+    this.stakes = stakes;
+    this.log = log;
+    this.instances = instances;
+  }
+
+  /// Joins.
+  ///
+  /// @param served where the node is bound for what it serves besides gossip
+  /// @param stakes lamports by identity, as known at each moment
+  /// @param ousted called when the node must exit; see [#isOusted]
+  /// @throws org.vexor.packet.PortException when the gossip port cannot be bound
+  public static Membership join(
+      JoinPlan plan,
+      Map<SocketKey, Endpoint> served,
+      Supplier<Map<Pubkey, Long>> stakes,
+      NodeLog log,
+      Runnable ousted) {
+    return join(plan, served, stakes, log, ousted, vote -> {});
+  }
+
+  /// Joins, and hears of votes.
+  ///
+  /// @param served where the node is bound for what it serves besides gossip
+  /// @param stakes lamports by identity, as known at each moment
+  /// @param ousted called when the node must exit; see [#isOusted]
+  /// @param votes is told each vote that gossip brings, on gossip's thread
+  /// @throws org.vexor.packet.PortException when the gossip port cannot be bound
+  public static Membership join(
+      JoinPlan plan,
+      Map<SocketKey, Endpoint> served,
+      Supplier<Map<Pubkey, Long>> stakes,
+      NodeLog log,
+      Runnable ousted,
+      Consumer<CrdsData.Vote> votes) {
+    PacketEngine engine = PacketEngines.local(EngineOptions.DEFAULT);
+    Membership membership =
+        open(
+            plan,
+            new Host(
+                engine, System::currentTimeMillis, new SecureRandom(), Thread::startVirtualThread),
+            served,
+            stakes,
+            log,
+            why -> {
+              log.info(why);
+              ousted.run();
+            },
+            votes);
+    membership.service.startThreads();
+    return membership;
+  }
+
+  /// What gossip runs on.
+  ///
+  /// @param engine closed with the membership, or when it cannot be opened
+  /// @param background runs the blocking queries of entrypoints
+  public record Host(
+      PacketEngine engine, LongSupplier unixMs, RandomGenerator random, Executor background) {}
+
+  /// The workers of a membership from [#open].
+  public List<Worker> workers() {
+    return List.of(
+        Worker.parking(Worker.agent("gossip", service::doWork), service::await),
+        Worker.parking(Worker.agent("gossip-verify", service::verify), service::awaitUnverified));
+  }
+
+  /// Joins without threads; the caller runs the [#workers].
+  ///
+  /// @param ousted receives the reason when the node must exit
+  public static Membership open(
+      JoinPlan plan,
+      Host host,
+      Map<SocketKey, Endpoint> served,
+      Supplier<Map<Pubkey, Long>> stakes,
+      NodeLog log,
+      Consumer<String> ousted,
+      Consumer<CrdsData.Vote> votes) {
+    var instances = new Instances(ousted, votes);
+    Map<SocketKey, Endpoint> sockets = new EnumMap<>(SocketKey.class);
+    served.forEach((key, local) -> sockets.put(key, plan.reached(local)));
+    Endpoint bind = gossipBind(plan, log);
+    sockets.put(SocketKey.GOSSIP, plan.reached(bind));
+    GossipService service =
+        GossipService.open(
+            host.engine(),
+            PortOptions.bind(bind),
+            plan.identity(),
+            GossipOptions.of(
+                plan.shredVersion(),
+                sockets,
+                TimeUnit.MILLISECONDS.toMicros(host.unixMs().getAsLong()),
+                plan.entrypoints()),
+            instances,
+            plan.contacts(),
+            host.unixMs(),
+            host.random());
+    sockets.put(SocketKey.GOSSIP, plan.reached(service.node().port().localEndpoint()));
+    if (!sockets.get(SocketKey.GOSSIP).equals(service.node().gossip())) {
+      // The port is not where it was asked for, but at a proxy.
+      boolean _ = service.node().sockets(sockets);
+    }
+    announce(plan, sockets, log);
+    return new Membership(plan, service, stakes, log, instances, sockets, host.background());
+  }
+
+  private static Endpoint gossipBind(JoinPlan plan, NodeLog log) {
+    Endpoint bind = plan.bind();
+    boolean isDefault = plan.supervision().filter(JoinPlan.Supervision::isPortDefault).isPresent();
+    if (!isDefault || bind.port() == 0 || PortCheck.isFree(bind)) {
+      return bind;
+    }
+    log.warn(
+        "cannot bind the default gossip address %s, using a random port; set --gossip-bind"
+            .formatted(bind));
+    return bind.withPort(0);
+  }
+
+  private static void announce(JoinPlan plan, Map<SocketKey, Endpoint> sockets, NodeLog log) {
+    log.info("gossip joined as " + plan.identity().publicKey());
+    log.info("  shred version " + plan.shredVersion());
+    sockets.forEach((key, endpoint) -> log.info("  %-13s %s".formatted(key.text(), endpoint)));
+    for (Endpoint local :
+        plan.supervision().map(JoinPlan.Supervision::unreachable).orElse(List.of())) {
+      if (sockets.containsValue(plan.reached(local))) { // else the port is at a proxy
+        log.warn(
+            "the entrypoint cannot reach UDP %s; check the firewall and NAT port forwarding"
+                .formatted(plan.reached(local)));
+      }
+    }
+  }
+
+  /// Says where something that the node serves is bound now; others are told at once when that is
+  /// news. By whoever calls [#tick].
+  public void moved(SocketKey key, Endpoint local) {
+    Endpoint reached = plan.reached(local);
+    if (!reached.equals(sockets.get(key))) {
+      var now = new EnumMap<>(sockets);
+      now.put(key, reached);
+      sockets = Map.copyOf(now);
+      boolean _ = service.node().sockets(now);
+      log.info("gossip: others reach %s at %s now".formatted(key.text(), reached));
+    }
+  }
+
+  /// Whether the cluster goes by Tower consensus: else nobody wants what only that needs.
+  public void tower(boolean isTower) {
+    service.node().tower(isTower);
+  }
+
+  /// Does what is due; to be called once a second, by one thread.
+  public void tick() {
+    tick(System.nanoTime());
+  }
+
+  /// The same, at a given monotonic time.
+  public void tick(long nowNs) {
+    supervise(nowNs);
+    moved(SocketKey.GOSSIP, service.node().port().localEndpoint());
+    Map<Pubkey, Long> now = stakes.get();
+    if (!now.equals(told)) {
+      service.node().stakes(Stakes.of(now));
+      told = now;
+    }
+    int peers = service.node().contacts().size();
+    // On a public cluster the count changes every second: log only when it doubles or halves.
+    if (peers != printed && (peers >= 2 * printed || 2 * peers < printed)) {
+      log.info("gossip: " + peers + " peers");
+      printed = peers;
+    }
+  }
+
+  private void supervise(long nowNs) {
+    GossipCounters counters = node().counters();
+    long values =
+        counters.get(GossipCount.VALUES_INSERTED) + counters.get(GossipCount.VALUES_REPLACED);
+    if (values != valuesReceived) {
+      valuesReceived = values;
+      valueReceivedNs = nowNs;
+    }
+    isGossipSilent = nowNs - valueReceivedNs >= SILENCE_NS;
+    if (monitor.isEmpty()) {
+      monitor =
+          plan.supervision().map(given -> new EntrypointMonitor(given.query(), background, nowNs));
+    }
+    monitor
+        .flatMap(running -> running.poll(plan, isGossipSilent || isTurbineSilent, nowNs))
+        .ifPresent(this::apply);
+  }
+
+  private void apply(EntrypointMonitor.Changes changes) {
+    if (!changes.entrypoints().isEmpty()) {
+      node().entrypoints(changes.entrypoints());
+    }
+    if (changes.address().isPresent()) {
+      plan = plan.withSeen(changes.address().get()); // advertised by the next calls of moved()
+    }
+    if (changes.shredVersion().isEmpty()) {
+      versionMismatch = Optional.empty();
+    } else if (versionMismatch.isEmpty()) {
+      String why =
+          "the cluster restarted: its shred version changed from %d to %d"
+              .formatted(plan.shredVersion(), changes.shredVersion().getAsInt());
+      versionMismatch = Optional.of(why);
+      if (plan.supervision().orElseThrow().isVersionPinned()) {
+        log.warn(why + "; update or remove --shred-version");
+      } else {
+        // A restart may roll slots back, which invalidates the state of every stage.
+        instances.seen = true;
+        instances.ousted.accept(
+            "gossip: " + why + "; exiting with status 1 to rejoin at the next start");
+      }
+    }
+  }
+
+  /// Whether packets may be sent to an address that a peer advertises: on a public cluster, not to
+  /// a private one. Thread-safe; does not allocate.
+  public boolean mayContact(Endpoint address) {
+    return node().mayContact(address);
+  }
+
+  /// The peers that serve repair at an address that may be contacted. Thread-safe.
+  public List<RepairPeer> repairPeers() {
+    List<RepairPeer> peers = new ArrayList<>();
+    for (KnownContact contact : node().contacts()) {
+      contact
+          .info()
+          .socket(SocketKey.SERVE_REPAIR)
+          .filter(this::mayContact)
+          .ifPresent(
+              address ->
+                  peers.add(
+                      new RepairPeer(contact.info().owner(), address, contact.stakeLamports())));
+    }
+    return peers;
+  }
+
+  void turbineSilent(boolean isSilent) {
+    isTurbineSilent = isSilent;
+  }
+
+  /// Whether no new gossip value has arrived lately. Staked peers stay in the table regardless.
+  boolean isSilent() {
+    return isGossipSilent;
+  }
+
+  /// A known reason for peers to ignore this node.
+  Optional<ReceiveHealth.Trouble> diagnosis() {
+    return versionMismatch
+        .map(why -> new ReceiveHealth.Trouble(why, "update or remove --shred-version, and restart"))
+        .or(
+            () ->
+                plan.supervision()
+                    .flatMap(given -> given.clockSkew().get())
+                    .map(why -> new ReceiveHealth.Trouble(why, ClockSkew.FIX)));
+  }
+
+  /// The node of gossip, for what it offers to other threads.
+  public GossipNode node() {
+    return service.node();
+  }
+
+  /// Where others reach this node, as it told them.
+  public Map<SocketKey, Endpoint> sockets() {
+    return sockets;
+  }
+
+  /// Whether gossip still runs.
+  boolean isRunning() {
+    return service.isRunning();
+  }
+
+  /// Whether the node must exit: a newer process has its identity, or the cluster restarted.
+  public boolean isOusted() {
+    return instances.seen;
+  }
+
+  /// Leaves, and says what came of all datagrams.
+  @Override
+  public void close() {
+    service.close();
+    GossipCounters counters = service.node().counters();
+    log.info(
+        "gossip datagrams %d, unreadable %d, bad signatures %d, values refused %d"
+            .formatted(
+                counters.get(GossipCount.DATAGRAMS),
+                counters.get(GossipCount.UNREADABLE),
+                counters.get(GossipCount.BAD_SIGNATURES),
+                counters.get(GossipCount.VALUES_REFUSED)));
+  }
+
+  private static final class Instances implements GossipListener {
+    private final Consumer<String> ousted;
+    private final Consumer<CrdsData.Vote> votes;
+    private volatile boolean seen;
+
+    private Instances(Consumer<String> ousted, Consumer<CrdsData.Vote> votes) {
+      this.ousted = ousted;
+      this.votes = votes;
+    }
+
+    @Override
+    public void vote(CrdsData.Vote vote) {
+      votes.accept(vote);
+    }
+
+    @Override
+    public void duplicateInstance(ContactInfo other) {
+      if (seen) {
+        return;
+      }
+      seen = true;
+      ousted.accept(
+          "gossip: another process runs with our identity, since later, at "
+              + other.socket(SocketKey.GOSSIP).map(Endpoint::toString).orElse("no address")
+              + "; this one ends");
+    }
+  }
+}

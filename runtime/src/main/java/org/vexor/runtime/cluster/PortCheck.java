@@ -1,0 +1,60 @@
+package org.vexor.runtime.cluster;
+
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.List;
+import org.vexor.gossip.bootstrap.IpEchoClient;
+import org.vexor.gossip.bootstrap.IpEchoClient.Outcome.Answered;
+import org.vexor.packet.Endpoint;
+
+/// Whether a UDP port is reachable from the cluster: an entrypoint is asked to send a datagram to
+/// it, as at the start of Agave. The check binds the port itself, so it runs before the node does.
+public sealed interface PortCheck {
+  /// A datagram arrived.
+  record Reachable() implements PortCheck {}
+
+  /// An entrypoint accepted the request, but nothing arrived.
+  record Unreachable() implements PortCheck {}
+
+  /// The check could not be made.
+  record Failed(String why) implements PortCheck {}
+
+  /// Tries twice, with different entrypoints if there are several.
+  ///
+  /// @param survey with at least one answer
+  /// @param timeout for the datagram, after each response
+  static PortCheck of(Endpoint bind, Entrypoints.Survey survey, Duration timeout) {
+    try (var socket = new DatagramSocket(bind.toSocketAddress())) {
+      socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
+      PortCheck result = new Failed("no entrypoint accepted the request");
+      for (var asked : List.of(survey.answers().getFirst(), survey.answers().getLast())) {
+        if (IpEchoClient.ask(
+                asked.entrypoint(), List.of(socket.getLocalPort()), Entrypoints.TIMEOUT_MS)
+            instanceof Answered) {
+          try {
+            socket.receive(new DatagramPacket(new byte[1], 1));
+            return new Reachable();
+          } catch (SocketTimeoutException _) {
+            result = new Unreachable();
+          }
+        }
+      }
+      return result;
+    } catch (IOException e) {
+      return new Failed("cannot bind " + bind + ": " + e.getMessage());
+    }
+  }
+
+  /// Whether a UDP address can be bound now.
+  static boolean isFree(Endpoint bind) {
+    try (var _ = new DatagramSocket(bind.toSocketAddress())) {
+      return true;
+    } catch (SocketException _) {
+      return false;
+    }
+  }
+}

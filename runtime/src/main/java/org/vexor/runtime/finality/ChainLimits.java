@@ -1,0 +1,25 @@
+package org.vexor.runtime.finality;
+
+import java.time.Duration;
+
+/// When the finalized chain reports a gap instead of waiting.
+///
+/// @param repairs whether missing blocks are requested from peers
+/// @param backfillSlots how many slots of one outage are fetched
+/// @param timeout how long the chain waits for a missing block while repair makes no progress
+public record ChainLimits(boolean repairs, int backfillSlots, Duration timeout) {
+  public static final int MIN_BACKFILL_SLOTS = 32;
+  public static final int MAX_BACKFILL_SLOTS = 100_000;
+
+  /// 35 minutes of mainnet; nearly all peers keep two hours.
+  public static final ChainLimits DEFAULT = new ChainLimits(true, 10_000, Duration.ofSeconds(20));
+
+  /// Waits only for late turbine shreds.
+  public static final ChainLimits WITHOUT_REPAIR =
+      new ChainLimits(false, MAX_BACKFILL_SLOTS, Duration.ofSeconds(2));
+
+  /// How far the chain may fall behind the cluster; this bounds memory.
+  int maxLagSlots() {
+    return 2 * backfillSlots + 4_096;
+  }
+}

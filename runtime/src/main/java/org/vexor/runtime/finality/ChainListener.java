@@ -1,0 +1,32 @@
+package org.vexor.runtime.finality;
+
+import java.util.function.Consumer;
+import org.vexor.turbine.store.ChainEntry;
+
+/// Receives the finalized chain, in order, on the finality thread.
+public interface ChainListener {
+  /// A verified block, once, after its contents were received.
+  void finalized(FinalBlock block);
+
+  /// Slots whose finalized blocks will not be delivered.
+  void gap(ChainEntry.Gap gap);
+
+  /// A block that a leader claims to be finalized while the validator set is unknown. It is not
+  /// part of the chain until it is verified.
+  default void unverified(FinalBlock block) {}
+
+  /// A listener for outputs that need only the chain itself.
+  static ChainListener of(Consumer<ChainEntry> output) {
+    return new ChainListener() {
+      @Override
+      public void finalized(FinalBlock block) {
+        output.accept(new ChainEntry.Block(block.block(), block.parentSlot()));
+      }
+
+      @Override
+      public void gap(ChainEntry.Gap gap) {
+        output.accept(gap);
+      }
+    };
+  }
+}

@@ -1,0 +1,148 @@
+package org.vexor.runtime.finality;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import org.vexor.runtime.finality.FinalBlock.How;
+import org.vexor.turbine.store.ChainEntry;
+import org.vexor.turbine.tvu.ChainProgress;
+
+/// Statistics of the finalized chain. One writer; the accessors are thread-safe.
+public final class FinalityFigures implements ChainListener {
+  private static final int RECENT = 64;
+
+  private final Map<How, LongAdder> blocks = new EnumMap<>(How.class);
+  private final LongAdder refused = new LongAdder();
+  private final long[] recentNs = new long[RECENT];
+  private long timed;
+  private volatile Optional<FinalBlock> last = Optional.empty();
+  private volatile long newestSlot = -1;
+
+  private final LongAdder dropped = new LongAdder();
+  private final LongAdder gaps = new LongAdder();
+  private final LongAdder gapSlots = new LongAdder();
+  private final LongSupplier clockNs;
+  private volatile ChainProgress progress = ChainProgress.UNKNOWN;
+  private volatile Optional<ChainEntry.Gap> lastGap = Optional.empty();
+  private volatile long lastGapNs;
+  private volatile long advancedNs;
+
+  FinalityFigures(LongSupplier clockNs) {
+    this.clockNs = clockNs;
+    for (How how : How.values()) {
+      blocks.put(how, new LongAdder());
+    }
+  }
+
+  void complete(long slot) {
+    if (newestSlot < 0) {
+      advancedNs = clockNs.getAsLong();
+    }
+    newestSlot = Math.max(newestSlot, slot);
+  }
+
+  @Override
+  public void unverified(FinalBlock block) {
+    finalized(block);
+  }
+
+  @Override
+  public void gap(ChainEntry.Gap gap) {
+    gaps.increment();
+    gapSlots.add(gap.lastSlot() - gap.firstSlot() + 1);
+    lastGapNs = clockNs.getAsLong();
+    lastGap = Optional.of(gap);
+  }
+
+  void dropped() {
+    dropped.increment();
+  }
+
+  void progress(ChainProgress current) {
+    progress = current;
+  }
+
+  /// What the chain still needs.
+  public ChainProgress progress() {
+    return progress;
+  }
+
+  /// Gaps reported.
+  public long gaps() {
+    return gaps.sum();
+  }
+
+  /// Slots in those gaps.
+  public long gapSlots() {
+    return gapSlots.sum();
+  }
+
+  /// Blocks and certificates dropped because the queue was full.
+  public long drops() {
+    return dropped.sum();
+  }
+
+  /// The last gap, if it is no older than `age`.
+  public Optional<ChainEntry.Gap> gapWithin(Duration age) {
+    return lastGap.filter(_ -> clockNs.getAsLong() - lastGapNs <= age.toNanos());
+  }
+
+  /// Time since the last finalized block, or since the first complete one.
+  public Duration sinceAdvance() {
+    return newestSlot < 0 ? Duration.ZERO : Duration.ofNanos(clockNs.getAsLong() - advancedNs);
+  }
+
+  @Override
+  public void finalized(FinalBlock block) {
+    advancedNs = clockNs.getAsLong();
+    Optional.ofNullable(blocks.get(block.how())).ifPresent(LongAdder::increment);
+    if (block.how() != How.ANCESTOR) {
+      last = Optional.of(block);
+    }
+    synchronized (recentNs) {
+      block.afterNs().ifPresent(ns -> recentNs[(int) (timed++ % RECENT)] = ns);
+    }
+  }
+
+  void refused() {
+    refused.increment();
+  }
+
+  /// Blocks that were told of as final.
+  public long count(How how) {
+    return Optional.ofNullable(blocks.get(how)).map(LongAdder::sum).orElse(0L);
+  }
+
+  /// Certificates that proved nothing.
+  public long refusals() {
+    return refused.sum();
+  }
+
+  /// The newest block with a certificate of its own.
+  public Optional<FinalBlock> last() {
+    return last;
+  }
+
+  /// The newest slot that was complete here; -1 when none was.
+  public long newestSlot() {
+    return newestSlot;
+  }
+
+  /// The median of the last blocks, from complete to final.
+  public OptionalLong medianNs() {
+    synchronized (recentNs) {
+      int count = (int) Math.min(timed, RECENT);
+      if (count == 0) {
+        return OptionalLong.empty();
+      }
+      long[] sorted = Arrays.copyOf(recentNs, count);
+      Arrays.sort(sorted);
+      return OptionalLong.of(sorted[count / 2]);
+    }
+  }
+}

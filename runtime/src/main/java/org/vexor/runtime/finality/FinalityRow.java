@@ -1,0 +1,158 @@
+package org.vexor.runtime.finality;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.vexor.runtime.status.ComponentSource;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.turbine.tvu.ChainProgress;
+
+/// The status of the finalized chain: degraded while it is unverified, stalled or behind, and for a
+/// minute after a gap.
+public final class FinalityRow implements ComponentSource {
+  /// Longer than two skipped leader windows.
+  private static final Duration MAX_STALL = Duration.ofSeconds(6);
+
+  private static final long MAX_LAG_SLOTS = 32;
+  private static final Duration GAP_SHOWN = Duration.ofMinutes(1);
+  private static final double NS_PER_MS = 1e6;
+  private static final String NEEDS_RANKS =
+      "use --rpc URL of a node that has getVatActiveSetRankMap (Agave 4.5 or later), or --rank-map FILE of this cluster and epoch";
+  private static final String NEEDS_SHREDS = "if it lasts, check the rows TVU and repair";
+
+  private record Problem(String why, String action) {}
+
+  private final FinalityFigures figures;
+  private final RankSource ranks;
+  private final LongSupplier head;
+
+  /// @param head the cluster's current slot according to turbine
+  public FinalityRow(FinalityFigures figures, RankSource ranks, LongSupplier head) {
+    this.figures = figures;
+    this.ranks = ranks;
+    this.head = head;
+  }
+
+  /// Why the node is not delivering the cluster's finalized blocks now; empty if it is, or if no
+  /// block of Alpenglow has arrived.
+  public Optional<String> obstacle() {
+    if (figures.newestSlot() < 0) {
+      return Optional.empty();
+    }
+    return problem()
+        .map(Problem::why)
+        .or(
+            () ->
+                figures.last().isEmpty()
+                    ? Optional.of("no block is finalized yet")
+                    : Optional.empty());
+  }
+
+  /// Slots between the cluster's head and the last finalized block delivered.
+  public long lagSlots() {
+    ChainProgress progress = figures.progress();
+    long last = figures.last().map(block -> block.block().slot()).orElse(-1L);
+    long delivered = progress.finalizedSlot() < 0 ? last : Math.max(last, progress.nextSlot() - 1);
+    return delivered < 0
+        ? 0
+        : Math.max(0, Math.max(head.getAsLong(), progress.finalizedSlot()) - delivered);
+  }
+
+  private Optional<Problem> problem() {
+    if (figures.last().filter(block -> block.how() == FinalBlock.How.NAMED).isPresent()) {
+      return Optional.of(
+          new Problem(
+              "named, not verified" + ranks.failure().map(why -> ": " + why).orElse(""),
+              NEEDS_RANKS));
+    }
+    if (figures.last().isEmpty() && figures.refusals() > 0) {
+      return Optional.of(
+          new Problem("certificates failed verification: " + figures.refusals(), NEEDS_RANKS));
+    }
+    Duration stall = figures.sinceAdvance();
+    boolean isStalled = stall.compareTo(MAX_STALL) > 0;
+    if (!isStalled && lagSlots() <= MAX_LAG_SLOTS) {
+      return Optional.empty();
+    }
+    String what =
+        isStalled
+            ? "no block finalized for " + stall.toSeconds() + " s"
+            : "finality lags by " + lagSlots() + " slots";
+    List<ChainProgress.Hole> holes = figures.progress().holes();
+    if (!holes.isEmpty()) {
+      return Optional.of(
+          new Problem(
+              "%s: waiting for slots %d to %d"
+                  .formatted(what, holes.getFirst().firstSlot(), holes.getFirst().last().slot()),
+              NEEDS_SHREDS));
+    }
+    if (ranks.apply(Math.max(0, head.getAsLong())).isEmpty()) {
+      return Optional.of(new Problem(what + ": the validator set is unknown", NEEDS_RANKS));
+    }
+    return Optional.of(
+        figures.refusals() > 0
+            ? new Problem(what + ", and certificates failed verification", NEEDS_RANKS)
+            : new Problem(what, NEEDS_SHREDS));
+  }
+
+  @Override
+  public List<ComponentStatus> status() {
+    if (figures.newestSlot() < 0) {
+      return List.of(); // as on clusters of Tower consensus, whose blocks have no certificates
+    }
+    Optional<FinalBlock> last = figures.last();
+    Optional<Problem> problem =
+        problem()
+            .or(
+                () ->
+                    figures
+                        .gapWithin(GAP_SHOWN)
+                        .map(
+                            gap ->
+                                new Problem(
+                                    gap.describe(),
+                                    "fetch those blocks from an RPC node if you need them")));
+    Map<String, Number> numbers = new LinkedHashMap<>();
+    List<String> performance = new ArrayList<>();
+    last.ifPresent(block -> numbers.put("final_slot", block.block().slot()));
+    numbers.put("behind_slots", lagSlots());
+    numbers.put("refused_certificates", figures.refusals());
+    numbers.put("gaps", figures.gaps());
+    numbers.put("gap_slots", figures.gapSlots());
+    numbers.put("dropped", figures.drops());
+    figures
+        .medianNs()
+        .ifPresent(
+            ns -> {
+              numbers.put("median_ms", ns / NS_PER_MS);
+              performance.add("%.0f ms after the last shred".formatted(ns / NS_PER_MS));
+            });
+    last.filter(block -> block.totalStake() > 0)
+        .map(block -> 100.0 * block.stake() / block.totalStake())
+        .ifPresent(
+            percent -> {
+              numbers.put("stake_percent", percent);
+              performance.add("by %.0f %% of stake".formatted(percent));
+            });
+    String what =
+        last.map(
+                block ->
+                    "slot %d is final, %d behind the newest"
+                        .formatted(block.block().slot(), lagSlots()))
+            .orElse("no block is finalized yet");
+    ComponentStatus.State healthy =
+        last.isEmpty() ? ComponentStatus.State.OFF : ComponentStatus.State.READY;
+    return List.of(
+        new ComponentStatus(
+            "Finality",
+            problem.isEmpty() ? healthy : ComponentStatus.State.DEGRADED,
+            what + problem.map(each -> "; " + each.why()).orElse(""),
+            String.join(", ", performance),
+            problem.map(Problem::action).orElse(""),
+            numbers));
+  }
+}

@@ -1,0 +1,268 @@
+package org.vexor.runtime.finality;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.agrona.concurrent.Agent;
+import org.jspecify.annotations.Nullable;
+import org.vexor.solana.certificate.BlockRef;
+import org.vexor.solana.certificate.Finality;
+import org.vexor.solana.certificate.RankMap;
+import org.vexor.solana.entry.BlockComponent;
+import org.vexor.solana.entry.FinalCertificate;
+import org.vexor.turbine.block.BlockListener;
+import org.vexor.turbine.block.BlockSummary;
+import org.vexor.turbine.tvu.ChainProgress;
+
+/// The agent that verifies certificates and drives the [FinalizedChain]. Its inputs, complete
+/// blocks and votor's certificates, are thread-safe and never block.
+public final class FinalityTracker implements Agent, BlockListener {
+  private static final int MAX_TASKS = 16_384;
+
+  /// Certificates kept until their validator set is known. The newest proves the others' blocks
+  /// too.
+  private static final int MAX_DEFERRED = 256;
+
+  /// Entries per [#EMIT_NS], so that a released backlog does not overrun subscribers.
+  private static final int BATCH = 16;
+
+  private static final long EMIT_NS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  /// Unverified claims are ordered among those this close, so one distant claim blocks no others.
+  private static final long CLAIM_SLOTS = 512;
+
+  private record Claim(FinalCertificate certificate, long carrier) {}
+
+  private final RankSource ranks;
+  private final int shredVersion;
+  private final LongSupplier clockNs;
+  private final List<ChainListener> listeners;
+  private final FinalityFigures figures;
+  private final CompletedBlocks completed;
+  private final FinalizedChain chain;
+  private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>(MAX_TASKS);
+  private final ArrayDeque<Claim> deferred = new ArrayDeque<>();
+  private volatile Consumer<ChainProgress> onProgress = _ -> {};
+  private volatile Consumer<Finality> onVerified = _ -> {};
+  private volatile @Nullable Thread sleeper;
+  private long nextEmitNs;
+  private long nextRetryNs;
+  private long lastClaimed = -1;
+
+  /// @param resumeAfter the last slot of an earlier run; negative if there was none
+  /// @param outputs are called in this order
+  public FinalityTracker(
+      RankSource ranks,
+      int shredVersion,
+      ChainLimits limits,
+      long resumeAfter,
+      LongSupplier clockNs,
+      List<ChainListener> outputs) {
+    this.ranks = ranks;
+    this.shredVersion = shredVersion;
+    this.clockNs = clockNs;
+    figures = new FinalityFigures(clockNs);
+    listeners = Stream.<ChainListener>concat(Stream.of(figures), outputs.stream()).toList();
+    completed = new CompletedBlocks(limits.maxLagSlots() + MAX_DEFERRED);
+    nextEmitNs = clockNs.getAsLong();
+    nextRetryNs = nextEmitNs;
+    chain = new FinalizedChain(completed, limits, resumeAfter, listeners, nextEmitNs);
+  }
+
+  /// Sets the consumer of what the chain still needs.
+  public void onProgress(Consumer<ChainProgress> consumer) {
+    onProgress = consumer;
+  }
+
+  /// Sets the consumer of verified footer certificates.
+  public void onVerified(Consumer<Finality> consumer) {
+    onVerified = consumer;
+  }
+
+  @Override
+  public void finished(BlockSummary block) {
+    List<BlockComponent> components = block.content().components();
+    boolean isTower = components.stream().noneMatch(BlockComponent.Marker.class::isInstance);
+    if (isTower
+        || block.blockId().isEmpty()
+        || block.parentBlockId().isEmpty()
+        || block.parentSlot().isEmpty()) {
+      return;
+    }
+    long slot = block.slot();
+    var complete =
+        new CompletedBlocks.Completed(
+            new BlockRef(slot, block.blockId().get()),
+            new BlockRef(block.parentSlot().getAsLong(), block.parentBlockId().get()),
+            clockNs.getAsLong());
+    submit(
+        () -> {
+          figures.complete(slot);
+          chain.complete(complete, clockNs.getAsLong());
+          components.stream()
+              .filter(BlockComponent.Footer.class::isInstance)
+              .flatMap(footer -> ((BlockComponent.Footer) footer).finality().stream())
+              .findFirst()
+              .ifPresent(certificate -> accept(new Claim(certificate, slot)));
+        });
+  }
+
+  @Override
+  public void abandoned(BlockSummary partial, AbandonReason reason) {}
+
+  /// Takes a certificate that votor has verified.
+  public void finalized(Finality finality) {
+    submit(() -> prove(finality, OptionalLong.empty()));
+  }
+
+  private void submit(Runnable task) {
+    if (!tasks.offer(task)) {
+      figures.dropped();
+    }
+    LockSupport.unpark(sleeper);
+  }
+
+  @Override
+  public int doWork() {
+    int work = 0;
+    for (; work < BATCH && !tasks.isEmpty(); work++) {
+      tasks.remove().run();
+    }
+    long nowNs = clockNs.getAsLong();
+    if (nowNs - nextRetryNs >= 0) {
+      nextRetryNs = nowNs + RETRY_NS;
+      work += deferred.removeIf(this::verify) ? 1 : 0;
+    }
+    if (nowNs - nextEmitNs >= 0) {
+      int emitted = chain.emit(BATCH, nowNs);
+      nextEmitNs = emitted == BATCH ? nowNs + EMIT_NS : nowNs;
+      work += emitted;
+    }
+    if (work > 0) {
+      ChainProgress progress = chain.progress();
+      figures.progress(progress);
+      onProgress.accept(progress);
+    }
+    return work;
+  }
+
+  /// Blocks the agent's thread after a duty cycle without work, until there may be some.
+  public void await() {
+    sleeper = Thread.currentThread();
+    if (tasks.isEmpty()) {
+      LockSupport.parkNanos(nextEmitNs - clockNs.getAsLong() > 0 ? EMIT_NS : RETRY_NS);
+    }
+  }
+
+  private void accept(Claim claim) {
+    if (claim.certificate().slot() < 0) {
+      figures.refused();
+    } else if (!verify(claim)) {
+      deferred.addLast(claim);
+      if (deferred.size() > MAX_DEFERRED) {
+        deferred.removeFirst();
+      }
+      if (ranks.failure().isPresent()
+          && claim.certificate().slot() > figures.progress().finalizedSlot()) {
+        reportUnverified(claim);
+      }
+    }
+  }
+
+  /// Returns false if the claim has to wait for its validator set.
+  private boolean verify(Claim claim) {
+    FinalCertificate certificate = claim.certificate();
+    if (!chain.needsCertificate(certificate.slot())) {
+      return true;
+    }
+    Optional<RankMap> set = ranks.apply(certificate.slot());
+    if (set.isEmpty()) {
+      return false;
+    }
+    Optional<Finality> finality = FooterCertificates.verify(certificate, set.get(), shredVersion);
+    if (finality.isEmpty()) {
+      figures.refused();
+    } else {
+      prove(finality.get(), OptionalLong.of(claim.carrier()));
+      onVerified.accept(finality.get());
+    }
+    return true;
+  }
+
+  private void prove(Finality finality, OptionalLong carrier) {
+    chain.prove(
+        finality.block(),
+        new FinalizedChain.Proof(
+            finality.isFast() ? FinalBlock.How.FAST : FinalBlock.How.SLOW,
+            finality.stake(),
+            finality.totalStake(),
+            carrier),
+        clockNs.getAsLong());
+  }
+
+  private void reportUnverified(Claim claim) {
+    var block = new BlockRef(claim.certificate().slot(), claim.certificate().blockId());
+    long slot = block.slot();
+    long after =
+        Math.max(
+            figures.progress().finalizedSlot(),
+            Math.abs(slot - lastClaimed) < CLAIM_SLOTS ? lastClaimed : slot - CLAIM_SLOTS);
+    var claimed = new ArrayDeque<FinalBlock>();
+    while (block.slot() > after) {
+      CompletedBlocks.Completed here = completed.find(block);
+      if (here != null || claimed.isEmpty()) {
+        claimed.addFirst(
+            new FinalBlock(
+                block,
+                here == null ? -1 : here.parent().slot(),
+                FinalBlock.How.NAMED,
+                0,
+                0,
+                sinceCompleteNs(block),
+                OptionalLong.of(claim.carrier())));
+        lastClaimed = slot;
+      }
+      if (here == null) {
+        break;
+      }
+      block = here.parent();
+    }
+    claimed.forEach(each -> listeners.forEach(listener -> listener.unverified(each)));
+  }
+
+  /// How long ago a recent block completed. Thread-safe.
+  public OptionalLong sinceCompleteNs(BlockRef block) {
+    CompletedBlocks.Completed here = completed.find(block);
+    return here == null
+        ? OptionalLong.empty()
+        : OptionalLong.of(clockNs.getAsLong() - here.timeNs());
+  }
+
+  /// For status and metrics. Thread-safe.
+  public FinalityFigures figures() {
+    return figures;
+  }
+
+  /// Emits what is already proved.
+  @Override
+  public void onClose() {
+    for (int left = Math.min(tasks.size(), MAX_DEFERRED); left > 0; left--) {
+      tasks.remove().run();
+    }
+    chain.emit(MAX_TASKS, clockNs.getAsLong());
+  }
+
+  @Override
+  public String roleName() {
+    return "finality";
+  }
+}

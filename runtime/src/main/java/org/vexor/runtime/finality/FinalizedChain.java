@@ -1,0 +1,204 @@
+package org.vexor.runtime.finality;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.vexor.solana.certificate.BlockRef;
+import org.vexor.turbine.store.ChainEntry;
+import org.vexor.turbine.tvu.ChainProgress;
+
+/// The one owner of the finalized chain. It emits each finalized block once, in chain order, after
+/// the block is complete; or a gap where it stops waiting. A block enters only by a verified
+/// certificate, or as the parent of a block that did. Not thread-safe.
+final class FinalizedChain {
+  /// How far before the first certificate a new chain may begin.
+  private static final long START_SLOTS = 512;
+
+  /// A ledger that ends further ahead of the cluster than this holds another chain.
+  private static final long RESUME_TOLERANCE_SLOTS = 32;
+
+  /// Completion times are kept this long, for the latency of late votes.
+  private static final long RETAINED_SLOTS = 64;
+
+  /// Timeouts stop running this long after the last new certificate: during an outage of this node,
+  /// silence says nothing about its peers.
+  private static final long ONLINE_NS = TimeUnit.SECONDS.toNanos(2);
+
+  /// Why a block is finalized.
+  record Proof(FinalBlock.How how, long stake, long totalStake, OptionalLong carrier) {
+    static final Proof DESCENDANT = new Proof(FinalBlock.How.ANCESTOR, 0, 0, OptionalLong.empty());
+  }
+
+  private record Link(BlockRef block, Proof proof, long provedNs) {}
+
+  private final CompletedBlocks completed;
+  private final ChainLimits limits;
+  private final long resumeAfter;
+  private final List<ChainListener> listeners;
+
+  /// Finalized blocks that have not been emitted.
+  private final NavigableMap<Long, Link> links = new TreeMap<>();
+
+  /// The links that are incomplete, with the online time of the last progress towards each.
+  private final NavigableMap<Long, Long> missing = new TreeMap<>();
+
+  private long firstSlot = -1;
+  private long nextSlot = -1;
+  private long finalizedSlot = -1;
+  private long finalizedNs;
+  private long lastNs;
+  private long onlineNs;
+
+  /// @param resumeAfter the last slot of an earlier run; negative if there was none
+  FinalizedChain(
+      CompletedBlocks completed,
+      ChainLimits limits,
+      long resumeAfter,
+      List<ChainListener> listeners,
+      long nowNs) {
+    this.completed = completed;
+    this.limits = limits;
+    this.resumeAfter = resumeAfter;
+    this.listeners = listeners;
+    lastNs = nowNs;
+    finalizedNs = nowNs;
+  }
+
+  /// A block is complete.
+  void complete(CompletedBlocks.Completed block, long nowNs) {
+    long slot = block.block().slot();
+    if (slot < nextSlot) {
+      return;
+    }
+    completed.add(block);
+    if (limits.repairs()) {
+      missing.tailMap(slot, true).replaceAll((_, _) -> onlineNs);
+    }
+    Link link = links.get(slot);
+    if (link != null) {
+      linkAncestors(link.block(), nowNs);
+    }
+  }
+
+  /// Whether a certificate for the slot would add anything.
+  boolean needsCertificate(long slot) {
+    Link link = links.get(slot);
+    return slot >= nextSlot && (link == null || link.proof().equals(Proof.DESCENDANT));
+  }
+
+  /// A certificate of the block was verified.
+  void prove(BlockRef block, Proof proof, long nowNs) {
+    if (!needsCertificate(block.slot())) {
+      return;
+    }
+    links.put(block.slot(), new Link(block, proof, nowNs));
+    linkAncestors(block, nowNs);
+    if (block.slot() > finalizedSlot) {
+      finalizedSlot = block.slot();
+      finalizedNs = nowNs;
+    }
+    if (nextSlot < 0) {
+      start();
+    }
+  }
+
+  private void linkAncestors(BlockRef from, long nowNs) {
+    BlockRef block = from;
+    for (var here = completed.find(block); here != null; here = completed.find(block)) {
+      missing.remove(block.slot());
+      block = here.parent();
+      if (block.slot() < nextSlot
+          || links.putIfAbsent(block.slot(), new Link(block, Proof.DESCENDANT, nowNs)) != null) {
+        return;
+      }
+    }
+    missing.putIfAbsent(block.slot(), onlineNs);
+  }
+
+  private void start() {
+    boolean resumes = resumeAfter >= 0 && resumeAfter - finalizedSlot < RESUME_TOLERANCE_SLOTS;
+    firstSlot =
+        resumes
+            ? resumeAfter + 1
+            : Math.min(finalizedSlot + 1, completed.lowestFrom(links.firstKey() - START_SLOTS));
+    advanceTo(firstSlot);
+  }
+
+  /// Emits what is due, at most `limit` entries, and returns how many.
+  int emit(int limit, long nowNs) {
+    if (!limits.repairs() || nowNs - finalizedNs < ONLINE_NS) {
+      onlineNs += Math.min(nowNs - lastNs, ONLINE_NS);
+    }
+    lastNs = nowNs;
+    int count = 0;
+    while (count < limit && !links.isEmpty() && emitNext(links.firstEntry().getValue())) {
+      count++;
+    }
+    return count;
+  }
+
+  private boolean emitNext(Link link) {
+    long slot = link.block().slot();
+    CompletedBlocks.Completed here = completed.find(link.block());
+    if (here != null) {
+      long afterNs = link.provedNs() - here.timeNs();
+      Proof proof = link.proof();
+      var block =
+          new FinalBlock(
+              link.block(),
+              here.parent().slot(),
+              proof.how(),
+              proof.stake(),
+              proof.totalStake(),
+              afterNs < 0 ? OptionalLong.empty() : OptionalLong.of(afterNs),
+              proof.carrier());
+      advanceTo(slot + 1);
+      listeners.forEach(listener -> listener.finalized(block));
+    } else if (limits.repairs() && slot - nextSlot >= limits.backfillSlots()) {
+      gap(slot - limits.backfillSlots(), ChainEntry.Reason.BACKFILL_LIMIT);
+    } else if (finalizedSlot - nextSlot > limits.maxLagSlots()) {
+      gap(slot, ChainEntry.Reason.BACKFILL_LIMIT);
+    } else if (onlineNs - missing.computeIfAbsent(slot, _ -> onlineNs)
+        >= limits.timeout().toNanos()) {
+      gap(
+          slot,
+          limits.repairs() ? ChainEntry.Reason.UNAVAILABLE : ChainEntry.Reason.REPAIR_DISABLED);
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  private void gap(long lastSlot, ChainEntry.Reason reason) {
+    var gap = new ChainEntry.Gap(nextSlot, lastSlot, reason);
+    advanceTo(lastSlot + 1);
+    listeners.forEach(listener -> listener.gap(gap));
+  }
+
+  private void advanceTo(long slot) {
+    nextSlot = slot;
+    links.headMap(slot).clear();
+    missing.headMap(slot).clear();
+    completed.removeBefore(slot - RETAINED_SLOTS);
+  }
+
+  /// What the chain still needs.
+  ChainProgress progress() {
+    if (nextSlot < 0) {
+      return ChainProgress.UNKNOWN;
+    }
+    List<ChainProgress.Hole> holes = new ArrayList<>();
+    for (long slot : missing.keySet()) {
+      Long before = links.lowerKey(slot);
+      holes.add(
+          new ChainProgress.Hole(
+              before == null ? nextSlot : before + 1,
+              Objects.requireNonNull(links.get(slot)).block()));
+    }
+    return new ChainProgress(firstSlot, nextSlot, finalizedSlot, holes);
+  }
+}

@@ -1,0 +1,29 @@
+package org.vexor.runtime.status;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.vexor.runtime.status.ComponentStatus.State;
+
+/// All parts of a node that say how they are, in the order in which they were added. Any thread.
+public final class Components implements ComponentSource {
+  private final List<ComponentSource> sources = new CopyOnWriteArrayList<>();
+
+  /// Adds rows to the end of the table.
+  public void add(ComponentSource source) {
+    sources.add(source);
+  }
+
+  /// Why the first of them is in a worse state than this; empty when none is.
+  public Optional<String> worse(State than) {
+    return status().stream()
+        .filter(row -> row.state().compareTo(than) > 0)
+        .map(row -> row.component() + " " + row.state().word() + ": " + row.why())
+        .findFirst();
+  }
+
+  @Override
+  public List<ComponentStatus> status() {
+    return sources.stream().flatMap(source -> source.status().stream()).toList();
+  }
+}

@@ -1,0 +1,26 @@
+package org.vexor.runtime.tvu;
+
+import java.util.Locale;
+import org.vexor.turbine.source.Standing;
+
+/// How a source does, for a person.
+public final class SourceText {
+  private static final double NS_PER_MS = 1e6;
+
+  private SourceText() {}
+
+  /// As `1,200 shreds, first 800 times, by 1.25 ms in the median`.
+  public static String of(Standing standing) {
+    String lead =
+        standing.medianLeadNs().isEmpty()
+            ? ""
+            : String.format(
+                Locale.ROOT,
+                ", by %.2f ms in the median",
+                standing.medianLeadNs().getAsLong() / NS_PER_MS);
+    String lost = standing.lost() == 0 ? "" : ", %,d lost".formatted(standing.lost());
+    return "%,d shreds, first %,d times".formatted(standing.shreds(), standing.first())
+        + lead
+        + lost;
+  }
+}

@@ -1,0 +1,53 @@
+package org.vexor.runtime.votor;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.certificate.RankMap;
+import org.vexor.solana.certificate.RankedValidator;
+
+/// When each validator was heard, and how old votes were. Any thread.
+final class VoterTable {
+  private static final long SILENT_AFTER_NS = 10_000_000_000L;
+  private static final int RECENT = 256;
+
+  private final Map<Pubkey, Long> heardNs = new HashMap<>();
+  private final long[] agesNs = new long[RECENT];
+  private int votes;
+
+  /// @param heardStake lamports of those who were heard lately
+  /// @param silent the others, the most stake first
+  record Attendance(int heard, long heardStake, List<RankedValidator> silent) {}
+
+  /// @param ageNs since the block was complete here; empty when it was not
+  synchronized void heard(Pubkey voter, OptionalLong ageNs, long nowNs) {
+    heardNs.put(voter, nowNs);
+    ageNs.ifPresent(ns -> agesNs[votes++ % RECENT] = ns);
+  }
+
+  synchronized Attendance attendance(RankMap ranks, long nowNs) {
+    List<RankedValidator> silent = new ArrayList<>();
+    long stake = 0;
+    for (RankedValidator each : ranks.validators()) {
+      Long lastNs = heardNs.get(each.identity());
+      if (lastNs != null && nowNs - lastNs < SILENT_AFTER_NS) {
+        stake += each.stake();
+      } else {
+        silent.add(each);
+      }
+    }
+    return new Attendance(ranks.validators().size() - silent.size(), stake, silent);
+  }
+
+  /// The median of the last votes.
+  synchronized OptionalLong medianAgeNs() {
+    int count = Math.min(votes, RECENT);
+    long[] sorted = Arrays.copyOf(agesNs, count);
+    Arrays.sort(sorted);
+    return count == 0 ? OptionalLong.empty() : OptionalLong.of(sorted[count / 2]);
+  }
+}

@@ -1,0 +1,90 @@
+package org.vexor.runtime.votor;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.vexor.runtime.status.ComponentSource;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.solana.certificate.RankMap;
+import org.vexor.votor.VotorNode;
+
+/// The row of votor: who was heard of those who vote, how old votes are, who is silent.
+public final class VotorRow implements ComponentSource {
+  private static final double NS_PER_MS = 1e6;
+  private static final int NAMED = 3;
+
+  private final VotorNode node;
+  private final VotorWatch watch;
+  private final Supplier<Optional<RankMap>> ranks;
+
+  /// @param ranks who votes now; empty while that is not known
+  public VotorRow(VotorNode node, VotorWatch watch, Supplier<Optional<RankMap>> ranks) {
+    this.node = node;
+    this.watch = watch;
+    this.ranks = ranks;
+  }
+
+  @Override
+  public List<ComponentStatus> status() {
+    Map<String, Number> figures = new LinkedHashMap<>();
+    int peers = node.server().peers().size();
+    figures.put("peers", peers);
+    figures.put("received", node.server().received());
+    figures.put("over_budget", node.server().dropped());
+    watch
+        .refusals()
+        .forEach((why, count) -> figures.put("refused_" + why.toLowerCase(Locale.ROOT), count));
+    Optional<RankMap> map = ranks.get();
+    if (map.isEmpty()) {
+      return List.of(
+          row(
+              State.OFF,
+              "it is not known who votes, so nobody is let in",
+              "",
+              "give --rpc URL of a node that has getRankMap, or --rank-map FILE",
+              figures));
+    }
+    VoterTable.Attendance now = watch.voters().attendance(map.get(), System.nanoTime());
+    double percent = 100.0 * now.heardStake() / map.get().totalStake();
+    figures.put("heard", now.heard());
+    figures.put("heard_stake_percent", percent);
+    String heard =
+        "heard %d of %d who vote, %.0f %% of stake"
+            .formatted(now.heard(), map.get().validators().size(), percent);
+    String silent =
+        now.silent().stream()
+            .limit(NAMED)
+            .map(each -> each.identity().toString())
+            .collect(Collectors.joining(", "));
+    String more = now.silent().size() > NAMED ? " and " + (now.silent().size() - NAMED) : "";
+    String age =
+        watch.voters().medianAgeNs().isPresent()
+            ? "votes %.0f ms after the last shred"
+                .formatted(watch.voters().medianAgeNs().getAsLong() / NS_PER_MS)
+            : "";
+    return List.of(
+        row(
+            peers > 0 ? State.READY : State.DEGRADED,
+            silent.isEmpty() ? heard : heard + "; silent: " + silent + more,
+            age,
+            peers > 0 ? "" : remedy(),
+            figures));
+  }
+
+  private String remedy() {
+    return node.server().received() == 0
+        ? "ask a validator's operator to name this node's identity as a peer"
+        : "who sent votes has gone: see whether those nodes run, and still reach UDP port "
+            + node.server().localAddress().getPort();
+  }
+
+  private static ComponentStatus row(
+      State state, String why, String performance, String action, Map<String, Number> figures) {
+    return new ComponentStatus("Votor", state, why, performance, action, figures);
+  }
+}

@@ -1,0 +1,236 @@
+package org.vexor.runtime;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.agrona.concurrent.Agent;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.vexor.gossip.bootstrap.IpEchoServer;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.select.Selection;
+import org.vexor.packet.select.Wanted;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.supervisor.NodeFailure;
+import org.vexor.solana.Pubkey;
+import org.vexor.testkit.rpc.StubRpc;
+
+/// The life cycle of a node with every service, and what shows when one of its threads fails.
+final class VexorNodeTest {
+  private static final List<String> THREADS =
+      List.of(
+          "epochs",
+          "ledger",
+          "forward",
+          "finality",
+          "tvu",
+          "serve-repair",
+          "gossip",
+          "gossip-verify",
+          "repair",
+          "retransmit",
+          "monitor");
+
+  private final StubRpc rpc = new StubRpc(Pubkey.ZERO.toString());
+  private final IpEchoServer entrypoint = IpEchoServer.start(Endpoint.loopback(0), 7);
+  private final AtomicLong skippedNs = new AtomicLong();
+  private final Map<String, Callable<?>> faults = new ConcurrentHashMap<>();
+  private final Set<String> agents = new HashSet<>();
+  private final List<String> errors = new CopyOnWriteArrayList<>();
+
+  VexorNodeTest() throws IOException {}
+
+  @AfterEach
+  void close() {
+    rpc.close();
+    entrypoint.close();
+  }
+
+  static List<String> threads() {
+    return THREADS;
+  }
+
+  static NodeConfig.Builder config() {
+    return NodeConfig.builder()
+        .shredVersion(7)
+        .tvu(Selection.automatic(Endpoint.loopback(0)).withWanted(Wanted.UDP))
+        .warmUp(Optional.empty());
+  }
+
+  static ComponentStatus row(VexorNode node, String name) {
+    return node.status().stream()
+        .filter(row -> row.component().equals(name))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private NodeConfig.Builder full(Path ledger) {
+    return config()
+        .entrypoint(entrypoint.localEndpoint().toString())
+        .rpc(rpc.url().toString())
+        .ledger(ledger)
+        .retransmit(1_000_000)
+        .forward(List.of(entrypoint.localEndpoint()))
+        .log(
+            (level, message) -> {
+              if (level == System.Logger.Level.ERROR) {
+                errors.add(message);
+              }
+            })
+        .environment(
+            new NodeEnvironment() {
+              @Override
+              public long nanoTime() {
+                return System.nanoTime() + skippedNs.get();
+              }
+            })
+        .service(
+            new Service() {
+              @Override
+              public void start(NodeContext node) {
+                node.supervisor().decorate(VexorNodeTest.this::faulty);
+              }
+            });
+  }
+
+  private Agent faulty(Agent agent) {
+    agents.add(agent.roleName());
+    return new Agent() {
+      @Override
+      public int doWork() throws Exception {
+        Callable<?> fault = faults.get(roleName());
+        if (fault != null) {
+          var _ = fault.call();
+        }
+        return agent.doWork();
+      }
+
+      @Override
+      public void onClose() {
+        agent.onClose();
+      }
+
+      @Override
+      public String roleName() {
+        return agent.roleName();
+      }
+    };
+  }
+
+  @ParameterizedTest
+  @MethodSource("threads")
+  void aBlockedThreadIsDegradedAndADeadOneFailsTheNode(String thread, @TempDir Path ledger)
+      throws Exception {
+    var blocked = new CountDownLatch(1);
+    var killed = new CountDownLatch(1);
+    var cause = new OutOfMemoryError("injected");
+    faults.put(
+        thread,
+        () -> {
+          blocked.countDown();
+          killed.await();
+          throw cause;
+        });
+    try (VexorNode node = VexorNode.start(full(ledger).build())) {
+      assertEquals(Set.copyOf(THREADS), agents);
+      blocked.await();
+      skippedNs.addAndGet(TimeUnit.SECONDS.toNanos(6));
+      while (row(node, "threads").why().contains(";")) {
+        Thread.sleep(5);
+      } // the others run again
+      ComponentStatus row = row(node, "threads");
+      assertEquals(ComponentStatus.State.DEGRADED, row.state());
+      assertTrue(row.why().contains("thread " + thread + " has been stalled"), row.why());
+      assertEquals(!thread.equals("epochs"), node.obstacle().orElseThrow().contains("stalled"));
+
+      killed.countDown();
+      var failure = assertThrows(ExecutionException.class, () -> node.termination().get());
+      assertSame(cause, assertInstanceOf(NodeFailure.class, failure.getCause()).getCause());
+      assertTrue(node.obstacle().orElseThrow().startsWith("thread " + thread + " failed"));
+    }
+  }
+
+  @Test
+  void exceptionsAreCountedLoggedOnceAndFatalIfTheyLast(@TempDir Path ledger) throws Exception {
+    try (VexorNode node = VexorNode.startEmbedded(full(ledger).build())) {
+      node.doWork();
+      faults.put(
+          "repair",
+          () -> {
+            throw new IOException("injected");
+          });
+      for (int i = 0; i < 3; i++) {
+        node.doWork();
+      }
+      assertEquals(3L, row(node, "threads").figures().get("exceptions"));
+      assertEquals(ComponentStatus.State.DEGRADED, row(node, "threads").state());
+      assertEquals(1, errors.size());
+      assertFalse(node.termination().isDone());
+      skippedNs.addAndGet(TimeUnit.SECONDS.toNanos(6));
+      node.doWork();
+      assertTrue(node.termination().isCompletedExceptionally());
+    }
+  }
+
+  @Test
+  void twoNodesRunInOneJvmAndLeaveNoThread(@TempDir Path one, @TempDir Path other)
+      throws Exception {
+    Set<Thread> before = Thread.getAllStackTraces().keySet();
+    List<Thread> started;
+    try (VexorNode first = VexorNode.start(full(one).build());
+        VexorNode second = VexorNode.start(full(other).build())) {
+      assertNotEquals(
+          first.context().identity().publicKey(), second.context().identity().publicKey());
+      started =
+          Thread.getAllStackTraces().keySet().stream()
+              .filter(thread -> !before.contains(thread))
+              .filter(
+                  thread ->
+                      THREADS.contains(thread.getName())
+                          || thread.getName().startsWith("HttpClient")
+                          || thread.getName().startsWith("vexor"))
+              .toList();
+      assertTrue(started.size() >= 2 * THREADS.size());
+    }
+    for (Thread thread : started) {
+      assertTrue(thread.join(Duration.ofSeconds(10)), thread.getName());
+    }
+  }
+
+  @Test
+  void aFailedStartReleasesTheLedger(@TempDir Path ledger) throws Exception {
+    try (var taken = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+      NodeConfig config = full(ledger).serveRepairPort(taken.getLocalPort()).build();
+      assertThrows(ConfigException.class, () -> VexorNode.start(config));
+    }
+    try (VexorNode node = VexorNode.start(full(ledger).build())) {
+      assertEquals(Optional.of("no block is complete yet"), node.obstacle());
+    }
+  }
+}

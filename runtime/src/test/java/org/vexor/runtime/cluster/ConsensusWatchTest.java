@@ -1,0 +1,67 @@
+package org.vexor.runtime.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.NodeLog;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.rpc.RpcClient;
+import org.vexor.testkit.rpc.StubRpc;
+
+final class ConsensusWatchTest {
+  private final StringWriter lines = new StringWriter();
+  private long newestAlpenglow = -1;
+  private long blocks;
+
+  private ConsensusWatch watch(Optional<EpochFollower> follower) {
+    return new ConsensusWatch(
+        follower, () -> newestAlpenglow, () -> blocks, NodeLog.to(new PrintWriter(lines)));
+  }
+
+  private static String row(ConsensusWatch watch) {
+    ComponentStatus row = watch.status().getFirst();
+    return row.state().word() + ": " + row.why();
+  }
+
+  @Test
+  void blocksTellWhereNobodyIsAsked() {
+    ConsensusWatch watch = watch(Optional.empty());
+    watch.tick();
+    assertEquals("off: not known yet", row(watch));
+    assertEquals("", lines.toString(), "nothing is known to tell of");
+    blocks = 1;
+    assertEquals("off: not known yet", row(watch), "it may be looked at just now");
+    blocks = 2;
+    assertEquals("ready: Tower", row(watch));
+    newestAlpenglow = 432_010;
+    watch.tick();
+    watch.tick();
+    assertEquals("ready: Alpenglow, as its blocks show", row(watch));
+    assertEquals(1, lines.toString().lines().count());
+    assertFalse(watch.isWholeEpoch(), "this one may have begun with Tower");
+    newestAlpenglow = 864_000;
+    assertTrue(watch.isWholeEpoch());
+  }
+
+  @Test
+  void aNodeTellsSinceWhen() throws Exception {
+    try (var rpc = new StubRpc(Keypair.generate().publicKey().toString());
+        EpochFollower follower =
+            EpochFollower.start(new RpcClient(rpc.url(), Duration.ofSeconds(20)))) {
+      ConsensusWatch watch = watch(Optional.of(follower));
+      assertEquals("ready: Tower", row(watch));
+      rpc.slot(128);
+      follower.follow();
+      assertEquals("ready: Alpenglow since slot 70", row(watch));
+      assertEquals("slots of 250 ms", watch.status().getFirst().performance());
+      assertTrue(watch.isWholeEpoch());
+    }
+  }
+}

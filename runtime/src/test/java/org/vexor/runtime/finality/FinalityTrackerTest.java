@@ -1,0 +1,314 @@
+package org.vexor.runtime.finality;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.bls.BlsSecretKey;
+import org.vexor.solana.bls.BlsSignature;
+import org.vexor.solana.certificate.BlockRef;
+import org.vexor.solana.certificate.Certificate;
+import org.vexor.solana.certificate.CertificateKind;
+import org.vexor.solana.certificate.RankMap;
+import org.vexor.solana.certificate.RankedValidator;
+import org.vexor.solana.certificate.Vote;
+import org.vexor.solana.entry.BlockComponent;
+import org.vexor.solana.entry.BlsAggregate;
+import org.vexor.solana.entry.FinalCertificate;
+import org.vexor.solana.transaction.Octets;
+import org.vexor.turbine.block.BlockSummary;
+import org.vexor.turbine.block.PohResult;
+import org.vexor.turbine.store.ChainEntry;
+import org.vexor.turbine.tvu.ChainProgress;
+
+final class FinalityTrackerTest {
+  private static final int SHRED_VERSION = 9;
+
+  private final BlsSecretKey key = BlsSecretKey.generate(filled(1));
+  private final Pubkey validator = Pubkey.of(filled(2));
+  private final RankMap ranks =
+      RankMap.ordered(
+          0, List.of(new RankedValidator(validator, validator, key.publicKey(), 1_000)));
+  private final List<String> seen = new ArrayList<>();
+  private final List<FinalBlock> verified = new ArrayList<>();
+  private Optional<RankMap> known = Optional.of(ranks);
+  private final RankSource source =
+      new RankSource() {
+        @Override
+        public Optional<RankMap> apply(long slot) {
+          return known;
+        }
+
+        @Override
+        public Optional<String> failure() {
+          return Optional.of("too old");
+        }
+      };
+  private long nowNs;
+  private long head;
+  private FinalityTracker tracker = tracker(-1);
+
+  private static byte[] filled(int value) {
+    byte[] bytes = new byte[32];
+    Arrays.fill(bytes, (byte) value);
+    return bytes;
+  }
+
+  private static Hash id(long slot) {
+    return Hash.of(filled((int) slot));
+  }
+
+  private FinalityTracker tracker(long resumeAfter) {
+    var listener =
+        new ChainListener() {
+          @Override
+          public void finalized(FinalBlock block) {
+            seen.add(block.block().slot() + " " + block.how());
+            verified.add(block);
+          }
+
+          @Override
+          public void unverified(FinalBlock block) {
+            seen.add(block.block().slot() + " " + block.how());
+          }
+
+          @Override
+          public void gap(ChainEntry.Gap gap) {
+            seen.add(gap.firstSlot() + "-" + gap.lastSlot() + " " + gap.reason());
+          }
+        };
+    return new FinalityTracker(
+        source,
+        SHRED_VERSION,
+        new ChainLimits(true, 40, Duration.ofSeconds(10)),
+        resumeAfter,
+        () -> nowNs,
+        List.of(listener));
+  }
+
+  private BlsAggregate votes(CertificateKind kind, long slot) {
+    Optional<Hash> block = kind.isOfBlock() ? Optional.of(id(slot)) : Optional.empty();
+    BlsSignature signature = key.sign(new Vote(kind.votes(), slot, block).payload(SHRED_VERSION));
+    Certificate sum =
+        Certificate.sum(kind, slot, block, new TreeMap<>(Map.of(0, signature)), Map.of());
+    return new BlsAggregate(
+        Octets.of(sum.signature().compressed()), Octets.of(sum.signers().bytes()));
+  }
+
+  private Optional<FinalCertificate> fast(long slot) {
+    return Optional.of(
+        new FinalCertificate(
+            slot, id(slot), votes(CertificateKind.FAST_FINALIZE, slot), Optional.empty()));
+  }
+
+  private static BlockSummary block(long slot, Optional<FinalCertificate> finality) {
+    return block(
+        slot,
+        new BlockComponent.Footer(
+            Hash.ZERO, 0, "test", finality, Optional.empty(), Optional.empty()));
+  }
+
+  private static BlockSummary block(long slot, BlockComponent last) {
+    return new BlockSummary(
+        slot,
+        SHRED_VERSION,
+        true,
+        96,
+        List.of(),
+        true,
+        OptionalLong.of(slot - 1),
+        true,
+        List.of(),
+        new BlockSummary.Content(
+            1,
+            1,
+            0,
+            OptionalInt.empty(),
+            1,
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            Optional.empty(),
+            PohResult.UNKNOWN,
+            0,
+            List.of(),
+            Optional.empty(),
+            List.of(last),
+            1,
+            0),
+        0,
+        0,
+        Map.of(),
+        Optional.of(id(slot)),
+        Optional.of(id(slot - 1)));
+  }
+
+  private void receive(long first, long last) {
+    for (long slot = first; slot <= last; slot++) {
+      receive(block(slot, fast(slot - 1)));
+    }
+  }
+
+  private void receive(BlockSummary block) {
+    head = Math.max(head, block.slot());
+    tracker.finished(block);
+    pass(200);
+  }
+
+  private void pass(long ms) {
+    for (long i = 0; i < ms; i += 20) {
+      nowNs += 20_000_000;
+      tracker.doWork();
+    }
+  }
+
+  private ComponentStatus row() {
+    return new FinalityRow(tracker.figures(), source, () -> head).status().getFirst();
+  }
+
+  @Test
+  void towerBlocksHaveNoFinality() {
+    receive(block(7, new BlockComponent.Entries(1, 0)));
+    assertEquals(List.of(), new FinalityRow(tracker.figures(), source, () -> head).status());
+  }
+
+  @Test
+  void aFooterProvesItsBlockAndItsAncestorsOnce() {
+    receive(block(10, Optional.empty()));
+    receive(block(11, Optional.empty()));
+    assertEquals(List.of(), seen);
+    receive(block(12, fast(11)));
+    receive(block(13, fast(11)));
+    receive(
+        block(
+            14,
+            Optional.of(
+                new FinalCertificate(
+                    13,
+                    id(13),
+                    votes(CertificateKind.FINALIZE, 13),
+                    Optional.of(votes(CertificateKind.NOTARIZE, 13))))));
+    assertEquals(List.of("10 ANCESTOR", "11 FAST", "12 ANCESTOR", "13 SLOW"), seen);
+    assertEquals(State.READY, row().state());
+  }
+
+  @Test
+  void laterBlocksWaitForAMissingOne() {
+    receive(10, 11);
+    receive(13, 15);
+    assertEquals(List.of("10 FAST"), seen);
+    assertEquals(
+        List.of(new ChainProgress.Hole(11, new BlockRef(12, id(12)))),
+        tracker.figures().progress().holes());
+    receive(12, 12);
+    assertEquals(List.of("10 FAST", "11 FAST", "12 FAST", "13 FAST", "14 FAST"), seen);
+    assertEquals(List.of(), tracker.figures().progress().holes());
+  }
+
+  @Test
+  void aBlockThatNoPeerServesBecomesAGap() {
+    receive(10, 11);
+    receive(13, 50);
+    assertEquals(List.of("10 FAST"), seen);
+    assertTrue(row().why().endsWith("waiting for slots 11 to 12"), row().why());
+    receive(51, 70);
+    assertEquals(List.of("10 FAST", "11-12 UNAVAILABLE", "13 FAST"), seen.subList(0, 3));
+    assertEquals("69 FAST", seen.getLast());
+    assertEquals(State.DEGRADED, row().state());
+  }
+
+  @Test
+  void anOutageOfThisNodeDoesNotRunTheTimeout() {
+    receive(10, 11);
+    receive(13, 14);
+    pass(600_000);
+    assertEquals(State.DEGRADED, row().state());
+    receive(15, 15);
+    receive(12, 12);
+    assertEquals(List.of("10 FAST", "11 FAST", "12 FAST", "13 FAST", "14 FAST"), seen);
+  }
+
+  @Test
+  void aRestartResumesAfterTheLedgerWithinTheBackfillLimit() {
+    tracker = tracker(100);
+    receive(50_001, 50_002);
+    assertEquals(List.of("101-49960 BACKFILL_LIMIT"), seen);
+    receive(49_961, 50_000);
+    assertEquals(
+        LongStream.rangeClosed(49_961, 50_001).mapToObj(slot -> slot + " FAST").toList(),
+        seen.subList(1, seen.size()));
+  }
+
+  @Test
+  void aLedgerAheadOfTheClusterIsNotWaitedFor() {
+    tracker = tracker(5_000);
+    receive(10, 11);
+    assertEquals(List.of("10 FAST"), seen);
+  }
+
+  @Test
+  void aForgedCertificateIsCountedAndIgnored() {
+    receive(block(11, Optional.empty()));
+    receive(
+        block(
+            12,
+            Optional.of(
+                new FinalCertificate(
+                    11, id(11), votes(CertificateKind.FAST_FINALIZE, 10), Optional.empty()))));
+    assertEquals(List.of(), seen);
+    assertEquals(1, tracker.figures().refusals());
+    assertEquals(State.DEGRADED, row().state());
+  }
+
+  @Test
+  void withoutAValidatorSetNothingIsVerifiedUntilItArrives() {
+    known = Optional.empty();
+    receive(block(10, Optional.empty()));
+    receive(block(11, Optional.empty()));
+    receive(12, 12);
+    assertEquals(List.of("10 NAMED", "11 NAMED"), seen);
+    assertEquals(List.of(), verified);
+    assertEquals(
+        "slot 11 is final, 1 behind the newest; named, not verified: too old", row().why());
+    known = Optional.of(ranks);
+    pass(1_000);
+    assertEquals(List.of("10 ANCESTOR", "11 FAST"), seen.subList(2, 4));
+  }
+
+  @Test
+  void aRankMapFileExpiresWithItsEpoch() {
+    RankSource file = RankSource.of(Optional.of(ranks), Optional.empty());
+    assertEquals(Optional.of(ranks), file.apply(431_999));
+    assertEquals(Optional.empty(), file.apply(432_000));
+  }
+
+  @Test
+  void aFinalizedBlockCarriesItsEvidence() {
+    receive(11, 12);
+    assertEquals(
+        List.of(
+            new FinalBlock(
+                new BlockRef(11, id(11)),
+                10,
+                FinalBlock.How.FAST,
+                1_000,
+                1_000,
+                OptionalLong.of(220_000_000),
+                OptionalLong.of(12))),
+        verified);
+  }
+}

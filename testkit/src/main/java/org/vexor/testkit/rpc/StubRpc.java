@@ -1,0 +1,143 @@
+package org.vexor.testkit.rpc;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+
+/// An RPC node of a cluster of one leader, with epochs of 64 slots, at a slot that the test sets.
+public final class StubRpc implements AutoCloseable {
+  public static final int SLOTS = 64;
+
+  private final HttpServer server;
+
+  /// The generator of G1: the public key of the secret key 1.
+  private static final String BLS_KEY =
+      "6aGxBiDyBZxEL9RKJz8W2h7VQUUKv9BPqHbC2DNWKExVRM7GWtLk6mTQBYXbpgRHwp";
+
+  private final String leader;
+  private volatile long slot = 10;
+  private volatile boolean isSilent;
+  private volatile String rankMethod = "getVatActiveSetRankMap";
+  private volatile long oldestSlot;
+  private final Queue<String> calls = new ConcurrentLinkedQueue<>();
+
+  public StubRpc(String leader) throws IOException {
+    this.leader = leader;
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          JsonNode request = new ObjectMapper().readTree(exchange.getRequestBody());
+          String method = request.path("method").asText();
+          calls.add(method);
+          String result =
+              switch (method) {
+                case "getVatActiveSetRankMap", "getRankMap" ->
+                    method.equals(rankMethod)
+                        ? ranks(request.path("params").path(0).asLong())
+                        : "null,\"error\":{\"code\":-32601,\"message\":\"Method not found\"}";
+                case "getGenesisHash" -> "\"" + leader + "\"";
+                case "getEpochSchedule" -> "{\"slotsPerEpoch\":64,\"warmup\":false}";
+                case "getSlot" -> Long.toString(slot);
+                case "getLeaderSchedule" -> schedule(request.path("params").path(0).asLong());
+                case "getVoteAccounts" ->
+                    "{\"current\":[{\"nodePubkey\":\"%s\",\"activatedStake\":%d}],\"delinquent\":[]}"
+                        .formatted(leader, 1_000_000_000L * (1 + slot / SLOTS));
+
+                case "getClusterNodes" -> "[]";
+                case "isBlockhashValid" -> "{\"context\":{\"slot\":1},\"value\":true}";
+                case "getSignatureStatuses" ->
+                    "{\"context\":{\"slot\":1},\"value\":[%s]}"
+                        .formatted(
+                            request
+                                .path("params")
+                                .path(0)
+                                .valueStream()
+                                .map(each -> "null")
+                                .collect(Collectors.joining(",")));
+                case "getBalance" -> "{\"context\":{\"slot\":1},\"value\":123}";
+                case "getMultipleAccounts" -> gates();
+                case "getAgGenesisCert" ->
+                    slot < SLOTS ? "null" : "{\"block\":{\"slot\":%d}}".formatted(SLOTS + 6);
+                default -> throw new IOException("not asked for in these tests: " + request);
+              };
+          byte[] body =
+              "{\"jsonrpc\":\"2.0\",\"id\":1,\"result\":%s}"
+                  .formatted(result)
+                  .getBytes(StandardCharsets.UTF_8);
+          exchange.sendResponseHeaders(isSilent ? 503 : 200, body.length);
+          exchange.getResponseBody().write(body);
+          exchange.close();
+        });
+    server.start();
+  }
+
+  /// Slots of 350 ms were switched on at slot 0, those of 250 at slot 64; 300 is only announced.
+  private static String gates() {
+    return "{\"context\":{\"slot\":1},\"value\":[%s,%s,%s,null]}"
+        .formatted(gate("AQAAAAAAAAAA"), gate("AA=="), gate("AUAAAAAAAAAA"));
+  }
+
+  private static String gate(String data) {
+    return "{\"owner\":\"Feature111111111111111111111111111111111111\",\"data\":[\"%s\",\"base64\"]}"
+        .formatted(data);
+  }
+
+  /// Known for the epoch of now and the next.
+  private String schedule(long of) {
+    if (of < oldestSlot || of / SLOTS > slot / SLOTS + 1) {
+      return "null";
+    }
+    String indexes =
+        LongStream.range(0, SLOTS).mapToObj(String::valueOf).collect(Collectors.joining(","));
+    return "{\"%s\":[%s]}".formatted(leader, indexes);
+  }
+
+  private String ranks(long of) {
+    if (schedule(of).equals("null")) {
+      return "{\"value\":null}";
+    }
+    return """
+    {"value":{"epoch":%d,"validators":[{"rank":0,"votePubkey":"%s","nodePubkey":"%s",
+    "blsPubkeyCompressed":"%s","stake":%d}]}}"""
+        .formatted(of / SLOTS, leader, leader, BLS_KEY, 1 + of / SLOTS);
+  }
+
+  public void rankMethod(String name) {
+    rankMethod = name;
+  }
+
+  public void purgeBefore(long oldest) {
+    oldestSlot = oldest;
+  }
+
+  public long calls(String method) {
+    return calls.stream().filter(method::equals).count();
+  }
+
+  public URI url() {
+    return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+  }
+
+  public void slot(long newSlot) {
+    slot = newSlot;
+  }
+
+  public void silent(boolean newSilent) {
+    isSilent = newSilent;
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+  }
+}
