@@ -15,6 +15,10 @@
   <dependencies>
     <dependency>
       <groupId>org.vexor</groupId>
+      <artifactId>vexor-runtime</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.vexor</groupId>
       <artifactId>vexor-turbine</artifactId>
     </dependency>
     <dependency>

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -67,6 +69,24 @@ final class SendersTest {
       sender.assertEndsQuietly();
     }
     assertTrue(rpc.balance(to) >= 1_000_000);
+  }
+
+  @Test
+  void anEmbeddedNodePrintsFinalizedTransactions(@TempDir Path ledger) throws Exception {
+    String entrypoint = rpc.client().call("getClusterNodes").path(0).path("gossip").asText();
+    try (var node = Started.start(EmbeddedNode.class, entrypoint, url, ledger)) {
+      var line = new FutureTask<>(() -> node.line("["));
+      Thread.startVirtualThread(line);
+      List<String> sent = new ArrayList<>();
+      while (!line.isDone()) {
+        sent.add(
+            rpc.client()
+                .call("requestAirdrop", Keypair.generate().publicKey().toString(), SOL)
+                .asText());
+        Thread.sleep(500);
+      }
+      assertTrue(sent.stream().anyMatch(line.get()::contains), line.get());
+    }
   }
 
   @Test

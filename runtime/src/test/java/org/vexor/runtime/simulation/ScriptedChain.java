@@ -1,120 +1,224 @@
 package org.vexor.runtime.simulation;
 
-import java.util.stream.LongStream;
-import org.vexor.turbine.shredder.ShredOutput;
-import org.vexor.solana.transaction.Octets;
-import java.util.NavigableMap;
-import java.nio.ByteBuffer;
-import org.vexor.solana.Hash;
-import java.util.Map;
-import org.vexor.solana.entry.BlsAggregate;
-import org.vexor.solana.bls.BlsSecretKey;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.Optional;
-import org.vexor.solana.transaction.Message;
-import java.util.TreeMap;
-import org.vexor.solana.entry.EntryChain;
-import java.util.Arrays;
-import org.vexor.solana.Epochs;
-import org.vexor.solana.certificate.Vote;
-import org.vexor.solana.entry.BlockComponent;
-import java.util.List;
-import java.util.SplittableRandom;
-import org.vexor.solana.crypto.Keypair;
-import org.vexor.solana.certificate.VoteKind;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import org.vexor.solana.certificate.BlockRef;
-import org.vexor.solana.rpc.RpcException;
-import org.vexor.turbine.shredder.BlockShredder;
-import org.vexor.solana.certificate.Signers;
-import java.util.BitSet;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.vexor.solana.Epochs;
+import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
-import org.vexor.solana.entry.FinalCertificate;
-import org.vexor.solana.crypto.Ed25519Signer;
-import org.vexor.solana.transaction.TransactionConfig;
-import org.vexor.solana.transaction.Transaction;
+import org.vexor.solana.bls.BlsSecretKey;
 import org.vexor.solana.bls.BlsSignature;
-/// The blocks that a simulated cluster produces, with skipped slots and equivocation, and its RPC responses. Immutable once built.
+import org.vexor.solana.certificate.BlockRef;
+import org.vexor.solana.certificate.Signers;
+import org.vexor.solana.certificate.Vote;
+import org.vexor.solana.certificate.VoteKind;
+import org.vexor.solana.crypto.Ed25519Signer;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.entry.BlockComponent;
+import org.vexor.solana.entry.BlsAggregate;
+import org.vexor.solana.entry.EntryChain;
+import org.vexor.solana.entry.FinalCertificate;
+import org.vexor.solana.rpc.RpcException;
+import org.vexor.solana.transaction.Message;
+import org.vexor.solana.transaction.Octets;
+import org.vexor.solana.transaction.Transaction;
+import org.vexor.solana.transaction.TransactionConfig;
+import org.vexor.turbine.shredder.BlockShredder;
+import org.vexor.turbine.shredder.ShredOutput;
+
+/// The blocks that a simulated cluster produces, with skipped slots and equivocation, and its RPC
+/// responses. Immutable once built.
 final class ScriptedChain {
-static final int SHRED_VERSION = 7;
-static final long FIRST = 8_192 - 30;
-static final long LAST = FIRST + 110;
-private static final JsonMapper JSON = new JsonMapper();
+  static final int SHRED_VERSION = 7;
+  static final long FIRST = 8_192 - 30;
+  static final long LAST = FIRST + 110;
+  private static final JsonMapper JSON = new JsonMapper();
 
-/// @param parentSlot the slots after it, up to this block, are skipped
-record Block(BlockRef ref, long parentSlot, Hash lastEntry, Hash lastRoot, List<byte[]> shreds, Signature transaction) {}
+  /// @param parentSlot the slots after it, up to this block, are skipped
+  record Block(
+      BlockRef ref,
+      long parentSlot,
+      Hash lastEntry,
+      Hash lastRoot,
+      List<byte[]> shreds,
+      Signature transaction) {}
 
-/// The finalized chain.
-final NavigableMap<Long, Block> blocks = new TreeMap<>();
+  /// The finalized chain.
+  final NavigableMap<Long, Block> blocks = new TreeMap<>();
 
-/// Blocks that leaders signed and validators did not finalize.
-final Map<Long, Block> losers = new HashMap<>();
+  /// Blocks that leaders signed and validators did not finalize.
+  final Map<Long, Block> losers = new HashMap<>();
 
-/// A block that its leader sends long before its slot.
-final Block premature;
+  /// A block that its leader sends long before its slot.
+  final Block premature;
 
-private final Epochs epochs;
-private final List<Keypair> leaders = List.of(key(1), key(2), key(3));
+  private final Epochs epochs;
+  private final List<Keypair> leaders = List.of(key(1), key(2), key(3));
 
-ScriptedChain(int variant) {
-var random = new SplittableRandom(variant);
-epochs = new Epochs(variant % 2 == 0 ? 32 : 4_096, false);
-Block parent = new Block(new BlockRef(FIRST - 1, Hash.ZERO), 0, Hash.ZERO, Hash.ZERO, List.of(), signature(0, 0));
-for (long slot = FIRST; slot <= LAST; slot++) {
-boolean isIrregular = slot > FIRST + 8 && slot < LAST - 8;
-if (isIrregular && random.nextInt(6) == 0) { losers.put(slot, block(slot, parent, false, 1)); }
-if (!isIrregular || random.nextInt(losers.containsKey(slot) ? 2 : 12) != 0) {
-parent = block(slot, parent, !isIrregular || slot % 7 != 0, 0);
-blocks.put(slot, parent);
-}}
-premature = block(LAST + 2_000, parent, false, 1);
+  ScriptedChain(int variant) {
+    var random = new SplittableRandom(variant);
+    epochs = new Epochs(variant % 2 == 0 ? 32 : 4_096, false);
+    Block parent =
+        new Block(
+            new BlockRef(FIRST - 1, Hash.ZERO),
+            0,
+            Hash.ZERO,
+            Hash.ZERO,
+            List.of(),
+            signature(0, 0));
+    for (long slot = FIRST; slot <= LAST; slot++) {
+      boolean isIrregular = slot > FIRST + 8 && slot < LAST - 8;
+      if (isIrregular && random.nextInt(6) == 0) {
+        losers.put(slot, block(slot, parent, false, 1));
+      }
+      if (!isIrregular || random.nextInt(losers.containsKey(slot) ? 2 : 12) != 0) {
+        parent = block(slot, parent, !isIrregular || slot % 7 != 0, 0);
+        blocks.put(slot, parent);
+      }
+    }
+    premature = block(LAST + 2_000, parent, false, 1);
+  }
+
+  static Keypair key(int number) {
+    return Keypair.fromSeed(ByteBuffer.allocate(32).putInt(number).array());
+  }
+
+  private static Signature signature(long slot, int version) {
+    return Signature.of(
+        ByteBuffer.allocate(Signature.LENGTH).putLong(slot).putInt(version).array());
+  }
+
+  private Keypair leader(long slot) {
+    return leaders.get((int) (slot / 4 % leaders.size()));
+  }
+
+  /// The validator set has another key in each epoch.
+  private BlsSecretKey voter(long slot) {
+    return BlsSecretKey.generate(ByteBuffer.allocate(32).putLong(epochs.epoch(slot)).array());
+  }
+
+  private Block block(long slot, Block parent, boolean provesParent, int version) {
+    List<byte[]> shreds = new ArrayList<>();
+    ShredOutput output =
+        (bytes, at, length) -> shreds.add(Arrays.copyOfRange(bytes, at, at + length));
+    var shredder = new BlockShredder(new Ed25519Signer(leader(slot))::sign, SHRED_VERSION);
+    var entries = new EntryChain(parent.lastEntry());
+    var message =
+        new Message(
+            0,
+            1,
+            0,
+            0,
+            List.of(leader(slot).publicKey()),
+            Hash.ZERO,
+            List.of(),
+            List.of(),
+            TransactionConfig.NONE);
+    shredder.begin(
+        slot,
+        new BlockComponent.Header(parent.ref().slot(), parent.ref().id()),
+        parent.lastRoot().bytes(),
+        output);
+    shredder.entries(
+        List.of(
+            entries.record(
+                1, List.of(new Transaction(List.of(signature(slot, version)), message)))),
+        output);
+    Optional<FinalCertificate> proof =
+        provesParent ? Optional.of(certificate(parent.ref())) : Optional.empty();
+    Hash id =
+        shredder.end(
+            new BlockComponent.Footer(
+                Hash.ZERO, 0, "simulation", proof, Optional.empty(), Optional.empty()),
+            entries.tick(1),
+            output);
+    return new Block(
+        new BlockRef(slot, id),
+        parent.ref().slot(),
+        entries.current(),
+        Hash.of(shredder.lastRoot()),
+        shreds,
+        signature(slot, version));
+  }
+
+  private FinalCertificate certificate(BlockRef block) {
+    BlsSignature vote =
+        voter(block.slot())
+            .sign(Vote.of(VoteKind.NOTARIZE, block.slot(), block.id()).payload(SHRED_VERSION));
+    return new FinalCertificate(
+        block.slot(),
+        block.id(),
+        new BlsAggregate(
+            Octets.of(vote.compressed()),
+            Octets.of(Signers.of(BitSet.valueOf(new byte[] {1})).bytes())),
+        Optional.empty());
+  }
+
+  List<Keypair> validators() {
+    return leaders;
+  }
+
+  /// Answers as Agave 4.5 does when the cluster is at slot `now`.
+  JsonNode call(String method, JsonNode parameters, long now) throws RpcException {
+    long slot = parameters.path(0).asLong();
+    if (epochs.epoch(slot) > epochs.epoch(now) + 1) {
+      return JSON.nullNode();
+    }
+    String first = leaders.getFirst().publicKey().toString();
+    Object result =
+        switch (method) {
+          case "getSlot" -> now;
+          case "getEpochSchedule" -> Map.of("slotsPerEpoch", epochs.slotsPerEpoch());
+          case "getAgGenesisCert" -> Map.of("block", Map.of("slot", 0));
+          case "getLeaderSchedule" ->
+              LongStream.range(0, epochs.slotsPerEpoch())
+                  .boxed()
+                  .collect(Collectors.groupingBy(index -> leader(slot + index).publicKey()));
+          case "getVoteAccounts" ->
+              Map.of(
+                  "delinquent",
+                  List.of(),
+                  "current",
+                  leaders.stream()
+                      .map(
+                          key ->
+                              Map.of(
+                                  "nodePubkey",
+                                  key.publicKey().toString(),
+                                  "activatedStake",
+                                  1_000_000_000_000L))
+                      .toList());
+          case "getVatActiveSetRankMap" ->
+              Map.of(
+                  "epoch",
+                  epochs.epoch(slot),
+                  "validators",
+                  List.of(
+                      Map.of(
+                          "rank",
+                          0,
+                          "votePubkey",
+                          first,
+                          "nodePubkey",
+                          first,
+                          "blsPubkeyCompressed",
+                          voter(slot).publicKey().toString(),
+                          "stake",
+                          1)));
+          default -> throw new RpcException("Method not found", RpcException.METHOD_NOT_FOUND);
+        };
+    return JSON.valueToTree(result);
+  }
 }
-
-static Keypair key(int number) { return Keypair.fromSeed(ByteBuffer.allocate(32).putInt(number).array()); }
-
-private static Signature signature(long slot, int version) { return Signature.of(ByteBuffer.allocate(Signature.LENGTH).putLong(slot).putInt(version).array()); }
-
-private Keypair leader(long slot) { return leaders.get((int) (slot / 4 % leaders.size())); }
-
-/// The validator set has another key in each epoch.
-private BlsSecretKey voter(long slot) { return BlsSecretKey.generate(ByteBuffer.allocate(32).putLong(epochs.epoch(slot)).array()); }
-
-private Block block(long slot, Block parent, boolean provesParent, int version) {
-List<byte[]> shreds = new ArrayList<>();
-ShredOutput output = (bytes, at, length) -> shreds.add(Arrays.copyOfRange(bytes, at, at + length));
-var shredder = new BlockShredder(new Ed25519Signer(leader(slot))::sign, SHRED_VERSION);
-var entries = new EntryChain(parent.lastEntry());
-var message = new Message(0, 1, 0, 0, List.of(leader(slot).publicKey()), Hash.ZERO, List.of(), List.of(), TransactionConfig.NONE);
-shredder.begin(slot, new BlockComponent.Header(parent.ref().slot(), parent.ref().id()), parent.lastRoot().bytes(), output);
-shredder.entries(List.of(entries.record(1, List.of(new Transaction(List.of(signature(slot, version)), message)))), output);
-Optional<FinalCertificate> proof = provesParent ? Optional.of(certificate(parent.ref())) : Optional.empty();
-Hash id = shredder.end(new BlockComponent.Footer(Hash.ZERO, 0, "simulation", proof, Optional.empty(), Optional.empty()), entries.tick(1), output);
-return new Block(new BlockRef(slot, id), parent.ref().slot(), entries.current(), Hash.of(shredder.lastRoot()), shreds, signature(slot, version));
-}
-
-private FinalCertificate certificate(BlockRef block) {
-BlsSignature vote = voter(block.slot()).sign(Vote.of(VoteKind.NOTARIZE, block.slot(), block.id()).payload(SHRED_VERSION));
-return new FinalCertificate(block.slot(), block.id(), new BlsAggregate(Octets.of(vote.compressed()), Octets.of(Signers.of(BitSet.valueOf(new byte[] {1})).bytes())), Optional.empty());
-}
-
-List<Keypair> validators() { return leaders; }
-
-/// Answers as Agave 4.5 does when the cluster is at slot `now`.
-JsonNode call(String method, JsonNode parameters, long now) throws RpcException {
-long slot = parameters.path(0).asLong();
-if (epochs.epoch(slot) > epochs.epoch(now) + 1) { return JSON.nullNode(); }
-String first = leaders.getFirst().publicKey().toString();
-Object result = switch (method) {
-case "getSlot" -> now;
-case "getEpochSchedule" -> Map.of("slotsPerEpoch", epochs.slotsPerEpoch());
-case "getAgGenesisCert" -> Map.of("block", Map.of("slot", 0));
-case "getLeaderSchedule" -> LongStream.range(0, epochs.slotsPerEpoch()).boxed().collect(Collectors.groupingBy(index -> leader(slot + index).publicKey()));
-case "getVoteAccounts" -> Map.of("delinquent", List.of(), "current", leaders.stream().map(key -> Map.of("nodePubkey", key.publicKey().toString(), "activatedStake", 1_000_000_000_000L)).toList());
-case "getVatActiveSetRankMap" -> Map.of("epoch", epochs.epoch(slot), "validators", List.of(Map.of("rank", 0, "votePubkey", first, "nodePubkey", first, "blsPubkeyCompressed", voter(slot).publicKey().toString(), "stake", 1)));
-default -> throw new RpcException("Method not found", RpcException.METHOD_NOT_FOUND);
-};
-return JSON.valueToTree(result);
-}}

@@ -1,134 +1,251 @@
 package org.vexor.runtime.simulation;
 
-import org.vexor.packet.PacketPort;
-import org.vexor.turbine.store.StoreOptions;
-import org.vexor.packet.memory.MemoryNetwork;
-import java.util.Map;
-import java.util.ArrayList;
-import org.vexor.turbine.repair.RepairServer;
-import org.vexor.packet.EngineOptions;
-import java.io.UncheckedIOException;
-import org.vexor.gossip.bootstrap.IpEchoClient;
-import java.util.Optional;
-import org.vexor.packet.Endpoint;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
-import org.vexor.solana.rpc.RpcClient;
-import org.vexor.runtime.NodeEnvironment;
-import org.vexor.turbine.store.ShredStore;
-import org.vexor.gossip.node.GossipListener;
-import java.util.List;
-import java.util.SplittableRandom;
-import org.vexor.gossip.node.GossipOptions;
-import org.vexor.solana.crypto.Keypair;
-import org.vexor.solana.rpc.RpcUrl;
-import org.vexor.gossip.crds.IpAddress;
-import java.util.random.RandomGenerator;
-import org.vexor.solana.rpc.RpcException;
-import org.vexor.gossip.service.GossipService;
-import org.vexor.turbine.shred.ShredLayout;
-import java.util.OptionalInt;
-import org.vexor.packet.PortOptions;
-import java.time.Duration;
-import org.vexor.runtime.cluster.Entrypoints;
-import org.vexor.gossip.bootstrap.EchoAnswer;
 import java.nio.file.Path;
-import org.vexor.packet.select.Selection;
-import org.vexor.solana.rpc.RpcClients;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import org.vexor.gossip.bootstrap.EchoAnswer;
+import org.vexor.gossip.bootstrap.IpEchoClient;
+import org.vexor.gossip.crds.IpAddress;
 import org.vexor.gossip.crds.SocketKey;
-import org.vexor.solana.crypto.Ed25519Signer;
+import org.vexor.gossip.node.GossipListener;
+import org.vexor.gossip.node.GossipOptions;
+import org.vexor.gossip.service.GossipService;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
+import org.vexor.packet.PacketPort;
+import org.vexor.packet.PortOptions;
 import org.vexor.packet.memory.Impairment;
-/// A cluster on an in-memory network and a simulated clock, and the host of the node under test. Its validators run the real gossip and repair server.
+import org.vexor.packet.memory.MemoryNetwork;
+import org.vexor.packet.select.Selection;
+import org.vexor.runtime.NodeEnvironment;
+import org.vexor.runtime.cluster.Entrypoints;
+import org.vexor.solana.crypto.Ed25519Signer;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.rpc.RpcClient;
+import org.vexor.solana.rpc.RpcClients;
+import org.vexor.solana.rpc.RpcException;
+import org.vexor.solana.rpc.RpcUrl;
+import org.vexor.turbine.repair.RepairServer;
+import org.vexor.turbine.shred.ShredLayout;
+import org.vexor.turbine.store.ShredStore;
+import org.vexor.turbine.store.StoreOptions;
+
+/// A cluster on an in-memory network and a simulated clock, and the host of the node under test.
+/// Its validators run the real gossip and repair server.
 final class SimulatedCluster implements NodeEnvironment, AutoCloseable {
-static final Endpoint ENTRYPOINT = Endpoint.loopback(8_000);
-static final Endpoint TVU = Endpoint.loopback(9_004);
-private static final long STEP_NS = 20_000_000;
-private static final int STEPS_PER_SLOT = 20;
-private static final EngineOptions ENGINE = new EngineOptions(1_472, 256, 512);
+  static final Endpoint ENTRYPOINT = Endpoint.loopback(8_000);
+  static final Endpoint TVU = Endpoint.loopback(9_004);
+  private static final long STEP_NS = 20_000_000;
+  private static final int STEPS_PER_SLOT = 20;
+  private static final EngineOptions ENGINE = new EngineOptions(1_472, 256, 512);
 
-private final ScriptedChain chain;
-private final FaultSchedule faults;
-private final SplittableRandom random;
-private final MemoryNetwork network;
-private final ShredStore store;
-private final PacketPort turbine;
-private final List<GossipService> gossip = new ArrayList<>();
-private final List<RepairServer> repair = new ArrayList<>();
-private long steps;
+  private final ScriptedChain chain;
+  private final FaultSchedule faults;
+  private final SplittableRandom random;
+  private final MemoryNetwork network;
+  private final ShredStore store;
+  private final PacketPort turbine;
+  private final List<GossipService> gossip = new ArrayList<>();
+  private final List<RepairServer> repair = new ArrayList<>();
+  private long steps;
 
-SimulatedCluster(ScriptedChain chain, FaultSchedule faults, SplittableRandom random, Path directory) throws IOException {
-this.chain = chain; this.faults = faults; this.random = random;
-network = new MemoryNetwork(random.nextLong(), this::nanoTime);
-store = ShredStore.open(directory, StoreOptions.ofBytes(1 << 30));
-turbine = network.engine(ENGINE).open(PortOptions.bind(Endpoint.loopback(0)), (_, _) -> {});
-for (Keypair identity : chain.validators()) {
-Endpoint address = ENTRYPOINT.withPort(ENTRYPOINT.port() + gossip.size());
-repair.add(new RepairServer(new RepairServer.Wiring(network.engine(ENGINE), PortOptions.bind(Endpoint.loopback(0)), new Ed25519Signer(identity), (_, _, _, _, _, _, _) -> true, store.content(), Map::of, this::nanoTime, this::currentTimeMillis)));
-var options = GossipOptions.of(ScriptedChain.SHRED_VERSION, Map.of(SocketKey.GOSSIP, address, SocketKey.SERVE_REPAIR, repair.getLast().port().localEndpoint()), 1, gossip.isEmpty() ? List.of() : List.of(ENTRYPOINT));
-gossip.add(GossipService.open(network.engine(ENGINE), PortOptions.bind(address), identity, options, new GossipListener() {}, Optional.empty(), this::currentTimeMillis, random()));
-}}
+  SimulatedCluster(
+      ScriptedChain chain, FaultSchedule faults, SplittableRandom random, Path directory)
+      throws IOException {
+    this.chain = chain;
+    this.faults = faults;
+    this.random = random;
+    network = new MemoryNetwork(random.nextLong(), this::nanoTime);
+    store = ShredStore.open(directory, StoreOptions.ofBytes(1 << 30));
+    turbine = network.engine(ENGINE).open(PortOptions.bind(Endpoint.loopback(0)), (_, _) -> {});
+    for (Keypair identity : chain.validators()) {
+      Endpoint address = ENTRYPOINT.withPort(ENTRYPOINT.port() + gossip.size());
+      repair.add(
+          new RepairServer(
+              new RepairServer.Wiring(
+                  network.engine(ENGINE),
+                  PortOptions.bind(Endpoint.loopback(0)),
+                  new Ed25519Signer(identity),
+                  (_, _, _, _, _, _, _) -> true,
+                  store.content(),
+                  Map::of,
+                  this::nanoTime,
+                  this::currentTimeMillis)));
+      var options =
+          GossipOptions.of(
+              ScriptedChain.SHRED_VERSION,
+              Map.of(
+                  SocketKey.GOSSIP,
+                  address,
+                  SocketKey.SERVE_REPAIR,
+                  repair.getLast().port().localEndpoint()),
+              1,
+              gossip.isEmpty() ? List.of() : List.of(ENTRYPOINT));
+      gossip.add(
+          GossipService.open(
+              network.engine(ENGINE),
+              PortOptions.bind(address),
+              identity,
+              options,
+              new GossipListener() {},
+              Optional.empty(),
+              this::currentTimeMillis,
+              random()));
+    }
+  }
 
-long slot() { return ScriptedChain.FIRST + steps / STEPS_PER_SLOT; }
+  long slot() {
+    return ScriptedChain.FIRST + steps / STEPS_PER_SLOT;
+  }
 
-/// Requests that the validators have received.
-long requests() { return repair.stream().mapToLong(RepairServer::asked).sum(); }
+  /// Requests that the validators have received.
+  long requests() {
+    return repair.stream().mapToLong(RepairServer::asked).sum();
+  }
 
-private boolean has(FaultSchedule.Kind kind) { return faults.has(kind, slot()); }
+  private boolean has(FaultSchedule.Kind kind) {
+    return faults.has(kind, slot());
+  }
 
-/// Advances the clock by one step.
-void step() {
-if (steps % STEPS_PER_SLOT == 0) {
-double loss = has(FaultSchedule.Kind.LOSS) ? 0.1 : 0;
-network.impair(Impairment.NONE.withDelay(5_000_000, 40_000_000).withDuplication(0.02).withLoss(has(FaultSchedule.Kind.PARTITION) ? 1 : loss));
-produce();
-}
-gossip.forEach(peer -> { peer.doWork(); peer.verify(); });
-repair.forEach(RepairServer::doWork);
-steps++;
-}
+  /// Advances the clock by one step.
+  void step() {
+    if (steps % STEPS_PER_SLOT == 0) {
+      double loss = has(FaultSchedule.Kind.LOSS) ? 0.1 : 0;
+      network.impair(
+          Impairment.NONE
+              .withDelay(5_000_000, 40_000_000)
+              .withDuplication(0.02)
+              .withLoss(has(FaultSchedule.Kind.PARTITION) ? 1 : loss));
+      produce();
+    }
+    gossip.forEach(
+        peer -> {
+          peer.doWork();
+          peer.verify();
+        });
+    repair.forEach(RepairServer::doWork);
+    steps++;
+  }
 
-private void produce() {
-ScriptedChain.Block block = chain.blocks.get(slot());
-ScriptedChain.Block loser = chain.losers.get(slot());
-if (has(FaultSchedule.Kind.PREMATURE_BLOCK)) { broadcast(chain.premature); }
-if (loser != null && (block == null || has(FaultSchedule.Kind.EQUIVOCATION) || has(FaultSchedule.Kind.MIXED_EQUIVOCATION))) { broadcast(loser); }
-if (block == null || has(FaultSchedule.Kind.WITHHELD)) { return; }
-if (loser == null || !has(FaultSchedule.Kind.EQUIVOCATION)) { broadcast(block); }
-try {
-for (byte[] shred : block.shreds()) { if (shred.length == ShredLayout.DATA_SHRED_BYTES) { store.append(0, shred, 0, shred.length); } }
-store.commit();
-} catch (IOException e) { throw new UncheckedIOException(e); }
-}
+  private void produce() {
+    ScriptedChain.Block block = chain.blocks.get(slot());
+    ScriptedChain.Block loser = chain.losers.get(slot());
+    if (has(FaultSchedule.Kind.PREMATURE_BLOCK)) {
+      broadcast(chain.premature);
+    }
+    if (loser != null
+        && (block == null
+            || has(FaultSchedule.Kind.EQUIVOCATION)
+            || has(FaultSchedule.Kind.MIXED_EQUIVOCATION))) {
+      broadcast(loser);
+    }
+    if (block == null || has(FaultSchedule.Kind.WITHHELD)) {
+      return;
+    }
+    if (loser == null || !has(FaultSchedule.Kind.EQUIVOCATION)) {
+      broadcast(block);
+    }
+    try {
+      for (byte[] shred : block.shreds()) {
+        if (shred.length == ShredLayout.DATA_SHRED_BYTES) {
+          store.append(0, shred, 0, shred.length);
+        }
+      }
+      store.commit();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
 
-private void broadcast(ScriptedChain.Block block) {
-double loss = has(FaultSchedule.Kind.HEAVY_LOSS) ? 0.67 : has(FaultSchedule.Kind.LOSS) ? 0.37 : 0;
-for (byte[] shred : block.shreds()) {
-boolean isNeeded = loss > 0 || shred.length == ShredLayout.DATA_SHRED_BYTES; // recovery dominates the cost of a seed
-if (isNeeded && !has(FaultSchedule.Kind.TURBINE_OUTAGE) && random.nextDouble() >= loss) { turbine.send(MemorySegment.ofArray(shred), 0, shred.length, TVU); }
-}
-turbine.flush();
-}
+  private void broadcast(ScriptedChain.Block block) {
+    double loss =
+        has(FaultSchedule.Kind.HEAVY_LOSS) ? 0.67 : has(FaultSchedule.Kind.LOSS) ? 0.37 : 0;
+    for (byte[] shred : block.shreds()) {
+      boolean isNeeded =
+          loss > 0
+              || shred.length
+                  == ShredLayout.DATA_SHRED_BYTES; // recovery dominates the cost of a seed
+      if (isNeeded && !has(FaultSchedule.Kind.TURBINE_OUTAGE) && random.nextDouble() >= loss) {
+        turbine.send(MemorySegment.ofArray(shred), 0, shred.length, TVU);
+      }
+    }
+    turbine.flush();
+  }
 
-@Override public long nanoTime() { return steps * STEP_NS; }
-@Override public long currentTimeMillis() { return 1_800_000_000_000L + nanoTime() / 1_000_000; }
-@Override public RandomGenerator random() { return random.split(); }
-@Override public PacketEngine tvuEngine(Selection selection) { return network.engine(ENGINE); }
-@Override public PacketEngine engine(String role, EngineOptions options) { return network.engine(ENGINE); }
-@Override public void background(Runnable task) { task.run(); }
-@Override public void sleep(Duration duration) { for (long left = duration.toNanos(); left > 0; left -= STEP_NS) { step(); } }
+  @Override
+  public long nanoTime() {
+    return steps * STEP_NS;
+  }
 
-@Override public Entrypoints.Survey query(Entrypoints entrypoints) {
-var answer = new IpEchoClient.Outcome.Answered(ENTRYPOINT, new EchoAnswer(IpAddress.of(TVU), OptionalInt.of(ScriptedChain.SHRED_VERSION)));
-return new Entrypoints.Survey(List.of(ENTRYPOINT), has(FaultSchedule.Kind.PARTITION) ? List.of() : List.of(answer), List.of());
-}
+  @Override
+  public long currentTimeMillis() {
+    return 1_800_000_000_000L + nanoTime() / 1_000_000;
+  }
 
-@Override public RpcClient rpcClient(RpcClients configured, boolean hasPriority) {
-return RpcClient.inProcess(RpcUrl.parse("localhost"), (method, parameters) -> {
-if (has(FaultSchedule.Kind.RPC_OUTAGE) || has(FaultSchedule.Kind.PARTITION)) { throw new RpcException("connection refused", RpcException.NO_ANSWER); }
-return chain.call(method, parameters, slot());
-});
-}
+  @Override
+  public RandomGenerator random() {
+    return random.split();
+  }
 
-@Override public void close() throws IOException { gossip.forEach(GossipService::close); store.close(); }
+  @Override
+  public PacketEngine tvuEngine(Selection selection) {
+    return network.engine(ENGINE);
+  }
+
+  @Override
+  public PacketEngine engine(String role, EngineOptions options) {
+    return network.engine(ENGINE);
+  }
+
+  @Override
+  public void background(Runnable task) {
+    task.run();
+  }
+
+  @Override
+  public void sleep(Duration duration) {
+    for (long left = duration.toNanos(); left > 0; left -= STEP_NS) {
+      step();
+    }
+  }
+
+  @Override
+  public Entrypoints.Survey query(Entrypoints entrypoints) {
+    var answer =
+        new IpEchoClient.Outcome.Answered(
+            ENTRYPOINT,
+            new EchoAnswer(IpAddress.of(TVU), OptionalInt.of(ScriptedChain.SHRED_VERSION)));
+    return new Entrypoints.Survey(
+        List.of(ENTRYPOINT),
+        has(FaultSchedule.Kind.PARTITION) ? List.of() : List.of(answer),
+        List.of());
+  }
+
+  @Override
+  public RpcClient rpcClient(RpcClients configured, boolean hasPriority) {
+    return RpcClient.inProcess(
+        RpcUrl.parse("localhost"),
+        (method, parameters) -> {
+          if (has(FaultSchedule.Kind.RPC_OUTAGE) || has(FaultSchedule.Kind.PARTITION)) {
+            throw new RpcException("connection refused", RpcException.NO_ANSWER);
+          }
+          return chain.call(method, parameters, slot());
+        });
+  }
+
+  @Override
+  public void close() throws IOException {
+    gossip.forEach(GossipService::close);
+    store.close();
+  }
 }

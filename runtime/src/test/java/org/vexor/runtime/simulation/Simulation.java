@@ -1,151 +1,230 @@
 package org.vexor.runtime.simulation;
 
-import java.util.ArrayDeque;
-import org.vexor.runtime.VexorNode;
-import java.util.Set;
-import java.util.Map;
-import org.vexor.turbine.store.FinalityLog;
-import java.util.ArrayList;
-import java.util.Optional;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.IOException;
 import java.nio.file.Files;
-import org.vexor.runtime.FinalizedTransactions;
-import org.vexor.runtime.finality.FinalBlock;
-import org.vexor.turbine.block.BlockSummary;
-import java.util.concurrent.CompletionException;
-import java.util.HashSet;
-import org.vexor.turbine.block.SlotProgress;
-import org.vexor.runtime.finality.ChainLimits;
-import org.vexor.runtime.NodeListener;
-import java.util.List;
-import java.util.SplittableRandom;
-import java.util.stream.Stream;
-import org.vexor.solana.crypto.Keypair;
-import org.vexor.solana.certificate.BlockRef;
-import org.vexor.turbine.store.ChainEntry;
-import java.time.Duration;
-import org.vexor.turbine.store.StoreContent;
-import java.util.concurrent.ConcurrentHashMap;
 import java.nio.file.Path;
-import org.vexor.solana.Signature;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.vexor.runtime.FinalizedTransactions;
 import org.vexor.runtime.NodeConfig;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-/// One seed: a [VexorNode] follows a [SimulatedCluster] through its faults, and the invariants are checked.
+import org.vexor.runtime.NodeListener;
+import org.vexor.runtime.VexorNode;
+import org.vexor.runtime.finality.ChainLimits;
+import org.vexor.runtime.finality.FinalBlock;
+import org.vexor.solana.Signature;
+import org.vexor.solana.certificate.BlockRef;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.turbine.block.BlockSummary;
+import org.vexor.turbine.block.SlotProgress;
+import org.vexor.turbine.store.ChainEntry;
+import org.vexor.turbine.store.FinalityLog;
+import org.vexor.turbine.store.StoreContent;
+
+/// One seed: a [VexorNode] follows a [SimulatedCluster] through its faults, and the invariants are
+/// checked.
 final class Simulation implements NodeListener {
-private static final Map<Integer, ScriptedChain> CHAINS = new ConcurrentHashMap<>();
-private static final Keypair IDENTITY = ScriptedChain.key(9);
-private static final ChainLimits LIMITS = new ChainLimits(true, 1_000, Duration.ofSeconds(7));
+  private static final Map<Integer, ScriptedChain> CHAINS = new ConcurrentHashMap<>();
+  private static final Keypair IDENTITY = ScriptedChain.key(9);
+  private static final ChainLimits LIMITS = new ChainLimits(true, 1_000, Duration.ofSeconds(7));
 
-private final ScriptedChain chain;
-private final FaultSchedule faults;
-private final SimulatedCluster cluster;
-private final Path directory;
-private final List<String> trace = new ArrayList<>();
-private final Set<BlockRef> complete = new HashSet<>();
-private final ArrayDeque<Signature> expected = new ArrayDeque<>();
-private int lives;
-private boolean isKilled;
-private boolean isResuming;
-private long nextSlot = ScriptedChain.FIRST;
-private long deliveredNs;
+  private final ScriptedChain chain;
+  private final FaultSchedule faults;
+  private final SimulatedCluster cluster;
+  private final Path directory;
+  private final List<String> trace = new ArrayList<>();
+  private final Set<BlockRef> complete = new HashSet<>();
+  private final ArrayDeque<Signature> expected = new ArrayDeque<>();
+  private int lives;
+  private boolean isKilled;
+  private boolean isResuming;
+  private long nextSlot = ScriptedChain.FIRST;
+  private long deliveredNs;
 
-private Simulation(long seed, Path directory) throws IOException {
-var random = new SplittableRandom(seed);
-this.directory = directory;
-chain = CHAINS.computeIfAbsent((int) (seed % 8), ScriptedChain::new);
-faults = FaultSchedule.draw(random);
-cluster = new SimulatedCluster(chain, faults, random, directory.resolve("cluster"));
-}
+  private Simulation(long seed, Path directory) throws IOException {
+    var random = new SplittableRandom(seed);
+    this.directory = directory;
+    chain = CHAINS.computeIfAbsent((int) (seed % 8), ScriptedChain::new);
+    faults = FaultSchedule.draw(random);
+    cluster = new SimulatedCluster(chain, faults, random, directory.resolve("cluster"));
+  }
 
-/// Returns everything that the node reported, with its time.
-static List<String> run(long seed, Path directory) throws Exception {
-var simulation = new Simulation(seed, directory);
-try (var _ = simulation.cluster) {
-simulation.follow();
-return simulation.trace;
-} catch (AssertionError | CompletionException e) {
-System.err.println(String.join("\n", simulation.trace));
-throw new AssertionError("seed %d, slot %d: %s; %s".formatted(seed, simulation.cluster.slot(), e.getMessage(), simulation.faults), e);
-}}
+  /// Returns everything that the node reported, with its time.
+  static List<String> run(long seed, Path directory) throws Exception {
+    var simulation = new Simulation(seed, directory);
+    try (var _ = simulation.cluster) {
+      simulation.follow();
+      return simulation.trace;
+    } catch (AssertionError | CompletionException e) {
+      System.err.println(String.join("\n", simulation.trace));
+      throw new AssertionError(
+          "seed %d, slot %d: %s; %s"
+              .formatted(seed, simulation.cluster.slot(), e.getMessage(), simulation.faults),
+          e);
+    }
+  }
 
-private Path ledger(int life) { return directory.resolve("ledger-" + life); }
+  private Path ledger(int life) {
+    return directory.resolve("ledger-" + life);
+  }
 
-private void follow() throws Exception {
-for (; ; lives++) {
-while (faults.has(FaultSchedule.Kind.CRASH, cluster.slot())) { cluster.step(); }
-try (VexorNode node = start()) {
-while (cluster.slot() <= ScriptedChain.LAST && !faults.has(FaultSchedule.Kind.CRASH, cluster.slot())) { step(node); }
-if (cluster.slot() > ScriptedChain.LAST) { checkCaughtUp(node); return; }
-kill();
-}}}
+  private void follow() throws Exception {
+    for (; ; lives++) {
+      while (faults.has(FaultSchedule.Kind.CRASH, cluster.slot())) {
+        cluster.step();
+      }
+      try (VexorNode node = start()) {
+        while (cluster.slot() <= ScriptedChain.LAST
+            && !faults.has(FaultSchedule.Kind.CRASH, cluster.slot())) {
+          step(node);
+        }
+        if (cluster.slot() > ScriptedChain.LAST) {
+          checkCaughtUp(node);
+          return;
+        }
+        kill();
+      }
+    }
+  }
 
-private VexorNode start() throws Exception {
-isKilled = false;
-isResuming = lives > 0;
-expected.clear();
-return VexorNode.startEmbedded(NodeConfig.builder().environment(cluster).identity(IDENTITY).entrypoint(SimulatedCluster.ENTRYPOINT.toString()).rpc("localhost").tvuBind(SimulatedCluster.TVU.toString()).ledger(ledger(lives)).repair(LIMITS).listener(this)
-.service(new FinalizedTransactions((transaction, _) -> assertEquals(expected.poll(), Signature.of(transaction.bytes(), transaction.signatureOffset(0))), _ -> {}))
-.log((level, message) -> { assertNotEquals(System.Logger.Level.ERROR, level, message); note(message); }).build());
-}
+  private VexorNode start() throws Exception {
+    isKilled = false;
+    isResuming = lives > 0;
+    expected.clear();
+    return VexorNode.startEmbedded(
+        NodeConfig.builder()
+            .environment(cluster)
+            .identity(IDENTITY)
+            .entrypoint(SimulatedCluster.ENTRYPOINT.toString())
+            .rpc("localhost")
+            .tvuBind(SimulatedCluster.TVU.toString())
+            .ledger(ledger(lives))
+            .repair(LIMITS)
+            .listener(this)
+            .service(
+                new FinalizedTransactions(
+                    (transaction, _) ->
+                        assertEquals(
+                            expected.poll(),
+                            Signature.of(transaction.bytes(), transaction.signatureOffset(0))),
+                    _ -> {}))
+            .log(
+                (level, message) -> {
+                  assertNotEquals(System.Logger.Level.ERROR, level, message);
+                  note(message);
+                })
+            .build());
+  }
 
-/// The next life sees only what is on disk now.
-private void kill() throws IOException {
-isKilled = true;
-Path next = Files.createDirectory(ledger(lives + 1));
-try (Stream<Path> files = Files.list(ledger(lives))) { for (Path file : files.toList()) { Files.copy(file, next.resolve(file.getFileName())); } }
-}
+  /// The next life sees only what is on disk now.
+  private void kill() throws IOException {
+    isKilled = true;
+    Path next = Files.createDirectory(ledger(lives + 1));
+    try (Stream<Path> files = Files.list(ledger(lives))) {
+      for (Path file : files.toList()) {
+        Files.copy(file, next.resolve(file.getFileName()));
+      }
+    }
+  }
 
-private void step(VexorNode node) {
-cluster.step();
-for (int cycles = 0; node.doWork() > 0; cycles++) { assertTrue(cycles < 1_000, "the node never becomes idle"); }
-if (node.obstacle().isEmpty()) {
-assertTrue(cluster.nanoTime() - deliveredNs < 7_000_000_000L && cluster.slot() - nextSlot < 48, "ready while behind");
-}}
+  private void step(VexorNode node) {
+    cluster.step();
+    for (int cycles = 0; node.doWork() > 0; cycles++) {
+      assertTrue(cycles < 1_000, "the node never becomes idle");
+    }
+    if (node.obstacle().isEmpty()) {
+      assertTrue(
+          cluster.nanoTime() - deliveredNs < 7_000_000_000L && cluster.slot() - nextSlot < 48,
+          "ready while behind");
+    }
+  }
 
-private void checkCaughtUp(VexorNode node) throws IOException {
-node.termination().getNow(null);
-assertEquals(ScriptedChain.LAST, nextSlot, "did not catch up");
-assertEquals(Optional.empty(), node.obstacle());
-assertEquals(List.of(), List.copyOf(expected), "transactions not delivered");
-assertEquals(List.of(), node.context().receiver().progress().slots().stream().filter(slot -> slot.state() == SlotProgress.State.FILLING && slot.slot() <= ScriptedChain.LAST).toList(), "slots still held in memory");
-FinalityLog stored = StoreContent.open(ledger(lives)).finality();
-for (ScriptedChain.Block block : chain.blocks.headMap(ScriptedChain.LAST).values()) {
-ChainEntry entry = stored.from(block.ref().slot()).orElseThrow();
-if (entry instanceof ChainEntry.Gap gap) { checkUnavoidable(gap); } else { assertEquals(new ChainEntry.Block(block.ref(), block.parentSlot()), entry); }
-}
-note("requests " + cluster.requests());
-}
+  private void checkCaughtUp(VexorNode node) throws IOException {
+    node.termination().getNow(null);
+    assertEquals(ScriptedChain.LAST, nextSlot, "did not catch up");
+    assertEquals(Optional.empty(), node.obstacle());
+    assertEquals(List.of(), List.copyOf(expected), "transactions not delivered");
+    assertEquals(
+        List.of(),
+        node.context().receiver().progress().slots().stream()
+            .filter(
+                slot ->
+                    slot.state() == SlotProgress.State.FILLING && slot.slot() <= ScriptedChain.LAST)
+            .toList(),
+        "slots still held in memory");
+    FinalityLog stored = StoreContent.open(ledger(lives)).finality();
+    for (ScriptedChain.Block block : chain.blocks.headMap(ScriptedChain.LAST).values()) {
+      ChainEntry entry = stored.from(block.ref().slot()).orElseThrow();
+      if (entry instanceof ChainEntry.Gap gap) {
+        checkUnavoidable(gap);
+      } else {
+        assertEquals(new ChainEntry.Block(block.ref(), block.parentSlot()), entry);
+      }
+    }
+    note("requests " + cluster.requests());
+  }
 
-/// A gap may hold only withheld blocks, and those just before whose certificates they carried.
-private void checkUnavoidable(ChainEntry.Gap gap) {
-for (long slot : chain.blocks.subMap(gap.firstSlot(), gap.lastSlot() + 1).keySet()) {
-assertTrue(chain.blocks.tailMap(slot).keySet().stream().limit(3).anyMatch(later -> faults.has(FaultSchedule.Kind.WITHHELD, later)), () -> "avoidable " + gap);
-}}
+  /// A gap may hold only withheld blocks, and those just before whose certificates they carried.
+  private void checkUnavoidable(ChainEntry.Gap gap) {
+    for (long slot : chain.blocks.subMap(gap.firstSlot(), gap.lastSlot() + 1).keySet()) {
+      assertTrue(
+          chain.blocks.tailMap(slot).keySet().stream()
+              .limit(3)
+              .anyMatch(later -> faults.has(FaultSchedule.Kind.WITHHELD, later)),
+          () -> "avoidable " + gap);
+    }
+  }
 
-private void advance(ChainEntry entry) {
-note(entry.toString());
-if (!isResuming || entry.firstSlot() > nextSlot) { // a crash may repeat the last entries
-assertEquals(nextSlot, entry.firstSlot(), "out of order");
-}
-isResuming = false;
-nextSlot = entry.lastSlot() + 1;
-deliveredNs = cluster.nanoTime();
-}
+  private void advance(ChainEntry entry) {
+    note(entry.toString());
+    if (!isResuming || entry.firstSlot() > nextSlot) { // a crash may repeat the last entries
+      assertEquals(nextSlot, entry.firstSlot(), "out of order");
+    }
+    isResuming = false;
+    nextSlot = entry.lastSlot() + 1;
+    deliveredNs = cluster.nanoTime();
+  }
 
-private void note(String event) { trace.add(cluster.nanoTime() / 1_000_000 + " ms " + event); }
+  private void note(String event) {
+    trace.add(cluster.nanoTime() / 1_000_000 + " ms " + event);
+  }
 
-@Override public void finished(BlockSummary block) { note("complete " + block.slot()); complete.add(new BlockRef(block.slot(), block.blockId().orElseThrow())); }
+  @Override
+  public void finished(BlockSummary block) {
+    note("complete " + block.slot());
+    complete.add(new BlockRef(block.slot(), block.blockId().orElseThrow()));
+  }
 
-@Override public void finalized(FinalBlock block) {
-if (isKilled) { return; }
-ScriptedChain.Block truth = chain.blocks.get(block.block().slot());
-assertEquals(truth.ref(), block.block());
-assertTrue(complete.contains(truth.ref()), "finalized before its contents");
-expected.add(truth.transaction());
-advance(new ChainEntry.Block(block.block(), block.parentSlot()));
-}
+  @Override
+  public void finalized(FinalBlock block) {
+    if (isKilled) {
+      return;
+    }
+    ScriptedChain.Block truth = chain.blocks.get(block.block().slot());
+    assertEquals(truth.ref(), block.block());
+    assertTrue(complete.contains(truth.ref()), "finalized before its contents");
+    expected.add(truth.transaction());
+    advance(new ChainEntry.Block(block.block(), block.parentSlot()));
+  }
 
-@Override public void gap(ChainEntry.Gap gap) { if (!isKilled) { checkUnavoidable(gap); advance(gap); } }
+  @Override
+  public void gap(ChainEntry.Gap gap) {
+    if (!isKilled) {
+      checkUnavoidable(gap);
+      advance(gap);
+    }
+  }
 }

@@ -1,21 +1,30 @@
 package org.vexor.runtime.simulation;
 
-import java.util.stream.LongStream;
-import java.nio.file.Path;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Path;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
 /// Deterministic simulation of a node. `-Dvexor.seeds=FIRST-LAST` selects other seeds.
 final class SimulationTest {
-static LongStream seeds() {
-String[] range = System.getProperty("vexor.seeds", "1-12").split("-", -1);
-return LongStream.rangeClosed(Long.parseLong(range[0]), Long.parseLong(range[range.length - 1]));
-}
+  static LongStream seeds() {
+    String[] range = System.getProperty("vexor.seeds", "1-12").split("-", -1);
+    return LongStream.rangeClosed(
+        Long.parseLong(range[0]), Long.parseLong(range[range.length - 1]));
+  }
 
-@ParameterizedTest(name = "seed {0}") @MethodSource("seeds")
-void theNodeDeliversTheChainOrNamesItsGaps(long seed, @TempDir Path directory) throws Exception { Simulation.run(seed, directory); }
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void theNodeDeliversTheChainOrNamesItsGaps(long seed, @TempDir Path directory) throws Exception {
+    Simulation.run(seed, directory);
+  }
 
-@Test void aSeedReplaysExactly(@TempDir Path one, @TempDir Path other) throws Exception { assertEquals(Simulation.run(3, one), Simulation.run(3, other)); }
+  @Test
+  void aSeedReplaysExactly(@TempDir Path one, @TempDir Path other) throws Exception {
+    assertEquals(Simulation.run(3, one), Simulation.run(3, other));
+  }
 }

@@ -1,47 +1,70 @@
 package org.vexor.turbine.repair;
 
-import org.vexor.packet.Endpoint;
-import java.util.stream.IntStream;
-import java.util.Random;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import java.nio.ByteBuffer;
-import org.vexor.solana.Pubkey;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.vexor.packet.Endpoint;
+import org.vexor.solana.Pubkey;
+
 final class WarmPeersTest {
-private static final long MS = 1_000_000;
-private final WarmPeers peers = new WarmPeers(new Random(1));
+  private static final long MS = 1_000_000;
+  private final WarmPeers peers = new WarmPeers(new Random(1));
 
-/// Of mainnet's 3,000 repair peers, 680 have stake.
-private final List<RepairPeer> known = IntStream.range(0, 3_000).mapToObj(i -> new RepairPeer(Pubkey.of(ByteBuffer.allocate(32).putInt(i).array()), Endpoint.loopback(1 + i), i < 680 ? 1L << 48 : 0)).toList();
+  /// Of mainnet's 3,000 repair peers, 680 have stake.
+  private final List<RepairPeer> known =
+      IntStream.range(0, 3_000)
+          .mapToObj(
+              i ->
+                  new RepairPeer(
+                      Pubkey.of(ByteBuffer.allocate(32).putInt(i).array()),
+                      Endpoint.loopback(1 + i),
+                      i < 680 ? 1L << 48 : 0))
+          .toList();
 
-@Test void silentPeersAreReplacedByStakedOnesThatRespond() {
-for (long now = 0; now < 28_000 * MS; now += 1_000 * MS) {
-peers.refresh(known, now);
-for (WarmPeer peer : peers.all()) { if (peer.claimGreeting(now) && peer.contact().repair().port() % 3 != 0) { peer.responded(now, now + MS); } }
-}
-assertEquals(WarmPeers.SIZE, peers.all().size());
-assertTrue(peers.responsive() >= WarmPeers.SIZE - 1);
-assertTrue(peers.all().stream().allMatch(peer -> peer.contact().stake() > 0));
-}
+  @Test
+  void silentPeersAreReplacedByStakedOnesThatRespond() {
+    for (long now = 0; now < 28_000 * MS; now += 1_000 * MS) {
+      peers.refresh(known, now);
+      for (WarmPeer peer : peers.all()) {
+        if (peer.claimGreeting(now) && peer.contact().repair().port() % 3 != 0) {
+          peer.responded(now, now + MS);
+        }
+      }
+    }
+    assertEquals(WarmPeers.SIZE, peers.all().size());
+    assertTrue(peers.responsive() >= WarmPeers.SIZE - 1);
+    assertTrue(peers.all().stream().allMatch(peer -> peer.contact().stake() > 0));
+  }
 
-@Test void theFastestPeerIsPreferredExceptForARetry() {
-peers.refresh(known.subList(0, 2), 0);
-WarmPeer fast = peers.all().getLast();
-fast.responded(0, 10 * MS);
-peers.all().getFirst().responded(0, 200 * MS);
-assertSame(fast, peers.select(null, false, 0));
-assertSame(peers.all().getFirst(), peers.select(fast, false, 0));
-}
+  @Test
+  void theFastestPeerIsPreferredExceptForARetry() {
+    peers.refresh(known.subList(0, 2), 0);
+    WarmPeer fast = peers.all().getLast();
+    fast.responded(0, 10 * MS);
+    peers.all().getFirst().responded(0, 200 * MS);
+    assertSame(fast, peers.select(null, false, 0));
+    assertSame(peers.all().getFirst(), peers.select(fast, false, 0));
+  }
 
-@Test void aPeerIsSentNoMoreThanALeaderServes() {
-peers.refresh(known.subList(0, 1), 0);
-peers.all().getFirst().responded(0, MS);
-int sent = 0;
-for (long now = 0; now < 1_000 * MS; now += MS) {
-for (WarmPeer peer = peers.select(null, false, now); peer != null; peer = peers.select(null, false, now)) { peer.sent(now); sent++; }
+  @Test
+  void aPeerIsSentNoMoreThanALeaderServes() {
+    peers.refresh(known.subList(0, 1), 0);
+    peers.all().getFirst().responded(0, MS);
+    int sent = 0;
+    for (long now = 0; now < 1_000 * MS; now += MS) {
+      for (WarmPeer peer = peers.select(null, false, now);
+          peer != null;
+          peer = peers.select(null, false, now)) {
+        peer.sent(now);
+        sent++;
+      }
+    }
+    assertTrue(sent >= WarmPeer.REQUESTS_PER_SECOND && sent < 970, sent + " requests");
+  }
 }
-assertTrue(sent >= WarmPeer.REQUESTS_PER_SECOND && sent < 970, sent + " requests");
-}}
