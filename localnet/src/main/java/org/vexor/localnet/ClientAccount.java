@@ -8,7 +8,7 @@ import org.vexor.tpu.history.TransactionHistory;
 /// What became of the transactions that were sent by QUIC.
 ///
 /// @param sent taken for sending
-/// @param landed seen in a block of the first node
+/// @param landed in a block on the first node's chain, not counting skipped blocks
 /// @param expired too old, in no block
 /// @param ended given up for another reason
 /// @param open not over at the end of the run
@@ -19,7 +19,7 @@ public record ClientAccount(
   static ClientAccount of(TransactionHistory history) {
     HistoryCounts counts = history.counts();
     long sent = counts.of(Step.ACCEPTED);
-    long landed = counts.of(Step.SEEN);
+    long landed = counts.of(Step.SEEN) - counts.of(Step.DROPPED);
     long expired = counts.of(Step.EXPIRED);
     long ended = counts.of(Step.ENDED) + counts.of(Step.REFUSED);
     long p50 = history.leaders().stream().mapToLong(LeaderStatistics::landP50Ns).max().orElse(0);

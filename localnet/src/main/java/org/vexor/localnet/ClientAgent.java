@@ -49,6 +49,8 @@ final class ClientAgent implements Agent {
   private final LeaderPaths paths;
   private final QuicSender sender;
   private final TpuClient client;
+  private final UnfinalizedBlocks unfinalized;
+  private final boolean canFork;
   private long startNs;
   private long nextTendNs;
   private boolean isStarted;
@@ -100,6 +102,10 @@ final class ClientAgent implements Agent {
             new SplittableRandom(options.seed()),
             CacheObserver.NONE);
     client = new TpuClient(sender, tracker, history, clockNs);
+    canFork = options.rules().consensus() == Consensus.ALPENGLOW;
+    unfinalized =
+        new UnfinalizedBlocks(
+            client::settled, signature -> client.dropped(signature, "its block was skipped"));
   }
 
   private static Optional<LeaderContact> contact(int to, Pubkey identity, Discovery discovery) {
@@ -117,13 +123,15 @@ final class ClientAgent implements Agent {
   }
 
   /// The first node has a block. Any thread.
-  void seen(SeenBlock block) {
+  synchronized void seen(SeenBlock block) {
+    unfinalized.add(block);
     long nowNs = clockNs.getAsLong();
     clock.observe(SlotSource.SHREDS, block.slot() + 1, nowNs);
     for (Signature signature : block.transactions()) {
-      client.seen(
+      client.included(
           signature, new Sighting(block.slot(), Sighting.Via.TURBINE, nowNs, Optional.empty()));
     }
+    unfinalized.finalizeThrough(canFork ? view.rootedSlot() : block.slot());
   }
 
   /// Sends a transaction. Any thread.
@@ -161,7 +169,7 @@ final class ClientAgent implements Agent {
   private int sendDue(long nowNs) {
     long due = Math.min(MOST_AT_ONCE, (long) ((nowNs - startNs) * perNs) - transfers.made());
     for (long i = 0; i < due; i++) {
-      Transaction transfer = transfers.next(view.blocks().latest().blockhash());
+      Transaction transfer = transfers.next(view.blocks().at(view.confirmedSlot()).blockhash());
       submit(transfer.signatures().getFirst(), transfer.toByteArray());
     }
     return (int) Math.max(0, due);
@@ -177,8 +185,9 @@ final class ClientAgent implements Agent {
     return client.pending();
   }
 
-  /// Sums up. Any thread.
-  ClientAccount account() {
+  /// The totals at the end of the run. Only transactions on the finalized chain have landed.
+  synchronized ClientAccount account() {
+    unfinalized.dropAfter(view.rootedSlot());
     return ClientAccount.of(history);
   }
 

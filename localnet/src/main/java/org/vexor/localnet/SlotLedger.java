@@ -130,6 +130,7 @@ final class SlotLedger {
       for (long between = record.parent() + 1; between < slot; between++) {
         if (passed.add(between)) {
           record(between).passOver();
+          Optional.ofNullable(incomplete.remove(between)).ifPresent(this::report);
         }
       }
       slot = record.parent();
@@ -154,9 +155,7 @@ final class SlotLedger {
           passedOver.why(slot.slot(), slot.isMade()));
       return;
     }
-    made++;
-    transactions += slot.transactions();
-    votes += slot.votes();
+
     SlotReport report = slot.report();
     if (report.isGood()) {
       settle(slot, report);
@@ -168,6 +167,9 @@ final class SlotLedger {
   }
 
   private void settle(SlotRecord slot, SlotReport report) {
+    made++;
+    transactions += slot.transactions();
+    votes += slot.votes();
     recovered += report.recovered();
     for (int node = 0; node < nodes; node++) {
       if (slot.hasOn(node)) {
@@ -212,11 +214,9 @@ final class SlotLedger {
     }
     List<SlotReport> bad = new ArrayList<>();
     for (SlotRecord slot : incomplete.values()) {
-      if (slot.isPassedOver() || isOpenAtTheEnd(slot)) {
-        made--;
-        skipped++;
-        transactions -= slot.transactions();
-        votes -= slot.votes();
+      if (isOpenAtTheEnd(slot)) {
+        slot.passOver();
+        report(slot);
         continue;
       }
       SlotReport report = slot.report();

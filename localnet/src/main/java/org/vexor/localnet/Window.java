@@ -1,7 +1,6 @@
 package org.vexor.localnet;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.vexor.localnet.votes.Pace;
@@ -37,7 +36,6 @@ final class Window {
   private long firstSentNs;
   private long audience;
   private long lastPieceNs;
-  private Optional<BlockBuilder.Finished> underway = Optional.empty();
 
   /// What all windows of a run share.
   ///
@@ -56,12 +54,9 @@ final class Window {
   /// Is told of blocks.
   interface Hearer {
     /// A block is made; its last shreds are about to leave.
-    void made(int leader, BlockBuilder.Finished block, Tip parent);
-
-    /// All its shreds have left.
     ///
     /// @param audience bits of the nodes that its leader could reach all the while
-    void sent(int leader, BlockBuilder.Finished block, Tip parent, long firstSentNs, long audience);
+    void made(int leader, BlockBuilder.Finished block, Tip parent, long firstSentNs, long audience);
   }
 
   /// @param parent what the first block builds on
@@ -80,10 +75,6 @@ final class Window {
     return leader;
   }
 
-  long firstSlot() {
-    return firstSlot;
-  }
-
   /// The slot that is being made, or comes next.
   long slot() {
     return slot;
@@ -95,14 +86,12 @@ final class Window {
 
   /// Lets the block that is being made be the last.
   void finish() {
-    lastSlot = isMaking || underway.isPresent() ? slot : slot - 1;
+    lastSlot = isMaking ? slot : slot - 1;
   }
 
   /// Goes on as far as time allows.
   int doWork(long nowNs) {
-    if (underway.isPresent()) {
-      return next(underway.get());
-    }
+
     if (!isMaking) {
       return begin(nowNs);
     }
@@ -147,19 +136,9 @@ final class Window {
     BlockBuilder.Finished block =
         with.builder()
             .end(with.verdicts().get(leader).footer(slot, bankHash, timeNs, AGENT), this::send);
-    underway = Optional.of(block);
-    with.hearer().made(leader, block, parent);
-  }
-
-  private int next(BlockBuilder.Finished block) {
-    if (!with.routes().isSent()) {
-      return 0;
-    }
-    with.hearer().sent(leader, block, parent, firstSentNs, audience);
-    underway = Optional.empty();
+    with.hearer().made(leader, block, parent, firstSentNs, audience);
     parent = block.tip();
     slot++;
-    return 1;
   }
 
   private long slotStartNs() {

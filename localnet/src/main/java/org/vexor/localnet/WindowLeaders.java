@@ -37,6 +37,7 @@ final class WindowLeaders implements Leaders, Window.Hearer {
   private final List<Ready> waiting = new ArrayList<>();
   private final Map<BlockRef, Tip> tips = new ConcurrentHashMap<>();
   private Optional<Window> window = Optional.empty();
+  private long newestWindow;
   private boolean isStarted;
   private long startNs;
   private volatile long slotNow = 1;
@@ -128,22 +129,24 @@ final class WindowLeaders implements Leaders, Window.Hearer {
     return work;
   }
 
-  /// The latest window that can begin, unless a later one goes on already.
+  /// The newest window that can begin. Votor reports a window once for each certified parent, even
+  /// after it has ended; leading it again would be equivocation.
   private Optional<Window> nextWindow(long nowNs) {
     for (Ready next = ready.poll(); next != null; next = ready.poll()) {
       if (next.slot() <= options.slots() && cluster.leaderOf(next.slot()) == next.node()) {
         waiting.add(next);
       }
     }
-    Optional<Window> found = window;
+    Optional<Window> found = Optional.empty();
     for (Ready next : List.copyOf(waiting)) {
-      if (found.isPresent() && next.slot() <= found.get().firstSlot()) {
+      if (next.slot() <= newestWindow) {
         waiting.remove(next);
         continue;
       }
       Tip parent = tips.get(next.parent());
       if (parent != null && parent.isHeldBy(next.node()) && !troubles.isGone(next.node())) {
         waiting.remove(next);
+        newestWindow = next.slot();
         long end = next.slot() - next.slot() % Epochs.LEADER_WINDOW_SLOTS;
         long lastSlot = Math.min(options.slots(), end + Epochs.LEADER_WINDOW_SLOTS - 1);
         found =
@@ -151,19 +154,16 @@ final class WindowLeaders implements Leaders, Window.Hearer {
                 new Window(surroundings, next.node(), next.slot(), lastSlot, parent, nowNs));
       }
     }
-    return found.equals(window) ? Optional.empty() : found;
+    return found;
   }
 
   @Override
-  public void made(int leader, BlockBuilder.Finished block, Tip parent) {
+  public void made(
+      int leader, BlockBuilder.Finished block, Tip parent, long firstSentNs, long audience) {
     tips.put(block.tip().block(), block.tip());
     tips.keySet().removeIf(old -> old.slot() < block.tip().block().slot() - REMEMBERED_SLOTS);
     electors.complete(leader, block.tip().block(), parent.block());
-  }
 
-  @Override
-  public void sent(
-      int leader, BlockBuilder.Finished block, Tip parent, long firstSentNs, long audience) {
     events.accept(
         new SlotEvent.Produced(
             block.tip().block().slot(),

@@ -17,7 +17,8 @@ import org.vexor.turbine.block.PohResult;
 /// Two nodes of which the first makes every block that there is.
 final class SlotLedgerTest {
   private final List<String> told = new ArrayList<>();
-  private final SlotLedger ledger = new SlotLedger(2, true, () -> 0, listener(), absence());
+  private long nowNs;
+  private final SlotLedger ledger = new SlotLedger(2, true, () -> nowNs, listener(), absence());
 
   private LocalnetListener listener() {
     return new LocalnetListener() {
@@ -95,6 +96,27 @@ final class SlotLedgerTest {
         0,
         0,
         Map.of());
+  }
+
+  private void overdue(long slot, int transactions) {
+    var block = new MadeBlock(64, 1, transactions, 0, Hash.ZERO, Hash.ZERO, Hash.ZERO);
+    ledger.accept(new SlotEvent.Produced(slot, 0, 0, 0, block, slot - 1, 0b11));
+    nowNs += 10_000_000_000L;
+    int _ = ledger.doWork();
+  }
+
+  @Test
+  void aBlockSkippedAfterItsReportIsReportedAgainAndNotCounted() {
+    made(1, 0);
+    overdue(2, 5);
+    overdue(2, 77); // a second block for the slot must not distort the totals
+    made(3, 1);
+    LocalnetSummary summary =
+        ledger.finish(new ShredAccount(0, 0, Map.of(), 0, 0, 0, 0, Map.of()), Optional.empty());
+    assertEquals(0, summary.transactionsSent());
+    assertEquals(List.of(0L, 0L), summary.transactionsFound());
+    assertEquals(1, summary.skipped());
+    assertEquals(List.of("1 made", "2 made", "2 passed over", "3 made"), told);
   }
 
   @Test

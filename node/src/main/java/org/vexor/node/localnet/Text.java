@@ -211,7 +211,7 @@ final class Text {
             plus(shreds.refused()),
             rest(shreds.unexplainedAtReceivers())));
     lines.add(String.format(Locale.ROOT, "  recovered   %d", summary.recovered()));
-    lines.add(summary.isGood() ? "all slots complete, accounts closed" : verdict(summary));
+    lines.add(verdict(summary));
     return lines;
   }
 
@@ -269,9 +269,16 @@ final class Text {
   }
 
   private static String verdict(LocalnetSummary summary) {
+    String skipped =
+        summary.skipped() == 0
+            ? "no slots skipped"
+            : summary.skipped() + " of " + (summary.slots() + summary.skipped()) + " slots skipped";
+    if (summary.isGood()) {
+      return summary.slots() + " blocks complete, " + skipped + ", shred counters reconcile";
+    }
     List<String> faults = new ArrayList<>();
     if (summary.slots() == 0) {
-      faults.add("no slot was made");
+      faults.add("no block was produced");
     }
     if (!summary.incomplete().isEmpty()) {
       faults.add(
@@ -281,8 +288,8 @@ final class Text {
                   .collect(Collectors.joining(", ")));
     }
     if (!summary.shreds().closes()) {
-      faults.add("the accounts of shreds do not close");
+      faults.add("shred counters do not reconcile");
     }
-    return "FAILED: " + String.join("; ", faults);
+    return "FAILED: " + String.join("; ", faults) + "; " + skipped;
   }
 }

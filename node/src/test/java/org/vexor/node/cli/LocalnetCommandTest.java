@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class LocalnetCommandTest {
@@ -24,15 +26,23 @@ final class LocalnetCommandTest {
     assertTrue(shreds.path("lost_by_injection").asLong() > 0, run.out());
     assertEquals("start", mapper.readTree(lines.getFirst()).path("event").asText());
     assertTrue(lines.stream().anyMatch(line -> line.contains("\"event\":\"discovered\"")));
-    long slots = lines.stream().filter(line -> line.contains("\"median_final_ms\"")).count();
-    assertEquals(summary.path("slots").asLong(), slots, run.out());
+    Set<Long> slots = new HashSet<>();
+    for (String line : lines) {
+      JsonNode event = mapper.readTree(line);
+      switch (event.path("event").asText()) {
+        case "slot" -> slots.add(event.path("slot").asLong());
+        case "skipped" -> slots.remove(event.path("slot").asLong());
+        default -> {}
+      }
+    }
+    assertEquals(summary.path("slots").asLong(), slots.size(), run.out());
   }
 
   @Test
   void linesSayWhatHappenedToEachSlot() {
     CliRun run = CliRun.of("localnet", "--seconds=2", "--slot-ms=500", "--nodes=2", "--tps=10");
     assertEquals(0, run.exitCode(), run.out() + run.err());
-    assertTrue(run.out().contains("all slots complete, accounts closed"), run.out());
+    assertTrue(run.out().contains("slots skipped, shred counters reconcile"), run.out());
     assertTrue(run.out().contains("gossip: each of 2 nodes knows the other 1 after"), run.out());
     assertTrue(run.out().contains("all found on every node"), run.out());
   }
