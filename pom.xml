@@ -18,6 +18,7 @@
   <!-- Order and arrows: docs/architecture.md, enforced by node/src/test/java/org/vexor/ArchitectureTest.java. -->
   <modules>
     <module>testkit</module>
+    <module>base</module>
     <module>linux</module>
     <module>packet</module>
     <module>netty</module>
@@ -103,6 +104,11 @@
       <dependency>
         <groupId>org.vexor</groupId>
         <artifactId>vexor-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.vexor</groupId>
+        <artifactId>vexor-base</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

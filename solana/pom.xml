@@ -18,6 +18,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>org.vexor</groupId>
+      <artifactId>vexor-base</artifactId>
+    </dependency>
+    <dependency>
       <groupId>software.amazon.cryptools</groupId>
       <artifactId>AmazonCorrettoCryptoProvider</artifactId>
       <classifier>${corretto.classifier}</classifier>

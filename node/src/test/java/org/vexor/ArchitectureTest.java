@@ -38,6 +38,7 @@ final class ArchitectureTest {
   /// Each floor and what it may see besides itself and the JDK's and third parties' packages.
   private static final Map<String, Set<String>> ARROWS =
       Map.ofEntries(
+          Map.entry("base", Set.of()),
           Map.entry("linux", Set.of()),
           Map.entry("packet", Set.of("linux")),
           Map.entry("netty", Set.of("linux", "packet")),
@@ -102,6 +103,7 @@ final class ArchitectureTest {
         (floor, seen) -> {
           List<String> forbidden =
               ARROWS.keySet().stream()
+                  .filter(other -> !other.equals("base"))
                   .filter(other -> !other.equals(floor) && !seen.contains(other))
                   .map(other -> "org.vexor." + other + "..")
                   .toList();

@@ -10,15 +10,20 @@ import java.util.function.Consumer;
 public final class AgentThread implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(AgentThread.class.getName());
   private static final int QUEUE = 16_384;
-  private static final long LONGEST_SLEEP_MS = 5;
+  private static final long VOTER_SLEEP_MS = 5;
+
+  /// A listener has no vote timers.
+  private static final long LISTENER_SLEEP_MS = 100;
 
   private final BlockingQueue<Consumer<VotorAgent>> tasks = new ArrayBlockingQueue<>(QUEUE);
   private final LongAdder shed = new LongAdder();
   private final VotorAgent agent;
+  private final long sleepMs;
   private final Thread thread;
   private volatile boolean closed;
 
-  private AgentThread(VotorAgent agent) {
+  private AgentThread(VotorAgent agent, long sleepMs) {
+    this.sleepMs = sleepMs;
     this.agent = agent;
     this.thread = Thread.ofPlatform().name("votor").daemon().unstarted(this::run);
   }
@@ -28,7 +33,10 @@ public final class AgentThread implements AutoCloseable {
   /// @param broadcast sends a datagram to all peers, once, and keeps it as it is
   public static AgentThread start(
       VotorSetup setup, Consumer<byte[]> broadcast, VotorListener listener) {
-    var thread = new AgentThread(new VotorAgent(setup, broadcast, listener, System.nanoTime()));
+    var thread =
+        new AgentThread(
+            new VotorAgent(setup, broadcast, listener, System.nanoTime()),
+            setup.voter().isPresent() ? VOTER_SLEEP_MS : LISTENER_SLEEP_MS);
     thread.thread.start();
     return thread;
   }
@@ -49,7 +57,7 @@ public final class AgentThread implements AutoCloseable {
     while (!closed) {
       attempt(consensus -> consensus.doWork(System.nanoTime()));
       try {
-        Consumer<VotorAgent> task = tasks.poll(LONGEST_SLEEP_MS, TimeUnit.MILLISECONDS);
+        Consumer<VotorAgent> task = tasks.poll(sleepMs, TimeUnit.MILLISECONDS);
         while (task != null) {
           attempt(task);
           task = tasks.poll();

@@ -1,10 +1,10 @@
 package org.vexor.gossip.node;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.vexor.base.BoundedMaps;
 import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.gossip.crds.SocketKey;
@@ -28,13 +28,7 @@ final class Contacts {
   private final CrdsTable table;
   private final PingCache pings;
   private final Outbox outbox;
-  private final Map<Peer, Waiting> waiting =
-      new LinkedHashMap<>() {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Peer, Waiting> eldest) {
-          return size() > MAXIMUM_WAITING;
-        }
-      };
+  private final Map<Peer, Waiting> waiting = BoundedMaps.fifo(MAXIMUM_WAITING);
 
   Contacts(Pubkey self, CrdsTable table, PingCache pings, Outbox outbox) {
     this.self = self;

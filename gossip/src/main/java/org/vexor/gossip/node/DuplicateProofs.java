@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.vexor.base.BoundedMaps;
 import org.vexor.gossip.crds.CrdsData;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.transaction.Octets;
@@ -15,13 +16,7 @@ final class DuplicateProofs {
   /// Two shreds in a proof fill three.
   private static final int MAXIMUM_PIECES = 4;
 
-  private final Map<Key, Map<Integer, Octets>> unfinished =
-      new LinkedHashMap<>() {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Key, Map<Integer, Octets>> eldest) {
-          return size() > MAXIMUM_UNFINISHED;
-        }
-      };
+  private final Map<Key, Map<Integer, Octets>> unfinished = BoundedMaps.fifo(MAXIMUM_UNFINISHED);
 
   /// Takes a piece; gives the proof that it was the last piece of.
   Optional<DuplicateProof> add(CrdsData.DuplicateShred piece) {

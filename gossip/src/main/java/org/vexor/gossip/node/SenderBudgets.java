@@ -1,60 +1,48 @@
 package org.vexor.gossip.node;
 
-import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.vexor.base.BoundedMaps;
+import org.vexor.base.TokenBucket;
 
 /// How much each of many may still ask for: a bucket of tokens for each, that fills with time. A
 /// bounded number of them; who was not heard of longest is forgotten, and starts full. One thread.
 final class SenderBudgets<K> {
-  private final double tokensPerMs;
+  private final double tokensPerSecond;
   private final double burst;
-  private final Map<K, Bucket> buckets;
+  private final Map<K, TokenBucket> buckets;
 
   SenderBudgets(double tokensPerSecond, double burst, int capacity) {
-    this.tokensPerMs = tokensPerSecond / 1000;
+    this.tokensPerSecond = tokensPerSecond;
     this.burst = burst;
-    this.buckets =
-        new LinkedHashMap<>(16, 0.75f, true) {
-          @Override
-          protected boolean removeEldestEntry(Map.Entry<K, Bucket> eldest) {
-            return size() > capacity;
-          }
-        };
+    this.buckets = BoundedMaps.lru(capacity);
   }
 
   /// Whether there is anything left, before it is known what a request costs.
   boolean hasAny(K sender, long nowMs) {
-    return bucket(sender, nowMs).tokens > 0;
+    return bucket(sender, nowMs).available(nanos(nowMs)) > 0;
   }
 
   /// Takes `cost`, if need be on credit.
   void charge(K sender, double cost, long nowMs) {
-    bucket(sender, nowMs).tokens -= cost;
+    bucket(sender, nowMs).take(cost, nanos(nowMs));
   }
 
   /// Tokens of a sender now.
   double left(K sender, long nowMs) {
-    return Math.max(0, bucket(sender, nowMs).tokens);
+    return Math.max(0, bucket(sender, nowMs).available(nanos(nowMs)));
   }
 
-  private Bucket bucket(K sender, long nowMs) {
-    Bucket bucket = buckets.get(sender);
+  private TokenBucket bucket(K sender, long nowMs) {
+    TokenBucket bucket = buckets.get(sender);
     if (bucket == null) {
-      bucket = new Bucket(burst, nowMs);
+      bucket = new TokenBucket(tokensPerSecond, burst, nanos(nowMs));
       buckets.put(sender, bucket);
     }
-    bucket.tokens = Math.min(burst, bucket.tokens + Math.max(0, nowMs - bucket.atMs) * tokensPerMs);
-    bucket.atMs = nowMs;
     return bucket;
   }
 
-  private static final class Bucket {
-    private double tokens;
-    private long atMs;
-
-    private Bucket(double tokens, long atMs) {
-      this.tokens = tokens;
-      this.atMs = atMs;
-    }
+  private static long nanos(long ms) {
+    return TimeUnit.MILLISECONDS.toNanos(ms);
   }
 }

@@ -1,8 +1,8 @@
 package org.vexor.gossip.ping;
 
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.vexor.base.BoundedMaps;
 import org.vexor.gossip.message.Pong;
 import org.vexor.solana.Hash;
 import org.vexor.solana.random.ChaCha;
@@ -28,8 +28,8 @@ public final class PingCache {
   /// @param capacity how many verified peers, and how many asked ones, are remembered
   /// @param random makes the tokens; whoever can foretell it can answer for others
   public PingCache(int capacity, ChaCha random) {
-    this.verified = new Bounded<>(capacity);
-    this.asked = new Bounded<>(capacity);
+    this.verified = BoundedMaps.fifo(capacity);
+    this.asked = BoundedMaps.fifo(capacity);
     this.random = random;
   }
 
@@ -97,18 +97,4 @@ public final class PingCache {
   }
 
   private record Asked(Hash expected, long sinceMs, long retryMs) {}
-
-  /// Forgets what was put in first.
-  private static final class Bounded<V> extends LinkedHashMap<Peer, V> {
-    private final int capacity;
-
-    private Bounded(int capacity) {
-      this.capacity = capacity;
-    }
-
-    @Override
-    protected boolean removeEldestEntry(Map.Entry<Peer, V> eldest) {
-      return size() > capacity;
-    }
-  }
 }

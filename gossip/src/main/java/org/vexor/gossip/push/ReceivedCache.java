@@ -2,9 +2,9 @@ package org.vexor.gossip.push;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.vexor.base.BoundedMaps;
 import org.vexor.gossip.table.Stakes;
 import org.vexor.solana.Pubkey;
 
@@ -23,13 +23,7 @@ public final class ReceivedCache {
   private static final double MINIMUM_STAKE = 0.15;
 
   private final Pubkey self;
-  private final Map<Pubkey, Deliveries> byOrigin =
-      new LinkedHashMap<>(16, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Pubkey, Deliveries> eldest) {
-          return size() > MAXIMUM_ORIGINS;
-        }
-      };
+  private final Map<Pubkey, Deliveries> byOrigin = BoundedMaps.lru(MAXIMUM_ORIGINS);
 
   public ReceivedCache(Pubkey self) {
     this.self = self;

@@ -1,8 +1,8 @@
 package org.vexor.gossip.verify;
 
-import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.BoundedMaps;
 import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.solana.Hash;
 
@@ -13,13 +13,7 @@ public final class VerifiedValues {
 
   /// @param capacity how many are remembered
   public VerifiedValues(int capacity) {
-    values =
-        new LinkedHashMap<>() {
-          @Override
-          protected boolean removeEldestEntry(Map.Entry<Hash, CrdsValue> eldest) {
-            return size() > capacity;
-          }
-        };
+    values = BoundedMaps.fifo(capacity);
   }
 
   @Nullable CrdsValue find(CrdsValue value) {

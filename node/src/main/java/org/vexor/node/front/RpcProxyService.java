@@ -11,6 +11,8 @@ import org.vexor.runtime.Service;
 import org.vexor.runtime.cluster.Membership;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.supervisor.NodeFailure;
+import org.vexor.solana.rpc.RpcException;
 
 /// Serves JSON-RPC from a running node: sends transactions to the leaders, and forwards what the
 /// node cannot answer.
@@ -64,6 +66,8 @@ public final class RpcProxyService implements Service {
                       nodes,
                       version,
                       node.log()::info)));
+    } catch (RpcException e) {
+      throw new NodeFailure("cannot start the RPC proxy: " + e.getMessage(), null); // transient
     } catch (IOException | IllegalStateException e) {
       throw new ConfigException(String.valueOf(e.getMessage()), e);
     }

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.ExponentialBackoff;
 import org.vexor.node.front.UpstreamSubscription.Topic;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.rpc.RpcUrl;
@@ -191,7 +192,7 @@ final class UpstreamFeed implements AutoCloseable {
               connect();
             }
           });
-      pauseMs = Math.min(LONGEST_PAUSE_MS, 2 * pauseMs);
+      pauseMs = ExponentialBackoff.next(pauseMs, LONGEST_PAUSE_MS);
     }
   }
 

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.vexor.base.FixedWindow;
 
 /// How often handshakes are begun, in fixed windows: a second for all, a minute for each address.
 /// Guarded by the lock of its [AdmissionControl].
@@ -16,54 +17,37 @@ final class ArrivalRates {
 
   private final ConnectionLimits limits;
   private final LongSupplier clockNs;
-  private final Map<ClientNetwork, Window> addresses = new HashMap<>();
-  private final Window all;
-
-  private static final class Window {
-    private long sinceNs;
-    private int count;
-
-    private Window(long nowNs) {
-      sinceNs = nowNs;
-    }
-
-    private int count(long nowNs, long lengthNs) {
-      if (nowNs - sinceNs >= lengthNs) {
-        sinceNs = nowNs;
-        count = 0;
-      }
-      return count;
-    }
-  }
+  private final Map<ClientNetwork, FixedWindow> addresses = new HashMap<>();
+  private final FixedWindow all;
 
   ArrivalRates(ConnectionLimits limits, LongSupplier clockNs) {
     this.limits = limits;
     this.clockNs = clockNs;
-    this.all = new Window(clockNs.getAsLong());
+    this.all = new FixedWindow(SECOND_NS, clockNs.getAsLong());
   }
 
   /// Whether one more may begin.
   boolean allow(ClientNetwork client) {
     long nowNs = clockNs.getAsLong();
-    if (all.count(nowNs, SECOND_NS) >= limits.newPerSecond()) {
+    if (all.used(nowNs) >= limits.newPerSecond()) {
       return false;
     }
     if (!perAddress()) {
       return true;
     }
-    Window own = addresses.get(client);
+    FixedWindow own = addresses.get(client);
     return own == null
         ? addresses.size() < ADDRESSES || forget(nowNs)
-        : own.count(nowNs, MINUTE_NS) < limits.newPerMinutePerAddress();
+        : own.used(nowNs) < limits.newPerMinutePerAddress();
   }
 
   /// One more has begun.
   void add(ClientNetwork client) {
     long nowNs = clockNs.getAsLong();
-    all.count = all.count(nowNs, SECOND_NS) + 1;
+    all.tryAdd(1, Long.MAX_VALUE, nowNs);
     if (perAddress()) {
-      Window own = addresses.computeIfAbsent(client, _ -> new Window(nowNs));
-      own.count = own.count(nowNs, MINUTE_NS) + 1;
+      FixedWindow own = addresses.computeIfAbsent(client, _ -> new FixedWindow(MINUTE_NS, nowNs));
+      own.tryAdd(1, Long.MAX_VALUE, nowNs);
     }
   }
 
@@ -72,6 +56,6 @@ final class ArrivalRates {
   }
 
   private boolean forget(long nowNs) {
-    return addresses.values().removeIf(window -> nowNs - window.sinceNs >= MINUTE_NS);
+    return addresses.values().removeIf(window -> window.remainingNs(nowNs) == 0);
   }
 }

@@ -2,14 +2,15 @@ package org.vexor.quic.cache;
 
 import java.time.Duration;
 import java.util.random.RandomGenerator;
+import org.vexor.base.ExponentialBackoff;
 
 /// The pause before trying again: doubles with each failure up to a limit, and lies at random in
 /// the upper half of that, so that clients that failed together do not come back together.
 public final class Backoff {
   /// Beyond this the limit has been reached whatever it is: 2^30 first pauses.
-  private static final int MOST_DOUBLINGS = 30;
 
   private final long firstNs;
+
   private final long longestNs;
   private final RandomGenerator random;
 
@@ -23,9 +24,7 @@ public final class Backoff {
 
   /// After so many failures in a row, at least one.
   public Duration pause(int failures) {
-    int doublings = Math.min(failures - 1, MOST_DOUBLINGS);
-    boolean over = firstNs > longestNs >> doublings;
-    long wholeNs = over ? longestNs : firstNs << doublings;
+    long wholeNs = ExponentialBackoff.delay(firstNs, longestNs, failures - 1);
     long halfNs = wholeNs / 2;
     return Duration.ofNanos(halfNs + random.nextLong(wholeNs - halfNs + 1));
   }

@@ -2,8 +2,8 @@ package org.vexor.quic.path;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
+import org.vexor.base.BoundedMaps;
 
 /// Peers that were not reached directly a short while ago; a bounded memory, oldest forgotten
 /// first.
@@ -13,13 +13,7 @@ final class RecentFailures {
 
   RecentFailures(Duration remembered, int capacity) {
     this.remembered = remembered;
-    this.failedNs =
-        new LinkedHashMap<>() {
-          @Override
-          protected boolean removeEldestEntry(Map.Entry<InetSocketAddress, Long> eldest) {
-            return size() > capacity;
-          }
-        };
+    this.failedNs = BoundedMaps.fifo(capacity);
   }
 
   synchronized void add(InetSocketAddress remote, long nowNs) {

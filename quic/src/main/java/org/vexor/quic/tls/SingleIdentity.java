@@ -5,11 +5,11 @@ import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.BoundedMaps;
 
 /// Shows one identity whatever is asked for. BoringSSL asks for key types by names that differ by
 /// version and side (`EC`, `EdDSA`, `Ed25519`, `ED25519`), and the JDK's own managers then find
@@ -21,15 +21,7 @@ final class SingleIdentity extends X509ExtendedKeyManager {
 
   private final TlsIdentity identity;
   private final Map<String, TlsIdentity.Shown> named =
-      Collections.synchronizedMap(
-          new LinkedHashMap<>() {
-            private static final long serialVersionUID = 1;
-
-            @Override
-            protected boolean removeEldestEntry(Map.Entry<String, TlsIdentity.Shown> eldest) {
-              return size() > REMEMBERED;
-            }
-          });
+      Collections.synchronizedMap(BoundedMaps.fifo(REMEMBERED));
 
   SingleIdentity(TlsIdentity identity) {
     this.identity = identity;

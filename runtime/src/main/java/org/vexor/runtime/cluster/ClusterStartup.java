@@ -8,6 +8,7 @@ import java.util.OptionalInt;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.vexor.base.ExponentialBackoff;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.NodeLog;
@@ -120,6 +121,6 @@ public final class ClusterStartup {
     if (attempt % ATTEMPTS_PER_MESSAGE == 0) {
       log.warn(why + "; retrying");
     }
-    sleeper.sleep(Duration.ofSeconds((long) Math.min(MAX_BACKOFF_SECONDS, Math.pow(2, attempt))));
+    sleeper.sleep(Duration.ofSeconds(ExponentialBackoff.delay(1, MAX_BACKOFF_SECONDS, attempt)));
   }
 }

@@ -6,11 +6,11 @@ import java.nio.ByteOrder;
 import java.security.InvalidKeyException;
 import java.security.SignatureException;
 import java.util.BitSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.vexor.base.BoundedMaps;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.lanes.EquationLanes;
@@ -51,7 +51,7 @@ public final class Ed25519Verifier implements SignatureVerifier {
       throw new IllegalArgumentException("need room for 1 key at least, got " + cachedKeys);
     }
     this.provider = provider;
-    this.prepared = new LeastRecentlyUsed(cachedKeys);
+    this.prepared = BoundedMaps.lru(cachedKeys);
   }
 
   /// Whether the 64 bytes at `signatureOffset` are a signature of the message by the key in the 32
@@ -142,21 +142,6 @@ public final class Ed25519Verifier implements SignatureVerifier {
     engine.initVerify(Ed25519Provider.publicKey(key, keyOffset));
     prepared.put(probe.copy(), engine);
     return engine;
-  }
-
-  private static final class LeastRecentlyUsed
-      extends LinkedHashMap<KeyWords, java.security.Signature> {
-    private final int capacity;
-
-    private LeastRecentlyUsed(int capacity) {
-      super(16, 0.75f, true);
-      this.capacity = capacity;
-    }
-
-    @Override
-    protected boolean removeEldestEntry(Map.Entry<KeyWords, java.security.Signature> eldest) {
-      return size() > capacity;
-    }
   }
 
   /// A public key as a map key that can be filled anew to ask with. Comparable, so that keys ground

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.ExponentialBackoff;
 
 /// Hears from a node's WebSocket of each slot that begins there (slotSubscribe), and connects again
 /// when it falls silent. [#doWork] may be called by any thread; what was heard is told on the
@@ -124,7 +125,7 @@ public final class SlotFeed implements AutoCloseable {
   private void again(String why, long nowNs) {
     trouble = Optional.of(RpcUrl.shown(url) + ": " + why);
     nextNs = nowNs + pauseNs;
-    pauseNs = Math.min(LONGEST_PAUSE_NS, 2 * pauseNs);
+    pauseNs = ExponentialBackoff.next(pauseNs, LONGEST_PAUSE_NS);
   }
 
   /// Slots heard so far. Any thread.

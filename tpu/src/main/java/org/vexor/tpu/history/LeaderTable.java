@@ -1,8 +1,8 @@
 package org.vexor.tpu.history;
 
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.vexor.base.BoundedMaps;
 import org.vexor.solana.Pubkey;
 
 /// Records of the leaders used last. Any thread; a short lock.
@@ -10,15 +10,7 @@ final class LeaderTable {
   private final Map<Pubkey, LeaderRecord> records;
 
   LeaderTable(int most) {
-    records =
-        new LinkedHashMap<>(16, 0.75f, true) {
-          private static final long serialVersionUID = 1L;
-
-          @Override
-          protected boolean removeEldestEntry(Map.Entry<Pubkey, LeaderRecord> eldest) {
-            return size() > most;
-          }
-        };
+    records = BoundedMaps.lru(most);
   }
 
   synchronized void sent(Pubkey leader) {

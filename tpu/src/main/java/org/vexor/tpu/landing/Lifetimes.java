@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.vexor.base.ExponentialBackoff;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcException;
 
@@ -74,7 +75,7 @@ final class Lifetimes {
     ClusterRpc.Validity agreed = newest.isValid() ? newest : question.ask(lifetime, "confirmed");
     if (agreed.isValid()) {
       watch.isOver = false;
-      watch.pauseNs = Math.min(LONGEST_PAUSE_NS, 2 * watch.pauseNs);
+      watch.pauseNs = ExponentialBackoff.next(watch.pauseNs, LONGEST_PAUSE_NS);
       watch.nextNs = nowNs + watch.pauseNs;
       return;
     }

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
+import org.vexor.base.ExponentialBackoff;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.rpc.ClusterNode;
@@ -92,7 +93,7 @@ public final class RpcFollower implements LeaderContacts {
       return answered;
     } catch (RpcException e) {
       trouble = Optional.of(String.valueOf(e.getMessage()));
-      pauseNs = Math.min(LONGEST_PAUSE_NS, pauseNs * 2);
+      pauseNs = ExponentialBackoff.next(pauseNs, LONGEST_PAUSE_NS);
       nextSlotNs = clockNs.getAsLong() + pauseNs;
       return 0;
     }

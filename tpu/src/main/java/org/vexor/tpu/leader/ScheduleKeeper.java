@@ -2,6 +2,7 @@ package org.vexor.tpu.leader;
 
 import java.io.IOException;
 import java.util.Optional;
+import org.vexor.base.ExponentialBackoff;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.cluster.LeaderSchedule;
 
@@ -87,7 +88,7 @@ public final class ScheduleKeeper {
     trouble = Optional.of(why);
     hasPause = true;
     notBeforeNs = nowNs + pauseNs;
-    pauseNs = Math.min(LONGEST_PAUSE_NS, pauseNs * 2);
+    pauseNs = ExponentialBackoff.next(pauseNs, LONGEST_PAUSE_NS);
   }
 
   /// Why a schedule that is needed is not there. Any thread.

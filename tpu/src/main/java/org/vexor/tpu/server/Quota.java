@@ -1,5 +1,7 @@
 package org.vexor.tpu.server;
 
+import org.vexor.base.FixedWindow;
+
 /// How much of a window of 100 ms is left to one connection. Its event loop's.
 final class Quota {
   /// STREAM_THROTTLING_INTERVAL of Agave.
@@ -11,8 +13,7 @@ final class Quota {
   private final boolean staked;
   private final int unstakedPerWindow;
   private final double part;
-  private long windowNs;
-  private int used;
+  private final FixedWindow window;
 
   /// @param part of the whole stake; 0 for a client without
   Quota(StakedLoad load, ServerLimits limits, double part, long nowNs) {
@@ -20,14 +21,11 @@ final class Quota {
     this.staked = part > 0;
     this.part = part;
     this.unstakedPerWindow = Math.max(1, limits.unstakedPerSecond() / WINDOWS_PER_SECOND);
-    this.windowNs = nowNs;
+    this.window = new FixedWindow(WINDOW_NS, nowNs);
   }
 
   int allowance(long nowNs) {
-    if (nowNs - windowNs >= WINDOW_NS) {
-      windowNs = nowNs;
-      used = 0;
-    }
+    int used = (int) window.used(nowNs);
     if (!staked) {
       return unstakedPerWindow - used;
     }
@@ -35,7 +33,7 @@ final class Quota {
   }
 
   void use() {
-    used++;
+    window.add(1);
     if (staked) {
       load.add(1);
     }
@@ -43,6 +41,6 @@ final class Quota {
 
   /// Until the next window.
   long pauseNs(long nowNs) {
-    return Math.max(0, windowNs + WINDOW_NS - nowNs);
+    return window.remainingNs(nowNs);
   }
 }

@@ -3,9 +3,9 @@ package org.vexor.turbine.repair;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.vexor.base.BoundedMaps;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.Pubkey;
 
@@ -29,13 +29,7 @@ final class Askers {
   record Asker(Pubkey identity, Endpoint address) {}
 
   private final byte[] secret = new byte[SECRET_BYTES];
-  private final Map<Asker, Long> answeredNs =
-      new LinkedHashMap<>() {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Asker, Long> eldest) {
-          return size() > MOST;
-        }
-      };
+  private final Map<Asker, Long> answeredNs = BoundedMaps.fifo(MOST);
 
   Askers() {
     new SecureRandom().nextBytes(secret);

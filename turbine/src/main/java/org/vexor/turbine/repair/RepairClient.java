@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.agrona.concurrent.Agent;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.TokenBucket;
 import org.vexor.packet.Datagram;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketEngine;
@@ -79,7 +80,7 @@ public final class RepairClient implements Agent {
   private final ShredRequests shreds;
   private final BlockFetches blocks;
   private final OutstandingRequests outstanding = new OutstandingRequests();
-  private final Pacer pacer;
+  private final TokenBucket pacer;
   private final AtomicLong asked = new AtomicLong();
   private final AtomicLong answered = new AtomicLong();
   private final AtomicLong timeouts = new AtomicLong();
@@ -109,7 +110,7 @@ public final class RepairClient implements Agent {
             shred -> (wiring.desk().bring(shred) ? answered : dropped).incrementAndGet());
     blocks = new BlockFetches(wiring.desk());
     nextRoundNs = wiring.clockNs().getAsLong();
-    pacer = new Pacer(REQUESTS_PER_SECOND, BURST, nextRoundNs);
+    pacer = new TokenBucket(REQUESTS_PER_SECOND, BURST, nextRoundNs);
     port = wiring.engine().open(wiring.port(), (from, datagram) -> receive(datagram));
     wiring.desk().onPlan(wiring.engine()::wakeup);
   }
@@ -219,7 +220,9 @@ public final class RepairClient implements Agent {
   }
 
   private void requestBlocks(long now) {
-    while (!blocks.isEmpty() && pacer.hasToken(now) && outstanding.inFlight() < BACKLOG_IN_FLIGHT) {
+    while (!blocks.isEmpty()
+        && pacer.available(now) >= 1
+        && outstanding.inFlight() < BACKLOG_IN_FLIGHT) {
       WarmPeer peer = peers.select(null, true, now);
       if (peer == null) {
         return;
@@ -233,17 +236,17 @@ public final class RepairClient implements Agent {
           packets.request(part, peer.contact().identity(), wiring.unixMs().getAsLong(), nonce),
           peer);
       outstanding.add(nonce, peer, (response, at) -> blocks.accept(part, response, at), now);
-      pacer.take(now);
+      pacer.take(1, now);
       asked.incrementAndGet();
     }
   }
 
   private boolean request(
       MissingShred shred, WarmPeer peer, OutstandingRequests.Purpose purpose, long now) {
-    if (!pacer.hasToken(now)) {
+    if (pacer.available(now) < 1) {
       return false;
     }
-    pacer.take(now);
+    pacer.take(1, now);
     asked.incrementAndGet();
     send(shred, peer, purpose, now);
     return true;

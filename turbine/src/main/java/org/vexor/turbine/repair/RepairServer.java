@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.agrona.concurrent.Agent;
+import org.vexor.base.FixedWindow;
 import org.vexor.packet.Datagram;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketEngine;
@@ -85,9 +86,9 @@ public final class RepairServer implements Agent {
   private final RepairAnswers answers;
   private final Askers askers = new Askers();
   private final List<Waiting> waiting = new ArrayList<>();
-  private final PerSecond bytes;
-  private final PerSecond checks;
-  private final PerSecond strangers;
+  private final FixedWindow bytes;
+  private final FixedWindow checks;
+  private final FixedWindow strangers;
   private final VerificationBudget budget;
   private final TopSources rejected = new TopSources();
   private final AtomicLong asked = new AtomicLong();
@@ -103,9 +104,9 @@ public final class RepairServer implements Agent {
     packets = new RepairPackets(wiring.signer());
     answers = new RepairAnswers(new StoredBlocks(wiring.content(), wiring.clockNs()));
     nextRoundNs = wiring.clockNs().getAsLong();
-    bytes = new PerSecond(BYTES_PER_SECOND, nextRoundNs);
-    checks = new PerSecond(CHECKS_PER_SECOND, nextRoundNs);
-    strangers = new PerSecond(STRANGERS_PER_SECOND, nextRoundNs);
+    bytes = new FixedWindow(TimeUnit.SECONDS.toNanos(1), nextRoundNs);
+    checks = new FixedWindow(TimeUnit.SECONDS.toNanos(1), nextRoundNs);
+    strangers = new FixedWindow(TimeUnit.SECONDS.toNanos(1), nextRoundNs);
     budget = new VerificationBudget(WASTED_PER_SECOND, nextRoundNs);
     port = wiring.engine().open(wiring.port(), (from, datagram) -> take(datagram));
   }
@@ -188,7 +189,9 @@ public final class RepairServer implements Agent {
     long source = SourceKey.of(to.high(), to.low());
     boolean isKnown = askers.isKnown(one.from, now);
     boolean isAdmitted = budget.admits(source, now) || (isKnown && budget.admitsPriority(now));
-    if (!isAdmitted || !(isKnown ? checks : strangers).take(1, now)) {
+    if (!isAdmitted
+        || !(isKnown ? checks : strangers)
+            .tryAdd(1, isKnown ? CHECKS_PER_SECOND : STRANGERS_PER_SECOND, now)) {
       reject(shed, source);
       return;
     }
@@ -214,7 +217,7 @@ public final class RepairServer implements Agent {
 
   private boolean send(byte[] packet, Endpoint to, long now) {
     boolean isSent =
-        bytes.take(packet.length, now)
+        bytes.tryAdd(packet.length, BYTES_PER_SECOND, now)
             && port.send(MemorySegment.ofArray(packet), 0, packet.length, to);
     if (!isSent) {
       shed.incrementAndGet();

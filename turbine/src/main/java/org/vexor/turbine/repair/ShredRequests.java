@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.ExponentialBackoff;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
@@ -121,8 +122,8 @@ final class ShredRequests {
     attempt.tries++;
     attempt.retryNs =
         nowNs
-            + Math.min(
-                MAX_BACKOFF_NS, peer.timeoutNs() << Math.clamp(attempt.tries - FAST_TRIES, 0, 4));
+            + ExponentialBackoff.delay(
+                peer.timeoutNs(), MAX_BACKOFF_NS, attempt.tries - FAST_TRIES);
     attempts.put(attempt.shred, attempt);
     return true;
   }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.vexor.base.FixedWindow;
 import org.vexor.turbine.store.StoreContent;
 
 /// The blocks of a store that were asked for last, in memory. One owner; reads the disk no more
@@ -22,14 +23,14 @@ final class StoredBlocks {
 
   private final StoreContent content;
   private final LongSupplier clockNs;
-  private final PerSecond reads;
+  private final FixedWindow reads;
   private final Map<Long, Read> kept = new LinkedHashMap<>(16, 0.75f, true);
   private long bytes;
 
   StoredBlocks(StoreContent content, LongSupplier clockNs) {
     this.content = content;
     this.clockNs = clockNs;
-    reads = new PerSecond(READS_PER_SECOND, clockNs.getAsLong());
+    reads = new FixedWindow(TimeUnit.SECONDS.toNanos(1), clockNs.getAsLong());
   }
 
   /// What is held of a slot; none if nothing, or if the disk has had enough for now.
@@ -39,7 +40,7 @@ final class StoredBlocks {
     Read known = kept.get(slot);
     boolean isGood =
         known != null && (known.records() == records || now - known.sinceNs() < STALE_NS);
-    if (records > 0 && !isGood && reads.take(1, now)) {
+    if (records > 0 && !isGood && reads.tryAdd(1, READS_PER_SECOND, now)) {
       known = read(slot, records, now);
     }
     return records == 0 || known == null ? Optional.empty() : Optional.of(known.block());

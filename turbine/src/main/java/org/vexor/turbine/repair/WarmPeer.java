@@ -1,5 +1,7 @@
 package org.vexor.turbine.repair;
 
+import org.vexor.base.TokenBucket;
+
 /// A repair peer in use: its round-trip time, loss and rate limit. Not thread-safe.
 final class WarmPeer {
   /// Agave serves 12 MB/s and counts bytes tenfold while it is leader: 970 shreds a second.
@@ -16,7 +18,7 @@ final class WarmPeer {
   private static final int UNRESPONSIVE_IN_FLIGHT = 4;
 
   private final RepairPeer contact;
-  private final Pacer pacer;
+  private final TokenBucket pacer;
   private long roundTripNs = 150 * MS;
   private double loss;
   private int inFlight;
@@ -28,7 +30,7 @@ final class WarmPeer {
 
   WarmPeer(RepairPeer contact, long nowNs) {
     this.contact = contact;
-    pacer = new Pacer(REQUESTS_PER_SECOND, BURST, nowNs);
+    pacer = new TokenBucket(REQUESTS_PER_SECOND, BURST, nowNs);
     greetedNs = nowNs - SECOND;
     heardNs = nowNs;
   }
@@ -42,7 +44,7 @@ final class WarmPeer {
   }
 
   boolean canSend(long nowNs) {
-    return pacer.hasToken(nowNs) && (isResponsive || inFlight < UNRESPONSIVE_IN_FLIGHT);
+    return pacer.available(nowNs) >= 1 && (isResponsive || inFlight < UNRESPONSIVE_IN_FLIGHT);
   }
 
   /// Expected nanoseconds until a useful response; requests in flight count, to spread the load.
@@ -70,7 +72,7 @@ final class WarmPeer {
   }
 
   void sent(long nowNs) {
-    pacer.take(nowNs);
+    pacer.take(1, nowNs);
     inFlight++;
   }
 

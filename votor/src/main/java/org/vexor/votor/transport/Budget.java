@@ -1,18 +1,17 @@
 package org.vexor.votor.transport;
 
+import org.vexor.base.TokenBucket;
+
 /// What one connection may send. One thread.
 final class Budget {
   /// New messages of a slot and old ones that are sent again fit in it.
-  private static final long PER_SECOND = 50;
-
-  private static final long SECOND_NS = 1_000_000_000;
+  private static final int PER_SECOND = 50;
 
   /// Seconds' worth of excess after which it is no accident.
-  private static final long FLOOD_SECONDS = 10;
+  private static final int FLOOD_SECONDS = 10;
 
-  private long left = PER_SECOND * SECOND_NS;
-  private long excess;
-  private long lastNs;
+  private final TokenBucket accepted;
+  private final TokenBucket dropped;
 
   /// What to do with a datagram.
   enum Ruling {
@@ -22,19 +21,15 @@ final class Budget {
   }
 
   Budget(long nowNs) {
-    lastNs = nowNs;
+    accepted = new TokenBucket(PER_SECOND, PER_SECOND, nowNs);
+    dropped = new TokenBucket(PER_SECOND, FLOOD_SECONDS * PER_SECOND, nowNs);
   }
 
   Ruling spend(long nowNs) {
-    long gained = Math.min(nowNs - lastNs, FLOOD_SECONDS * SECOND_NS) * PER_SECOND;
-    lastNs = nowNs;
-    left = Math.min(left + gained, PER_SECOND * SECOND_NS);
-    excess = Math.max(0, excess - gained);
-    if (left >= SECOND_NS) {
-      left -= SECOND_NS;
+    if (accepted.tryTake(1, nowNs)) {
       return Ruling.TAKE;
     }
-    excess += SECOND_NS;
-    return excess > FLOOD_SECONDS * PER_SECOND * SECOND_NS ? Ruling.CLOSE : Ruling.DROP;
+    dropped.take(1, nowNs);
+    return dropped.available(nowNs) < 0 ? Ruling.CLOSE : Ruling.DROP;
   }
 }

@@ -1,5 +1,7 @@
 package org.vexor.packet.xdp.device;
 
+import org.vexor.base.ExponentialBackoff;
+
 /// When to try again what failed: soon at first, then ever later. Control thread only.
 final class Backoff {
   private static final long FIRST_NS = 50_000_000L;
@@ -18,7 +20,7 @@ final class Backoff {
   /// It failed, or was lost soon after.
   void failed() {
     long now = System.nanoTime();
-    delayNs = now - dueNs > LASTING_NS ? FIRST_NS : Math.min(2 * delayNs, LAST_NS);
+    delayNs = now - dueNs > LASTING_NS ? FIRST_NS : ExponentialBackoff.next(delayNs, LAST_NS);
     dueNs = now + delayNs;
   }
 
