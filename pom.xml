@@ -31,6 +31,7 @@
     <module>votor</module>
     <module>runtime</module>
     <module>localnet</module>
+    <module>proto</module>
     <module>node</module>
     <module>examples</module>
     <module>bench</module>
@@ -48,6 +49,8 @@
     <corretto.classifier>linux-x86_64</corretto.classifier>
     <errorprone.version>2.52.0</errorprone.version>
     <googlejavaformat.version>1.37.0</googlejavaformat.version>
+    <grpc.version>1.85.1</grpc.version>
+    <guava.version>33.6.0-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.23.0</jackson.version>
     <jazzer.version>0.26.0</jazzer.version>
@@ -65,8 +68,11 @@
     <netty.testsuite.version>4.2.17.Final</netty.testsuite.version>
     <nullaway.version>0.14.3</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
+    <protobuf.version>4.36.2</protobuf.version>
     <sava.version>24.23.3</sava.version>
     <xz.version>1.10</xz.version>
+    <zstd.version>1.5.7-6</zstd.version>
+    <zstd.classifier>linux_amd64</zstd.classifier>
 
     <!-- What the program and its tests need of the JVM; the launcher passes the same. -->
     <vexor.jvm.arguments>--enable-native-access=ALL-UNNAMED --add-modules jdk.incubator.vector -XX:+EnableDynamicAgentLoading -Xshare:auto</vexor.jvm.arguments>
@@ -100,6 +106,34 @@
         <version>${netty.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-bom</artifactId>
+        <version>${grpc.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-java</artifactId>
+        <version>${protobuf.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.guava</groupId>
+        <artifactId>guava</artifactId>
+        <version>${guava.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>${zstd.version}</version>
+        <classifier>${zstd.classifier}</classifier>
+      </dependency>
+      <dependency>
+        <groupId>org.vexor</groupId>
+        <artifactId>vexor-proto</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>org.vexor</groupId>
@@ -220,7 +254,7 @@
         <version>${sava.version}</version>
       </dependency>
       <dependency>
-        <!-- Bouncy Castle signs for servers that want keys instead of passwords. -->
+        <!-- NKey challenges are signed with our Ed25519, so Bouncy Castle is not needed. -->
         <groupId>io.nats</groupId>
         <artifactId>jnats</artifactId>
         <version>${jnats.version}</version>
@@ -446,7 +480,7 @@
             <doclint>none</doclint>
             <quiet>true</quiet>
             <source>25</source>
-            <skippedModules>vexor-testkit,vexor-node,vexor-examples,vexor-bench</skippedModules>
+            <skippedModules>vexor-testkit,vexor-proto,vexor-node,vexor-examples,vexor-bench</skippedModules>
             <additionalOptions>--add-modules=jdk.incubator.vector</additionalOptions>
           </configuration>
         </plugin>
@@ -527,6 +561,7 @@
       <properties>
         <corretto.classifier>linux-aarch_64</corretto.classifier>
         <netty.classifier>linux-aarch_64</netty.classifier>
+        <zstd.classifier>linux_aarch64</zstd.classifier>
       </properties>
     </profile>
     <profile>

@@ -90,6 +90,7 @@ final class ArchitectureTest {
     vexor =
         new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+            .withImportOption(location -> !location.contains("/org/vexor/proto/")) // generated
             .importPackages("org.vexor");
     root = Path.of("").toAbsolutePath();
     while (!Files.exists(root.resolve("vexor"))) {

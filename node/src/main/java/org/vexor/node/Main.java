@@ -20,6 +20,9 @@ public final class Main {
 
   private static final Logger DEVICES = Logger.getLogger("org.vexor.packet.xdp.device");
 
+  /// Logs a stack trace for every malformed request or failed handshake of a client.
+  private static final Logger GRPC = Logger.getLogger("io.grpc");
+
   /// By which Netty names its channels. It would take that from a network card, and complain at
   /// length where there is none.
   private static final String MACHINE = "io.netty.machineId";
@@ -38,6 +41,7 @@ public final class Main {
       OURS.setLevel(Level.WARNING);
       // AF_XDP lost and regained is a change of backend, which `run` tells of in one line.
       DEVICES.setLevel(Level.SEVERE);
+      GRPC.setLevel(Level.SEVERE);
     }
     byte[] id = ByteBuffer.allocate(8).putLong(ThreadLocalRandom.current().nextLong()).array();
     byDefault(MACHINE, HexFormat.ofDelimiter(":").formatHex(id));

@@ -97,6 +97,11 @@ public final class NodeConfig {
     return !cluster.rpc().isEmpty();
   }
 
+  /// Whether the node has a source of validator sets.
+  public boolean verifiesFinality() {
+    return hasRpc() || rankMap.isPresent();
+  }
+
   /// Whether the node answers repair requests.
   public boolean servesRepair() {
     return serveRepair && ledger.isPresent() && joins();

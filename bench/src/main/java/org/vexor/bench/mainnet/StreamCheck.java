@@ -1,12 +1,11 @@
 package org.vexor.bench.mainnet;
 
+import io.grpc.Status;
 import java.util.Objects;
-import org.vexor.node.stream.grpc.GrpcEnd;
 
 /// Checks that each gRPC call delivers a contiguous range of the finalized transactions.
 /// Thread-safe.
 final class StreamCheck {
-  private static final int OUT_OF_RANGE = 11;
 
   private final Chain chain;
   private final Timeline timeline;
@@ -46,7 +45,7 @@ final class StreamCheck {
             : Objects.requireNonNullElse(chain.finalized().higherKey(slot), slot + 1);
   }
 
-  synchronized void callEnded(GrpcEnd end, boolean nodeKilled) {
+  synchronized void callEnded(Status end, boolean nodeKilled) {
     // A call without transactions has no position to compare with the gap.
     boolean atGap =
         newCall
@@ -55,7 +54,7 @@ final class StreamCheck {
                 && chain.finalized().tailMap(nextSlot).keySet().stream()
                     .limit(EventCheck.UNPROVABLE_BLOCKS + 1)
                     .anyMatch(timeline::isWithheld);
-    if (end.status() == OUT_OF_RANGE && atGap) {
+    if (end.getCode() == Status.Code.OUT_OF_RANGE && atGap) {
       gapSignalled = true;
     } else if (!nodeKilled) {
       verdict.fail("gRPC: call ended unexpectedly", end + " at slot " + nextSlot);

@@ -1,23 +1,26 @@
 package org.vexor.bench.mainnet;
 
+import io.grpc.Status;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.util.List;
+import java.nio.channels.SocketChannel;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.stream.grpc.GrpcClient;
-import org.vexor.node.stream.grpc.GrpcEnd;
-import org.vexor.node.stream.grpc.ProtoReader;
-import org.vexor.node.stream.grpc.ProtoWriter;
+import org.vexor.proto.CommitmentLevel;
+import org.vexor.proto.GeyserGrpc;
+import org.vexor.proto.SubscribeRequest;
+import org.vexor.proto.SubscribeRequestFilterTransactions;
+import org.vexor.proto.SubscribeUpdate;
 
 /// A Yellowstone `Subscribe` client for all transactions at `FINALIZED`, which subscribes again
-/// when its call ends. Field numbers are those of geyser.proto. Not thread-safe.
+/// when its call ends. Not thread-safe.
 final class Subscriber implements AutoCloseable {
-  private static final int FINALIZED = 2;
+
   private static final int RETRY_MS = 250;
 
-  private record Subscription(GrpcClient client, CompletableFuture<GrpcEnd> end) {}
+  private record Subscription(GrpcClient client, CompletableFuture<Status> end) {}
 
   private final InetSocketAddress server;
   private final StreamCheck check;
@@ -47,13 +50,17 @@ final class Subscriber implements AutoCloseable {
     }
     if (subscription == null && Timeline.monotonicMs() >= nextAttemptMs) {
       nextAttemptMs = Timeline.monotonicMs() + RETRY_MS;
-      var filter = new ProtoWriter().text(1, "all").message(2, new ProtoWriter());
-      var request = new ProtoWriter().message(3, filter).number(6, FINALIZED);
+      var request =
+          SubscribeRequest.newBuilder()
+              .putTransactions("all", SubscribeRequestFilterTransactions.getDefaultInstance())
+              .setCommitment(CommitmentLevel.FINALIZED);
       try {
+        SocketChannel.open(server).close();
         var client = new GrpcClient(server);
         subscription =
             new Subscription(
-                client, client.call("/geyser.Geyser/Subscribe", List.of(request), this::accept));
+                client,
+                client.subscribe(GeyserGrpc.getSubscribeMethod(), request.build(), this::accept));
         nodeKilled = false;
       } catch (IOException _) {
         // The node is starting. If it never listens, the stream is reported as incomplete.
@@ -61,30 +68,21 @@ final class Subscriber implements AutoCloseable {
     }
   }
 
-  private void accept(byte[] update) {
-    byte[] info = field(field(update, 4), 1);
-    if (info.length == 0) {
+  private void accept(SubscribeUpdate update) {
+    if (!update.hasTransaction()) {
       return; // a ping
     }
-    ByteBuffer signature = ByteBuffer.wrap(field(info, 1));
+    var info = update.getTransaction().getTransaction();
+    ByteBuffer signature = ByteBuffer.wrap(info.getSignature().toByteArray());
     long slot = signature.getLong(TransactionMix.SLOT_OFFSET);
-    byte[] message = field(field(info, 3), 2);
-    byte[] instructionData = field(field(message, 4), 3);
-    if (TransactionMix.checksum(instructionData)
-        != signature.getInt(TransactionMix.CHECKSUM_OFFSET)) {
+    byte[] instructionData =
+        info.getTransaction().getMessage().getInstructions(0).getData().toByteArray();
+    if (info.getIndex() != signature.getInt(TransactionMix.INDEX_OFFSET)
+        || TransactionMix.checksum(instructionData)
+            != signature.getInt(TransactionMix.CHECKSUM_OFFSET)) {
       verdict.fail("gRPC: corrupt transaction", slot);
     }
     check.transaction(slot, signature.getInt(TransactionMix.INDEX_OFFSET));
-  }
-
-  private static byte[] field(byte[] message, int number) {
-    var reader = new ProtoReader(message);
-    while (reader.next()) {
-      if (reader.field() == number) {
-        return reader.bytes();
-      }
-    }
-    return new byte[0];
   }
 
   @Override

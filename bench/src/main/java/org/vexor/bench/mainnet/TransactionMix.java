@@ -22,7 +22,7 @@ import org.vexor.solana.transaction.TransactionView;
 ///
 /// The signature is not valid. It carries the slot, the position in the block and a checksum of the
 /// instruction data, so that a subscriber can check a transaction without the block.
-final class TransactionMix {
+public final class TransactionMix {
   static final int SLOT_OFFSET = 48;
   static final int INDEX_OFFSET = 56;
   static final int CHECKSUM_OFFSET = 60;
@@ -33,7 +33,8 @@ final class TransactionMix {
 
   private TransactionMix() {}
 
-  static Transaction next(long slot, int index, SplittableRandom random) {
+  /// A transaction for a position in a block.
+  public static Transaction next(long slot, int index, SplittableRandom random) {
     int percentile = random.nextInt(100);
     int version = percentile < 51 ? 1 : percentile < 73 ? TransactionView.LEGACY : 0;
     int size =

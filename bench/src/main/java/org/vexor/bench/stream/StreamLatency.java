@@ -1,130 +1,197 @@
 package org.vexor.bench.stream;
 
+import io.grpc.Status;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.SplittableRandom;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.Stream;
 import org.vexor.bench.process.MeasuredProcess;
 import org.vexor.bench.turbine.MadeSlots;
-import org.vexor.node.stream.DeshredClient;
-import org.vexor.node.stream.DeshredUpdate;
-import org.vexor.turbine.shred.ShredRefusal;
+import org.vexor.node.stream.grpc.GrpcClient;
+import org.vexor.packet.Endpoint;
+import org.vexor.proto.GeyserGrpc;
+import org.vexor.proto.SubscribeDeshredRequest;
+import org.vexor.proto.SubscribeRequest;
+import org.vexor.proto.SubscribeRequestFilterDeshredTransactions;
+import org.vexor.proto.SubscribeRequestFilterTransactions;
+import org.vexor.proto.SubscribeRequestPing;
+import org.vexor.proto.SubscribeUpdateDeshred;
+import org.vexor.solana.Base58;
+import org.vexor.solana.Pubkey;
 import org.vexor.turbine.shred.ShredView;
 
-/// Sends a node blocks as a leader does and reads their transactions from its stream: `TVU-PORT
-/// GRPC-PORT PID RATE WARM-UP SECONDS`. What HTTP/2 does for each frame is compiled minutes after
-/// what is done for each transaction.
-///
-/// Prints a JSON line: how long it took from the last shred that a transaction's batch needed, as
-/// nothing is lost on the way, until the subscriber had it; and the node's processor time.
+/// Sends blocks to a node and reads them from its streams: `TVU-PORT GRPC-PORT PID RATE WARM-UP
+/// SECONDS SUBSCRIBERS FILTERS ACCOUNTS`. Prints a JSON line with the latency from a batch's last
+/// shred to the subscriber, the node's CPU use, and the speed of replaying everything with
+/// `from_slot`.
 public final class StreamLatency {
-  /// A set of shreds each, as leaders send them.
-  private static final int BATCHES = 16;
+  private static final int MAX_DATA_SHREDS = 1_024;
+  private static final int TIMEOUT_SECONDS = 30;
 
-  private static final int TRANSFERS = 2_000;
-  private static final int MOST_DATA_SHREDS = 1_024;
-  private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(5);
+  private final MixedBlocks blocks = new MixedBlocks();
+  private final int rate;
+  private final long firstMeasuredSlot;
+  private final int warmUpShreds;
+  private final AtomicLongArray sentNs;
+  private final long[] latencyNs;
+  private final CountDownLatch outstanding;
+  private final AtomicLong filteredMissing = new AtomicLong();
 
-  private final List<byte[]> shreds;
-  private final int slots;
-  private final int warmUp;
-  private final long[] sentNs;
-  private final long[] tookNs;
-  private volatile int told;
-
-  /// @param first shreds that warm up
-  /// @param then shreds that are measured
-  private StreamLatency(int first, int then) {
-    int perSlot = MadeSlots.make(1, BATCHES).size();
-    warmUp = Math.max(1, first / perSlot);
-    slots = warmUp + Math.max(1, then / perSlot);
-    shreds = MadeSlots.make(slots, BATCHES);
-    sentNs = new long[slots * MOST_DATA_SHREDS];
-    tookNs = new long[slots * TRANSFERS];
+  private StreamLatency(int rate, int warmUpSeconds, int seconds) {
+    this.rate = rate;
+    firstMeasuredSlot = blocks.extend(rate * warmUpSeconds);
+    warmUpShreds = blocks.shreds.size();
+    long endSlot = blocks.extend(rate * seconds);
+    sentNs = new AtomicLongArray(place(endSlot, 0));
+    latencyNs = new long[(int) (endSlot - firstMeasuredSlot) * MixedBlocks.TRANSACTIONS];
+    outstanding = new CountDownLatch(latencyNs.length);
   }
 
   /// Runs once.
-  public static void main(String[] arguments) throws IOException {
-    int rate = Integer.parseInt(arguments[3]);
-    new StreamLatency(rate * Integer.parseInt(arguments[4]), rate * Integer.parseInt(arguments[5]))
-        .run(
-            Integer.parseInt(arguments[0]),
-            Integer.parseInt(arguments[1]),
-            Long.parseLong(arguments[2]),
-            rate);
+  public static void main(String[] arguments) throws IOException, InterruptedException {
+    int[] given = Stream.of(arguments).mapToInt(Integer::parseInt).toArray();
+    var bench = new StreamLatency(given[3], given[4], given[5]);
+    InetSocketAddress grpc = Endpoint.loopback(given[1]).toSocketAddress();
+    List<GrpcClient> others = new ArrayList<>();
+    try (var client = new GrpcClient(grpc);
+        var tvu = DatagramChannel.open().connect(Endpoint.loopback(given[0]).toSocketAddress())) {
+      for (int i = 0; i < given[6]; i++) {
+        others.add(new GrpcClient(grpc));
+        bench.subscribe(others.getLast(), i, given[6], given[7], given[8]);
+      }
+      bench.run(client, tvu, new MeasuredProcess(given[2]));
+    } finally {
+      others.forEach(GrpcClient::close);
+    }
   }
 
-  private void run(int tvuPort, int grpcPort, long pid, int rate) throws IOException {
-    InetAddress here = InetAddress.getLoopbackAddress();
-    try (var client = new DeshredClient(new InetSocketAddress(here, grpcPort));
-        var channel = DatagramChannel.open().connect(new InetSocketAddress(here, tvuPort))) {
-      var end = client.subscribe(List.of(), true, this::told);
-      System.err.println("bench/streams: sending " + shreds.size() + " shreds");
-      int first = shreds.size() / slots * warmUp;
-      send(channel, 0, first, rate);
-      var node = new MeasuredProcess(pid);
-      long before = node.cpuNs();
-      long beganNs = System.nanoTime();
-      send(channel, first, shreds.size(), rate);
-      long tookWholeNs = System.nanoTime() - beganNs;
-      long usedNs = node.cpuNs() - before;
-      int all = (slots - warmUp) * TRANSFERS;
-      long deadlineNs = System.nanoTime() + PATIENCE_NS;
-      while (told < all && !end.isDone() && System.nanoTime() - deadlineNs < 0) {
-        LockSupport.parkNanos(1_000_000);
+  /// The first filter has this subscriber's share of the fee payers; all other accounts match
+  /// nothing.
+  private void subscribe(GrpcClient client, int number, int subscribers, int filters, int accounts)
+      throws IOException, InterruptedException {
+    var random = new SplittableRandom(-1L - number);
+    var request = SubscribeRequest.newBuilder().setPing(SubscribeRequestPing.getDefaultInstance());
+    byte[] key = new byte[Pubkey.LENGTH];
+    for (int name = 0; name < filters; name++) {
+      var filter = SubscribeRequestFilterTransactions.newBuilder();
+      for (int i = 0; i < accounts; i++) {
+        int payer = i * subscribers + number;
+        random.nextBytes(key);
+        if (name == 0 && payer < blocks.feePayers.size()) {
+          blocks.feePayers.get(payer).copyTo(key, 0);
+          filteredMissing.incrementAndGet();
+        }
+        filter.addAccountInclude(Base58.encode(key));
       }
-      long[] sorted = Arrays.copyOf(tookNs, told);
-      Arrays.sort(sorted);
-      System.out.printf(
-          Locale.ROOT,
-          "{\"shreds_per_second\":%.0f,\"transactions\":%d,\"missing\":%d,\"p50_us\":%.0f,"
-              + "\"p99_us\":%.0f,\"p999_us\":%.0f,\"cores\":%.2f}%n",
-          (shreds.size() - first) * 1e9 / tookWholeNs,
-          sorted.length,
-          all - sorted.length,
-          at(sorted, 0.5),
-          at(sorted, 0.99),
-          at(sorted, 0.999),
-          (double) usedNs / tookWholeNs);
+      request.putTransactions("f" + name, filter.build());
     }
+    var accepted = new CountDownLatch(1);
+    var end =
+        client.subscribe(
+            GeyserGrpc.getSubscribeMethod(),
+            request.build(),
+            update -> {
+              accepted.countDown();
+              filteredMissing.addAndGet(update.hasTransaction() ? -1 : 0);
+            });
+    if (!accepted.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+      throw new IOException("subscriber " + number + ": " + end.getNow(Status.DEADLINE_EXCEEDED));
+    }
+  }
+
+  private void run(GrpcClient client, DatagramChannel tvu, MeasuredProcess node)
+      throws IOException, InterruptedException {
+    var request =
+        SubscribeDeshredRequest.newBuilder()
+            .putDeshredTransactions(
+                "all", SubscribeRequestFilterDeshredTransactions.getDefaultInstance());
+    var _ =
+        client.subscribe(GeyserGrpc.getSubscribeDeshredMethod(), request.build(), this::received);
+    send(tvu, 0, warmUpShreds);
+    long cpuNs = node.cpuNs();
+    long beganNs = System.nanoTime();
+    send(tvu, warmUpShreds, blocks.shreds.size());
+    double elapsedNs = (double) (System.nanoTime() - beganNs);
+    double cores = (node.cpuNs() - cpuNs) / elapsedNs;
+    boolean _ = outstanding.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    long[] sorted = Arrays.stream(latencyNs).filter(ns -> ns > 0).sorted().toArray();
+    System.out.printf(
+        Locale.ROOT,
+        "{\"shreds_per_second\":%.0f,\"transactions\":%d,\"missing\":%d,\"p50_us\":%.0f,"
+            + "\"p99_us\":%.0f,\"p999_us\":%.0f,\"cores\":%.2f,\"replay_speed\":%.1f,"
+            + "\"filtered_missing\":%d}%n",
+        (blocks.shreds.size() - warmUpShreds) * 1e9 / elapsedNs,
+        sorted.length,
+        outstanding.getCount(),
+        at(sorted, 0.5),
+        at(sorted, 0.99),
+        at(sorted, 0.999),
+        cores,
+        replay(client),
+        filteredMissing.get());
+  }
+
+  /// As a multiple of real time; 0 if it did not finish.
+  private double replay(GrpcClient client) throws InterruptedException {
+    var left = new CountDownLatch(blocks.feePayers.size());
+    var request =
+        SubscribeRequest.newBuilder()
+            .putTransactions("all", SubscribeRequestFilterTransactions.getDefaultInstance())
+            .setFromSlot(MadeSlots.FIRST_SLOT);
+    long beganNs = System.nanoTime();
+    var _ =
+        client.subscribe(
+            GeyserGrpc.getSubscribeMethod(),
+            request.build(),
+            update -> {
+              if (update.hasTransaction()) {
+                left.countDown();
+              }
+            });
+    return left.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+        ? blocks.shreds.size() * 1e9 / rate / (System.nanoTime() - beganNs)
+        : 0;
   }
 
   private static double at(long[] sorted, double share) {
     return sorted.length == 0 ? Double.NaN : sorted[(int) (share * (sorted.length - 1))] / 1e3;
   }
 
-  private void send(DatagramChannel to, int from, int end, int rate) throws IOException {
+  private void send(DatagramChannel to, int from, int end) throws IOException {
     var view = new ShredView();
     var due = new EvenRate(rate);
     for (int i = from; i < end; i++) {
-      byte[] shred = shreds.get(i);
-      ShredRefusal _ = view.parse(shred, 0, shred.length);
+      byte[] shred = blocks.shreds.get(i);
+      var _ = view.parse(shred, 0, shred.length);
       due.await(i - from);
       if (view.isData()) {
-        sentNs[place(view.slot(), view.index())] = System.nanoTime();
+        sentNs.set(place(view.slot(), view.index()), System.nanoTime());
       }
       int _ = to.write(ByteBuffer.wrap(shred));
     }
   }
 
-  private static int place(long slot, long shred) {
-    return Math.toIntExact((slot - MadeSlots.FIRST_SLOT) * MOST_DATA_SHREDS + shred);
+  private static int place(long slot, int shred) {
+    return Math.toIntExact((slot - MadeSlots.FIRST_SLOT) * MAX_DATA_SHREDS + shred);
   }
 
-  /// On the client's thread.
-  private void told(DeshredUpdate update) {
-    long nowNs = System.nanoTime();
-    if (update instanceof DeshredUpdate.Transaction one
-        && one.slot() >= MadeSlots.FIRST_SLOT + warmUp) {
-      int count = told;
-      tookNs[count] = nowNs - sentNs[place(one.slot(), one.endShred() - 1)];
-      told = count + 1;
+  private void received(SubscribeUpdateDeshred update) {
+    var one = update.getDeshredTransaction();
+    if (one.getSlot() >= firstMeasuredSlot) {
+      int lastShred = one.getTransaction().getCompletedDataSetEndingShredIndexExclusive() - 1;
+      latencyNs[(int) outstanding.getCount() - 1] =
+          System.nanoTime() - sentNs.get(place(one.getSlot(), lastShred));
+      outstanding.countDown();
     }
   }
 }

@@ -2,6 +2,7 @@ package org.vexor.bench.mainnet;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.grpc.Status;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -13,7 +14,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.vexor.node.stream.grpc.GrpcEnd;
 import org.vexor.solana.Hash;
 
 /// The benchmark must pass correct output and name each kind of wrong output.
@@ -97,7 +97,7 @@ class OutputChecksTest {
         check.transaction(slot, 0);
         check.transaction(slot, 1);
       } else if (signalGap && !timeline.isWithheld(slot - 1)) {
-        check.callEnded(new GrpcEnd(11, "gap"), false);
+        check.callEnded(Status.OUT_OF_RANGE, false);
       }
     }
     check.report();

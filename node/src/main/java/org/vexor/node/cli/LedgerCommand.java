@@ -13,7 +13,10 @@ import picocli.CommandLine.Spec;
 /// `vexor ledger`: shreds on disk, as `run --ledger` keeps them.
 @Command(
     name = "ledger",
-    description = "Look at the shreds that `vexor run --ledger DIR` keeps, also while it runs.",
+    description = {
+      "Inspect, export or import a ledger. Reading is safe while the node runs.",
+      "Example: vexor ledger info /var/lib/vexor/ledger"
+    },
     subcommands = {
       LedgerInfoCommand.class,
       LedgerSlotCommand.class,
@@ -34,12 +37,12 @@ final class LedgerCommand implements Runnable {
   /// Opens a ledger to read it.
   static StoreContent open(Path folder) throws UserException {
     if (!Files.isDirectory(folder)) {
-      throw new UserException(folder + ": no such folder");
+      throw new UserException(folder + ": no such directory");
     }
     try {
       StoreContent content = StoreContent.open(folder);
       if (content.files() == 0) {
-        throw new UserException(folder + ": holds no ledger; `vexor run --ledger` makes one");
+        throw new UserException(folder + ": contains no ledger; `vexor run --ledger` creates one");
       }
       return content;
     } catch (IOException e) {
@@ -48,8 +51,7 @@ final class LedgerCommand implements Runnable {
   }
 
   static UserException unreadable(Path folder, IOException why) {
-    String message =
-        Files.isRegularFile(folder) ? "is a file, and no folder" : FileFailure.why(why);
+    String message = Files.isRegularFile(folder) ? "not a directory" : FileFailure.why(why);
     return new UserException(
         message.contains(folder.toString()) ? message : folder + ": " + message, why);
   }

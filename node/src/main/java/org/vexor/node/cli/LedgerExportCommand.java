@@ -18,7 +18,10 @@ import picocli.CommandLine.Spec;
 /// `vexor ledger export`.
 @Command(
     name = "export",
-    description = "Write shreds of a ledger to a capture file, slot by slot.",
+    description = {
+      "Export a ledger's shreds to a capture file, in slot order.",
+      "Example: vexor ledger export ledger blocks.pcap --slots 100-200"
+    },
     mixinStandardHelpOptions = true)
 final class LedgerExportCommand implements Callable<Integer> {
   /// As the ports of a capture are nobody's, those of turbine are shown.
@@ -26,28 +29,28 @@ final class LedgerExportCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Parameters(index = "0", paramLabel = "DIR", description = "Folder of the ledger.")
+  @Parameters(index = "0", paramLabel = "DIR", description = "Ledger directory.")
   private Path folder;
 
   @Parameters(
       index = "1",
       paramLabel = "FILE",
       description =
-          "A new file: a pcap if its name has .pcap, else a list of shreds, each with its length as"
-              + " u16; packed if the name ends with .gz.")
+          "File to create: pcap if the name contains .pcap, otherwise shreds prefixed by a u16"
+              + " length; gzip-compressed if the name ends with .gz.")
   private Path file;
 
   @Option(
       names = "--slots",
       paramLabel = "FIRST-LAST",
       converter = SlotSpan.Converter.class,
-      description = "Only these slots.")
+      description = "Slot range to export (default: all).")
   private SlotSpan span = SlotSpan.ALL;
 
   @Override
   public Integer call() throws UserException {
     if (Files.exists(file)) {
-      throw new UserException(file + ": is there already; name a new file");
+      throw new UserException(file + ": already exists; choose another name");
     }
     StoreContent content = LedgerCommand.open(folder);
     var slots = content.slots().subMap(span.first(), true, span.last(), true).keySet();
@@ -57,7 +60,7 @@ final class LedgerExportCommand implements Callable<Integer> {
         shreds += write(content, slot, writer);
       }
     } catch (IOException e) {
-      throw new UserException(file + ": not written: " + e.getMessage(), e);
+      throw new UserException(file + ": cannot write: " + e.getMessage(), e);
     }
     spec.commandLine()
         .getOut()

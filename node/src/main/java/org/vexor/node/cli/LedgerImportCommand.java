@@ -23,21 +23,22 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "import",
     description = {
-      "Add the shreds of captures to a ledger that no other process writes; it is made if need be.",
-      "Shreds that it has are left out. Nobody's signature is checked."
+      "Import capture files into a ledger, creating it if necessary. Stop its node first.",
+      "Duplicates are skipped. Signatures are not verified.",
+      "Example: vexor ledger import ledger blocks.pcap"
     },
     mixinStandardHelpOptions = true)
 final class LedgerImportCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
-  @Parameters(index = "0", paramLabel = "DIR", description = "Folder of the ledger.")
+  @Parameters(index = "0", paramLabel = "DIR", description = "Ledger directory.")
   private Path folder;
 
   @Parameters(
       index = "1..*",
       arity = "1..*",
       paramLabel = "FILE",
-      description = "Captures, as `vexor shreds decode` reads them.")
+      description = "Capture files in any format of `vexor shreds decode`.")
   private List<Path> files = new ArrayList<>();
 
   private final ShredView view = new ShredView();
@@ -72,9 +73,7 @@ final class LedgerImportCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw LedgerCommand.unreadable(folder, e);
     }
-    out.printf(
-        "%,d shreds added, %,d were there already, %,d datagrams are no shreds%n",
-        added, there, refused);
+    out.printf("%,d shreds added, %,d duplicates, %,d invalid datagrams%n", added, there, refused);
     out.flush();
     return 0;
   }

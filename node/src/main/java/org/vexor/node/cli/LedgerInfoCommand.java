@@ -16,12 +16,15 @@ import picocli.CommandLine.Spec;
 /// `vexor ledger info`.
 @Command(
     name = "info",
-    description = "Say which slots a ledger has, and how much room it takes.",
+    description = {
+      "Show a ledger's slot range, finality, gaps and disk usage.",
+      "Example: vexor ledger info ledger --json"
+    },
     mixinStandardHelpOptions = true)
 final class LedgerInfoCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
-  @Parameters(paramLabel = "DIR", description = "Folder of the ledger.")
+  @Parameters(paramLabel = "DIR", description = "Ledger directory.")
   private Path folder;
 
   @Option(names = "--json", description = "Print a JSON object.")

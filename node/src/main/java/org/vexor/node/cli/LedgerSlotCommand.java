@@ -16,12 +16,15 @@ import picocli.CommandLine.Spec;
 /// `vexor ledger slot`.
 @Command(
     name = "slot",
-    description = "Rebuild and check blocks of a ledger, as `vexor shreds decode` does.",
+    description = {
+      "Reassemble and verify stored blocks.",
+      "Example: vexor ledger slot ledger 100-110"
+    },
     mixinStandardHelpOptions = true)
 final class LedgerSlotCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
-  @Parameters(index = "0", paramLabel = "DIR", description = "Folder of the ledger.")
+  @Parameters(index = "0", paramLabel = "DIR", description = "Ledger directory.")
   private Path folder;
 
   @Parameters(
@@ -39,7 +42,7 @@ final class LedgerSlotCommand implements Callable<Integer> {
     StoreContent content = LedgerCommand.open(folder);
     var slots = content.slots().subMap(span.first(), true, span.last(), true).keySet();
     if (slots.isEmpty()) {
-      throw new UserException(folder + ": has no such slot; `vexor ledger info` says which it has");
+      throw new UserException(folder + ": no such slot; `vexor ledger info` shows the range");
     }
     var decoder = new CaptureDecoder(DecodeCommand.checks(), Optional.empty());
     try {

@@ -13,12 +13,15 @@ import picocli.CommandLine.Spec;
 /// `vexor ledger verify`.
 @Command(
     name = "verify",
-    description = "Read every shred of a ledger and tell what is damaged; exit code 2 if any is.",
+    description = {
+      "Verify the checksum of every stored shred. Exits with status 2 on damage.",
+      "Example: vexor ledger verify ledger"
+    },
     mixinStandardHelpOptions = true)
 final class LedgerVerifyCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
-  @Parameters(paramLabel = "DIR", description = "Folder of the ledger.")
+  @Parameters(paramLabel = "DIR", description = "Ledger directory.")
   private Path folder;
 
   @Override
@@ -31,7 +34,7 @@ final class LedgerVerifyCommand implements Callable<Integer> {
       throw LedgerCommand.unreadable(folder, e);
     }
     PrintWriter out = spec.commandLine().getOut();
-    out.printf("%,d shreds are whole, %,d bytes damaged%n", check.shreds(), check.damaged());
+    out.printf("%,d shreds intact, %,d bytes damaged%n", check.shreds(), check.damaged());
     out.flush();
     PrintWriter err = spec.commandLine().getErr();
     check.faults().forEach(fault -> err.println("vexor: " + fault));

@@ -27,7 +27,7 @@ final class SourceOptions {
       description =
           "take shreds from there, too; the first copy counts: udp://ADDR:PORT, where others send them,"
               + " or a multicast group; file:PATH, a capture; shredstream://HOST:PORT/REGION,REGION, a"
-              + " block engine of Jito's. With private+ before it they are never"
+              + " Jito block engine (deprecated). With private+ before it they are never"
               + " passed on. May be given more than once")
   private List<String> urls = List.of();
 
@@ -35,14 +35,18 @@ final class SourceOptions {
       names = "--shredstream-key",
       paramLabel = "KEYPAIR",
       converter = InputFile.class,
-      description = "key file to log in with at a shredstream source (default: that of --identity)")
+      description =
+          "Deprecated. Keypair file that authenticates a shredstream:// source"
+              + " (default: --identity)")
   private @Nullable Path key;
 
   @Option(
       names = "--shredstream-bind",
       paramLabel = "ADDR:PORT",
       defaultValue = "0.0.0.0:20000",
-      description = "where its shreds arrive (default ${DEFAULT-VALUE})")
+      description =
+          "Deprecated. UDP address for the shreds of a shredstream:// source"
+              + " (default ${DEFAULT-VALUE})")
   private String shredstreamBind = "";
 
   private final List<SourceAddress> addresses = new ArrayList<>();

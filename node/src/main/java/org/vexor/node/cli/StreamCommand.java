@@ -1,17 +1,32 @@
 package org.vexor.node.cli;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.Status;
+import io.grpc.TlsChannelCredentials;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.util.ArrayList;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.vexor.node.stream.DeshredClient;
-import org.vexor.node.stream.DeshredUpdate;
-import org.vexor.node.stream.grpc.GrpcEnd;
+import org.jspecify.annotations.Nullable;
+import org.vexor.node.config.FileFailure;
+import org.vexor.node.stream.grpc.GrpcClient;
+import org.vexor.proto.GeyserGrpc;
+import org.vexor.proto.SlotStatus;
+import org.vexor.proto.SubscribeDeshredRequest;
+import org.vexor.proto.SubscribeRequestFilterDeshredTransactions;
+import org.vexor.proto.SubscribeRequestFilterSlots;
+import org.vexor.proto.SubscribeUpdateDeshred;
+import org.vexor.proto.SubscribeUpdateDeshredTransactionInfo;
+import org.vexor.proto.SubscribeUpdateSlot;
+import org.vexor.solana.Base58;
 import org.vexor.solana.Pubkey;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -19,32 +34,50 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `vexor stream`: prints transactions while their block is still coming in.
+/// `vexor stream`: prints pre-execution transactions.
 @Command(
     name = "stream",
     description = {
-      "Print the transactions that a node receives, as soon as their shreds are there: one that"
-          + " 'vexor run --grpc' started, or any that has SubscribeDeshred of yellowstone-grpc.",
-      "Runs until Ctrl-C, or until the node ends it.",
+      "Print transactions as their shreds arrive, from 'vexor run --grpc' or any server with"
+          + " Yellowstone's SubscribeDeshred. Runs until Ctrl-C or until the server ends the call.",
+      "Example: vexor stream http://127.0.0.1:9010 --account PUBKEY",
       ""
     },
     mixinStandardHelpOptions = true)
 final class StreamCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "URL", description = "where the node streams: http://HOST:PORT")
+  private static final int HTTPS_PORT = 443;
+
+  @Parameters(
+      paramLabel = "URL",
+      description = "gRPC endpoint: http://HOST:PORT or https://HOST[:PORT]")
   private String url = "";
 
   @Option(
       names = "--account",
       paramLabel = "PUBKEY",
       split = ",",
-      description = "only transactions with this account, or one of these")
+      description = "Only transactions that use one of these accounts (default: all)")
   private List<String> accounts = List.of();
 
-  @Option(names = "--votes", description = "votes, too")
+  @Option(names = "--votes", description = "Include vote transactions")
   private boolean votes;
 
-  @Option(names = "--json", description = "a line of JSON for each")
+  @Option(names = "--json", description = "Print one JSON object per line")
   private boolean json;
+
+  @Option(
+      names = "--token-file",
+      paramLabel = "FILE",
+      converter = InputFile.class,
+      description = "File with the token to send as x-token (default: none)")
+  private @Nullable Path tokenFile;
+
+  @Option(
+      names = "--ca",
+      paramLabel = "FILE",
+      converter = InputFile.class,
+      description = "PEM file with the CA certificates to trust (default: the system's)")
+  private @Nullable Path ca;
 
   @Spec private CommandSpec spec;
 
@@ -52,97 +85,139 @@ final class StreamCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws UserException {
+    SubscribeDeshredRequest request = request();
+    try (GrpcClient client = connect()) {
+      Status end =
+          client.subscribe(GeyserGrpc.getSubscribeDeshredMethod(), request, this::print).join();
+      if (spec.commandLine().getOut().checkError()) {
+        return 0;
+      }
+      throw new UserException(url + ": " + GrpcClient.describe(end));
+    }
+  }
+
+  private GrpcClient connect() throws UserException {
     InetSocketAddress server = server();
-    List<Pubkey> wanted = wanted();
-    PrintWriter out = spec.commandLine().getOut();
-    try (var client = new DeshredClient(server)) {
-      GrpcEnd end =
-          client
-              .subscribe(
-                  wanted,
-                  votes,
-                  update -> {
-                    out.println(json ? json(update) : text(update));
-                    out.flush();
-                  })
-              .join();
-      throw new UserException(
-          "%s ended the stream, gRPC status %d: %s".formatted(url, end.status(), end.text()));
-    } catch (IOException e) {
-      throw new UserException(url + ": " + e.getMessage(), e);
+    Optional<String> token = token();
+    if (!url.startsWith("https:")) {
+      if (ca != null) {
+        throw new UserException("--ca requires an https:// URL");
+      }
+      return new GrpcClient(server, InsecureChannelCredentials.create(), token);
+    }
+    try {
+      var tls = TlsChannelCredentials.newBuilder();
+      return new GrpcClient(
+          server, (ca == null ? tls : tls.trustManager(ca.toFile())).build(), token);
+    } catch (IOException | IllegalArgumentException e) {
+      throw new UserException("--ca " + ca + ": " + e.getMessage(), e);
     }
   }
 
   private InetSocketAddress server() throws UserException {
+    String invalid =
+        "'" + url + "' is not a valid URL: use http://HOST:PORT or https://HOST[:PORT]";
     try {
       URI uri = URI.create(url);
-      if ("http".equals(uri.getScheme()) && uri.getHost() != null && uri.getPort() > 0) {
-        return new InetSocketAddress(uri.getHost(), uri.getPort());
+      boolean isTls = "https".equals(uri.getScheme());
+      if (!isTls && !"http".equals(uri.getScheme())) {
+        throw new UserException(invalid);
       }
+      var server =
+          new InetSocketAddress(
+              uri.getHost(), isTls && uri.getPort() < 0 ? HTTPS_PORT : uri.getPort());
+      if (server.isUnresolved()) {
+        throw new UserException(url + ": cannot resolve the host name");
+      }
+      return server;
     } catch (IllegalArgumentException e) {
-      // said below
+      throw new UserException(invalid, e);
     }
-    throw new UserException("'" + url + "' is no address of a stream: give http://HOST:PORT");
   }
 
-  private List<Pubkey> wanted() throws UserException {
-    List<Pubkey> wanted = new ArrayList<>();
-    for (String account : accounts) {
-      try {
-        wanted.add(Pubkey.fromBase58(account));
-      } catch (IllegalArgumentException e) {
-        throw new UserException("--account: " + e.getMessage(), e);
+  private Optional<String> token() throws UserException {
+    if (tokenFile == null) {
+      return Optional.empty();
+    }
+    try {
+      String token = Files.readString(tokenFile).strip();
+      if (!token.matches("[!-~]+")) {
+        throw new UserException(
+            "--token-file " + tokenFile + ": expected one token and nothing else");
       }
+      return Optional.of(token);
+    } catch (IOException e) {
+      throw new UserException("--token-file " + tokenFile + ": " + FileFailure.why(e), e);
     }
-    return wanted;
   }
 
-  private static String text(DeshredUpdate update) {
-    return switch (update) {
-      case DeshredUpdate.Transaction told ->
-          "slot %d shreds %d to %d: %s%s"
-              .formatted(
-                  told.slot(),
-                  told.firstShred(),
-                  told.endShred() - 1,
-                  told.signature(),
-                  told.isVote() ? " (vote)" : "");
-      case DeshredUpdate.Slot told -> "slot %d %s".formatted(told.slot(), became(told));
-    };
+  private SubscribeDeshredRequest request() throws UserException {
+    var filter = SubscribeRequestFilterDeshredTransactions.newBuilder();
+    try {
+      accounts.forEach(account -> filter.addAccountInclude(Pubkey.fromBase58(account).toString()));
+    } catch (IllegalArgumentException e) {
+      throw new UserException("--account: " + e.getMessage(), e);
+    }
+    return SubscribeDeshredRequest.newBuilder()
+        .putDeshredTransactions("vexor", (votes ? filter : filter.setVote(false)).build())
+        .putSlots(
+            "vexor", SubscribeRequestFilterSlots.newBuilder().setInterslotUpdates(true).build())
+        .build();
   }
 
-  private static String became(DeshredUpdate.Slot slot) {
-    if (slot.isDead()) {
-      return "taken back: " + slot.trouble();
+  private void print(SubscribeUpdateDeshred update) {
+    PrintWriter out = spec.commandLine().getOut();
+    if (update.hasDeshredTransaction()) {
+      out.println(
+          line(
+              update.getDeshredTransaction().getSlot(),
+              update.getDeshredTransaction().getTransaction()));
+    } else if (update.hasSlot()
+        && update.getSlot().getStatus() != SlotStatus.SLOT_FIRST_SHRED_RECEIVED) {
+      out.println(line(update.getSlot()));
     }
-    return slot.isFinal() || slot.isCompleted() ? status(slot) : "status " + status(slot);
+    if (out.checkError()) {
+      throw Status.CANCELLED.withDescription("standard output is closed").asRuntimeException();
+    }
   }
 
-  private static String status(DeshredUpdate.Slot slot) {
-    if (slot.isFinal()) {
-      return "final";
+  private String line(long slot, SubscribeUpdateDeshredTransactionInfo info) {
+    String signature = Base58.encode(info.getSignature().toByteArray());
+    int first = info.getCompletedDataSetStartingShredIndex();
+    int last = info.getCompletedDataSetEndingShredIndexExclusive() - 1;
+    if (!json) {
+      return "slot %d shreds %d to %d: %s%s"
+          .formatted(slot, first, last, signature, info.getIsVote() ? " (vote)" : "");
     }
-    return slot.isCompleted() ? "complete" : String.valueOf(slot.status());
+    ObjectNode line =
+        event("transaction", slot).put("signature", signature).put("vote", info.getIsVote());
+    ArrayNode keys = line.put("first_shred", first).put("last_shred", last).putArray("accounts");
+    info.getTransaction()
+        .getMessage()
+        .getAccountKeysList()
+        .forEach(key -> keys.add(Base58.encode(key.toByteArray())));
+    return line.toString();
   }
 
-  private static ObjectNode json(DeshredUpdate update) {
-    ObjectNode line = JsonNodeFactory.instance.objectNode();
-    switch (update) {
-      case DeshredUpdate.Transaction told -> {
-        line.put("event", "transaction").put("slot", told.slot());
-        line.put("signature", told.signature().toString()).put("vote", told.isVote());
-        line.put("first_shred", told.firstShred()).put("last_shred", told.endShred() - 1);
-        told.accounts().forEach(key -> line.withArray("accounts").add(key.toString()));
-      }
-      case DeshredUpdate.Slot told -> {
-        line.put("event", told.isDead() ? "taken_back" : "slot").put("slot", told.slot());
-        if (told.isDead()) {
-          line.put("why", told.trouble());
-        } else {
-          line.put("status", status(told));
-        }
-      }
+  private String line(SubscribeUpdateSlot update) {
+    long slot = update.getSlot();
+    if (update.getStatus() == SlotStatus.SLOT_DEAD) {
+      return json
+          ? event("taken_back", slot).put("why", update.getDeadError()).toString()
+          : "slot " + slot + " dead: " + update.getDeadError();
     }
-    return line;
+    String status =
+        switch (update.getStatus()) {
+          case SLOT_COMPLETED -> "complete";
+          case SLOT_FINALIZED -> "final";
+          default -> (json ? "" : "status ") + update.getStatusValue();
+        };
+    return json
+        ? event("slot", slot).put("status", status).toString()
+        : "slot " + slot + " " + status;
+  }
+
+  private static ObjectNode event(String name, long slot) {
+    return JsonNodeFactory.instance.objectNode().put("event", name).put("slot", slot);
   }
 }

@@ -2,34 +2,116 @@ package org.vexor.node.cli;
 
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.vexor.node.stream.StreamConfig;
 import org.vexor.node.stream.StreamService;
+import org.vexor.node.stream.access.StreamLimits;
+import org.vexor.node.stream.grpc.GrpcConfig;
+import org.vexor.node.stream.nats.NatsConfig;
+import org.vexor.node.stream.sse.SseConfig;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.NodeConfig;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Whether a node gives what it receives to other programs.
+/// The outputs of a node: gRPC, server-sent events, NATS and forwarded shreds.
 final class StreamOptions {
+  private static final int MAX_REQUEST_MIB = 256;
+  private static final int MAX_REPLICAS = 5;
+
   @Option(
       names = "--grpc",
       paramLabel = "[ADDR:]PORT",
       description =
-          "stream entries and transactions there by gRPC while their slot is still coming in, for"
-              + " clients of ShredStream and Yellowstone; anyone who reaches the port may read;"
-              + " without ADDR to this host only (default: none)")
-  private @Nullable String bind;
+          "TCP port for Yellowstone and ShredStream gRPC clients; on loopback without"
+              + " ADDR (default: none)")
+  private @Nullable String grpc;
+
+  @Option(
+      names = "--grpc-cert",
+      paramLabel = "FILE",
+      converter = InputFile.class,
+      description =
+          "PEM certificate chain that enables TLS on the gRPC port; reloaded when it"
+              + " changes (default: plaintext)")
+  private @Nullable Path certificate;
+
+  @Option(
+      names = "--grpc-key",
+      paramLabel = "FILE",
+      converter = InputFile.class,
+      description = "PEM private key of --grpc-cert (default: in the certificate file)")
+  private @Nullable Path key;
+
+  @Option(
+      names = "--grpc-meta",
+      description =
+          "Add a placeholder meta with loaded addresses to Yellowstone transactions, for"
+              + " Carbon, Vixen and solana-streamer. Failed transactions then look successful")
+  private boolean meta;
+
+  @Option(
+      names = "--grpc-max-request",
+      paramLabel = "MIB",
+      defaultValue = "" + GrpcConfig.DEFAULT_REQUEST_MIB,
+      description =
+          "Maximum size of a gRPC request in MiB; one MiB holds 22,000 accounts (default"
+              + " ${DEFAULT-VALUE})")
+  private int maxRequestMib;
 
   @Option(
       names = "--sse",
       paramLabel = "[ADDR:]PORT",
       description =
-          "tell of the same transactions by server-sent events at http://ADDR:PORT/entries, for"
-              + " browsers and scripts; anyone who reaches the port may read; without ADDR to this"
-              + " host only (default: none)")
+          "TCP port for server-sent events at /entries; on loopback without ADDR"
+              + " (default: none)")
   private @Nullable String sse;
+
+  @Option(
+      names = "--sse-origin",
+      paramLabel = "ORIGIN",
+      split = ",",
+      description =
+          "Web origins that may read server-sent events (CORS), or * for all (default:" + " none)")
+  private List<String> origins = List.of();
+
+  @Option(
+      names = "--stream-tokens",
+      paramLabel = "FILE",
+      converter = InputFile.class,
+      description =
+          "File of 'NAME TOKEN' lines that authenticate gRPC and server-sent event"
+              + " clients; reloaded when it changes (default: no authentication)")
+  private @Nullable Path tokens;
+
+  @Option(
+      names = "--stream-max-subscribers",
+      paramLabel = "N",
+      defaultValue = "" + StreamLimits.DEFAULT_SUBSCRIBERS,
+      description =
+          "Maximum number of gRPC and server-sent event subscriptions (default"
+              + " ${DEFAULT-VALUE})")
+  private int maxSubscribers;
+
+  @Option(
+      names = "--stream-max-filters",
+      paramLabel = "N",
+      defaultValue = "" + StreamLimits.DEFAULT_FILTERS,
+      description = "Maximum number of filters in one gRPC request (default ${DEFAULT-VALUE})")
+  private int maxFilters;
+
+  @Option(
+      names = "--stream-max-accounts",
+      paramLabel = "N",
+      defaultValue = "" + StreamLimits.DEFAULT_ACCOUNTS,
+      description =
+          "Maximum number of accounts in the filters of all gRPC subscriptions; each"
+              + " takes 60 bytes of heap (default ${DEFAULT-VALUE})")
+  private int maxAccounts;
 
   @Mixin private LookupTableOptions lookupTables = new LookupTableOptions();
 
@@ -38,16 +120,16 @@ final class StreamOptions {
       paramLabel = "ADDR:PORT",
       split = ",",
       description =
-          "send every shred that is received or rebuilt there by UDP, once, as it is on the wire;"
-              + " several with commas (default: nowhere)")
+          "UDP addresses that are sent a copy of every received or recovered shred"
+              + " (default: none)")
   private List<String> targets = List.of();
 
   @Option(
       names = "--nats",
       paramLabel = "URL",
       description =
-          "put entries into a stream of this NATS server with JetStream while their slot is still"
-              + " coming in; several nodes may feed one stream (default: none)")
+          "NATS JetStream server to publish entries to; separate the servers of a cluster"
+              + " with commas (default: none)")
   private @Nullable String nats;
 
   @Option(
@@ -55,9 +137,26 @@ final class StreamOptions {
       paramLabel = "NAME",
       defaultValue = "vexor",
       description =
-          "the stream, and what its subjects begin with; made if it is not there (default"
-              + " ${DEFAULT-VALUE})")
+          "Name and subject prefix of the NATS stream, which is created if absent"
+              + " (default ${DEFAULT-VALUE})")
   private String natsStream = "";
+
+  @Option(
+      names = "--nats-creds",
+      paramLabel = "FILE",
+      converter = InputFile.class,
+      description =
+          "NATS credentials file (.creds) with a user JWT and an NKey seed (default:" + " none)")
+  private @Nullable Path natsCredentials;
+
+  @Option(
+      names = "--nats-replicas",
+      paramLabel = "N",
+      defaultValue = "1",
+      description =
+          "Replicas of the NATS stream if the node creates it; use 3 on a cluster"
+              + " (default ${DEFAULT-VALUE})")
+  private int natsReplicas;
 
   void configure(NodeConfig.Builder node) throws UserException {
     try {
@@ -65,16 +164,35 @@ final class StreamOptions {
     } catch (IllegalArgumentException e) {
       throw new UserException("--forward: " + e.getMessage(), e);
     }
-    if (bind != null || nats != null || sse != null) {
-      node.service(
-          new StreamService(
-              new StreamService.Config(
-                  address("--grpc", bind),
-                  address("--sse", sse),
-                  nats == null ? Optional.empty() : Optional.of(natsServer(nats)),
-                  natsStream,
-                  lookupTables.maxBytes())));
+    require(key == null || certificate != null, "--grpc-key requires --grpc-cert");
+    require(
+        grpc != null || (certificate == null && !meta),
+        "--grpc-cert and --grpc-meta require --grpc");
+    require(sse != null || origins.isEmpty(), "--sse-origin requires --sse");
+    require(
+        grpc != null || sse != null || tokens == null, "--stream-tokens requires --grpc or --sse");
+    require(nats != null || natsCredentials == null, "--nats-creds requires --nats");
+    if (grpc == null && nats == null && sse == null) {
+      return;
     }
+    var limits =
+        new StreamLimits(
+            within("--stream-max-subscribers", maxSubscribers, Integer.MAX_VALUE),
+            within("--stream-max-filters", maxFilters, Integer.MAX_VALUE),
+            within("--stream-max-accounts", maxAccounts, Integer.MAX_VALUE));
+    int requestBytes = within("--grpc-max-request", maxRequestMib, MAX_REQUEST_MIB) << 20;
+    Optional<GrpcConfig.Tls> tls =
+        Optional.ofNullable(certificate)
+            .map(file -> new GrpcConfig.Tls(file, key == null ? file : key));
+    node.service(
+        new StreamService(
+            new StreamConfig(
+                address("--grpc", grpc).map(at -> new GrpcConfig(at, tls, requestBytes, meta)),
+                address("--sse", sse).map(at -> new SseConfig(at, origins)),
+                nats == null ? Optional.empty() : Optional.of(natsConfig(nats)),
+                Optional.ofNullable(tokens),
+                limits,
+                lookupTables.maxBytes())));
   }
 
   private static Optional<InetSocketAddress> address(String option, @Nullable String text)
@@ -86,20 +204,38 @@ final class StreamOptions {
     }
   }
 
-  private URI natsServer(String url) throws UserException {
-    if (!natsStream.matches("[A-Za-z0-9_-]{1,64}")) {
-      throw new UserException(
-          "--nats-stream: a name is of 1 to 64 letters, digits, '-' and '_', not '%s'"
-              .formatted(natsStream));
-    }
-    try {
-      URI server = URI.create(url.contains("://") ? url : "nats://" + url);
-      if (server.getHost() == null) {
-        throw new IllegalArgumentException("no host");
+  private NatsConfig natsConfig(String urls) throws UserException {
+    require(
+        natsStream.matches("[A-Za-z0-9_-]{1,64}"),
+        "--nats-stream '" + natsStream + "': use 1 to 64 letters, digits, '-' and '_'");
+    String invalid = "--nats: expected a URL such as nats://USER:PASSWORD@HOST:4222";
+    List<URI> servers = new ArrayList<>();
+    for (String url : urls.split(",", -1)) {
+      try {
+        servers.add(URI.create(url.contains("://") ? url : "nats://" + url));
+      } catch (IllegalArgumentException _) { // its message may contain the password
+        throw new UserException(invalid);
       }
-      return server;
-    } catch (IllegalArgumentException _) { // its words may hold the password
-      throw new UserException("--nats: not a URL as nats://USER:PASSWORD@HOST:4222");
+      require(servers.getLast().getHost() != null, invalid);
+    }
+    return new NatsConfig(
+        servers,
+        natsStream,
+        Optional.ofNullable(natsCredentials),
+        within("--nats-replicas", natsReplicas, MAX_REPLICAS),
+        NatsConfig.DEFAULT_BUFFER_BYTES);
+  }
+
+  private static int within(String option, int value, int max) throws UserException {
+    require(
+        value >= 1 && value <= max,
+        "%s %d: must be between 1 and %d".formatted(option, value, max));
+    return value;
+  }
+
+  private static void require(boolean condition, String message) throws UserException {
+    if (!condition) {
+      throw new UserException(message);
     }
   }
 }

@@ -1,6 +1,7 @@
 package org.vexor.node.source;
 
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
 import org.vexor.packet.Endpoint;
@@ -32,7 +33,12 @@ final class ShredstreamFeed implements Feed {
     signer = new Ed25519Signer(subscription.key());
     reached = subscription.reached();
     this.port = port;
-    condition = new Condition(State.DEGRADED, "not logged in yet", "");
+    condition = new Condition(State.DEGRADED, "not authenticated yet", "");
+    System.getLogger(ShredstreamFeed.class.getName())
+        .log(
+            Level.WARNING,
+            "shredstream:// is deprecated: Jito announced its shutdown for 5 September 2026;"
+                + " see docs/migrating.md");
     thread = Thread.ofVirtual().name("shredstream").start(this::run);
   }
 
@@ -46,7 +52,7 @@ final class ShredstreamFeed implements Feed {
               new Condition(
                   State.DEGRADED,
                   String.valueOf(e.getMessage()),
-                  "see that the engine knows the key " + signer.publicKey());
+                  "check that the block engine has approved the key " + signer.publicKey());
         }
         Thread.sleep(AGAIN);
       }
@@ -57,8 +63,7 @@ final class ShredstreamFeed implements Feed {
 
   /// Returns when no shreds come.
   private void keepAlive(ShredstreamSession session) throws IOException, InterruptedException {
-    Endpoint to =
-        reached.orElseGet(() -> Endpoint.of(session.localAddress())).withPort(port.bound().port());
+    Endpoint to = reached.orElse(Endpoint.of(session.localAddress())).withPort(port.bound().port());
     long received = port.received();
     long heardNs = System.nanoTime();
     while (System.nanoTime() - heardNs < SILENT.toNanos()) {
@@ -76,10 +81,8 @@ final class ShredstreamFeed implements Feed {
     condition =
         new Condition(
             State.DEGRADED,
-            "the engine was told to send to %s, and nothing came for %d s"
-                .formatted(to, SILENT.toSeconds()),
-            "see that UDP port %d is reached from outside; there must be no NAT"
-                .formatted(to.port()));
+            "no shreds received on %s for %d s".formatted(to, SILENT.toSeconds()),
+            "open UDP port %d in the firewall; NAT is not supported".formatted(to.port()));
   }
 
   @Override

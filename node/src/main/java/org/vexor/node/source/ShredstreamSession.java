@@ -1,114 +1,96 @@
 package org.vexor.node.source;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import com.google.protobuf.ByteString;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.StatusRuntimeException;
+import io.grpc.TlsChannelCredentials;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.channels.DatagramChannel;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.vexor.node.stream.grpc.GrpcClient;
-import org.vexor.node.stream.grpc.ProtoReader;
-import org.vexor.node.stream.grpc.ProtoWriter;
 import org.vexor.packet.Endpoint;
-import org.vexor.quic.tls.TcpTlsContext;
-import org.vexor.quic.tls.TlsOptions;
+import org.vexor.proto.AuthProto;
+import org.vexor.proto.AuthServiceGrpc;
+import org.vexor.proto.ShredstreamGrpc;
+import org.vexor.proto.ShredstreamProto;
 import org.vexor.solana.crypto.Ed25519Signer;
 
-/// One connection to a block engine, logged in by a key. One thread. Calls and fields: jito-labs
-/// mev-protos, auth.proto and shredstream.proto.
+/// An authenticated connection to a Jito block engine. Not thread-safe.
 final class ShredstreamSession implements AutoCloseable {
   private static final int SHREDSTREAM_SUBSCRIBER = 3;
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /// The token is renewed so long before its end.
-  private static final long EARLY_SECONDS = 60;
+  /// The token is renewed this long before it expires.
+  private static final long RENEWAL_SECONDS = 60;
 
+  private final InetSocketAddress server;
   private final GrpcClient client;
   private final Ed25519Signer signer;
-  private long tokenEndsSeconds;
-  private String token = "";
+  private AuthProto.Token token = AuthProto.Token.getDefaultInstance();
 
-  /// Connects: by TLS, but to this host's own loopback address without.
-  ///
-  /// @throws IOException when nobody answers there
-  ShredstreamSession(InetSocketAddress server, Ed25519Signer signer) throws IOException {
+  /// Uses TLS, except on loopback.
+  ShredstreamSession(InetSocketAddress name, Ed25519Signer signer) throws IOException {
     this.signer = signer;
-    var resolved = new InetSocketAddress(server.getHostString(), server.getPort());
-    if (resolved.isUnresolved()) {
-      throw new IOException("host name '%s' does not resolve".formatted(server.getHostString()));
+    server = new InetSocketAddress(name.getHostString(), name.getPort());
+    if (server.isUnresolved()) {
+      throw new IOException("host name '%s' does not resolve".formatted(name.getHostString()));
     }
     client =
         new GrpcClient(
-            resolved,
-            resolved.getAddress().isLoopbackAddress()
-                ? Optional.empty()
-                : Optional.of(TcpTlsContext.client(TlsOptions.of("h2"))));
+            server,
+            server.getAddress().isLoopbackAddress()
+                ? InsecureChannelCredentials.create()
+                : TlsChannelCredentials.create(),
+            Optional.empty());
   }
 
-  /// Our address on the way there.
-  InetSocketAddress localAddress() {
-    return client.localAddress();
+  /// The source address of the route to the engine.
+  InetSocketAddress localAddress() throws IOException {
+    try (var probe = DatagramChannel.open()) {
+      return (InetSocketAddress) probe.connect(server).getLocalAddress();
+    }
   }
 
-  /// Asks for shreds, for as long as is returned.
+  /// Requests shreds, and returns how long the request is valid.
   ///
-  /// @param to where they are to be sent: the engine refuses any address but that we come from
-  /// @throws IOException when it refuses, or does not answer
-  Duration heartbeat(Endpoint to, List<String> regions) throws IOException, InterruptedException {
-    if (Instant.now().getEpochSecond() + EARLY_SECONDS > tokenEndsSeconds) {
-      logIn();
-    }
-    var socket = new ProtoWriter().text(1, to.address().getHostAddress()).number(2, to.port());
-    var request = new ProtoWriter().message(1, socket);
-    regions.forEach(region -> request.text(2, region));
-    byte[] answer =
-        client.ask(
-            "/shredstream.Shredstream/SendHeartbeat",
-            request,
-            Map.of("authorization", "Bearer " + token));
-    return Duration.ofMillis(number(answer, 1));
-  }
-
-  private void logIn() throws IOException, InterruptedException {
-    byte[] key = signer.publicKey().bytes();
-    byte[] challenge =
-        client.ask(
-            "/auth.AuthService/GenerateAuthChallenge",
-            new ProtoWriter().number(1, SHREDSTREAM_SUBSCRIBER).bytes(2, key, 0, key.length),
-            Map.of());
-    String text = signer.publicKey() + "-" + new String(bytes(challenge, 1), UTF_8);
-    byte[] signature = signer.sign(text.getBytes(UTF_8)).bytes();
-    byte[] tokens =
-        client.ask(
-            "/auth.AuthService/GenerateAuthTokens",
-            new ProtoWriter()
-                .text(1, text)
-                .bytes(2, key, 0, key.length)
-                .bytes(3, signature, 0, signature.length),
-            Map.of());
-    byte[] access = bytes(tokens, 1);
-    token = new String(bytes(access, 1), UTF_8);
-    tokenEndsSeconds = number(bytes(access, 2), 1);
-  }
-
-  private static byte[] bytes(byte[] message, int field) throws IOException {
-    return find(message, field).bytes();
-  }
-
-  private static long number(byte[] message, int field) throws IOException {
-    return find(message, field).number();
-  }
-
-  private static ProtoReader find(byte[] message, int field) throws IOException {
-    var reader = new ProtoReader(message);
-    while (reader.next()) {
-      if (reader.field() == field) {
-        return reader;
+  /// @param to their destination; the engine accepts only the connection's source address
+  Duration heartbeat(Endpoint to, List<String> regions) throws IOException {
+    var request = ShredstreamProto.Heartbeat.newBuilder().addAllRegions(regions);
+    request.getSocketBuilder().setIp(to.address().getHostAddress()).setPort(to.port());
+    try {
+      if (Instant.now().getEpochSecond() + RENEWAL_SECONDS > token.getExpiresAtUtc().getSeconds()) {
+        authenticate();
       }
+      var engine =
+          ShredstreamGrpc.newBlockingStub(client.channel())
+              .withDeadlineAfter(TIMEOUT)
+              .withInterceptors(GrpcClient.header("authorization", "Bearer " + token.getValue()));
+      return Duration.ofMillis(engine.sendHeartbeat(request.build()).getTtlMs());
+    } catch (StatusRuntimeException e) {
+      throw new IOException(GrpcClient.describe(e.getStatus()), e);
     }
-    throw new IOException("the block engine's answer has no field " + field);
+  }
+
+  private void authenticate() {
+    var service = AuthServiceGrpc.newBlockingStub(client.channel()).withDeadlineAfter(TIMEOUT);
+    var key = ByteString.copyFrom(signer.publicKey().bytes());
+    var request =
+        AuthProto.ChallengeRequest.newBuilder().setRole(SHREDSTREAM_SUBSCRIBER).setPubkey(key);
+    String challenge =
+        signer.publicKey() + "-" + service.generateAuthChallenge(request.build()).getChallenge();
+    var signature =
+        ByteString.copyFrom(signer.sign(challenge.getBytes(StandardCharsets.UTF_8)).bytes());
+    var proof =
+        AuthProto.TokensRequest.newBuilder()
+            .setChallenge(challenge)
+            .setClientPubkey(key)
+            .setSignedChallenge(signature);
+    token = service.generateAuthTokens(proof.build()).getAccessToken();
   }
 
   @Override

@@ -3,6 +3,7 @@ package org.vexor.node.stream;
 import java.util.List;
 import java.util.Optional;
 import org.vexor.solana.Hash;
+import org.vexor.solana.entry.BlockComponent;
 import org.vexor.turbine.entries.EntryListener;
 import org.vexor.turbine.store.ChainEntry;
 
@@ -41,5 +42,15 @@ record EntryListeners(List<EntryListener> all) implements EntryListener {
   @Override
   public void gap(ChainEntry.Gap gap) {
     all.forEach(each -> each.gap(gap));
+  }
+
+  @Override
+  public void started(long slot, long parentSlot) {
+    all.forEach(each -> each.started(slot, parentSlot));
+  }
+
+  @Override
+  public void marker(long slot, int firstIndex, int lastIndex, BlockComponent component) {
+    all.forEach(each -> each.marker(slot, firstIndex, lastIndex, component));
   }
 }

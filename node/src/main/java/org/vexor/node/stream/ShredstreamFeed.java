@@ -1,48 +1,55 @@
 package org.vexor.node.stream;
 
-import java.util.List;
+import com.google.protobuf.UnsafeByteOperations;
+import io.grpc.ServerServiceDefinition;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.vexor.node.stream.grpc.GrpcCall;
-import org.vexor.node.stream.grpc.GrpcMethod;
-import org.vexor.node.stream.grpc.ProtoWriter;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
+import org.vexor.node.stream.grpc.Encoded;
+import org.vexor.node.stream.grpc.Outbox;
+import org.vexor.node.stream.grpc.StreamingCalls;
+import org.vexor.node.stream.grpc.Subscription;
+import org.vexor.proto.ShredstreamProto;
+import org.vexor.proto.ShredstreamProxyGrpc;
 import org.vexor.solana.Hash;
 import org.vexor.turbine.entries.EntryListener;
 
-/// `shredstream.ShredstreamProxy/SubscribeEntries`: every batch of entries, to all who asked. The
-/// protocol has no word for what is taken back, nor for the end of a slot. Fields: jito-labs
-/// mev-protos, shredstream.proto.
-final class ShredstreamFeed implements EntryListener, GrpcMethod {
-  static final String PATH = "/shredstream.ShredstreamProxy/SubscribeEntries";
+/// ShredStream's `SubscribeEntries`: every batch, earliest first. The protocol has no message for
+/// retractions, gaps or the end of a slot.
+final class ShredstreamFeed implements EntryListener {
+  private final Set<Outbox> subscribers = new CopyOnWriteArraySet<>();
 
-  private static final int SLOT = 1;
-  private static final int ENTRIES = 2;
+  ServerServiceDefinition bind(StreamingCalls calls) {
+    return calls.bind(
+        ShredstreamProxyGrpc.bindService(new ShredstreamProxyGrpc.AsyncService() {}),
+        ShredstreamProxyGrpc.getSubscribeEntriesMethod(),
+        (outbox, _) -> open(outbox));
+  }
 
-  private final List<GrpcCall> calls = new CopyOnWriteArrayList<>();
-
-  @Override
-  public Requests open(GrpcCall call) {
-    return new Requests() {
+  private Subscription<ShredstreamProto.SubscribeEntriesRequest> open(Outbox outbox) {
+    return new Subscription<>() {
       @Override
-      public void message(byte[] message) {
-        if (!calls.contains(call)) {
-          calls.add(call);
-        }
+      public Runnable request(ShredstreamProto.SubscribeEntriesRequest request) {
+        return () -> subscribers.add(outbox);
       }
 
       @Override
-      public void closed() {
-        calls.remove(call);
+      public Runnable closed() {
+        return () -> subscribers.remove(outbox);
       }
     };
   }
 
   @Override
   public void entries(long slot, int firstIndex, int lastIndex, byte[] bytes, int length) {
-    if (!calls.isEmpty()) {
+    if (!subscribers.isEmpty()) {
       var message =
-          GrpcCall.message(new ProtoWriter().number(SLOT, slot).bytes(ENTRIES, bytes, 0, length));
-      calls.forEach(call -> call.send(message));
+          Encoded.of(
+              ShredstreamProto.Entry.newBuilder()
+                  .setSlot(slot)
+                  .setEntries(UnsafeByteOperations.unsafeWrap(bytes, 0, length))
+                  .build());
+      subscribers.forEach(outbox -> outbox.send(message));
     }
   }
 
@@ -56,6 +63,6 @@ final class ShredstreamFeed implements EntryListener, GrpcMethod {
   public void abandoned(long slot) {}
 
   int subscribers() {
-    return calls.size();
+    return subscribers.size();
   }
 }

@@ -2,34 +2,26 @@ package org.vexor.node.stream;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.vexor.node.stream.grpc.GrpcConfig;
+import org.vexor.node.stream.table.KnownTables;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
 import org.vexor.runtime.ledger.Ledger;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.supervisor.NodeFailure;
 import org.vexor.solana.rpc.ClusterRpc;
 
 /// Streams a node's entries and finality over gRPC, server-sent events and NATS.
 public final class StreamService implements Service {
-  /// The outputs to open.
-  ///
-  /// @param nats may contain credentials
-  /// @param lookupTableBytes capacity of the lookup table cache
-  public record Config(
-      Optional<InetSocketAddress> grpc,
-      Optional<InetSocketAddress> sse,
-      Optional<URI> nats,
-      String natsStream,
-      long lookupTableBytes) {}
+  private final StreamConfig config;
+  private volatile Optional<Streams> streams = Optional.empty();
 
-  private final Config config;
-  private Optional<Streams> streams = Optional.empty();
-
-  public StreamService(Config config) {
+  public StreamService(StreamConfig config) {
     this.config = config;
   }
 
@@ -41,43 +33,47 @@ public final class StreamService implements Service {
     node.subscribe().blocks(opened.blocks());
     node.subscribe().chain(opened::finalized);
     node.subscribe().backPressure(opened::isCongested);
+    node.supervisor().watch("streams", opened::execute);
+    node.supervisor().everySecond(() -> opened.setReady(node.obstacle().isEmpty()));
+    String scheme = config.grpc().flatMap(GrpcConfig::tls).isPresent() ? "https" : "http";
+    opened
+        .sseAddress()
+        .map(Endpoint::of)
+        .ifPresent(at -> node.log().info("  events        http://" + at + "/entries"));
+    opened
+        .grpcAddress()
+        .map(Endpoint::of)
+        .ifPresent(at -> node.log().info("  gRPC          " + scheme + "://" + at));
+    if (config.tokens().isEmpty()
+        && Stream.concat(opened.grpcAddress().stream(), opened.sseAddress().stream())
+            .anyMatch(at -> !at.getAddress().isLoopbackAddress())) {
+      node.log().warn("streams accept remote clients without authentication; set --stream-tokens");
+    }
   }
 
   private Streams open(NodeContext node) throws ConfigException {
     Optional<ClusterRpc> rpc = node.rpcClient().map(ClusterRpc::new);
-    KnownTables tables =
+    var tables =
         new KnownTables(
             rpc.map(client -> client::addressTables), config.lookupTableBytes(), System::nanoTime);
-    Optional<NatsFeed> nats = Optional.empty();
-    Optional<EntryEvents> events = Optional.empty();
-    String option = "--nats";
+    var inputs =
+        new Streams.Inputs(
+            node.ledger().map(Ledger::content),
+            rpc,
+            tables,
+            node.shredVersion(),
+            node.config().verifiesFinality(),
+            e -> node.supervisor().fail(new NodeFailure("streams failed: " + e, e)));
     try {
-      nats =
-          config
-              .nats()
-              .map(url -> new NatsFeed(url.toString(), url.getHost(), config.natsStream()));
-      if (config.sse().isPresent()) {
-        option = "--sse " + Endpoint.of(config.sse().get());
-        events = Optional.of(new EntryEvents(config.sse().get(), tables));
-        node.log()
-            .info(
-                "  events        http://%s/entries".formatted(Endpoint.of(events.get().address())));
-      }
-      option = "--grpc " + config.grpc().map(address -> Endpoint.of(address).toString()).orElse("");
-      var opened =
-          new Streams(config.grpc(), nats, events, node.ledger().map(Ledger::content), tables, rpc);
-      if (opened.answers()) {
-        node.log().info("  gRPC          http://" + Endpoint.of(opened.address()));
-      }
-      return opened;
-    } catch (IOException | IllegalArgumentException e) {
-      nats.ifPresent(NatsFeed::close);
-      events.ifPresent(EntryEvents::close);
-      tables.close();
-      // The NATS client's message may contain the password.
-      throw new ConfigException(
-          option + ": " + (e instanceof IOException ? e.getMessage() : "invalid address"), e);
+      return new Streams(config, inputs);
+    } catch (IOException e) {
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
+  }
+
+  /// The bound gRPC address, once the node has started.
+  public Optional<InetSocketAddress> grpcAddress() {
+    return streams.flatMap(Streams::grpcAddress);
   }
 
   @Override

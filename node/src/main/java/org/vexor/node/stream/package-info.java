@@ -1,15 +1,9 @@
-/// What a node receives, streamed to other programs while it is still coming in.
+/// Streams a node's transactions and finality over gRPC, server-sent events and NATS.
 ///
-/// ```
-/// receiver ─▶ EntryStream ─▶ ShredstreamFeed, DeshredFeed, GeyserFeed ─▶ gRPC calls (package grpc)
-///                            EntryEvents ─▶ server-sent events
-///         │                ├─▶ NatsFeed
-///         │                └─▶ KnownTables: accounts that transactions name by tables
-///         └─▶ ForwardService ─▶ the same shreds by UDP
-/// ledger ─▶ Replay ─▶ StoredSlots ─▶ GeyserFeed of one client: what went by, and final blocks
-/// ```
-///
-/// Entry types: [Streams], [ForwardService].
+/// One event loop, the stream thread, joins shreds into batches, matches filters and writes to the
+/// sockets, since a hand-off would take longer than that work. Parsing requests, reading the
+/// ledger, fetching lookup tables and publishing to NATS happen on other threads. See
+/// docs/streams.md.
 @NullMarked
 package org.vexor.node.stream;
 

@@ -28,13 +28,12 @@ final class LedgerCommandTest {
     String capture = Fixtures.solana("validator/agave-4.5.0-slots-157-159.bin.gz").toString();
     String ledger = folder.resolve("ledger").toString();
     String out = done("ledger", "import", ledger, capture).out();
-    assertEquals("1,088 shreds added, 0 were there already, 0 datagrams are no shreds\n", out);
+    assertEquals("1,088 shreds added, 0 duplicates, 0 invalid datagrams\n", out);
     out = done("ledger", "import", ledger, capture).out();
-    assertEquals("0 shreds added, 1,088 were there already, 0 datagrams are no shreds\n", out);
+    assertEquals("0 shreds added, 1,088 duplicates, 0 invalid datagrams\n", out);
     out = done("ledger", "info", ledger).out();
     assertTrue(out.startsWith("3 slots from 157 to 159, 1,088 shreds in 1 file"), out);
-    assertEquals(
-        "1,088 shreds are whole, 0 bytes damaged\n", done("ledger", "verify", ledger).out());
+    assertEquals("1,088 shreds intact, 0 bytes damaged\n", done("ledger", "verify", ledger).out());
 
     for (String name : new String[] {"all.pcap", "all.bin.gz"}) {
       String file = folder.resolve(name).toString();
@@ -53,7 +52,7 @@ final class LedgerCommandTest {
     Path file = Files.createFile(folder.resolve("file"));
     CliRun run =
         CliRun.of("run", "--shred-version=5", "--tvu-bind=127.0.0.1:0", "--ledger=" + file);
-    assertEquals("vexor: --ledger " + file + ": is a file, and no folder\n", run.err());
+    assertEquals("vexor: --ledger " + file + ": not a directory\n", run.err());
     assertEquals(2, run.exitCode());
   }
 
@@ -84,7 +83,7 @@ final class LedgerCommandTest {
   void namesWhatIsNotThereOrDamaged() throws IOException {
     String ledger = folder.resolve("ledger").toString();
     assertEquals(
-        "vexor: " + ledger + ": no such folder\n", CliRun.of("ledger", "info", ledger).err());
+        "vexor: " + ledger + ": no such directory\n", CliRun.of("ledger", "info", ledger).err());
     String capture = Fixtures.solana("alpenglow/tower.shreds.gz").toString();
     done("ledger", "import", ledger, capture);
     assertEquals(2, CliRun.of("ledger", "slot", ledger, "5").exitCode());

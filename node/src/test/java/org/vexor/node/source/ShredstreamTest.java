@@ -9,22 +9,10 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.node.VexorProcess;
-import org.vexor.node.stream.grpc.GrpcClient;
-import org.vexor.node.stream.grpc.ProtoReader;
-import org.vexor.node.stream.grpc.ProtoWriter;
-import org.vexor.quic.tls.LocalAuthority;
-import org.vexor.quic.tls.PeerTrust;
-import org.vexor.quic.tls.TcpTlsContext;
-import org.vexor.quic.tls.TlsOptions;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.crypto.KeypairFile;
 
@@ -34,7 +22,7 @@ final class ShredstreamTest {
   void logsInAndIsSentShredsAsLongAsItAsks(@TempDir Path folder) throws Exception {
     Path file = folder.resolve("key.json");
     Keypair key = KeypairFile.generate(file, false);
-    try (var engine = new MadeEngine(key.publicKey(), Optional.empty());
+    try (var engine = new MadeEngine(key.publicKey());
         VexorProcess node =
             VexorProcess.start(
                 "run",
@@ -60,7 +48,7 @@ final class ShredstreamTest {
 
   @Test
   void whoIsNotKnownHearsWhy() throws Exception {
-    try (var engine = new MadeEngine(Keypair.generate().publicKey(), Optional.empty());
+    try (var engine = new MadeEngine(Keypair.generate().publicKey());
         var session =
             new ShredstreamSession(
                 engine.address(), new org.vexor.solana.crypto.Ed25519Signer(Keypair.generate()))) {
@@ -71,43 +59,5 @@ final class ShredstreamTest {
                   session.heartbeat(org.vexor.packet.Endpoint.parse("127.0.0.1:9"), List.of("ny")));
       assertTrue(String.valueOf(refused.getMessage()).contains("who are you"));
     }
-  }
-
-  @Test
-  void byTlsItAsksOnlyWhomItTrusts() throws Exception {
-    Keypair key = Keypair.generate();
-    byte[] bytes = key.publicKey().bytes();
-    LocalAuthority authority = authority();
-    TlsOptions h2 = TlsOptions.of("h2");
-    try (var engine =
-        new MadeEngine(
-            key.publicKey(),
-            Optional.of(TcpTlsContext.server(h2.withIdentity(authority.server()))))) {
-      var trusting = h2.withTrust(new PeerTrust.Authorities(List.of(authority.authority())));
-      try (var client =
-          new GrpcClient(engine.address(), Optional.of(TcpTlsContext.client(trusting)))) {
-        var reader =
-            new ProtoReader(
-                client.ask(
-                    "/auth.AuthService/GenerateAuthChallenge",
-                    new ProtoWriter().number(1, 3).bytes(2, bytes, 0, bytes.length),
-                    Map.of()));
-        assertTrue(reader.next());
-        assertEquals("riddle", reader.text());
-      }
-      IOException refused =
-          assertThrows(
-              IOException.class,
-              () -> new GrpcClient(engine.address(), Optional.of(TcpTlsContext.client(h2))));
-      assertTrue(String.valueOf(refused.getMessage()).startsWith("TLS: "), refused.toString());
-    }
-  }
-
-  private static LocalAuthority authority() {
-    return LocalAuthority.create(
-        Set.of("localhost"),
-        Set.of(InetAddress.getLoopbackAddress()),
-        Instant.now(),
-        new SecureRandom());
   }
 }

@@ -1,179 +1,334 @@
 package org.vexor.node.stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.vexor.node.stream.StreamRig.all;
+import static org.vexor.node.stream.StreamRig.status;
+import static org.vexor.node.stream.StreamRig.trace;
+import static org.vexor.proto.SlotStatus.SLOT_DEAD;
+import static org.vexor.proto.SlotStatus.SLOT_FINALIZED;
+import static org.vexor.proto.SlotStatus.SLOT_PROCESSED;
 
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.util.Arrays;
-import java.util.HashSet;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
-import org.vexor.node.stream.grpc.ProtoWriter;
-import org.vexor.solana.Pubkey;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.node.stream.grpc.GrpcConfig;
+import org.vexor.node.stream.table.KnownTables;
+import org.vexor.proto.CommitmentLevel;
+import org.vexor.proto.ShredstreamProto;
+import org.vexor.proto.ShredstreamProxyGrpc;
+import org.vexor.proto.SubscribeRequestFilterBlockFooter;
+import org.vexor.proto.SubscribeRequestFilterEntry;
+import org.vexor.proto.SubscribeRequestFilterTransactions;
+import org.vexor.proto.SubscribeUpdate;
+import org.vexor.proto.SubscribeUpdateDeshred;
+import org.vexor.proto.SubscribeUpdateEntry;
+import org.vexor.solana.Base58;
+import org.vexor.solana.transaction.AddressTable;
 import org.vexor.testkit.Fixtures;
-import org.vexor.turbine.block.AssemblerOptions;
-import org.vexor.turbine.block.BlockAssembler;
-import org.vexor.turbine.block.BlockChecks;
 import org.vexor.turbine.capture.Capture;
 import org.vexor.turbine.capture.CaptureReader;
-import org.vexor.turbine.fec.ShredFate;
-import org.vexor.turbine.merkle.MerkleHasher;
-import org.vexor.turbine.shred.ShredView;
 
-/// Blocks of a real validator, as a subscriber gets them.
+/// Live delivery.
 final class StreamsTest {
-  private static final Pubkey SYSTEM = Pubkey.ZERO;
-  private static final Pattern SIGNATURE = Pattern.compile("\"signature\":\"(\\w{80,88})\"");
+  @TempDir private Path directory;
 
-  /// Three slots of a real validator.
-  static List<byte[]> shreds() {
+  @Test
+  void agaveBlocksAreTheSameLiveAndReplayed() throws Exception {
     byte[] file = Fixtures.solanaBytes("validator/agave-4.5.0-slots-157-159.bin.gz");
-    return assertInstanceOf(Capture.Recognised.class, CaptureReader.read(file)).datagrams();
+    var request = all().putEntry("e", SubscribeRequestFilterEntry.getDefaultInstance());
+    List<SubscribeUpdate> live;
+    try (var rig = new StreamRig(directory)) {
+      var call = rig.subscribe(request);
+      rig.receive(assertInstanceOf(Capture.Recognised.class, CaptureReader.read(file)).datagrams());
+      live = timeless(call.until(status(159, SLOT_PROCESSED)));
+    }
+    List<Long> counts = new ArrayList<>();
+    long transactions = 0;
+    var entry = SubscribeUpdateEntry.getDefaultInstance();
+    for (SubscribeUpdate update : live) {
+      if (update.hasTransaction()) {
+        assertEquals(transactions++, update.getTransaction().getTransaction().getIndex());
+        assertFalse(update.getTransaction().getTransaction().hasMeta());
+      } else if (update.hasEntry()) {
+        entry = update.getEntry();
+      } else if (update.hasBlockMeta()) {
+        assertEquals(transactions, entry.getStartingTransactionIndex());
+        assertEquals(entry.getIndex() + 1, update.getBlockMeta().getEntriesCount());
+        assertEquals(
+            Base58.encode(entry.getHash().toByteArray()), update.getBlockMeta().getBlockhash());
+        counts.add(update.getBlockMeta().getExecutedTransactionCount());
+        transactions = 0;
+      }
+    }
+    assertEquals(List.of(15L, 13L, 48L), counts);
+    try (var rig = new StreamRig(directory)) {
+      assertEquals(
+          live,
+          timeless(rig.subscribe(request.setFromSlot(157)).until(status(159, SLOT_PROCESSED))));
+    }
   }
 
-  static void receive(Streams streams) {
-    var assembler =
-        new BlockAssembler(
-            AssemblerOptions.live(new BlockChecks(false, 0, Optional.empty())),
-            () -> 0,
-            streams.blocks(),
-            streams.sink());
-    var hasher = new MerkleHasher();
-    var shred = new ShredView();
-    byte[] root = new byte[32];
-    for (byte[] datagram : shreds()) {
-      shred.parse(datagram, 0, datagram.length);
-      hasher.root(shred, root, 0);
-      if (assembler.offer(shred, root, 0) == ShredFate.KEPT) {
-        streams.sink().accept(shred.bytes(), shred.base(), shred.length());
+  private static List<SubscribeUpdate> timeless(List<SubscribeUpdate> updates) {
+    return updates.stream()
+        .filter(each -> !each.hasPing())
+        .map(each -> each.toBuilder().clearCreatedAt().build())
+        .toList();
+  }
+
+  @Test
+  void subscribeIsInOrderAndTheOthersAreEarliestFirst() throws Exception {
+    try (var rig = new StreamRig(directory)) {
+      var ordered = rig.subscribe(all());
+      var deshred = rig.deshred();
+      var entries =
+          rig.call(
+              rig.client,
+              ShredstreamProxyGrpc.getSubscribeEntriesMethod(),
+              ShredstreamProto.SubscribeEntriesRequest.getDefaultInstance());
+      var block = TestBlock.of(10, 9);
+      rig.receive(block.shreds().subList(63, 96));
+      assertEquals(
+          block.signatures().getLast(),
+          Base58.encode(
+              deshred
+                  .until(each -> each.hasDeshredTransaction())
+                  .getLast()
+                  .getDeshredTransaction()
+                  .getTransaction()
+                  .getSignature()
+                  .toByteArray()));
+      assertEquals(10, entries.until(_ -> true).getLast().getSlot());
+      rig.advance(block);
+      assertEquals("10/0 10/1 F10", trace(ordered.until(status(10, SLOT_FINALIZED))));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"updated", "shuffled", "replaced", "partly replaced"})
+  void everyOutputIsLeftWithTheFinalizedBlock(String how) throws Exception {
+    var block =
+        TestBlock.of(
+            10,
+            8,
+            how.equals("replaced") ? List.of() : TestBlock.transfers(1, 2),
+            TestBlock.transfers(2, 3, 4));
+    try (var rig = new StreamRig(directory)) {
+      var geyser = rig.subscribe(all());
+      var deshred = rig.deshred();
+      var events = rig.events("").body();
+      List<byte[]> shreds = new ArrayList<>(block.shreds());
+      if (how.equals("shuffled")) {
+        Collections.shuffle(shreds, new Random(3));
+      } else if (how.endsWith("replaced")) {
+        var rival = TestBlock.of(10, 8, List.of(), TestBlock.transfers(2, 5, 6, 7)).shreds();
+        rig.receive(how.equals("replaced") ? rival : rival.subList(0, 130));
+        rig.assembler.reopen(block.link().block());
       }
+      rig.receive(shreds);
+      rig.finalized(block.link());
+      assertEquals(block.signatures(), ofFinalizedBank(geyser));
+      assertEquals(block.signatures(), ofDeshred(deshred));
+      assertEquals(block.signatures(), ofEvents(events));
+    }
+    try (var rig = new StreamRig(directory)) {
+      assertEquals(block.signatures(), ofFinalizedBank(rig.subscribe(all().setFromSlot(10))));
+    }
+  }
+
+  /// Both the bank id and `SLOT_DEAD` must identify the void transactions.
+  private static List<String> ofFinalizedBank(StreamRig.Call<SubscribeUpdate> call)
+      throws Exception {
+    var updates = call.until(status(10, SLOT_FINALIZED));
+    var ofBank =
+        updates.stream()
+            .filter(
+                each ->
+                    each.getTransaction().getBankId() == updates.getLast().getSlot().getBankId())
+            .toList();
+    assertEquals(
+        ofBank.reversed(),
+        updates.reversed().stream()
+            .takeWhile(status(10, SLOT_DEAD).negate())
+            .filter(SubscribeUpdate::hasTransaction)
+            .toList());
+    assertEquals("10/0 10/1 10/2", trace(ofBank));
+    return ofBank.stream()
+        .map(
+            each ->
+                Base58.encode(each.getTransaction().getTransaction().getSignature().toByteArray()))
+        .toList();
+  }
+
+  private static List<String> ofDeshred(StreamRig.Call<SubscribeUpdateDeshred> call)
+      throws Exception {
+    var byShred = new TreeMap<Integer, String>();
+    for (var update : call.until(each -> each.getSlot().getStatus() == SLOT_FINALIZED)) {
+      var info = update.getDeshredTransaction().getTransaction();
+      if (update.hasDeshredTransaction()) {
+        byShred.put(
+            info.getCompletedDataSetStartingShredIndex(),
+            Base58.encode(info.getSignature().toByteArray()));
+      } else if (update.hasDeshredUpdateParent()) {
+        byShred.headMap(update.getDeshredUpdateParent().getUpdateParentFecSetIndex()).clear();
+      } else if (update.getSlot().hasDeadError()
+          && !update.getSlot().getDeadError().contains("another parent")) {
+        byShred.clear();
+      }
+    }
+    return List.copyOf(byShred.values());
+  }
+
+  private static List<String> ofEvents(Stream<String> lines) throws Exception {
+    var byShred = new TreeMap<Integer, String>();
+    for (String line :
+        lines
+            .filter(each -> each.startsWith("data: "))
+            .takeWhile(each -> !each.contains("\"final\""))
+            .toList()) {
+      JsonNode data = new ObjectMapper().readTree(line.substring(6));
+      for (JsonNode transaction : data.path("transactions")) {
+        assertEquals(
+            TestBlock.PAYER.publicKey().toString(), transaction.at("/accounts/0").asText());
+        byShred.put(data.path("first_shred").asInt(), transaction.path("signature").asText());
+      }
+      if (!data.has("transactions") && !data.has("status")) {
+        byShred.headMap(data.path("before_shred").asInt(Integer.MAX_VALUE)).clear();
+      }
+    }
+    return List.copyOf(byShred.values());
+  }
+
+  @Test
+  void updateParentAndFooterAreSentOnRequest() throws Exception {
+    try (var rig = new StreamRig(directory)) {
+      var call =
+          rig.subscribe(
+              all()
+                  .putEntry(
+                      "e",
+                      SubscribeRequestFilterEntry.newBuilder().setIncludeUpdateParent(true).build())
+                  .putBlockFooter("plain", SubscribeRequestFilterBlockFooter.getDefaultInstance())
+                  .putBlockFooter(
+                      "full",
+                      SubscribeRequestFilterBlockFooter.newBuilder()
+                          .setIncludeCertificates(true)
+                          .build()));
+      rig.advance(TestBlock.of(10, 8, TestBlock.transfers(1), TestBlock.transfers(2)));
+      long bank = call.until(SubscribeUpdate::hasEntry).getLast().getEntry().getBankId();
+      var update =
+          call.until(SubscribeUpdate::hasEntryUpdateParent).getLast().getEntryUpdateParent();
+      assertEquals(List.of(bank, 8L), List.of(update.getClearedBankId(), update.getParentSlot()));
+      assertFalse(
+          call.until(SubscribeUpdate::hasBlockFooter)
+              .getLast()
+              .getBlockFooter()
+              .hasBlockFinalCert());
+      var footer = call.until(SubscribeUpdate::hasBlockFooter).getLast().getBlockFooter();
+      assertEquals(footer.getDescriptorForType().getFields().size(), footer.getAllFields().size());
+      assertEquals(0, footer.getBlockFinalCert().getFinalAggregate().getBlockId().size());
+      assertEquals(32, footer.getBlockFinalCert().getNotarAggregate().getBlockId().size());
+      assertEquals(
+          8, call.until(SubscribeUpdate::hasBlockMeta).getLast().getBlockMeta().getParentSlot());
     }
   }
 
   @Test
-  void everyTransactionComesOnceAndBeforeTheEndOfItsSlot() throws Exception {
-    BlockingQueue<DeshredUpdate> told = new LinkedBlockingQueue<>();
-    try (var streams = new Streams(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        var client = new DeshredClient(streams.address())) {
-      var end = client.subscribe(List.of(SYSTEM), false, told::add);
-      long lastNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-      while (subscribers(streams) == 0) {
-        assertTrue(!end.isDone() && System.nanoTime() < lastNs);
-        Thread.onSpinWait();
-      }
-      receive(streams);
-      // As Agave says of these blocks.
-      assertEquals(15, transactions(told, 157));
-      assertEquals(13, transactions(told, 158));
-      assertEquals(48, transactions(told, 159));
-    }
-  }
-
-  @Test
-  void browsersAreToldOfTheSameTransactions() throws Exception {
-    var events =
-        new EntryEvents(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), new KnownTables());
-    URI uri = URI.create("http://127.0.0.1:" + events.address().getPort() + "/entries");
-    try (var streams =
-            new Streams(
-                Optional.empty(),
-                Optional.empty(),
-                Optional.of(events),
-                Optional.empty(),
-                new KnownTables(),
-                Optional.empty());
-        var client = HttpClient.newHttpClient();
-        Stream<String> lines =
-            client
-                .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofLines())
-                .body()) {
-      long lastNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-      while (subscribers(streams) == 0) {
-        assertTrue(System.nanoTime() < lastNs);
-        Thread.onSpinWait();
-      }
-      receive(streams);
-      var signatures = new HashSet<String>();
-      List<String> slots =
-          lines
-              .filter(line -> line.startsWith("data: "))
-              .peek(
-                  line ->
-                      SIGNATURE
-                          .matcher(line)
-                          .results()
-                          .forEach(found -> signatures.add(found.group(1))))
-              .filter(line -> line.contains("status"))
-              .limit(3)
-              .toList();
-      assertEquals("data: {\"slot\":159,\"status\":\"complete\"}", slots.getLast());
-      assertTrue(signatures.size() >= 15 + 13 + 48, signatures.size() + " transactions");
-    }
-  }
-
-  private static int subscribers(Streams streams) {
-    return streams.status().getFirst().figures().getOrDefault("subscribers", 0).intValue();
-  }
-
-  /// Takes what comes up to the end of the slot.
-  private static int transactions(BlockingQueue<DeshredUpdate> told, long slot) throws Exception {
-    Set<Object> signatures = new HashSet<>();
-    while (true) {
-      switch (told.poll(2, TimeUnit.MINUTES)) {
-        case DeshredUpdate.Transaction transaction -> {
-          assertEquals(slot, transaction.slot());
-          assertTrue(transaction.accounts().contains(SYSTEM));
-          assertTrue(signatures.add(transaction.signature()));
-        }
-        case DeshredUpdate.Slot end -> {
-          assertEquals(new DeshredUpdate.Slot(slot, DeshredFeed.COMPLETED, ""), end);
-          return signatures.size();
-        }
-        case null -> throw new AssertionError("nothing came for 20 s");
-      }
-    }
-  }
-
-  @Test
-  void aFilterTakesWhatItSays() {
-    Pubkey other = Pubkey.fromBase58("Vote111111111111111111111111111111111111111");
-    var filter =
-        new ProtoWriter()
-            .number(1, 0)
-            .text(2, SYSTEM.toString())
-            .text(2, other.toString())
-            .text(4, SYSTEM.toString());
+  void unknownTablesDelayTransactionsAndSurviveARestart() throws Exception {
+    var table = new AddressTable(TestBlock.key(100), List.of(TestBlock.key(101)));
     var request =
-        new ProtoWriter().message(1, new ProtoWriter().text(1, "mine").message(2, filter));
-    DeshredRequest read = DeshredRequest.read(Arrays.copyOf(request.bytes(), request.length()));
-    assertEquals(List.of("mine"), read.matching(false, () -> Set.of(SYSTEM, other)));
-    assertEquals(List.of(), read.matching(true, () -> Set.of(SYSTEM, other)));
-    assertEquals(List.of(), read.matching(false, () -> Set.of(other)));
-    assertEquals(List.of(), read.matching(false, () -> Set.of()));
+        all()
+            .putTransactions(
+                "t",
+                SubscribeRequestFilterTransactions.newBuilder()
+                    .addAccountInclude(TestBlock.key(101).toString())
+                    .addAccountInclude(TestBlock.key(5).toString())
+                    .build());
+    var response = new CompletableFuture<List<AddressTable>>();
+    try (var rig =
+        new StreamRig(
+            directory,
+            GrpcConfig.of(StreamRig.ANY_PORT),
+            Optional.empty(),
+            new KnownTables(_ -> response.join()),
+            Optional.empty())) {
+      var unfiltered = rig.subscribe(all());
+      var excluding =
+          rig.subscribe(
+              all()
+                  .putTransactions(
+                      "t",
+                      SubscribeRequestFilterTransactions.newBuilder()
+                          .addAccountExclude(TestBlock.key(101).toString())
+                          .build()));
+      var processed = rig.subscribe(request);
+      var confirmed = rig.subscribe(request.setCommitment(CommitmentLevel.CONFIRMED));
+      rig.advance(
+          TestBlock.of(
+              10,
+              9,
+              List.of(),
+              List.of(List.of(TestBlock.transferVia(table)), TestBlock.transfers(5).getFirst())));
+      assertEquals("10/0 10/1 F10", trace(unfiltered.until(status(10, SLOT_FINALIZED))));
+      response.complete(List.of(table));
+      assertEquals("10/1 10/0", trace(processed.until(SubscribeUpdate::hasBlockMeta)));
+      assertEquals("10/0 10/1", trace(confirmed.until(SubscribeUpdate::hasBlockMeta)));
+      assertEquals("10/1 F10", trace(excluding.until(status(10, SLOT_FINALIZED))));
+      assertEquals(0, rig.figure("unresolved_transactions"));
+    }
+    try (var rig = new StreamRig(directory)) {
+      assertEquals(
+          "10/0 10/1",
+          trace(rig.subscribe(request.setFromSlot(10)).until(SubscribeUpdate::hasBlockMeta)));
+    }
   }
 
-  @Property(tries = 500)
-  void anyRequestIsReadOrRefused(@ForAll byte[] bytes) {
-    try {
-      assertTrue(DeshredRequest.read(bytes).transactions().size() <= bytes.length);
-    } catch (IllegalArgumentException e) {
-      assertTrue(String.valueOf(e.getMessage()).length() > 0);
+  @Test
+  void aTableThatDoesNotExistIsCounted() throws Exception {
+    var clock = new AtomicLong();
+    var tables =
+        new KnownTables(
+            Optional.of(
+                _ -> {
+                  clock.addAndGet(TimeUnit.SECONDS.toNanos(3));
+                  return List.of();
+                }),
+            1 << 20,
+            clock::get);
+    try (var rig =
+        new StreamRig(
+            directory,
+            new GrpcConfig(StreamRig.ANY_PORT, Optional.empty(), 1 << 20, true),
+            Optional.empty(),
+            tables,
+            Optional.empty())) {
+      var call = rig.subscribe(all());
+      rig.advance(
+          TestBlock.of(
+              10,
+              9,
+              List.of(),
+              List.of(
+                  List.of(
+                      TestBlock.transferVia(
+                          new AddressTable(TestBlock.key(1), List.of(TestBlock.key(2))))))));
+      assertEquals("10/0 F10", trace(call.until(status(10, SLOT_FINALIZED))));
+      assertEquals(1, rig.figure("unresolved_transactions"));
     }
   }
 }

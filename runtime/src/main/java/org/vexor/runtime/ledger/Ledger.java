@@ -1,11 +1,16 @@
 package org.vexor.runtime.ledger;
 
 import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.LongSupplier;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
@@ -26,28 +31,91 @@ public final class Ledger implements ComponentSource, AutoCloseable {
   /// A ledger without a record of finality may have holes in its last slots.
   private static final int UNCERTAIN_SLOTS = 32;
 
+  private static final System.Logger LOG = System.getLogger(Ledger.class.getName());
+  private static final long MIN_BYTES = 1 << 20;
+  private static final int WARNING_SECONDS = 60;
+
   private final Path folder;
   private final ShredStore store;
   private final StoreRecorder recorder;
   private final Supervisor standalone =
       new Supervisor(System::nanoTime, System.getLogger(Ledger.class.getName())::log);
 
+  private long reportedDrops;
+  private long reportedPurges;
+  private int quietSeconds;
+  private volatile String warning = "";
+
   /// Opens a ledger outside a node, and writes on its own thread until it is closed.
   ///
   /// @param maxBytes how much it may take on disk
   /// @throws IOException when the folder cannot be written, or another process writes it
   public Ledger(Path folder, long maxBytes) throws IOException {
-    this(folder, maxBytes, System::nanoTime, System::currentTimeMillis);
+    this(folder, maxBytes, OptionalInt.empty(), System::nanoTime, System::currentTimeMillis);
     standalone.add(worker());
     standalone.start();
   }
 
   /// Opens a ledger that its [#worker] writes and closes.
-  public Ledger(Path folder, long maxBytes, LongSupplier clockNs, LongSupplier unixMs)
+  ///
+  /// @param shredVersion of the cluster; a ledger of another one is set aside
+  public Ledger(
+      Path folder,
+      long maxBytes,
+      OptionalInt shredVersion,
+      LongSupplier clockNs,
+      LongSupplier unixMs)
       throws IOException {
     this.folder = folder;
-    store = ShredStore.open(folder, StoreOptions.ofBytes(maxBytes));
+    store = ShredStore.open(folder, StoreOptions.ofBytes(fit(folder, maxBytes)), shredVersion);
     recorder = new StoreRecorder(store, clockNs, () -> unixMs.getAsLong() * 1_000_000);
+  }
+
+  /// Limits the ledger to nine tenths of the space that it could take.
+  private static long fit(Path directory, long maxBytes) throws IOException {
+    FileStore disk = Files.getFileStore(Files.createDirectories(directory));
+    long available = (disk.getUsableSpace() + ShredStore.sizeOf(directory)) / 10 * 9;
+    if (available >= maxBytes || disk.getTotalSpace() == 0) {
+      return maxBytes;
+    }
+    LOG.log(
+        Level.WARNING,
+        "the disk of %s is too small for --ledger-size (%,d MiB): limiting the ledger to %,d MiB"
+            .formatted(directory, maxBytes >> 20, available >> 20));
+    return Math.min(maxBytes, Math.max(available, MIN_BYTES));
+  }
+
+  /// Logs new write failures, drops and early purges, at most once a minute. Call once a second.
+  public void check() {
+    long dropped = recorder.dropped();
+    long purged = store.purgedForSpace();
+    String trouble = recorder.trouble();
+    if (quietSeconds-- > 0) {
+      return;
+    }
+    if (!trouble.isEmpty()) {
+      warning = "cannot write: " + trouble;
+    } else if (dropped > reportedDrops) {
+      warning =
+          "dropped %,d shreds because the disk was too slow or failed"
+              .formatted(dropped - reportedDrops);
+    } else {
+      warning =
+          purged > reportedPurges ? "the disk is full, so the oldest slots are purged early" : "";
+    }
+    reportedDrops = dropped;
+    reportedPurges = purged;
+    quietSeconds = warning.isEmpty() ? 0 : WARNING_SECONDS;
+    if (!warning.isEmpty()) {
+      LOG.log(Level.WARNING, "ledger " + folder + ": " + warning);
+    }
+  }
+
+  /// Why nothing can be stored at present.
+  public Optional<String> failure() {
+    return Optional.of(recorder.trouble())
+        .filter(why -> !why.isEmpty())
+        .map(why -> "cannot write the ledger: " + why);
   }
 
   public Worker worker() {
@@ -94,11 +162,12 @@ public final class Ledger implements ComponentSource, AutoCloseable {
 
   @Override
   public List<ComponentStatus> status() {
-    String trouble = recorder.trouble();
+    String trouble = failure().orElse(warning);
     Map<String, Number> figures = new LinkedHashMap<>();
     figures.put("stored", recorder.stored());
     figures.put("dropped", recorder.dropped());
     figures.put("bytes", store.content().bytes());
+    figures.put("segments_purged_early", store.purgedForSpace());
     String performance =
         "%,d shreds stored, %,d MiB".formatted(recorder.stored(), store.content().bytes() >> 20);
     return List.of(
@@ -107,9 +176,9 @@ public final class Ledger implements ComponentSource, AutoCloseable {
             : new ComponentStatus(
                 "ledger",
                 State.DEGRADED,
-                "nothing can be stored: " + trouble,
+                trouble,
                 performance,
-                "make room on the disk of " + folder + ", or see who may write there",
+                "check the free space, speed and permissions of " + folder,
                 figures));
   }
 

@@ -2,6 +2,7 @@ package org.vexor.turbine.entries;
 
 import java.util.Optional;
 import org.vexor.solana.Hash;
+import org.vexor.solana.entry.BlockComponent;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Hears of entries while their slot is still coming in, on the thread of the [EntryStream].
@@ -9,6 +10,13 @@ import org.vexor.turbine.store.ChainEntry;
 /// Of a slot of which entries were told, [#finished] or [#abandoned] is the last word, unless
 /// [#replaced] follows, or the finalized chain skips a finished slot: that is then [#abandoned].
 public interface EntryListener {
+  /// The first data shred of a block arrived; also that of a block that replaces another.
+  default void started(long slot, long parentSlot) {}
+
+  /// A batch that holds no entries: a block marker, or bytes that cannot be parsed. An
+  /// `UpdateParent` is followed by [#voided].
+  default void marker(long slot, int firstIndex, int lastIndex, BlockComponent component) {}
+
   /// A batch of entries, each batch once. Batches that are whole come at once, so a later one may
   /// come before an earlier one, which the indexes tell.
   ///

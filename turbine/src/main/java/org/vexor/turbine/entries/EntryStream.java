@@ -70,15 +70,14 @@ public final class EntryStream implements ShredSink, BlockListener {
   // Of the thread that verifies.
   private final ShredView arriving = new ShredView();
 
-  /// Slot and index of the last data shred in the order of blocks.
-  private long newest;
+  private final ArrivalMasks arrivals = new ArrivalMasks();
 
   private final byte[] shred = new byte[ShredLayout.MAX_SHRED_BYTES];
   private final ShredView view = new ShredView();
   private final StreamedSlots slots;
 
-  /// The last shred taken was the last but one of its set.
-  private boolean isOneLeft;
+  /// Shreds arrive in order, and only the last one of a FEC set is missing.
+  private final AtomicBoolean isOneLeft = new AtomicBoolean();
 
   /// For whoever calls [#doWork] by himself.
   ///
@@ -104,22 +103,12 @@ public final class EntryStream implements ShredSink, BlockListener {
     if (at != ByteRing.FULL) {
       MemorySegment.copy(bytes, offset, memory, ValueLayout.JAVA_BYTE, at + CONTENT, length);
       ring.commit(at, CONTENT + length);
-      if (mayEndBatch() || isLastButOne(arriving)) {
+      ArrivalMasks.Outcome outcome = arrivals.add(arriving);
+      isOneLeft.setRelease(outcome == ArrivalMasks.Outcome.ONE_LEFT);
+      if (outcome != ArrivalMasks.Outcome.NOTHING) {
         call();
       }
     }
-  }
-
-  /// A batch is whole with its last shred, or with one that comes behind a later one.
-  private boolean mayEndBatch() {
-    long place = arriving.slot() << Integer.SIZE | arriving.index();
-    boolean isLate = place < newest;
-    newest = Math.max(newest, place);
-    return isLate || arriving.isDataComplete();
-  }
-
-  private static boolean isLastButOne(ShredView shred) {
-    return shred.leafIndex() == ShredLayout.SET_SHREDS - 2;
   }
 
   private void call() {
@@ -172,8 +161,7 @@ public final class EntryStream implements ShredSink, BlockListener {
   private void workOnce() {
     isCalled.set(false); // whoever calls from now on has put something behind what is read here
     int done = doWork();
-    if (done < MOST_AT_ONCE && isOneLeft) {
-      isOneLeft = false;
+    if (done < MOST_AT_ONCE && isOneLeft.getAndSet(false)) {
       done = awaitWork();
     }
     if (done >= MOST_AT_ONCE) {
@@ -229,7 +217,7 @@ public final class EntryStream implements ShredSink, BlockListener {
       MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, at + CONTENT, shred, 0, bytes);
       if (view.parse(shred, 0, bytes) == ShredRefusal.NONE
           && view.index() < ShredFilter.DEFAULT_INDEX_LIMIT) {
-        isOneLeft = isLastButOne(view);
+
         slots.add(view);
       }
       return;

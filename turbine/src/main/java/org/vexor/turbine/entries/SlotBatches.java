@@ -95,7 +95,9 @@ final class SlotBatches {
   private void tell(int first, int last, byte[] bytes, int length, EntryBatchReader reader) {
     EntryRefusal _ = reader.wrap(bytes, 0, length);
     if (reader.isBlockMarker()) {
-      if (BlockComponent.readMarker(bytes, 0, length) instanceof UpdateParent) {
+      BlockComponent marker = BlockComponent.readMarker(bytes, 0, length);
+      listener.marker(slot, first, last, marker);
+      if (marker instanceof UpdateParent) {
         voidBefore = first;
         listener.voided(slot, first);
       }
@@ -104,6 +106,8 @@ final class SlotBatches {
     while (reader.nextEntry()) {}
     if (reader.refusal() == EntryRefusal.NONE) {
       listener.entries(slot, first, last, bytes, reader.consumedBytes());
+    } else {
+      listener.marker(slot, first, last, new BlockComponent.Refused(reader.refusal()));
     }
   }
 

@@ -53,6 +53,7 @@ final class StreamedSlots {
       }
       slot = new SlotBatches(number, listener, spare);
       open.put(number, slot);
+      listener.started(number, shred.parentSlot());
     }
     heldBytes -= slot.heldBytes();
     slot.add(shred, deshredder, reader);

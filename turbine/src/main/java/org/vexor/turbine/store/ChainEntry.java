@@ -42,7 +42,7 @@ public sealed interface ChainEntry {
     /// Turbine lost blocks and the node does not repair.
     REPAIR_DISABLED("blocks were lost and repair is off"),
     /// The ledger could not record the blocks.
-    NOT_STORED("the ledger could not store the blocks"),
+    NOT_STORED("the blocks are not in the ledger"),
     /// A stream dropped entries of the blocks.
     OVERLOADED("the stream could not keep up");
 

@@ -47,6 +47,8 @@ public final class FinalityLog {
   /// Records in the file; negative if it has to be rewritten.
   private long records = -1;
 
+  private volatile Runnable listener = () -> {};
+
   private FinalityLog(Path path) {
     this.path = path;
   }
@@ -102,6 +104,7 @@ public final class FinalityLog {
   /// Records entries. If the write fails they are still visible, and the next call writes them.
   void append(List<ChainEntry> entries) throws IOException {
     entries.forEach(this::index);
+    listener.run();
     long written = records;
     records = -1;
     if (written < 0 || written > 2L * byLastSlot.size() + COMPACT_RECORDS) {
@@ -168,6 +171,11 @@ public final class FinalityLog {
   /// earlier.
   public Optional<ChainEntry> from(long slot) {
     return Optional.ofNullable(byLastSlot.ceilingEntry(slot)).map(Map.Entry::getValue);
+  }
+
+  /// Sets the callback for new entries. It runs on the writing thread and must not block.
+  public void onAppend(Runnable callback) {
+    listener = callback;
   }
 
   /// The newest entry.

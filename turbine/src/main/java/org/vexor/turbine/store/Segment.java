@@ -8,7 +8,7 @@ import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.vexor.turbine.shred.ShredLayout;
 
@@ -33,7 +33,7 @@ final class Segment {
 
   long shreds;
   long newestNs;
-  final Map<Long, SlotRange> slots = new TreeMap<>();
+  final NavigableMap<Long, SlotRange> slots = new TreeMap<>();
 
   Segment(Path folder, long sequence) {
     this.path = folder.resolve("%s%016d%s".formatted(PREFIX, sequence, SUFFIX));
@@ -58,12 +58,12 @@ final class Segment {
       ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
       file.read(header, 0);
       if (!isOurs(header.flip())) {
-        damage = "its first bytes are damaged, so none of it is read";
+        damage = "damaged header; the segment is skipped";
         length = size;
         isFull = true;
       } else if (header.getInt(8) != VERSION) {
         throw new IOException(
-            "%s: has version %d of the format, and this program reads version %d; use a newer one"
+            "%s: has format version %d, but this release reads version %d; upgrade Vexor"
                 .formatted(path, header.getInt(8), VERSION));
       } else if (!loadIndex(file, size)) {
         loadRecords(file, size);
@@ -90,6 +90,11 @@ final class Segment {
       SlotRange range =
           new SlotRange(index.getLong(), index.getInt(), index.getInt(), index.getInt());
       index.getInt();
+      if (range.first() < HEADER_BYTES || range.end() < range.first() || range.end() > indexAt) {
+        slots.clear();
+        shreds = 0;
+        return false;
+      }
       slots.put(range.slot(), range);
       shreds += range.shreds();
     }

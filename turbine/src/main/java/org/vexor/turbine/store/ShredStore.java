@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 import org.vexor.turbine.shred.ShredLayout;
 
@@ -37,12 +39,20 @@ public final class ShredStore implements Closeable {
   private Segment segment;
   private FileChannel file;
   private long committed;
+  private final SetAside setAside;
+  private final AtomicLong purgedForSpace = new AtomicLong();
 
-  private ShredStore(Path folder, StoreOptions options, FileChannel lock) throws IOException {
+  private ShredStore(Path folder, StoreOptions options, FileChannel lock, OptionalInt shredVersion)
+      throws IOException {
     this.folder = folder;
     this.options = options;
     this.lock = lock;
-    content = StoreContent.open(folder);
+    setAside = new SetAside(folder);
+    StoreContent found = StoreContent.open(folder);
+    content =
+        shredVersion.isPresent() && setAside.takeIfForeign(found, shredVersion.getAsInt())
+            ? StoreContent.open(folder)
+            : found;
     List<Segment> segments = content.segments();
     if (segments.isEmpty()) {
       segment = new Segment(folder, 1);
@@ -69,19 +79,35 @@ public final class ShredStore implements Closeable {
   /// @throws IOException when the folder cannot be written, another process writes it, or a file in
   ///   it is no segment that this code reads
   public static ShredStore open(Path folder, StoreOptions options) throws IOException {
+    return open(folder, options, OptionalInt.empty());
+  }
+
+  /// Opens the store of a cluster. Contents with another shred version are moved to the
+  /// subdirectory `other-cluster`, which counts towards the size limit and is purged first.
+  ///
+  /// @param shredVersion empty to accept any contents
+  public static ShredStore open(Path folder, StoreOptions options, OptionalInt shredVersion)
+      throws IOException {
     Files.createDirectories(folder);
     FileChannel channel =
         FileChannel.open(
             folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     try {
       if (!locks(channel)) {
-        throw new IOException(folder + ": another process writes this store");
+        throw new IOException(folder + ": the ledger is locked by another process");
       }
-      return new ShredStore(folder, options, channel);
+      return new ShredStore(folder, options, channel, shredVersion);
     } catch (IOException | RuntimeException e) {
       channel.close();
       throw e;
     }
+  }
+
+  /// The bytes that a store's segments take, including those set aside, without opening it.
+  public static long sizeOf(Path folder) throws IOException {
+    var sizes = SetAside.segmentSizes(folder);
+    sizes.putAll(SetAside.segmentSizes(folder.resolve(SetAside.NAME)));
+    return sizes.values().stream().mapToLong(Long::longValue).sum();
   }
 
   private static boolean locks(FileChannel channel) throws IOException {
@@ -127,8 +153,8 @@ public final class ShredStore implements Closeable {
 
   /// Writes what was appended, and makes room by deleting the oldest segments.
   ///
-  /// @throws IOException when it cannot be written, as on a full disk: then what was appended since
-  ///   the last commit is dropped, and the store goes on with what comes next
+  /// @throws IOException when it cannot be written, even after purging: then what was appended
+  ///   since the last commit is dropped, and the store goes on with what comes next
   public void commit() throws IOException {
     if (!file.isOpen()) {
       file = openSegment();
@@ -189,27 +215,60 @@ public final class ShredStore implements Closeable {
   private void prune() throws IOException {
     List<Segment> segments = content.segments();
     long bytes = content.bytes();
+    while (bytes + setAside.bytes() + options.segmentBytes() > options.maxBytes()
+        && setAside.purgeOldest()) {}
     long oldestNs = nowNs() - options.maxAge().toNanos();
     for (Segment oldest : segments) {
       boolean isTooMuch = bytes + options.segmentBytes() > options.maxBytes();
       if (oldest == segment || !(isTooMuch || oldest.newestNs < oldestNs)) {
         return;
       }
-      content.finality().purge(oldest.slots.keySet());
-      content.remove(oldest);
-      Files.deleteIfExists(oldest.path);
+      purge(oldest);
       bytes -= oldest.length;
     }
+  }
+
+  private void purge(Segment oldest) throws IOException {
+    content.finality().purge(oldest.slots.keySet());
+    content.remove(oldest);
+    Files.deleteIfExists(oldest.path);
+  }
+
+  /// Purges the oldest segment if the disk is full, and returns whether it did.
+  private boolean freeSpace() throws IOException {
+    if (Files.getFileStore(folder).getUsableSpace() >= BUFFER_BYTES) {
+      return false;
+    }
+    if (!setAside.purgeOldest()) {
+      List<Segment> segments = content.segments();
+      if (segments.isEmpty() || segments.getFirst() == segment) {
+        return false;
+      }
+      purge(segments.getFirst());
+    }
+    purgedForSpace.incrementAndGet();
+    return true;
+  }
+
+  /// Segments purged below the size limit because the disk was full. Thread-safe.
+  public long purgedForSpace() {
+    return purgedForSpace.get();
   }
 
   private static long nowNs() {
     return System.currentTimeMillis() * 1_000_000;
   }
 
-  private static void write(FileChannel file, ByteBuffer bytes, long position) throws IOException {
+  private void write(FileChannel file, ByteBuffer bytes, long position) throws IOException {
     long at = position;
     while (bytes.hasRemaining()) {
-      at += file.write(bytes, at);
+      try {
+        at += file.write(bytes, at);
+      } catch (IOException e) {
+        if (!freeSpace()) {
+          throw e;
+        }
+      }
     }
   }
 

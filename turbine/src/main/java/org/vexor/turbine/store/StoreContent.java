@@ -12,6 +12,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredRefusal;
@@ -121,6 +123,15 @@ public final class StoreContent {
     return all;
   }
 
+  /// The lowest slot with shreds that is not below `slot`.
+  public synchronized OptionalLong ceilingSlot(long slot) {
+    return segments.values().stream()
+        .map(segment -> segment.slots.ceilingKey(slot))
+        .filter(Objects::nonNull)
+        .mapToLong(Long::longValue)
+        .min();
+  }
+
   /// How many shreds of a slot there are.
   public synchronized int shreds(long slot) {
     int count = 0;
@@ -225,11 +236,11 @@ public final class StoreContent {
         continue; // made room in the meantime
       }
       if (unsound > 0) {
-        faults.add("%s: %d records are no shreds".formatted(segment.path, unsound));
+        faults.add("%s: %d records are not valid shreds".formatted(segment.path, unsound));
       }
       if (whole != segment.shreds) {
         faults.add(
-            "%s: %d shreds, %d are to be there".formatted(segment.path, whole, segment.shreds));
+            "%s: found %d shreds, expected %d".formatted(segment.path, whole, segment.shreds));
       }
     }
     return new Check(shreds, damaged, faults);

@@ -192,8 +192,8 @@ public final class StoreRecorder implements ShredSink, Agent {
   /// The JDK's own message is the file's name alone in these cases.
   private static String words(IOException why) {
     return switch (why) {
-      case NoSuchFileException gone -> "there is no " + gone.getFile();
-      case AccessDeniedException refused -> "no permission for " + refused.getFile();
+      case NoSuchFileException gone -> "No such file or directory: " + gone.getFile();
+      case AccessDeniedException refused -> "Permission denied: " + refused.getFile();
       default -> String.valueOf(why.getMessage());
     };
   }

@@ -158,8 +158,7 @@ final class EntryStreamTest {
       asked.clear();
     }
     assertEquals(1, told.live.size());
-    assertTrue(
-        isReversed || calls <= 1 + batch.size() / ShredLayout.SET_SHREDS * 2, "calls: " + calls);
+    assertTrue(calls <= 1 + batch.size() / ShredLayout.SET_SHREDS * 2, "calls: " + calls);
   }
 
   @Test
@@ -189,5 +188,32 @@ final class EntryStreamTest {
     assertTrue(stream.dropped() > 0);
     stream.close();
     assertEquals(1, told.abandoned.size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void reorderedShredsCauseFewWakeUpsAndNoDelay(int seed) {
+    List<byte[]> shreds = new ArrayList<>(ShredFixtures.datagrams("alpenglow/alpenglow.shreds.gz"));
+    shreds.removeIf(shred -> shred.length != ShredLayout.DATA_SHRED_BYTES);
+    Collections.shuffle(shreds, new Random(seed));
+    var woken = new Told();
+    int[] wakeUps = {0};
+    var lazy =
+        new EntryStream(
+            woken,
+            work -> {
+              wakeUps[0]++;
+              work.run();
+            });
+    for (byte[] shred : shreds) {
+      lazy.accept(shred, 0, shred.length);
+      stream.accept(shred, 0, shred.length);
+      stream.doWork();
+      told.live.forEach(
+          (slot, batches) ->
+              assertEquals(
+                  batches.keySet(), woken.live.getOrDefault(slot, new TreeMap<>()).keySet()));
+    }
+    assertTrue(wakeUps[0] < shreds.size() / 8, wakeUps[0] + " of " + shreds.size());
   }
 }

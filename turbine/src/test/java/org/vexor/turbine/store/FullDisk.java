@@ -5,10 +5,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/// A process that stores shreds on a small disk until that is full, makes room, goes on, and says
-/// what came of it.
+/// A process that writes several times the size of its disk, then finds no space at all, and
+/// recovers.
 final class FullDisk {
-  private static final int BALLAST_BYTES = 512 << 10;
+  /// Leaves less than one segment.
+  private static final int BALLAST_BYTES = 1000 << 10;
 
   private FullDisk() {}
 
@@ -31,11 +32,21 @@ final class FullDisk {
     Files.delete(ballast);
     nowNs[0] += TimeUnit.SECONDS.toNanos(2);
     long before = recorder.stored();
-    store(recorder, slot, nowNs);
+    long dropped = recorder.dropped();
+    while (recorder.stored() < 3_000 && recorder.dropped() == dropped) {
+      store(recorder, ++slot, nowNs);
+    }
     recorder.onClose();
-    System.out.println("goes on: " + (recorder.trouble().isEmpty() && recorder.stored() > before));
+    System.out.println(
+        "goes on: "
+            + (recorder.trouble().isEmpty()
+                && recorder.stored() > before
+                && recorder.dropped() == dropped));
     StoreContent.Check check = StoreContent.open(folder).verify();
-    System.out.println("all there: " + (check.shreds() == recorder.stored()) + check.faults());
+    System.out.println(
+        "newest kept: "
+            + (StoreContent.open(folder).shreds(slot) == EndlessWriter.shreds(slot))
+            + check.faults());
   }
 
   private static void store(StoreRecorder recorder, long slot, long[] nowNs) {

@@ -2,6 +2,7 @@ package org.vexor.turbine.store;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -213,7 +214,7 @@ final class ShredStoreTest {
       append(store, slot(5));
       String message =
           assertThrows(IOException.class, () -> ShredStore.open(folder, SMALL)).getMessage();
-      assertEquals(folder + ": another process writes this store", message);
+      assertEquals(folder + ": the ledger is locked by another process", message);
     }
     try (RandomAccessFile newer = new RandomAccessFile(newest(folder).toFile(), "rw")) {
       newer.seek(8);

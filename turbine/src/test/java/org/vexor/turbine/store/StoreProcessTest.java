@@ -82,7 +82,7 @@ final class StoreProcessTest {
     Process process = start(onSmallDisk, FullDisk.class, folder.toString());
     try (BufferedReader lines = process.inputReader()) {
       assertEquals(
-          List.of("No space left on device", "goes on: true", "all there: true[]"),
+          List.of("No space left on device", "goes on: true", "newest kept: true[]"),
           lines.lines().filter(line -> !line.startsWith("WARNING")).toList());
     }
   }

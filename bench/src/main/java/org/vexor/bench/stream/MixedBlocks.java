@@ -1,0 +1,64 @@
+package org.vexor.bench.stream;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.vexor.bench.mainnet.TransactionMix;
+import org.vexor.bench.turbine.MadeSlots;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.crypto.Ed25519Signer;
+import org.vexor.solana.entry.BlockComponent;
+import org.vexor.solana.entry.BlockComponent.Footer;
+import org.vexor.solana.entry.Entry;
+import org.vexor.solana.entry.EntryChain;
+import org.vexor.solana.transaction.Transaction;
+import org.vexor.turbine.shredder.BlockShredder;
+
+/// Blocks with mainnet's transaction mix, one FEC set per batch, the same in every run.
+final class MixedBlocks {
+  static final int TRANSACTIONS = 450;
+  private static final int BATCH_BYTES = 30_800;
+  private static final int ENTRY_BYTES = 48;
+
+  /// Data and coding shreds, in the order in which a leader sends them.
+  final List<byte[]> shreds = new ArrayList<>();
+
+  final List<Pubkey> feePayers = new ArrayList<>();
+
+  private final BlockShredder shredder =
+      new BlockShredder(new Ed25519Signer(MadeSlots.leader())::sign, MadeSlots.SHRED_VERSION);
+  private final EntryChain chain = new EntryChain(Hash.ZERO);
+  private final SplittableRandom random = new SplittableRandom(1);
+  private Hash parentId = Hash.ZERO;
+  private long slot = MadeSlots.FIRST_SLOT;
+
+  /// Adds blocks with at least so many shreds, and returns the next slot.
+  long extend(int count) {
+    for (int end = shreds.size() + count; shreds.size() < end; slot++) {
+      shredder.begin(
+          slot, new BlockComponent.Header(slot - 1, parentId), Hash.ZERO.bytes(), this::keep);
+      List<Entry> batch = new ArrayList<>();
+      int bytes = 0;
+      for (int index = 0; index < TRANSACTIONS; index++) {
+        Transaction transaction = TransactionMix.next(slot, index, random);
+        if (bytes + ENTRY_BYTES + transaction.lengthBytes() > BATCH_BYTES) {
+          shredder.entries(batch, this::keep);
+          batch.clear();
+          bytes = 0;
+        }
+        bytes += ENTRY_BYTES + transaction.lengthBytes();
+        batch.add(chain.record(1, List.of(transaction)));
+        feePayers.add(transaction.message().accounts().getFirst());
+      }
+      shredder.entries(batch, this::keep);
+      parentId = shredder.end(new Footer(Hash.ZERO, 0, "bench"), chain.tick(1), this::keep);
+    }
+    return slot;
+  }
+
+  private void keep(byte[] bytes, int offset, int length) {
+    shreds.add(Arrays.copyOfRange(bytes, offset, offset + length));
+  }
+}

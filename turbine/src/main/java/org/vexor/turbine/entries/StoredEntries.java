@@ -1,0 +1,73 @@
+package org.vexor.turbine.entries;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Signature;
+import org.vexor.solana.entry.EntryBatchReader;
+import org.vexor.turbine.block.Deshredder;
+import org.vexor.turbine.merkle.MerkleHasher;
+import org.vexor.turbine.shred.ShredLayout;
+import org.vexor.turbine.shred.ShredRefusal;
+import org.vexor.turbine.shred.ShredView;
+import org.vexor.turbine.store.StoreContent;
+
+/// Reads the entries of a stored block, hashing only one shred per FEC set.
+public final class StoredEntries {
+  private StoredEntries() {}
+
+  /// Passes a block to a listener in order, from `started` to its last batch.
+  ///
+  /// @return false, without calling the listener, if shreds are missing or belong to different
+  ///   blocks
+  public static boolean read(StoreContent store, long slot, EntryListener listener)
+      throws IOException {
+    var view = new ShredView();
+    NavigableMap<Integer, byte[]> shreds = new TreeMap<>();
+    for (byte[] shred : store.standing(slot)) {
+      if (view.parse(shred, 0, shred.length) == ShredRefusal.NONE
+          && view.isData()
+          && !view.isLegacy()) {
+        shreds.put(view.index(), shred);
+      }
+    }
+    if (shreds.isEmpty()
+        || shreds.lastKey() != shreds.size() - 1
+        || !isOneBlock(shreds.values(), view)) {
+      return false;
+    }
+    listener.started(slot, view.parentSlot());
+    var batches = new SlotBatches(slot, listener, new ArrayDeque<>());
+    var deshredder = new Deshredder();
+    var reader = new EntryBatchReader();
+    for (byte[] shred : shreds.values()) {
+      var _ = view.parse(shred, 0, shred.length);
+      batches.add(view, deshredder, reader);
+    }
+    return true;
+  }
+
+  /// The shreds of a FEC set share a signature, and each set names the root of the one before.
+  private static boolean isOneBlock(Collection<byte[]> shreds, ShredView view) {
+    var hasher = new MerkleHasher();
+    byte[] root = new byte[ShredLayout.ROOT_BYTES];
+    byte[] firstOfSet = new byte[Signature.LENGTH];
+    for (byte[] shred : shreds) {
+      var _ = view.parse(shred, 0, shred.length);
+      if (view.index() == view.fecSetIndex()) {
+        if (view.index() > 0 && view.isChained() && !Hash.of(root).matches(shred, view.bodyEnd())) {
+          return false;
+        }
+        hasher.root(view, root, 0);
+        firstOfSet = shred;
+      } else if (!Arrays.equals(shred, 0, Signature.LENGTH, firstOfSet, 0, Signature.LENGTH)) {
+        return false;
+      }
+    }
+    return view.isLastInSlot();
+  }
+}

@@ -1,0 +1,102 @@
+package org.vexor.turbine.store;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.vexor.turbine.shred.ShredRefusal;
+import org.vexor.turbine.shred.ShredView;
+
+/// The ledger of the previous cluster, in the subdirectory `other-cluster`. It counts towards the
+/// store's size and is purged first. Not thread-safe.
+final class SetAside {
+  private static final System.Logger LOG = System.getLogger(SetAside.class.getName());
+
+  static final String NAME = "other-cluster";
+
+  private final Path directory;
+  private final NavigableMap<Path, Long> segmentSizes;
+
+  SetAside(Path store) throws IOException {
+    directory = store.resolve(NAME);
+    segmentSizes = segmentSizes(directory);
+  }
+
+  static NavigableMap<Path, Long> segmentSizes(Path directory) throws IOException {
+    NavigableMap<Path, Long> sizes = new TreeMap<>();
+    if (Files.isDirectory(directory)) {
+      try (DirectoryStream<Path> files =
+          Files.newDirectoryStream(directory, file -> Segment.sequenceOf(file) >= 0)) {
+        for (Path file : files) {
+          sizes.put(file, Files.size(file));
+        }
+      }
+    }
+    return sizes;
+  }
+
+  /// Moves a store here if it has shreds of another version, and returns whether it did.
+  boolean takeIfForeign(StoreContent content, int shredVersion) throws IOException {
+    Set<Integer> versions = versions(content);
+    versions.remove(shredVersion);
+    if (versions.isEmpty()) {
+      return false;
+    }
+    while (purgeOldest()) {}
+    Files.createDirectories(directory);
+    // The log goes first: after a crash, the remaining segments cause another attempt.
+    Path log = content.folder().resolve(FinalityLog.FILE);
+    if (Files.exists(log)) {
+      Files.move(log, directory.resolve(FinalityLog.FILE), StandardCopyOption.REPLACE_EXISTING);
+    }
+    for (Segment segment : content.segments()) {
+      segmentSizes.put(
+          Files.move(segment.path, directory.resolve(segment.path.getFileName())), segment.length);
+    }
+    LOG.log(
+        Level.WARNING,
+        "the ledger has shred version %d but the cluster has %d: moved it to %s"
+            .formatted(versions.iterator().next(), shredVersion, directory));
+    return true;
+  }
+
+  /// Samples the lowest and the highest slot, since earlier releases could mix clusters.
+  private static Set<Integer> versions(StoreContent content) throws IOException {
+    Set<Integer> versions = new TreeSet<>();
+    NavigableMap<Long, Integer> slots = content.slots();
+    var view = new ShredView();
+    for (long slot :
+        slots.isEmpty() ? List.<Long>of() : List.of(slots.firstKey(), slots.lastKey())) {
+      content.read(
+          slot,
+          (_, shred) -> {
+            if (view.parse(shred, 0, shred.length) == ShredRefusal.NONE) {
+              versions.add(view.version());
+            }
+          });
+    }
+    return versions;
+  }
+
+  /// Deletes one segment; false if none is left.
+  boolean purgeOldest() throws IOException {
+    if (segmentSizes.isEmpty()) {
+      return false;
+    }
+    Files.deleteIfExists(directory.resolve(FinalityLog.FILE));
+    Files.deleteIfExists(segmentSizes.firstKey());
+    segmentSizes.pollFirstEntry();
+    return true;
+  }
+
+  long bytes() {
+    return segmentSizes.values().stream().mapToLong(Long::longValue).sum();
+  }
+}
