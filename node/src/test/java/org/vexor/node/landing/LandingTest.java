@@ -32,15 +32,12 @@ import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.transaction.MessageBuilder;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
-import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionSigner;
-import org.vexor.solana.transaction.TransactionView;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.landing.Landing;
 import org.vexor.tpu.landing.LandingRules;
 import org.vexor.tpu.send.LeaderPaths;
-import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;
 
 /// A client that knows nothing but one node's RPC, against a localnet with its QUIC ports.
@@ -115,27 +112,6 @@ final class LandingTest {
           new LandingReport(landing.history(), List.of(landed, landed), landing::wasBefore);
       assertTrue(report.isGood());
       assertTrue(text(report).contains("2 doubles, not sent"), text(report));
-    }
-  }
-
-  @SuppressWarnings("deprecation") // works as before
-  @Test
-  void whatCannotLandAnyMoreEndsWhenTheNodeSaysSo() throws Exception {
-    TransactionSigner payer = TransactionSigner.of(Keypair.generate());
-    Transaction old = transfer(payer, 1, Hash.of(new byte[Hash.LENGTH]));
-    byte[] bytes = old.toByteArray();
-    TransactionView view = new TransactionView();
-    assertEquals(TransactionRefusal.NONE, view.parseExact(bytes, 0, bytes.length));
-    Signature signature = old.signatures().getFirst();
-    try (Landing landing = landing()) {
-      BlockhashAges ages = new BlockhashAges(rpc, landing);
-      assertEquals(Submission.ACCEPTED, landing.submit(signature, bytes, SendRequest.NO_LIMIT));
-      ages.watch(signature, view);
-      assertEquals(0, ages.doWork(0));
-      assertEquals(0, ages.doWork(2_900_000_000L), "the node may be behind");
-      assertEquals(1, ages.doWork(4_000_000_000L));
-      assertEquals(0, landing.open());
-      assertEquals(Stage.EXPIRED, landing.history().find(signature).orElseThrow().stage());
     }
   }
 

@@ -17,6 +17,9 @@ final class WarmPeer {
   private static final int MAX_TIMEOUTS = 8;
   private static final int UNRESPONSIVE_IN_FLIGHT = 4;
 
+  /// A peer that serves less than the rate limit must not build a queue longer than the timeout.
+  private static final int MAX_IN_FLIGHT = 96;
+
   private final RepairPeer contact;
   private final TokenBucket pacer;
   private long roundTripNs = 150 * MS;
@@ -44,7 +47,8 @@ final class WarmPeer {
   }
 
   boolean canSend(long nowNs) {
-    return pacer.available(nowNs) >= 1 && (isResponsive || inFlight < UNRESPONSIVE_IN_FLIGHT);
+    return pacer.available(nowNs) >= 1
+        && inFlight < (isResponsive ? MAX_IN_FLIGHT : UNRESPONSIVE_IN_FLIGHT);
   }
 
   /// Expected nanoseconds until a useful response; requests in flight count, to spread the load.

@@ -62,6 +62,7 @@ final class WarmPeersTest {
           peer != null;
           peer = peers.select(null, false, now)) {
         peer.sent(now);
+        peer.settled();
         sent++;
       }
     }
