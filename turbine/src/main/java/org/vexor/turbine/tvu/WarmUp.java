@@ -35,6 +35,9 @@ public final class WarmUp {
   private static final int BATCH_BYTES = 80_000;
   private static final int VERSION = 1;
 
+/// Every round opens two engines, and clearing their memory would take longer than the shreds.
+private static final EngineOptions MEMORY = EngineOptions.DEFAULT.withFrames(256, 128);
+
   /// One of so many shreds stays away, so that recovery has something to do.
   private static final int MISSING = 5;
 
@@ -79,7 +82,7 @@ public final class WarmUp {
   private long round(ThreadingMode threading) {
     var network = new MemoryNetwork(1, System::nanoTime);
     TvuReceiver receiver = receiver(network, threading);
-    try (PacketEngine sender = network.engine(EngineOptions.DEFAULT)) {
+    try (PacketEngine sender = network.engine(MEMORY)) {
       PacketPort from = sender.open(PortOptions.bind(FROM), (_, _) -> {});
       for (int i = 0; i < shreds.size(); i++) {
         MemorySegment shred = shreds.get(i);
@@ -104,7 +107,7 @@ public final class WarmUp {
   private TvuReceiver receiver(MemoryNetwork network, ThreadingMode threading) {
     return new TvuReceiver(
         new TvuReceiver.Wiring(
-            network.engine(EngineOptions.DEFAULT),
+            network.engine(MEMORY),
             PortOptions.bind(TO),
             VERSION,
             SlotLeaders.always(leader.publicKey()),
