@@ -9,6 +9,7 @@ import org.vexor.linux.bpf.AttachedXdp;
 import org.vexor.linux.bpf.XdpLink;
 import org.vexor.linux.bpf.XdpMode;
 import org.vexor.linux.netlink.Link;
+import org.vexor.linux.xdp.BindMode;
 import org.vexor.linux.xdp.program.FilterDrops;
 import org.vexor.linux.xdp.program.XdpFilter;
 
@@ -19,6 +20,7 @@ final class Attachment implements AutoCloseable {
   private final ModePlan plan;
   private final XdpFilter filter;
   private final Map<Integer, FilterDrops> reported = new HashMap<>();
+  private final int queuesBefore;
   private int queues;
   private final int programId;
   private boolean zeroCopy;
@@ -26,6 +28,7 @@ final class Attachment implements AutoCloseable {
 
   private Attachment(int number, int interfaceIndex, int queues, ModePlan plan, XdpFilter filter) {
     this.queues = queues;
+    queuesBefore = queues;
     this.number = number;
     this.interfaceIndex = interfaceIndex;
     this.plan = plan;
@@ -78,6 +81,13 @@ final class Attachment implements AutoCloseable {
   /// Accepts queues that the driver activated because of the program, as virtio_net does.
   void growTo(int inUse) {
     queues = Math.max(queues, inUse);
+  }
+
+  /// How many queues may get a socket. Those of [#growTo] vanish when the program detaches, and
+  /// virtio_net then keeps a pointer to a zero-copy socket's freed buffer pool, which crashes the
+  /// kernel at the next attach (Linux 7.3). No order of closing prevents that after SIGKILL.
+  int bindableQueues() {
+    return plan.bind() == BindMode.ZERO_COPY ? queuesBefore : queues;
   }
 
   /// Adds the program's new drops to their queues; those of a queue without a socket to the first.

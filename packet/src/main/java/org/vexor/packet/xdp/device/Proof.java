@@ -39,7 +39,8 @@ final class Proof {
       silent = 0;
       missing = "";
     }
-    List<XdpQueue> ours = members.stream().flatMap(m -> m.among(made.queues()).stream()).toList();
+    List<XdpQueue> ours =
+        members.stream().flatMap(m -> m.among(made.bindableQueues()).stream()).toList();
     heard |= ours.stream().anyMatch(XdpQueue::wasUsed);
     // Of queues without a socket the kernel gets all, and rightly.
     FilterCounts counts =

@@ -14,7 +14,7 @@ final class Sessions {
   /// Starts all queues of a new member, or none.
   static void start(Member member, Attachment made) {
     int started = 0;
-    List<XdpQueue> queues = member.among(made.queues());
+    List<XdpQueue> queues = member.among(made.bindableQueues());
     try {
       for (XdpQueue queue : queues) {
         queue.start(made, queues.size());
@@ -98,7 +98,7 @@ final class Sessions {
   static boolean advance(List<Member> members, Attachment made) {
     boolean bound = false;
     for (Member member : members) {
-      List<XdpQueue> queues = member.among(made.queues());
+      List<XdpQueue> queues = member.among(made.bindableQueues());
       for (XdpQueue queue : queues) {
         if (queue.session().isEmpty()) {
           queue.open(made, queues.size());

@@ -39,7 +39,8 @@ final class Supervisor implements AutoCloseable {
   private final boolean aboveOthers;
   private final String driver;
   private final QueueCount queueCount = new QueueCount();
-  private volatile int queues;
+  private int queues;
+  private volatile int bindable;
   private volatile List<Note> notes = List.of();
   private final List<Member> members = new ArrayList<>();
   private final Takings takings = new Takings(this::state);
@@ -79,9 +80,9 @@ final class Supervisor implements AutoCloseable {
     }
   }
 
-  /// Receive queues that the interface has in use. Any thread.
+  /// Receive queues that can have a socket. Thread-safe.
   int queues() {
-    return queues;
+    return bindable;
   }
 
   void start() {
@@ -191,6 +192,7 @@ final class Supervisor implements AutoCloseable {
       made.growTo(queues);
     }
     attachment = Optional.of(made);
+    countQueues();
     takings.use(Optional.of(made.filter()));
     notes = ModeNotes.of(plans, state.link(), driver, aboveOthers);
     publish(state.carriedBy(made, clock.instant()));
@@ -217,7 +219,8 @@ final class Supervisor implements AutoCloseable {
   }
 
   private void countQueues() {
-    int ours = members.stream().mapToInt(member -> member.among(queues).size()).sum();
+    bindable = attachment.map(Attachment::bindableQueues).orElse(queues);
+    int ours = members.stream().mapToInt(member -> member.among(bindable).size()).sum();
     publish(state.withAllQueues(ours == queues));
   }
 
@@ -351,6 +354,7 @@ final class Supervisor implements AutoCloseable {
   private void rebuild() {
     if (next.isEmpty()) {
       next = Optional.of(load(state.link(), members.getFirst()));
+      countQueues();
       // Before there are sessions of it, so that nobody takes those for old ones.
       publish(state.lost(next.get().number(), Trouble.now(state), state.since()));
     }
