@@ -1,10 +1,14 @@
 package org.vexor.gossip.node;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.vexor.gossip.crds.GossipRefusal;
 import org.vexor.gossip.table.InsertOutcome;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.overload.SourceKey;
+import org.vexor.packet.overload.TopSources;
 
 /// Counts by name. One writer, the node; any thread reads.
 public final class GossipCounters {
@@ -14,7 +18,18 @@ public final class GossipCounters {
   private final AtomicLongArray refusals = new AtomicLongArray(GossipRefusal.values().length);
   private final AtomicLongArray outcomes = new AtomicLongArray(InsertOutcome.values().length);
 
+  private final TopSources rejected = new TopSources();
+
   GossipCounters() {}
+
+  void blame(Endpoint source) {
+    rejected.add(SourceKey.of(source.high(), source.low()));
+  }
+
+  /// The addresses with the most rejected datagrams, highest first; counts are lower bounds.
+  public Map<String, Long> topRejectedSources(int limit) {
+    return TopSources.top(List.of(rejected), limit);
+  }
 
   void add(GossipCount count, long number) {
     add(counts, count.ordinal(), number);

@@ -135,9 +135,7 @@ public final class GossipNode implements AutoCloseable {
 
   private void onVerified(Verified verified) {
     long nowMs = clockMs.getAsLong();
-    if (verified.badCount() > 0) {
-      intake.chargeBadSignatures(verified.checked().source(), verified.badCount(), nowMs);
-    }
+    intake.verified(verified.checked().source(), verified.badCount());
     protocol.onVerified(verified, nowMs);
   }
 

@@ -4,6 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.gossip.crds.DecodedValues;
@@ -20,6 +21,8 @@ import org.vexor.packet.Datagram;
 import org.vexor.packet.DatagramHandler;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketPort;
+import org.vexor.packet.overload.SourceKey;
+import org.vexor.packet.overload.VerificationBudget;
 import org.vexor.solana.Pubkey;
 
 /// From datagram to verifier: what can be told without a signature is settled here.
@@ -35,8 +38,11 @@ final class Intake implements DatagramHandler {
   /// Twice the owners of Agave's table; a refresh of all of them finds most places of its own.
   private static final int DECODED_VALUES = 1 << 14;
 
-  /// A bad signature takes a second's work of a hundred good ones.
-  static final double BAD_SIGNATURE_COST = 100;
+  /// Signature checks a second for all sources whose last signatures were bad.
+  private static final int DOUBTFUL_PER_SECOND = 200;
+
+  /// Beyond this many waiting messages the verifier's queue is kept for proven sources.
+  private static final int BACKLOG = 1024;
 
   private final Pubkey self;
   private final CrdsTable table;
@@ -44,6 +50,7 @@ final class Intake implements DatagramHandler {
   private final VerifyQueue queue;
   private final GossipCounters counters;
   private final LongSupplier clockMs;
+  private final VerificationBudget verification;
   private final MessageReader reader = new MessageReader(new DecodedValues(DECODED_VALUES));
   private final byte[] bytes = new byte[MessageReader.MAXIMUM_BYTES + 1];
   private final SenderBudgets<Endpoint> budgets =
@@ -62,6 +69,9 @@ final class Intake implements DatagramHandler {
     this.queue = queue;
     this.counters = counters;
     this.clockMs = clockMs;
+    verification =
+        new VerificationBudget(
+            DOUBTFUL_PER_SECOND, TimeUnit.MILLISECONDS.toNanos(clockMs.getAsLong()));
   }
 
   @Override
@@ -71,6 +81,7 @@ final class Intake implements DatagramHandler {
     Endpoint source = datagram.source();
     if (!budgets.hasAny(source, nowMs)) {
       counters.count(GossipCount.OVER_BUDGET);
+      counters.blame(source);
       return;
     }
     budgets.charge(source, 1, nowMs);
@@ -78,7 +89,10 @@ final class Intake implements DatagramHandler {
     MemorySegment.copy(
         datagram.segment(), ValueLayout.JAVA_BYTE, datagram.offset(), bytes, 0, length);
     switch (reader.read(bytes, 0, length)) {
-      case MessageReader.Reading.Refused refused -> counters.refused(refused.why());
+      case MessageReader.Reading.Refused refused -> {
+        counters.refused(refused.why());
+        counters.blame(source);
+      }
       case MessageReader.Reading.Read read -> take(read.message(), source, nowMs);
     }
   }
@@ -108,6 +122,11 @@ final class Intake implements DatagramHandler {
     budgets.charge(source, news.size(), nowMs);
     boolean isStaked =
         table.ownerOfGossip(source).filter(owner -> table.stakes().lamports(owner) > 0).isPresent();
+    if (!admits(key(source), isStaked, Math.max(1, news.size()), nowMs)) {
+      counters.count(GossipCount.OVER_BUDGET);
+      counters.blame(source);
+      return;
+    }
     boolean isQueued = queue.offer(new Unverified(message, news, source), isStaked);
     counters.count(isQueued ? count(message) : GossipCount.VERIFIER_FULL);
   }
@@ -140,10 +159,36 @@ final class Intake implements DatagramHandler {
     return news(push.values());
   }
 
-  /// The verifier found that signatures of a sender do not hold.
-  void chargeBadSignatures(Endpoint source, int count, long nowMs) {
-    counters.add(GossipCount.BAD_SIGNATURES, count);
-    budgets.charge(source, BAD_SIGNATURE_COST * count, nowMs);
+  /// Results come back too late to stop a flood, so doubtful sources pay for their checks in
+  /// advance.
+  private boolean admits(long source, boolean isStaked, int checks, long nowMs) {
+    int score = verification.score(source);
+    if (score > 0 || (score == 0 && (isStaked || queue.waiting() < BACKLOG))) {
+      return true;
+    }
+    long nowNs = TimeUnit.MILLISECONDS.toNanos(nowMs);
+    boolean isAdmitted =
+        verification.admits(source, nowNs) || (isStaked && verification.admitsPriority(nowNs));
+    if (isAdmitted) {
+      verification.wasted(source, checks);
+    }
+    return isAdmitted;
+  }
+
+  /// Records the verifier's result for a message.
+  void verified(Endpoint source, int badSignatures) {
+    if (badSignatures == 0) {
+      verification.useful(key(source));
+    } else {
+      counters.add(GossipCount.BAD_SIGNATURES, badSignatures);
+      counters.blame(source);
+      verification.failed(key(source));
+    }
+  }
+
+  /// Includes the port: nodes may share an address.
+  private static long key(Endpoint source) {
+    return SourceKey.of(source.high(), source.low()) ^ (long) source.port() << 48;
   }
 
   private static GossipCount count(GossipMessage message) {

@@ -13,6 +13,7 @@ import static org.vexor.gossip.TestIdentities.signer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.vexor.gossip.crds.CrdsData;
@@ -166,6 +167,24 @@ final class AttackTest {
     lab.send(honest, request(3));
     lab.turn();
     assertEquals(before, node.counters().get(GossipCount.OVER_BUDGET), "others are not touched");
+  }
+
+  @Test
+  void manySendersOfBadSignaturesShareOneBudget() {
+    List<PacketPort> flooders = IntStream.range(10, 60).mapToObj(i -> open(address(i))).toList();
+    for (int i = 0; i < 1000; i++) {
+      var data = new CrdsData.LowestSlot(key(3), i, lab.nowMs);
+      byte[] bytes =
+          Datagrams.write(new GossipMessage.Push(key(2), List.of(CrdsValue.sign(data, signer(3)))));
+      bytes[60] ^= 1;
+      lab.sendBytes(flooders.get(i % flooders.size()), bytes);
+      lab.turn();
+    }
+    long shed = node.counters().get(GossipCount.OVER_BUDGET);
+    assertTrue(shed > 600, shed + " shed");
+    lab.send(open(address(3)), request(3));
+    lab.turn();
+    assertEquals(shed, node.counters().get(GossipCount.OVER_BUDGET), "a new peer is admitted");
   }
 
   @Test

@@ -48,6 +48,16 @@ public final class VerificationBudget {
     return hasToken(PRIORITY, nowNs);
   }
 
+  /// Positive for a source with useful packets, negative for one with bad ones, 0 when unknown.
+  public int score(long source) {
+    return scores.of(source);
+  }
+
+  /// Records a bad packet without charging for it, for callers that verify asynchronously.
+  public void failed(long source) {
+    scores.lower(source);
+  }
+
   /// Records a packet that was valid and new.
   public void useful(long source) {
     scores.raise(source);
