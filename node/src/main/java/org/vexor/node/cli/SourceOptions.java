@@ -1,8 +1,6 @@
 package org.vexor.node.cli;
 
 import java.io.IOException;
-import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,10 +23,10 @@ final class SourceOptions {
       names = "--source",
       paramLabel = "URL",
       description =
-          "take shreds from there, too; the first copy counts: udp://ADDR:PORT, where others send them,"
-              + " or a multicast group; file:PATH, a capture; shredstream://HOST:PORT/REGION,REGION, a"
-              + " Jito block engine (deprecated). With private+ before it they are never"
-              + " passed on. May be given more than once")
+          "Additional shred source; repeatable. udp://ADDR:PORT for unicast,"
+              + " udp://GROUP:PORT?interface=IF for multicast such as DoubleZero, file:PATH for a"
+              + " capture, shredstream://HOST:PORT/REGION (deprecated). With the prefix"
+              + " private+ its shreds are never retransmitted or forwarded")
   private List<String> urls = List.of();
 
   @Option(
@@ -78,7 +76,7 @@ final class SourceOptions {
       }
     }
     if (!urls.isEmpty()) {
-      node.service(new Sources(urls, idle, index(networkInterface), subscription(identity)));
+      node.service(new Sources(urls, idle, networkInterface, subscription(identity)));
     }
   }
 
@@ -97,21 +95,5 @@ final class SourceOptions {
     } catch (IllegalArgumentException e) {
       throw new UserException("--shredstream-bind or --shredstream-key: " + e.getMessage(), e);
     }
-  }
-
-  private static int index(Optional<String> networkInterface) throws UserException {
-    if (networkInterface.isEmpty()) {
-      return 0;
-    }
-    String name = networkInterface.get();
-    try {
-      NetworkInterface found = NetworkInterface.getByName(name);
-      if (found != null) {
-        return found.getIndex();
-      }
-    } catch (SocketException e) {
-      throw new UserException("--interface " + name + ": " + e.getMessage(), e);
-    }
-    throw new UserException("--interface " + name + ": there is no such interface");
   }
 }

@@ -17,6 +17,11 @@ interface Feed extends AutoCloseable {
   /// Any thread.
   Condition condition();
 
+  /// Datagrams lost before this feed could read them. Thread-safe.
+  default long droppedByKernel() {
+    return 0;
+  }
+
   @Override
   void close();
 }

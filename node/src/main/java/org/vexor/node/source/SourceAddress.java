@@ -4,6 +4,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.vexor.packet.Endpoint;
 
 /// What `--source` names.
@@ -12,7 +13,13 @@ public sealed interface SourceAddress {
   String PRIVATE = "private+";
 
   /// A port that shreds are sent to, or a group that they are sent to.
-  record Udp(Endpoint at) implements SourceAddress {}
+  ///
+  /// @param interfaceName on which a group is joined
+  record Udp(Endpoint at, Optional<String> interfaceName) implements SourceAddress {
+    public Udp(Endpoint at) {
+      this(at, Optional.empty());
+    }
+  }
 
   /// A block engine of Jito's, which sends shreds to who is logged in.
   ///
@@ -36,7 +43,7 @@ public sealed interface SourceAddress {
     String scheme = colon < 0 ? "" : address.substring(0, colon);
     String rest = address.substring(colon + 1);
     return switch (scheme) {
-      case "udp" -> new Udp(Endpoint.parse(authority(text, rest)));
+      case "udp" -> udp(text, authority(text, rest));
       case "file" -> file(text, rest);
       case "shredstream" -> shredstream(text, authority(text, rest));
       default ->
@@ -49,6 +56,19 @@ public sealed interface SourceAddress {
   /// Whether shreds that come from there must not be passed on.
   static boolean isPrivate(String text) {
     return text.startsWith(PRIVATE);
+  }
+
+  private static SourceAddress udp(String text, String rest) {
+    String[] parts = rest.split("\\?", 2);
+    Endpoint at = Endpoint.parse(parts[0]);
+    if (parts.length == 1) {
+      return new Udp(at);
+    }
+    if (!at.isMulticast() || !parts[1].matches("interface=[^\\s/&]{1,15}")) {
+      throw new IllegalArgumentException(
+          "'%s' is not udp://GROUP:PORT?interface=NAME with a multicast group".formatted(text));
+    }
+    return new Udp(at, Optional.of(parts[1].substring("interface=".length())));
   }
 
   private static String authority(String text, String rest) {

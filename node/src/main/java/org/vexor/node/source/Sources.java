@@ -31,7 +31,7 @@ public final class Sources implements Service {
   private final List<ShredSource> sources = new ArrayList<>();
   private Supplier<List<Standing>> statistics = List::of;
   private final IdleMode idle;
-  private final int interfaceIndex;
+  private final Optional<String> defaultInterface;
   private final Subscription subscription;
   private final List<Feed> feeds = new ArrayList<>();
 
@@ -44,13 +44,17 @@ public final class Sources implements Service {
 
   /// @param urls valid for [SourceAddress#parse]
   /// @param idle of threads that receive
-  /// @param interfaceIndex on which groups are joined; 0 for those by which their routes lead
+  /// @param defaultInterface for multicast sources that name none; empty for the group's route
   /// @param subscription for sources that want a login
-  public Sources(List<String> urls, IdleMode idle, int interfaceIndex, Subscription subscription) {
+  public Sources(
+      List<String> urls,
+      IdleMode idle,
+      Optional<String> defaultInterface,
+      Subscription subscription) {
     this.subscription = subscription;
     this.urls = List.copyOf(urls);
     this.idle = idle;
-    this.interfaceIndex = interfaceIndex;
+    this.defaultInterface = defaultInterface;
   }
 
   @Override
@@ -73,13 +77,18 @@ public final class Sources implements Service {
       try {
         feeds.add(
             switch (SourceAddress.parse(urls.get(i))) {
-              case SourceAddress.Udp udp -> udp(node, udp.at(), source);
+              case SourceAddress.Udp udp ->
+                  udp(
+                      node,
+                      new SourceAddress.Udp(
+                          udp.at(), udp.interfaceName().or(() -> defaultInterface)),
+                      source);
               case SourceAddress.Shredstream engine ->
                   new ShredstreamFeed(
                       engine,
                       new Subscription(
                           subscription.key(), subscription.bind(), node.publicAddress()),
-                      udp(node, subscription.bind(), source));
+                      udp(node, new SourceAddress.Udp(subscription.bind()), source));
               case SourceAddress.CaptureFile capture ->
                   new CaptureFeed(capture.file(), source, node.receiver()::wakeup);
             });
@@ -90,10 +99,13 @@ public final class Sources implements Service {
     statistics = node.receiver()::standings;
   }
 
-  private UdpFeed udp(NodeContext node, Endpoint at, ShredSource source) {
-    PacketEngine engine = PacketEngines.local(EngineOptions.DEFAULT);
+  private UdpFeed udp(NodeContext node, SourceAddress.Udp at, ShredSource source) {
+    PacketEngine engine =
+        PacketEngines.local(
+            EngineOptions.DEFAULT.withFrames(EngineOptions.DEFAULT.receiveFrames(), 1));
     try {
-      var feed = new UdpFeed(engine, at, interfaceIndex, source, node.receiver()::wakeup);
+      var feed =
+          new UdpFeed(engine, at, source, node.receiver()::wakeup, node.environment()::nanoTime);
       node.supervisor()
           .add(
               new Worker(feed, idle.forEngine(engine)::idle, engine::wakeup, Worker.Policy.RESUME));
@@ -114,17 +126,19 @@ public final class Sources implements Service {
       rows.add(
           row(
               standings.get(i),
-              i < asked ? Condition.ready("") : feeds.get(i - asked).condition()));
+              i < asked ? Condition.ready("") : feeds.get(i - asked).condition(),
+              i < asked ? 0 : feeds.get(i - asked).droppedByKernel()));
     }
     return rows;
   }
 
-  private static ComponentStatus row(Standing standing, Condition condition) {
+  private static ComponentStatus row(Standing standing, Condition condition, long droppedByKernel) {
     Map<String, Number> figures = new LinkedHashMap<>();
     figures.put("shreds", standing.shreds());
     figures.put("first", standing.first());
     standing.medianLeadNs().ifPresent(ns -> figures.put("ahead_median_us", ns / NS_PER_US));
     figures.put("lost", standing.lost());
+    figures.put("dropped_by_kernel", droppedByKernel);
     return new ComponentStatus(
         "source " + standing.name(),
         condition.state(),

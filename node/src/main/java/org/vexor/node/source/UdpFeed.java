@@ -1,5 +1,7 @@
 package org.vexor.node.source;
 
+import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
 import org.vexor.packet.Datagram;
 import org.vexor.packet.Endpoint;
@@ -11,46 +13,37 @@ import org.vexor.turbine.source.ShredSource;
 /// Shreds that somebody sends to a port, or to a multicast group. Allocates nothing for them.
 final class UdpFeed implements Feed, Agent {
   private final PacketEngine engine;
-  private final Endpoint group;
+  private final Endpoint bound;
+  private final LongSupplier clockNs;
   private final ShredSource source;
   private final Runnable wakeup;
-  private final PacketPort port;
+  private final Optional<MulticastMembership> membership;
 
   /// Since the receiver was last told.
   private boolean hasBrought;
 
-  /// Opens the port .
-  ///
-  /// @param engine closed with this
-  /// @param at where to be sent to; a group is joined, any sender's
-  /// @param interfaceIndex on which to join; 0 for the one by which the group's route leads
-  /// @param wakeup says that something was brought
-  /// @throws org.vexor.packet.PortException when the port cannot be bound, or the group not joined;
-  ///   then the engine is open still
+  /// @param engine closed with this agent
+  /// @param wakeup tells the receiver that datagrams are queued
+  /// @throws org.vexor.packet.PortException when the port cannot be bound; the engine stays open
   UdpFeed(
-      PacketEngine engine, Endpoint at, int interfaceIndex, ShredSource source, Runnable wakeup) {
-
+      PacketEngine engine,
+      SourceAddress.Udp address,
+      ShredSource source,
+      Runnable wakeup,
+      LongSupplier clockNs) {
     this.engine = engine;
     this.source = source;
     this.wakeup = wakeup;
-    group = at;
-    if (at.isMulticast() && interfaceIndex != 0) {
-      // One that is bound to the group is joined by its route, which may be missing.
-      Endpoint any = at.anyLocal().withPort(at.port());
-      port = engine.open(PortOptions.bind(any).withReuseAddress(), this::ofGroup);
-      boolean _ = port.join(at, interfaceIndex);
+    this.clockNs = clockNs;
+    if (address.at().isMulticast()) {
+      bound = address.at();
+      membership =
+          Optional.of(
+              new MulticastMembership(
+                  engine, bound, address.interfaceName(), this::take, clockNs.getAsLong()));
     } else {
-      PortOptions options = PortOptions.bind(at);
-      port = engine.open(at.isMulticast() ? options.withReuseAddress() : options, this::take);
-    }
-  }
-
-  /// The port also gets what is sent to this host, and to groups that others joined. Not every
-  /// backend tells which it is.
-  private void ofGroup(PacketPort from, Datagram datagram) {
-    boolean isTold = (datagram.targetLow() | datagram.targetHigh()) != 0;
-    if (!isTold || (datagram.targetLow() == group.low() && datagram.targetHigh() == group.high())) {
-      take(from, datagram);
+      bound = engine.open(PortOptions.bind(address.at()), this::take).localEndpoint();
+      membership = Optional.empty();
     }
   }
 
@@ -66,6 +59,9 @@ final class UdpFeed implements Feed, Agent {
   @Override
   public int doWork() {
     int work = engine.doWork();
+    if (membership.isPresent()) {
+      membership.get().tick(clockNs.getAsLong());
+    }
     if (hasBrought) {
       hasBrought = false;
       wakeup.run();
@@ -85,20 +81,27 @@ final class UdpFeed implements Feed, Agent {
 
   /// Where it is bound.
   Endpoint bound() {
-    return port.localEndpoint();
+    return bound;
   }
 
   /// Datagrams that came.
   long received() {
-    return port.counters().received();
+    return engine.counters().received();
   }
 
   @Override
   public Condition condition() {
-    return Condition.ready("at " + port.localEndpoint());
+    return membership
+        .map(MulticastMembership::condition)
+        .orElseGet(() -> Condition.ready("at " + bound));
   }
 
   /// The engine is closed by whoever runs the agent.
   @Override
   public void close() {}
+
+  @Override
+  public long droppedByKernel() {
+    return engine.counters().droppedInAll();
+  }
 }

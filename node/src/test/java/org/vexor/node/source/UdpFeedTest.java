@@ -3,7 +3,7 @@ package org.vexor.node.source;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.MemorySegment;
-import java.net.NetworkInterface;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,14 +35,14 @@ final class UdpFeedTest {
       var brought = new AtomicInteger();
       UdpFeed feed;
       try (var _ = NetworkNamespace.enter(hosts.left().path())) {
-        int on = isNamed ? NetworkInterface.getByName("v0").getIndex() : 0;
+
         feed =
             new UdpFeed(
                 PacketEngines.local(EngineOptions.DEFAULT),
-                group,
-                on,
+                new SourceAddress.Udp(group, isNamed ? Optional.of("v0") : Optional.empty()),
                 new ShredSource("group", true),
-                brought::incrementAndGet);
+                brought::incrementAndGet,
+                () -> 0);
       }
       try (PacketEngine far = in(hosts.right())) {
         PacketPort sender;
