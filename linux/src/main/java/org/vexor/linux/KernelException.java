@@ -24,7 +24,7 @@ public final class KernelException extends RuntimeException {
   }
 
   private static String message(String failure, String remedy) {
-    return remedy.isEmpty() ? failure : failure + "; to mend: " + remedy;
+    return remedy.isEmpty() ? failure : failure + "; fix: " + remedy;
   }
 
   private static String failure(String call, int errno, String what) {

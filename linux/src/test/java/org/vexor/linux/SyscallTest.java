@@ -112,7 +112,7 @@ final class SyscallTest {
     assertEquals("bind", e.call());
     assertEquals(Errno.EADDRINUSE, e.errno());
     assertEquals(
-        "UDP socket on port 1: bind() failed: EADDRINUSE; to mend: choose another port, or stop the"
+        "UDP socket on port 1: bind() failed: EADDRINUSE; fix: choose another port, or stop the"
             + " program that has this one",
         e.getMessage());
     assertEquals("errno 4000", Errno.name(4000));

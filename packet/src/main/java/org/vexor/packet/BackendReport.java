@@ -123,14 +123,14 @@ public record BackendReport(
             .append(": not used: ")
             .append(attempt.outcome());
         if (!attempt.remedy().isEmpty()) {
-          text.append("\n    to mend: ").append(attempt.remedy());
+          text.append("\n    fix: ").append(attempt.remedy());
         }
       }
     }
     for (Note note : notes) {
       text.append("\n  note: ").append(note.what());
       if (!note.remedy().isEmpty()) {
-        text.append("\n    to mend: ").append(note.remedy());
+        text.append("\n    fix: ").append(note.remedy());
       }
     }
     return text.toString();

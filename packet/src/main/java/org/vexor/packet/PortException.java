@@ -46,7 +46,7 @@ public final class PortException extends RuntimeException {
   }
 
   private static String message(String outcome, String remedy) {
-    return remedy.isEmpty() ? outcome : outcome + "; to mend: " + remedy;
+    return remedy.isEmpty() ? outcome : outcome + "; fix: " + remedy;
   }
 
   /// What failed, without the remedy where that is known apart.

@@ -3,6 +3,7 @@ package org.vexor.packet;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 
 /// Counts of datagrams moved and dropped. One writer, the owner of the port or engine; readers on
@@ -21,10 +22,21 @@ public final class TrafficCounters {
 
   private final long[] counts = new long[DROPS + REASONS.length];
   private final TrafficCounters[] parents;
+  private final List<TrafficCounters> parts;
 
   /// @param parents counters that take the same counts, of the same owner
   public TrafficCounters(TrafficCounters... parents) {
+    this(List.of(), parents);
+  }
+
+  private TrafficCounters(List<TrafficCounters> parts, TrafficCounters[] parents) {
+    this.parts = List.copyOf(parts);
     this.parents = parents.clone();
+  }
+
+  /// A live view of the sum of counters that have different writers.
+  public static TrafficCounters sumOf(List<TrafficCounters> parts) {
+    return new TrafficCounters(parts, new TrafficCounters[0]);
   }
 
   public void received(int bytes) {
@@ -130,6 +142,10 @@ public final class TrafficCounters {
   }
 
   private long get(int index) {
-    return (long) COUNT.getAcquire(counts, index);
+    long sum = (long) COUNT.getAcquire(counts, index);
+    for (int i = 0; i < parts.size(); i++) {
+      sum += parts.get(i).get(index);
+    }
+    return sum;
   }
 }

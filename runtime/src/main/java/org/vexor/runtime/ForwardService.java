@@ -12,6 +12,7 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
+import org.vexor.packet.Subnet;
 import org.vexor.packet.frame.ByteRing;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
@@ -38,9 +39,10 @@ final class ForwardService implements Service {
       new RecentDrops(() -> unsent.get() + queue.dropped(), packets::get);
 
   private record Target(Endpoint address, PacketPort port) {
-    static Target open(PacketEngine engine, Endpoint address) {
+    static Target open(PacketEngine engine, Endpoint address, List<Subnet> allowed) {
       Endpoint any = address.anyLocal().withPort(0);
-      return new Target(address, engine.open(PortOptions.bind(any), (_, _) -> {}));
+      return new Target(
+          address, engine.open(PortOptions.bind(any).withSenders(allowed), (_, _) -> {}));
     }
   }
 
@@ -49,15 +51,27 @@ final class ForwardService implements Service {
   }
 
   @Override
-  public void prepare(NodeContext node) throws ConfigException {
-    PacketEngine engine = node.environment().engine("forward", EngineOptions.DEFAULT);
-    node.supervisor().add(SenderIdle.worker(new Sending(engine, this::take), queue));
+  public void prepare(NodeContext node) {
+    node.subscribe().forward = node.senders.sink(queue);
+  }
+
+  @Override
+  public void start(NodeContext node) throws ConfigException {
+    boolean isLocal = addresses.stream().allMatch(each -> each.address().isLoopbackAddress());
+    PacketEngine engine =
+        isLocal
+            ? node.environment().engine("forward", EngineOptions.DEFAULT)
+            : node.senders.engine(node, "forward");
+    node.senders.run(node, new Sending(engine, this::take), engine, queue);
     try {
-      targets = addresses.stream().map(address -> Target.open(engine, address)).toList();
+      targets =
+          addresses.stream()
+              .map(address -> Target.open(engine, address, node.config.tvuSenders))
+              .toList();
     } catch (PortException e) {
       throw new ConfigException("--forward: " + e.getMessage(), e);
     }
-    node.subscribe().forward = queue;
+
     node.supervisor().everySecond(drops::sample);
   }
 

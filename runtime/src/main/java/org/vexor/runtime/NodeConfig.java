@@ -35,6 +35,7 @@ public final class NodeConfig {
   final Selection tvu;
   final List<Subnet> tvuSenders;
   final ThreadingMode threading;
+  final TvuThreads tvuThreads;
   final IdleMode idle;
   final boolean digests;
   final boolean checkTransactions;
@@ -64,6 +65,7 @@ public final class NodeConfig {
     tvu = builder.tvu;
     tvuSenders = builder.tvuSenders;
     threading = builder.threading;
+    tvuThreads = builder.tvuThreads;
     idle = builder.idle;
     digests = builder.digests;
     checkTransactions = builder.checkTransactions;
@@ -165,6 +167,7 @@ public final class NodeConfig {
     private Selection tvu = Selection.automatic(Endpoint.parse("0.0.0.0:9004"));
     private List<Subnet> tvuSenders = List.of();
     private ThreadingMode threading = ThreadingMode.SHARED;
+    private TvuThreads tvuThreads = TvuThreads.DEFAULT;
     private IdleMode idle = IdleMode.SLEEP;
     private boolean digests;
     private boolean checkTransactions;
@@ -267,6 +270,12 @@ public final class NodeConfig {
     /// Whether reception and verification share a thread, as by default.
     public Builder threading(ThreadingMode value) {
       threading = value;
+      return this;
+    }
+
+    /// Parallel reception and verification. Default: none.
+    public Builder tvuThreads(TvuThreads value) {
+      tvuThreads = value;
       return this;
     }
 

@@ -34,6 +34,7 @@ public final class NodeContext {
   final ClusterService cluster = new ClusterService();
   final Map<SocketKey, Supplier<Endpoint>> sockets = new EnumMap<>(SocketKey.class);
   final List<Service> services = new CopyOnWriteArrayList<>();
+  final ShredSenders senders = new ShredSenders();
   Optional<Ledger> ledger = Optional.empty();
   Optional<RepairDesk> repair = Optional.empty();
   Optional<Membership> membership = Optional.empty();

@@ -45,6 +45,12 @@ public interface NodeEnvironment {
     return PacketEngines.local(options);
   }
 
+  /// Whether a role (`tvu`, `retransmit` or `forward`) uses the host's network as it is. The node
+  /// may then open several TVU engines itself, and send through the TVU's AF_XDP engine.
+  default boolean isDirect(String role) throws ConfigException {
+    return equals(SYSTEM);
+  }
+
   /// Queries the entrypoints for the shred version and this host's address. May block.
   default Entrypoints.Survey query(Entrypoints entrypoints) {
     return entrypoints.query();

@@ -10,7 +10,6 @@ import java.util.Set;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.packet.Endpoint;
-import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
@@ -92,7 +91,7 @@ final class RetransmitService extends ReportingService {
 
   @Override
   public void prepare(NodeContext node) {
-    node.subscribe().retransmit = queue;
+    node.subscribe().retransmit = node.senders.sink(queue);
   }
 
   @Override
@@ -106,13 +105,13 @@ final class RetransmitService extends ReportingService {
             node.membership.orElseThrow(),
             node.stakes(),
             node.leaders().orElseThrow());
-    PacketEngine engine = host.engine("retransmit", EngineOptions.DEFAULT);
+    PacketEngine engine = node.senders.engine(node, "retransmit");
     try {
       var retransmitter =
           new Retransmitter(
               new Retransmitter.Wiring(
                   engine,
-                  PortOptions.bind(tvu.withPort(0)),
+                  PortOptions.bind(tvu.withPort(0)).withSenders(node.config.tvuSenders),
                   new Ed25519Signer(node.identity()),
                   queue,
                   cluster.leaders(),
@@ -120,7 +119,7 @@ final class RetransmitService extends ReportingService {
                   bytesPerSecond,
                   host::nanoTime,
                   host.random().nextLong()));
-      node.supervisor().add(SenderIdle.worker(retransmitter, queue));
+      node.senders.run(node, retransmitter, engine, queue);
       var unsent = new RecentDrops(retransmitter::unsent, retransmitter::packets);
       node.supervisor().everySecond(unsent::sample);
       rows.add(
@@ -150,7 +149,7 @@ final class RetransmitService extends ReportingService {
           case LEAF -> "idle: this node has no children in the turbine tree; only staked nodes do";
           case NO_STAKES -> "paused: the validator set of this epoch is unknown";
         },
-        "%,d shreds passed on in %,d packets, %,d not sent"
+        "%,d shreds retransmitted in %,d packets, %,d not sent"
             .formatted(retransmitter.shreds(), retransmitter.packets(), retransmitter.unsent()),
         lacksStakes ? "check the RPC node (--rpc), or give --stakes" : "",
         figures);

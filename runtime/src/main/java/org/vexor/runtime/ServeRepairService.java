@@ -11,6 +11,7 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.status.RejectedSources;
 import org.vexor.runtime.supervisor.Worker;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.turbine.repair.RepairServer;
@@ -79,7 +80,7 @@ final class ServeRepairService extends ReportingService {
     return new ComponentStatus(
         "serve-repair",
         ComponentStatus.State.READY,
-        "at " + server.port().localEndpoint(),
+        "at " + server.port().localEndpoint() + RejectedSources.clause(server::topRejectedSources),
         "%,d requests, %,d responses".formatted(server.asked(), server.answered()),
         "",
         figures);

@@ -3,12 +3,15 @@ package org.vexor.runtime;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.IdleStrategy;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
+import org.vexor.packet.select.PacketEngines;
+import org.vexor.packet.select.Selection;
 import org.vexor.runtime.status.BackendRows;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.ReceiveHealth;
@@ -20,28 +23,32 @@ import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.turbine.block.AssemblerOptions;
 import org.vexor.turbine.block.BlockChecks;
 import org.vexor.turbine.source.ShredSources;
+import org.vexor.turbine.tvu.Parallelism;
 import org.vexor.turbine.tvu.TvuReceiver;
 import org.vexor.turbine.verify.SlotLeaders;
 
 /// Receives and verifies shreds, and assembles blocks.
 final class TvuService extends ReportingService {
+  private static final SignatureVerifier ACCEPT_ALL = (_, _, _, _, _, _, _) -> true;
+
   private Supplier<Optional<String>> obstacle = Optional::empty;
 
   @Override
   public void start(NodeContext node) throws ConfigException {
     NodeConfig config = node.config;
-    TvuReceiver receiver = open(node);
+    List<PacketEngine> engines = engines(node);
+    TvuReceiver receiver = open(node, engines);
     node.receiver = receiver;
     List<Agent> stages = receiver.stages();
     for (int i = stages.size() - 1;
         i >= 0;
         i--) { // so that they stop in the order in which packets pass
-      IdleStrategy idle =
-          i == 0 ? config.idle.forEngine(receiver.engine()) : config.idle.forQueue();
-      node.supervisor()
-          .add(
-              new Worker(
-                  stages.get(i), idle::idle, receiver.engine()::wakeup, Worker.Policy.CRITICAL));
+      boolean receives = i < engines.size();
+      IdleStrategy idle = receives ? config.idle.forEngine(engines.get(i)) : config.idle.forQueue();
+      Runnable wakeup = receives ? engines.get(i)::wakeup : () -> {};
+      Agent stage =
+          i == 0 ? node.senders.host(stages.get(i), node.environment()::nanoTime) : stages.get(i);
+      node.supervisor().add(new Worker(stage, idle::idle, wakeup, Worker.Policy.CRITICAL));
     }
     node.advertise(SocketKey.TVU, receiver.port()::localEndpoint);
 
@@ -52,6 +59,7 @@ final class TvuService extends ReportingService {
             node.log(),
             report -> config.listeners.forEach(listener -> listener.backend(report)));
     node.watch = watch;
+    var row = new TvuRow(receiver, watch::status, watch.hearing()::trouble);
     watch.announce();
     if (node.leaders().isEmpty()) {
       node.log()
@@ -60,7 +68,7 @@ final class TvuService extends ReportingService {
     }
     node.supervisor().everySecond(watch::tick);
     rows.add(new BackendRows(watch::status));
-    rows.add(new TvuRow(receiver, watch::status, watch.hearing()::trouble));
+    rows.add(row);
     obstacle =
         () ->
             watch
@@ -74,7 +82,24 @@ final class TvuService extends ReportingService {
                             : Optional.empty());
   }
 
-  private static TvuReceiver open(NodeContext node) throws ConfigException {
+  private static List<PacketEngine> engines(NodeContext node) throws ConfigException {
+    Selection selection =
+        node.config.tvu.withEngine(TvuReceiver.engineOptions(node.config.threading));
+    int wanted = node.config.tvuThreads.receive();
+    List<PacketEngine> engines =
+        wanted > 1 && node.environment().isDirect("tvu")
+            ? PacketEngines.openGroup(selection, wanted)
+            : List.of(node.environment().tvuEngine(selection));
+    if (engines.size() < wanted) {
+      node.log()
+          .warn(
+              "--receive-threads %d: using %d, one for each available receive queue"
+                  .formatted(wanted, engines.size()));
+    }
+    return engines;
+  }
+
+  private static TvuReceiver open(NodeContext node, List<PacketEngine> engines) {
     NodeConfig config = node.config;
     Subscriptions outputs = node.subscribe();
     SignatureVerifier verifier = node.environment().verifier();
@@ -86,17 +111,22 @@ final class TvuService extends ReportingService {
             outputs.visitor,
             config.checkTransactions ? Optional.of(verifier) : Optional.empty());
     var sources = new ShredSources(outputs.sources, outputs.forward, outputs.retransmit);
-    PacketEngine engine =
-        node.environment()
-            .tvuEngine(config.tvu.withEngine(TvuReceiver.engineOptions(config.threading)));
+    int workers = Math.max(config.tvuThreads.verify(), engines.size() > 1 ? 1 : 0);
+    var parallelism =
+        new Parallelism(
+            engines.subList(1, engines.size()),
+            Stream.generate(
+                    () -> node.leaders().isPresent() ? node.environment().verifier() : ACCEPT_ALL)
+                .limit(workers)
+                .toList());
     try {
       return new TvuReceiver(
           new TvuReceiver.Wiring(
-              engine,
+              PacketEngines.reportingFor(engines),
               PortOptions.bind(node.bindAddress()).withSenders(config.tvuSenders),
               node.shredVersion(),
               node.leaders().orElse(SlotLeaders.always(Pubkey.ZERO)),
-              node.leaders().isPresent() ? verifier : (_, _, _, _, _, _, _) -> true,
+              node.leaders().isPresent() ? verifier : ACCEPT_ALL,
               AssemblerOptions.live(checks),
               node.environment()::nanoTime,
               outputs.blocksThen(node.finality()),
@@ -105,9 +135,10 @@ final class TvuService extends ReportingService {
               node.repair,
               outputs.retransmit,
               sources),
-          config.threading);
+          config.threading,
+          parallelism);
     } catch (PortException e) {
-      engine.close();
+      engines.forEach(PacketEngine::close);
       throw e;
     }
   }

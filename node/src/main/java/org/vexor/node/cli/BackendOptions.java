@@ -19,16 +19,16 @@ final class BackendOptions {
       paramLabel = "B",
       defaultValue = "auto",
       description =
-          "what moves the packets: auto takes the best that works here and says why not better;"
-              + " af_xdp, io_uring or udp take that one or fail (default ${DEFAULT-VALUE})")
+          "Packet I/O backend: af_xdp (kernel bypass), io_uring, udp, or auto for the best"
+              + " available (default ${DEFAULT-VALUE})")
   private String backend = "auto";
 
   @Option(
       names = "--interface",
       paramLabel = "IF",
       description =
-          "network interface for AF_XDP (default: the one with the bound address, or of the default"
-              + " route), and where 'run' joins multicast groups (default: by their routes)")
+          "Network interface for AF_XDP (default: that of the bind address or the default"
+              + " route), and for multicast sources that name none")
   private @Nullable String networkInterface;
 
   @Option(
@@ -36,31 +36,35 @@ final class BackendOptions {
       paramLabel = "M",
       defaultValue = "auto",
       description =
-          "how AF_XDP works on the interface: auto (what is known to be sound), native, generic or zero-copy"
-              + " (default ${DEFAULT-VALUE})")
+          "XDP mode: generic, native, zero-copy, or auto for native on proven drivers and"
+              + " generic on others (default ${DEFAULT-VALUE})")
   private String xdpMode = "auto";
 
   @Option(
       names = "--queues",
       paramLabel = "N|LIST",
-      defaultValue = "all",
+      defaultValue = "auto",
       description =
-          "receive queues of the interface for AF_XDP: all, the first N, or a list as 0,2,4-7 (default"
-              + " ${DEFAULT-VALUE})")
-  private String queues = "all";
+          "NIC receive queues for AF_XDP: all, the first N, a list such as 0,2,4-7, or"
+              + " auto, which leaves a validator on this host its queue (default ${DEFAULT-VALUE})")
+  private String queues = "auto";
 
   @Option(
       names = "--xdp-confirm",
       paramLabel = "SECONDS",
       defaultValue = "0",
       description =
-          "leave AF_XDP after so long unless Enter is pressed: a guard for the first run on a machine"
-              + " that you could lock yourself out of (default: stay)")
+          "Detach the XDP program unless Enter is pressed within this many seconds; guards"
+              + " against losing a remote host (default: off)")
   private int confirmSeconds;
 
   /// How long AF_XDP waits to be confirmed; 0 for not at all.
   int confirmSeconds() {
     return confirmSeconds;
+  }
+
+  boolean mayUseXdp() {
+    return backend.equals(Wanted.AUTO.word()) || backend.equals(Wanted.AF_XDP.word());
   }
 
   /// The interface that was named.

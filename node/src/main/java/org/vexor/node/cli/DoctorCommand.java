@@ -42,10 +42,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "doctor",
     description = {
-      "Tell what this host, this user and the interfaces allow, what that means, and the exact"
-          + " command that mends it; then which backend 'vexor run' would choose now, and why."
-          + " Examines all interfaces that are up, or the one that is named. Changes nothing, needs"
-          + " no privilege.",
+      "Check capabilities, kernel, memory and network interfaces for AF_XDP, print a fix for each"
+          + " problem, and show which backend 'vexor run' would choose. Changes nothing and needs no"
+          + " privileges.",
+      "Example: vexor doctor --interface eth0",
       "With --proxy instead: walk through every step to a MASQUE proxy and through it, over each HTTP"
           + " version (name, UDP, handshake, SETTINGS, tunnel, echo, path MTU), and tell which fails"
           + " and what mends it.",
@@ -81,8 +81,7 @@ final class DoctorCommand implements Callable<Integer> {
     @Option(
         names = "--fix-script",
         description =
-            "print a POSIX shell script for root with the remedies, each with its finding and how"
-                + " to undo it; what may interrupt traffic is commented out")
+            "Print the fixes as a shell script for root; disruptive ones are commented out")
     private boolean fixScript;
   }
 
@@ -95,15 +94,13 @@ final class DoctorCommand implements Callable<Integer> {
         names = "--for",
         paramLabel = "VALIDATOR",
         required = true,
-        description =
-            "examine the host for the AF_XDP of agave or firedancer instead of our own: drivers,"
-                + " channels, capabilities of its program, conflicts with what is attached")
+        description = "Check the host for the AF_XDP requirements of agave or firedancer")
     private String validator = "";
 
     @Option(
         names = "--program",
         paramLabel = "FILE",
-        description = "its program file (default: the one in PATH)")
+        description = "Validator executable for --for (default: found in PATH)")
     private @Nullable Path program;
   }
 

@@ -31,6 +31,7 @@ final class HelpPage extends Help {
           Map.entry("GossipNodeOptions", "Gossip"),
           Map.entry("BackendOptions", "Packets"),
           Map.entry("ThreadOptions", "Packets"),
+          Map.entry("UserOption", "Packets"),
           Map.entry("RepairOptions", "Repair"),
           Map.entry("RetransmitOptions", "For other nodes"),
           Map.entry("StreamOptions", "For other programs"),

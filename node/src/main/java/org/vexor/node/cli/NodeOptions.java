@@ -39,6 +39,7 @@ final class NodeOptions {
             .threading(threads.threading())
             .idle(threads.idle());
     leader.slotLeaders().ifPresent(node::leaders);
+    threads.configure(node);
     cluster.configure(node);
     finality.configure(node);
     ledger.configure(node);

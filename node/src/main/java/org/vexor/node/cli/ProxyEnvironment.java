@@ -36,4 +36,13 @@ record ProxyEnvironment(ProxyStart proxy) implements NodeEnvironment {
     boolean isDirect = role.equals("forward") || (role.equals("votor") && !proxy.isBound());
     return isDirect ? SYSTEM.engine(role, options) : routes().engine(role, options);
   }
+
+  @Override
+  public boolean isDirect(String role) throws ConfigException {
+    return switch (role) {
+      case "tvu" -> !proxy.isBound();
+      case "forward" -> true;
+      default -> use().isEmpty();
+    };
+  }
 }

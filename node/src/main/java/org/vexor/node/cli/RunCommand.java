@@ -38,6 +38,7 @@ final class RunCommand implements Callable<Integer> {
   private static final Duration WARM_UP_AFTER_PROXY = Duration.ofSeconds(1);
 
   @Mixin private NodeOptions options = new NodeOptions();
+  @Mixin private UserOption user = new UserOption();
   @Mixin private EventsOption events = new EventsOption();
   @Mixin private HttpOptions http = new HttpOptions();
   @Mixin private StatusOptions status = new StatusOptions();
@@ -47,6 +48,7 @@ final class RunCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws UserException, ConfigException, InterruptedException {
+    user.apply(options.backend.mayUseXdp());
     options.threads.hurry();
     PrintWriter messages = spec.commandLine().getErr();
     NodeConfig.Builder config =

@@ -13,9 +13,8 @@ final class SenderOptions {
       paramLabel = "CIDR",
       split = ",",
       description =
-          "take shreds from these senders only, as 10.0.0.0/8 or 192.0.2.7; drops others' on every"
-              + " backend, also on AF_XDP, which the host's firewall does not see (default:"
-              + " everybody's)")
+          "Allowlist of networks that may send shreds, such as 10.0.0.0/8. Also applies to"
+              + " AF_XDP, which bypasses the host firewall (default: all)")
   private List<String> allowed = new ArrayList<>();
 
   void configure(NodeConfig.Builder node) throws UserException {

@@ -1,7 +1,10 @@
 package org.vexor.node.cli;
 
+import java.util.List;
 import java.util.Locale;
 import org.vexor.linux.process.TimeSlice;
+import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.TvuThreads;
 import org.vexor.runtime.tvu.IdleMode;
 import org.vexor.turbine.tvu.ThreadingMode;
 import picocli.CommandLine.Option;
@@ -16,8 +19,8 @@ final class ThreadOptions {
       paramLabel = "T",
       defaultValue = "auto",
       description =
-          "shared: reception and verification on one thread; dedicated: on one each; auto: dedicated"
-              + " from 4 cores on (default ${DEFAULT-VALUE})")
+          "TVU threading: shared (one thread receives and verifies), dedicated (one thread"
+              + " each), or auto for dedicated from 4 cores (default ${DEFAULT-VALUE})")
   private String threads = "auto";
 
   @Option(
@@ -25,9 +28,47 @@ final class ThreadOptions {
       paramLabel = "I",
       defaultValue = "sleep",
       description =
-          "what receiving threads do without packets: sleep (in the kernel, until one comes), backoff, yield or"
-              + " spin (sooner, for a core each) (default ${DEFAULT-VALUE})")
+          "Idle strategy of the TVU threads: sleep, backoff, yield, or spin for the lowest"
+              + " latency at one core each (default ${DEFAULT-VALUE})")
   private String idle = "sleep";
+
+  @Option(
+      names = "--receive-threads",
+      paramLabel = "N",
+      defaultValue = "1",
+      description =
+          "TVU receive threads. They divide the NIC's queues on AF_XDP, and use"
+              + " SO_REUSEPORT otherwise (default ${DEFAULT-VALUE})")
+  private int receiveThreads = 1;
+
+  @Option(
+      names = "--verify-threads",
+      paramLabel = "N",
+      defaultValue = "0",
+      description =
+          "Threads that verify shreds in parallel, followed by one that assembles"
+              + " blocks; 0 leaves the layout to --threads (default ${DEFAULT-VALUE})")
+  private int verifyThreads;
+
+  @Option(
+      names = "--tvu-cpus",
+      paramLabel = "CPU",
+      split = ",",
+      description =
+          "Pin the TVU threads to these CPUs, one each in the order receive,"
+              + " verify, assemble (default: no pinning)")
+  private List<Integer> cpus = List.of();
+
+  void configure(NodeConfig.Builder node) throws UserException {
+    try {
+      node.tvuThreads(new TvuThreads(receiveThreads, verifyThreads));
+    } catch (IllegalArgumentException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+    if (!cpus.isEmpty()) {
+      node.service(new CpuPinning(cpus));
+    }
+  }
 
   ThreadingMode threading() throws UserException {
     if (threads.equals("auto")) {

@@ -12,7 +12,7 @@ import org.vexor.packet.select.Prospect;
 /// ```
 ///   problem  capabilities  effective none; permitted none; ambient none
 ///                          AF_XDP cannot be used: missing CAP_NET_RAW, CAP_NET_ADMIN, CAP_BPF
-///            to mend       sudo setcap ...
+///            fix           sudo setcap ...
 /// ```
 public final class DiagnosisText {
   private DiagnosisText() {}
@@ -41,7 +41,7 @@ public final class DiagnosisText {
         case Prospect.Closed(var _, String outcome, String remedy) -> {
           lines.line("not used", backend, outcome);
           if (!remedy.isEmpty()) {
-            lines.line("", "to mend", remedy);
+            lines.line("", "fix", remedy);
           }
         }
       }

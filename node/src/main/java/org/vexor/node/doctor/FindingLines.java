@@ -45,7 +45,7 @@ final class FindingLines {
     if (!brief) {
       line("", "", finding.meaning());
     }
-    String label = "to mend";
+    String label = "fix";
     for (Remedy remedy : finding.remedies()) {
       String note = remedy.note().isEmpty() ? "" : "  (" + remedy.note() + ")";
       line("", label, remedy.paste(root) + note);

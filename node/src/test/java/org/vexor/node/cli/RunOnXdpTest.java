@@ -14,6 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.node.MadeCapture;
 import org.vexor.node.VexorProcess;
@@ -105,6 +107,41 @@ final class RunOnXdpTest {
       assertEquals("ready", component(status(), "TVU").path("state").asText());
       replay(hosts, made, "20000");
       node.await(() -> node.out().size() == SLOTS);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"af_xdp", "udp"})
+  void parallelThreadsCompleteBlocksAndForwardThroughTheActiveBackend(String backend)
+      throws Exception {
+    MadeCapture made = MadeCapture.write(temporary.resolve("made.bin"), 4);
+    try (var hosts = VirtualHosts.create("vxrun", VirtualHosts.Options.standard().withQueues(2))) {
+      hosts.right().ip("neigh", "add", "10.77.0.9", "lladdr", "02:00:00:00:00:09", "dev", "v0");
+      try (var node =
+          VexorProcess.startBehind(
+              List.of("ip", "netns", "exec", hosts.right().namespace()),
+              "run",
+              "--shred-version=" + MadeCapture.VERSION,
+              "--leader=" + made.leader(),
+              "--backend=" + backend,
+              "--receive-threads=2",
+              "--verify-threads=2",
+              "--forward=10.77.0.9:9",
+              "--status-socket=none")) {
+        node.awaitErr(line -> line.startsWith("  driver "));
+        replay(hosts, made, "2000");
+        node.await(() -> node.out().size() == 4);
+        node.await(
+            () ->
+                Long.parseLong(
+                        hosts.right().run("cat", "/sys/class/net/v0/statistics/tx_packets").strip())
+                    >= made.shreds() / 2);
+        boolean kernelSentOnlyProbes =
+            Pattern.compile("(?m)^Udp: \\d+ \\d+ \\d+ \\d ")
+                .matcher(hosts.right().run("cat", "/proc/net/snmp"))
+                .find();
+        assertEquals(backend.equals("af_xdp"), kernelSentOnlyProbes);
+      }
     }
   }
 

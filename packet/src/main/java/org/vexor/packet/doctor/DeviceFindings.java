@@ -51,14 +51,18 @@ final class DeviceFindings {
 
   private Finding link() {
     if (device.link().isLoopback()) {
-      return on("link", State.OK, "the loopback", "generic XDP only; packets of other hosts never");
+      return on(
+          "link",
+          State.OK,
+          "the loopback",
+          "generic XDP only; carries no traffic from other hosts");
     }
     if (!device.link().isUp()) {
       return on(
           "link",
           State.PROBLEM,
           "down",
-          "no backend receives anything by it",
+          "no backend can receive on it",
           Remedy.command("ip link set dev " + name + " up", "ip link set dev " + name + " down")
               .thatDisturbs("it may be down for a reason"));
     }
@@ -68,7 +72,7 @@ final class DeviceFindings {
             "link",
             State.PROBLEM,
             "up, without carrier",
-            "no backend receives anything by it",
+            "no backend can receive on it",
             Remedy.advice("plug in the cable, or set the other end up"));
   }
 
@@ -77,14 +81,13 @@ final class DeviceFindings {
         device
             .driver()
             .map(info -> info.driver() + (info.bus().isEmpty() ? "" : " at " + info.bus()))
-            .orElse("no driver told");
+            .orElse("unknown driver");
     if (device.link().mac() < 0) {
       return on(
           "driver", State.OK, driver + ": no Ethernet headers", "received through kernel sockets");
     }
     if (device.features().isEmpty()) {
-      return on(
-          "driver", State.UNKNOWN, driver, "the kernel does not tell its XDP (it does since 6.3)");
+      return on("driver", State.UNKNOWN, driver, "XDP features are reported only from Linux 6.3");
     }
     NetdevFeatures features = device.features().get();
     List<String> can = new ArrayList<>();
@@ -98,16 +101,20 @@ final class DeviceFindings {
       can.add("zero-copy");
     }
     if (features.hasFragments()) {
-      can.add("frames in several buffers");
+      can.add("multi-buffer");
     }
-    String fact = driver + ": " + (can.isEmpty() ? "no XDP of its own" : String.join(", ", can));
+    String fact = driver + ": " + (can.isEmpty() ? "no native XDP" : String.join(", ", can));
     DriverPolicy policy = DriverPolicy.of(device.driverName());
     if (features.hasRedirect() && !policy.nativeMode()) {
       return on("driver", State.OK, fact, "AF_XDP in generic mode, because " + policy.evidence());
     }
     return features.hasNativeXdp() && features.hasRedirect()
         ? on("driver", State.OK, fact, "AF_XDP in native mode")
-        : on("driver", State.WARN, fact, "AF_XDP in generic mode: works, and costs more a packet");
+        : on(
+            "driver",
+            State.WARN,
+            fact,
+            "AF_XDP in generic mode: works, at a higher cost per packet");
   }
 
   private Finding program() {
@@ -123,9 +130,11 @@ final class DeviceFindings {
                     "xdp_program",
                     State.PROBLEM,
                     obstacle.why(),
-                    "there is room for one, and it is not replaced: no AF_XDP on " + name,
+                    "an interface has one XDP program, which Vexor never replaces: no AF_XDP on "
+                        + name,
                     Remedy.advice(obstacle.remedy())))
-        .orElseGet(() -> on("xdp_program", State.OK, "none attached", "room for ours"));
+        .orElseGet(
+            () -> on("xdp_program", State.OK, "none attached", "Vexor can attach its program"));
   }
 
   private Finding mtu() {
@@ -165,7 +174,7 @@ final class DeviceFindings {
           "queues",
           State.PROBLEM,
           fact + "; " + taken.get().why(),
-          "a queue has room for one program's packet memory",
+          "only one process can bind AF_XDP to a queue",
           Remedy.advice(taken.get().remedy()));
     }
     int processors = topology.cpus().size();
@@ -174,11 +183,11 @@ final class DeviceFindings {
             "queues",
             State.WARN,
             fact + " for " + processors + " processors",
-            "every queue takes an AF_XDP socket; more than processors bring nothing",
+            "each queue needs an AF_XDP socket and memory; more queues than CPUs add no throughput",
             Remedy.command(
                     "ethtool -L " + name + " combined " + processors,
                     "ethtool -L " + name + " combined " + queues)
-                .thatDisturbs("resets the link for a moment on some cards"))
+                .thatDisturbs("briefly resets the link on some NICs"))
         : on("queues", State.OK, fact, "an AF_XDP socket for each");
   }
 
@@ -191,7 +200,7 @@ final class DeviceFindings {
       return on(
           "rss",
           device.receiveQueues() > 1 ? State.UNKNOWN : State.OK,
-          "no RSS table told",
+          "no RSS table reported",
           device.receiveQueues() > 1
               ? "packets may come in by any queue"
               : "one queue, nothing to spread");
@@ -257,7 +266,7 @@ final class DeviceFindings {
             "numa",
             State.OK,
             "on NUMA node " + device.node(),
-            "its packets are cheapest on processors " + near,
+            "the CPUs local to this NIC are " + near,
             Remedy.prefix("taskset -c " + near, false)));
   }
 }

@@ -83,8 +83,7 @@ public final class Doctor {
       links = reader.read().links();
     } catch (KernelException e) {
       return List.of(
-          Finding.of(
-              "interfaces", State.UNKNOWN, e.failure(), "interfaces could not be asked for"));
+          Finding.of("interfaces", State.UNKNOWN, e.failure(), "cannot list the interfaces"));
     }
     if (named.isPresent()) {
       return links.stream()
@@ -129,7 +128,12 @@ public final class Doctor {
           .all();
     } catch (KernelException e) {
       return List.of(
-          Finding.on(link.name(), "interface", State.UNKNOWN, e.failure(), "gone while looking?"));
+          Finding.on(
+              link.name(),
+              "interface",
+              State.UNKNOWN,
+              e.failure(),
+              "it may have been removed during the check"));
     }
   }
 }

@@ -6,8 +6,7 @@ import java.util.Optional;
 /// What the host's firewall has to do with a port.
 final class FirewallFindings {
   private static final String TOPIC = "firewall";
-  private static final String PAST =
-      "the firewall does not see ports on AF_XDP, which takes datagrams before netfilter";
+  private static final String PAST = "AF_XDP bypasses the firewall: XDP runs before netfilter";
 
   private FirewallFindings() {}
 
@@ -30,7 +29,7 @@ final class FirewallFindings {
                 naming.getFirst()),
         PAST,
         Remedy.advice(
-            "say who may send: --tvu-allow CIDR; or stay on sockets, where rules hold: --backend"
+            "restrict senders with --tvu-allow CIDR, or use sockets, where the rules apply: --backend"
                 + " io_uring"));
   }
 }

@@ -9,7 +9,7 @@ public final class FixScript {
   private static final String HEAD =
       """
       #!/bin/sh
-      # What 'vexor doctor' would mend here. Read it, then run it as root: sh fix.sh
+      # What 'vexor doctor' would fix here. Read it, then run it as root: sh fix.sh
       # Each command can be taken back by the line 'undo' above it. Lines that may interrupt
       # traffic are comments: take the # off to have them.
 
@@ -45,10 +45,7 @@ public final class FixScript {
           .findFirst()
           .ifPresent(
               remedy ->
-                  script
-                      .append("#   to mend by hand: ")
-                      .append(comment(remedy.text()))
-                      .append('\n'));
+                  script.append("#   fix by hand: ").append(comment(remedy.text())).append('\n'));
       return;
     }
     Remedy remedy = command.get();

@@ -133,7 +133,7 @@ final class KernelFindings {
                       + refused.stream()
                           .map(Probe.Unsupported::why)
                           .collect(Collectors.joining("; ")),
-                  "the kernel would do it, the filter answers in its place",
+                  "the kernel supports the call, but the filter blocks it",
                   List.of(Remedy.advice(refused.getFirst().remedy())));
       case UNKNOWN ->
           Finding.of(
@@ -222,7 +222,7 @@ final class KernelFindings {
               "bpf_jit_enable",
               State.UNKNOWN,
               name + " is not there",
-              "not shown in other network namespaces than the first, or always on");
+              "visible only in the initial network namespace, or always on");
       case Reading.Refused(String why) ->
           Finding.of("bpf_jit_enable", State.UNKNOWN, why, "on by default in distributions");
     };
@@ -246,7 +246,7 @@ final class KernelFindings {
                 topic,
                 State.WARN,
                 name + "=" + value,
-                "a socket buffers no more than that: io_uring and UDP lose longer bursts",
+                "this caps socket receive buffers: io_uring and UDP drop longer bursts",
                 setting(name, Long.toString(RECEIVE_BUFFER_BYTES), value));
       }
       case Reading.Absent() ->
@@ -254,7 +254,7 @@ final class KernelFindings {
               topic,
               State.UNKNOWN,
               name + " is not there",
-              "not shown in other network namespaces than the first");
+              "visible only in the initial network namespace");
       case Reading.Refused(String why) ->
           Finding.of(topic, State.UNKNOWN, why, "it limits the receive buffers of sockets");
     };

@@ -56,7 +56,7 @@ final class MemoryFindings {
     } else if (privileges.missingForXdp().isEmpty()) {
       ways.addAll(capabilityRemedies);
     } else {
-      ways.add(Remedy.advice("mend the finding 'capabilities': CAP_IPC_LOCK comes with it"));
+      ways.add(Remedy.advice("fix the finding 'capabilities': CAP_IPC_LOCK comes with it"));
     }
     ways.add(Remedy.advice("start it with LimitMEMLOCK=infinity (systemd)"));
     return new Finding(
@@ -74,8 +74,8 @@ final class MemoryFindings {
       return Finding.of(
           "huge_pages",
           State.UNKNOWN,
-          "the kernel tells of no huge pages of 2 MiB",
-          "packet memory lies in pages of the usual size");
+          "the kernel reports no huge pages of 2 MiB",
+          "packet memory uses regular pages");
     }
     HugePages pages = found.get();
     long wanted = (wantedBytes + HUGE_PAGE_BYTES - 1) / HUGE_PAGE_BYTES;
@@ -86,14 +86,16 @@ final class MemoryFindings {
                 pages.total(),
                 pages.transparent().isEmpty() ? "unknown" : pages.transparent());
     if (pages.free() >= wanted) {
-      return Finding.of("huge_pages", State.OK, fact, "packet memory would lie in them");
+      return Finding.of("huge_pages", State.OK, fact, "packet memory will use them");
     }
     long total = pages.total() + wanted - pages.free();
     return Finding.of(
         "huge_pages",
         State.WARN,
         fact,
-        "packet memory (" + mebibytes(wantedBytes) + ") would lie in small pages: some slower",
+        "packet memory ("
+            + mebibytes(wantedBytes)
+            + ") will use regular pages, which is slightly slower",
         Remedy.command(
             "sysctl -w vm.nr_hugepages=" + total, "sysctl -w vm.nr_hugepages=" + pages.total()));
   }
@@ -103,7 +105,7 @@ final class MemoryFindings {
     int usable = Runtime.getRuntime().availableProcessors();
     if (topology.cpus().isEmpty()) {
       return Finding.of(
-          "cpu", State.UNKNOWN, usable + " processors usable", "their topology is not told");
+          "cpu", State.UNKNOWN, usable + " processors usable", "the CPU topology is unavailable");
     }
     String fact =
         "processors %d (usable %d), cores %d, packages %d, NUMA nodes %d"

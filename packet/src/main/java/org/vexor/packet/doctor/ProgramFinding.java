@@ -29,7 +29,7 @@ final class ProgramFinding {
           TOPIC,
           State.UNKNOWN,
           named.map(path -> "there is no " + path).orElse("no " + names() + " in PATH"),
-          "its capabilities could not be looked at",
+          "cannot read its capabilities",
           Remedy.advice("name its file: --program PATH"));
     }
     if (validator.capabilities().isEmpty()) {

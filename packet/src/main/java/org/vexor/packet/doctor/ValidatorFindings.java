@@ -40,7 +40,7 @@ final class ValidatorFindings {
   }
 
   private Finding driver() {
-    String driver = device.driver().map(info -> info.driver()).orElse("no driver told");
+    String driver = device.driver().map(info -> info.driver()).orElse("unknown driver");
     if (device.link().kind().equals("bond")) {
       return validator == Validator.AGAVE
           ? on(
@@ -57,8 +57,7 @@ final class ValidatorFindings {
               Remedy.advice("set net.xdp.native_bond, and let 'fdctl configure' raise miimon"));
     }
     if (device.features().isEmpty()) {
-      return on(
-          "driver", State.UNKNOWN, driver, "the kernel does not tell its XDP (it does since 6.3)");
+      return on("driver", State.UNKNOWN, driver, "XDP features are reported only from Linux 6.3");
     }
     boolean zeroCopy = device.features().get().hasZeroCopy() && !WITHOUT_ZERO_COPY.contains(driver);
     boolean inDriver =
@@ -90,12 +89,12 @@ final class ValidatorFindings {
             driver + (inDriver ? ": native XDP" : ": no native XDP"),
             inDriver
                 ? "net.xdp.xdp_mode = \"drv\", without zero-copy"
-                : "net.xdp.xdp_mode = \"skb\": works, and costs more a packet");
+                : "net.xdp.xdp_mode = \"skb\": works, at a higher cost per packet");
   }
 
   private Finding program() {
     if (device.program().isEmpty()) {
-      return on("xdp_program", State.OK, "none attached", "room for its own");
+      return on("xdp_program", State.OK, "none attached", "the validator can attach its program");
     }
     String who =
         "program id "
@@ -126,7 +125,7 @@ final class ValidatorFindings {
         "queues",
         State.PROBLEM,
         "AF_XDP sockets have queue " + taken,
-        "a queue has room for one program's packet memory",
+        "only one process can bind AF_XDP to a queue",
         Remedy.advice("stop the program that has them, or give it others (vexor: --queues)"));
   }
 

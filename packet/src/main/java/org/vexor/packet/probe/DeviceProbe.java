@@ -37,7 +37,9 @@ public final class DeviceProbe {
     }
     if (!device.link().hasCarrier()) {
       return new Probe.Unsupported(
-          Cause.LINK_DOWN, "interface " + name + " has no carrier", "look at cable and peer");
+          Cause.LINK_DOWN,
+          "interface " + name + " has no carrier",
+          "check the cable and the link partner");
     }
     return nativeMode(device) instanceof Probe.Supported
         ? new Probe.Supported("native")
@@ -67,7 +69,7 @@ public final class DeviceProbe {
         Cause.FOREIGN_PROGRAM,
         "another XDP " + who + " is attached to " + name + ", " + mode + " mode",
         root.line("bpftool prog show id " + program.programId())
-            + " tells whose it is; stop that program, or use another interface");
+            + " shows its owner; stop that program, or use another interface");
   }
 
   /// Whether the driver would run it itself.
@@ -77,7 +79,7 @@ public final class DeviceProbe {
       return new Probe.Unsupported(Cause.DRIVER, "the loopback has no native XDP", "");
     }
     if (device.features().isEmpty()) {
-      return new Probe.Unknown("this kernel does not tell what drivers can (it does since 6.3)");
+      return new Probe.Unknown("XDP features are reported only from Linux 6.3");
     }
     NetdevFeatures features = device.features().get();
     if (!features.hasNativeXdp() || !features.hasRedirect()) {
@@ -97,7 +99,7 @@ public final class DeviceProbe {
   /// Whether the NIC can put packets into our memory itself.
   public Probe zeroCopy(DeviceFacts device) {
     if (device.features().isEmpty()) {
-      return new Probe.Unknown("this kernel does not tell what drivers can (it does since 6.3)");
+      return new Probe.Unknown("XDP features are reported only from Linux 6.3");
     }
     String driver = device.driver().map(info -> "driver " + info.driver()).orElse("this interface");
     return device.features().get().hasZeroCopy()

@@ -96,13 +96,13 @@ public record EngineStatus(
     for (Attempt attempt : obstacles()) {
       line(text, "not " + attempt.backend().label(), attempt.outcome());
       if (!attempt.remedy().isEmpty()) {
-        line(text, "to mend", attempt.remedy());
+        line(text, "fix", attempt.remedy());
       }
     }
     for (Note note : backend.notes()) {
       line(text, "note", note.what());
       if (!note.remedy().isEmpty()) {
-        line(text, "to mend", note.remedy());
+        line(text, "fix", note.remedy());
       }
     }
     return text.toString();

@@ -70,7 +70,7 @@ sealed interface InterfaceChoice {
     if (bind.address().isLoopbackAddress()) {
       return new None(
           host + " is a loopback address: its packets reach no network device",
-          "bind an address of the interface that the packets come by");
+          "bind an address of the interface that receives the packets");
     }
     for (OwnAddress address : addresses) {
       if (address.high() == bind.high() && address.low() == bind.low()) {
@@ -102,7 +102,7 @@ sealed interface InterfaceChoice {
     return new None(
         "the port is bound to all addresses, and there is no default "
             + (bind.isIpv4() ? "IPv4" : "IPv6")
-            + " route that tells the interface",
+            + " route to select the interface",
         able.isEmpty()
             ? "set an interface up: ip link set dev IF up"
             : "name one with --interface: " + names(able));
@@ -114,7 +114,7 @@ sealed interface InterfaceChoice {
     }
     if (!isEthernet(link)) {
       return new None(
-          "interface " + link.name() + " (" + why + ") is no Ethernet device",
+          "interface " + link.name() + " (" + why + ") is not an Ethernet device",
           "bind an address of an Ethernet interface");
     }
     return new Chosen(link, why);

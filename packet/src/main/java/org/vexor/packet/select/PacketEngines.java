@@ -68,6 +68,11 @@ public final class PacketEngines {
     }
   }
 
+  /// Stands in for the first engine of a group; its counters and report cover the whole group.
+  public static PacketEngine reportingFor(List<PacketEngine> group) {
+    return group.size() == 1 ? group.getFirst() : new GroupView(group);
+  }
+
   /// What [#open] would find now, best first; the first [Prospect.Open] is what would be used.
   /// Opens nothing that others could notice.
   public static List<Prospect> prospects(Selection selection) {
@@ -79,6 +84,8 @@ public final class PacketEngines {
   public static void confirm(PacketEngine engine) {
     if (engine instanceof SelectedEngine selected) {
       selected.confirm();
+    } else if (engine instanceof GroupView group) {
+      confirm(group.first());
     }
   }
 

@@ -15,13 +15,13 @@ final class KernelTraffic {
   /// Why a datagram cannot come by the rings.
   private enum Why {
     /// A service address on the loopback, a bridge or another interface.
-    ADDRESS("they are sent to addresses that %s has not, such as %s", ""),
+    ADDRESS("they are sent to addresses that %s does not have, such as %s", ""),
     INTERFACE(
-        "they come in by another interface than %s", "name that one, if it is one: --interface"),
+        "they arrive on an interface other than %s", "select that interface with --interface"),
     LOCAL("they come from this host", ""),
-    FRAGMENTS("they are too long for a packet of %s, and come in fragments", ""),
+    FRAGMENTS("they exceed the MTU of %s and arrive fragmented", ""),
     /// Nothing speaks against the rings.
-    NONE("for no reason that is known", "");
+    NONE("the cause is unknown", "");
 
     private final String text;
     private final String remedy;

@@ -58,8 +58,8 @@ public final class XdpEngine implements PacketEngine {
 
   private static final Note PAST_FIREWALL =
       new Note(
-          "the host's firewall does not see what comes by AF_XDP, which is before netfilter",
-          "to say who may send: --tvu-allow CIDR");
+          "AF_XDP bypasses the host's firewall: XDP runs before netfilter",
+          "restrict senders with --tvu-allow CIDR");
 
   private final EngineOptions engineOptions;
   private final SocketEngine beneath;
@@ -161,7 +161,7 @@ public final class XdpEngine implements PacketEngine {
     }
     if (portOptions.bind().port() == SSH) {
       throw new PortException(
-          "port " + portOptions.bind() + " not opened: number 22 is never taken past the kernel",
+          "port " + portOptions.bind() + " not opened: port 22 is never redirected to AF_XDP",
           "choose another port");
     }
     if (portOptions.reusePort()) {

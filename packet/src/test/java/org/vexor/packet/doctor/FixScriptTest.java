@@ -70,7 +70,7 @@ final class FixScriptTest {
     assertEquals(List.of("{ sysctl -w a=1; } || failed=1"), commands);
     assertTrue(script.contains("\n#   undo: sysctl -w a=0\n"), script);
     assertTrue(script.contains("\n# { ip link x; } || failed=1\n"), script);
-    assertTrue(script.contains("\n#   to mend by hand: allow bpf\n"), script);
+    assertTrue(script.contains("\n#   fix by hand: allow bpf\n"), script);
     assertFalse(script.contains("not this") || script.contains("second way"), script);
   }
 

@@ -114,7 +114,7 @@ final class HostFindingsTest {
     assertEquals("limit of locked memory: 8 MiB", low.fact());
     assertTrue(low.remedies().getFirst().text().contains("+ipc_lock"), low::toString);
     assertEquals(
-        "mend the finding 'capabilities': CAP_IPC_LOCK comes with it",
+        "fix the finding 'capabilities': CAP_IPC_LOCK comes with it",
         memory(0).remedies().getFirst().text(),
         "one command is not given twice");
   }

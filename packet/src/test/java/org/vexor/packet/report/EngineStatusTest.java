@@ -67,7 +67,7 @@ final class EngineStatusTest {
           mode          recvmmsg/sendmmsg
           driver        none, kernel 6.18.0
           not AF_XDP    no CAP_NET_RAW
-          to mend       setcap it
+          fix           setcap it
           not io_uring  too old
         """,
         status(report).toText());

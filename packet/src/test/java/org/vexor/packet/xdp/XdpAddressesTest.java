@@ -71,7 +71,7 @@ final class XdpAddressesTest {
         lab.await(() -> near.counters().received() >= goal, "datagrams by the kernel");
       }
       lab.await(() -> said(lab).contains("come by the kernel"), "a note");
-      assertTrue(said(lab).contains("v0 has not, such as " + SERVICE), said(lab));
+      assertTrue(said(lab).contains("v0 does not have, such as " + SERVICE), said(lab));
       assertEquals(program, program(lab), "the program stays where it is");
     }
   }

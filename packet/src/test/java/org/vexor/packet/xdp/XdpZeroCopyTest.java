@@ -59,13 +59,15 @@ final class XdpZeroCopyTest extends PacketPortContract {
   private void awaitLink(PacketEngine engine, EngineOptions options) {
     try (PacketEngine sender = nearEngine(options);
         PacketPort to = engine.open(PortOptions.bind(farAddress()), (_, _) -> {})) {
-      PacketPort from = sender.open(PortOptions.bind(nearAddress()), (_, _) -> {});
+
       long start = System.nanoTime();
       while (to.counters().received() == XdpLab.byKernel(to).received()
           || engine.report().backend() != Backend.AF_XDP) {
         assertTrue(System.nanoTime() - start < TIMEOUT_NS, () -> engine.report().toText());
-        XdpLab.send(from, "probe", to.localEndpoint());
-        int _ = sender.doWork();
+        // A new flow each time: some queues may have no socket.
+        try (PacketPort from = sender.open(PortOptions.bind(nearAddress()), (_, _) -> {})) {
+          XdpLab.send(from, "probe", to.localEndpoint());
+        }
         engine.await(200_000_000);
         int _ = engine.doWork();
       }

@@ -10,6 +10,7 @@ import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.ReceiveHealth;
+import org.vexor.runtime.status.RejectedSources;
 
 /// The status of gossip: degraded without peers, without traffic, or with a known fault.
 public final class GossipRow implements ComponentSource {
@@ -40,6 +41,7 @@ public final class GossipRow implements ComponentSource {
       why += contacts.isEmpty() ? ", no entrypoint answered yet" : ", no updates from any peer";
       action = "check that UDP passes between this port and the entrypoints, and the system time";
     }
+    why += RejectedSources.clause(membership.node().counters()::topRejectedSources);
     String performance =
         "%d peers, %d of them with stake, %d that answer pings"
             .formatted(contacts.size(), staked, membership.node().peerCount());

@@ -10,7 +10,8 @@ import org.vexor.packet.DropReason;
 /// @param action empty when there is nothing to do
 record DropAdvice(boolean isLoss, String what, String action) {
   private static final DropAdvice SLOW =
-      new DropAdvice(true, "lost", "give it more of the machine: --threads dedicated, --idle spin");
+      new DropAdvice(
+          true, "lost", "add CPU: --threads dedicated, --verify-threads N or --receive-threads N");
 
   static DropAdvice of(Map<DropReason, Long> drops) {
     return drops.entrySet().stream()
@@ -24,20 +25,17 @@ record DropAdvice(boolean isLoss, String what, String action) {
       case RECEIVE_NOT_ALLOWED ->
           new DropAdvice(false, "refused, as --tvu-allow does not name their senders,", "");
       case RECEIVE_TRUNCATED ->
-          new DropAdvice(
-              true,
-              "dropped, as longer than any shred,",
-              "see who sends them, or keep them off: --tvu-allow");
+          new DropAdvice(true, "dropped as oversized", "restrict senders with --tvu-allow");
       case RECEIVE_MALFORMED ->
           new DropAdvice(
               true,
-              "dropped, as damaged on their way,",
-              "look at cable and card: ethtool -S, counters of errors");
+              "dropped as malformed",
+              "check the cable and the NIC's error counters (ethtool -S)");
       case SEND_TOO_LARGE, SEND_UNREACHABLE, SEND_REFUSED ->
           new DropAdvice(
               true,
               "not sent (" + most.name().toLowerCase(java.util.Locale.ROOT) + ")",
-              "see that routes and firewall let this node send");
+              "check this host's routes and firewall");
       case RECEIVE_BUFFER_FULL,
           RECEIVE_NO_FRAME,
           RECEIVE_PORT_CLOSED,

@@ -111,7 +111,7 @@ public final class ReceiveHealth {
           new Trouble(
               what + "they are shreds of another shred version than this node was given",
               "give the --shred-version of the cluster, or --entrypoint, which tells it");
-      case "bad_signature", "other_root" ->
+      case "bad_signature", "other_root", "signature_budget" ->
           new Trouble(
               what + "none is signed by who leads its slot",
               "the schedule is another cluster's, or of another epoch: see --rpc, --leader and"

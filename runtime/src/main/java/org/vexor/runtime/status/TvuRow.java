@@ -66,6 +66,7 @@ public final class TvuRow implements ComponentSource {
       why += ", %.1f datagrams/s %s in the last minute".formatted(dropsPerSecond, advice.what());
       action = advice.action();
     }
+    why += RejectedSources.clause(receiver.counters()::topRejectedSources);
     return List.of(
         new ComponentStatus(
             "TVU", state, why, performance(now), action, figures(receiver.counters())));
@@ -87,6 +88,7 @@ public final class TvuRow implements ComponentSource {
   private Map<String, Number> figures(IntakeCounters counters) {
     var figures = new LinkedHashMap<String, Number>();
     figures.put("datagrams", counters.datagrams());
+    figures.put("filtered_in_xdp", counters.droppedInXdp());
     figures.put("kept", counters.kept());
     figures.put("duplicates", counters.duplicates());
     figures.put("surplus", counters.surplus());

@@ -45,7 +45,7 @@ final class TvuText {
   }
 
   private static String reason(Attempt attempt) {
-    String remedy = attempt.remedy().isEmpty() ? "" : "; to mend: " + attempt.remedy();
+    String remedy = attempt.remedy().isEmpty() ? "" : "; fix: " + attempt.remedy();
     return "not " + attempt.backend().label() + ", " + attempt.outcome() + remedy;
   }
 

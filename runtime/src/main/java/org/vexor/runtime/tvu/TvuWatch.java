@@ -83,7 +83,7 @@ public final class TvuWatch {
     String action = trouble.map(ReceiveHealth.Trouble::action).orElse("");
     if (!action.equals(told)) {
       told = action;
-      trouble.ifPresent(now -> log.warn("TVU: " + now.why() + "; to mend: " + now.action()));
+      trouble.ifPresent(now -> log.warn("TVU: " + now.why() + "; fix: " + now.action()));
     }
     long nowNs = clockNs.getAsLong();
     if (nowNs - lineNs >= LINE_NS) {

@@ -157,7 +157,7 @@ final class TvuWatchTest {
     assertEquals(Optional.of(lost), backend.change());
     assertEquals(Optional.empty(), backend.change());
     assertEquals(
-        "TVU now on UDP (recvmmsg/sendmmsg): not AF_XDP, interface v0 is down; to mend: ip link set"
+        "TVU now on UDP (recvmmsg/sendmmsg): not AF_XDP, interface v0 is down; fix: ip link set"
             + " dev v0 up",
         TvuText.change(lost));
     now[0] = first;

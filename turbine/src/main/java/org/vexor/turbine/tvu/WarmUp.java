@@ -35,8 +35,8 @@ public final class WarmUp {
   private static final int BATCH_BYTES = 80_000;
   private static final int VERSION = 1;
 
-/// Every round opens two engines, and clearing their memory would take longer than the shreds.
-private static final EngineOptions MEMORY = EngineOptions.DEFAULT.withFrames(256, 128);
+  /// Every round opens two engines, and clearing their memory would take longer than the shreds.
+  private static final EngineOptions MEMORY = EngineOptions.DEFAULT.withFrames(256, 128);
 
   /// One of so many shreds stays away, so that recovery has something to do.
   private static final int MISSING = 5;

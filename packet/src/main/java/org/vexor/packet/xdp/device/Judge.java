@@ -50,8 +50,8 @@ final class Judge {
     if (!end.isEmpty()) {
       return new Trouble(
           Trouble.Kind.ENDED,
-          "AF_XDP brings no packets on " + name + ": " + end,
-          "if they come by another interface, name that one and start again: --interface");
+          "AF_XDP receives no packets on " + name + ": " + end,
+          "if they arrive on another interface, restart with --interface NAME");
     }
     Optional<Link> found = network.link(name);
     if (found.isEmpty()) {
@@ -59,7 +59,7 @@ final class Judge {
     }
     Link link = found.get();
     if (attachment.isPresent() && attachment.get().interfaceIndex() != link.index()) {
-      return lost("interface " + name + " was made anew");
+      return lost("interface " + name + " was recreated");
     }
     if (attachment.isPresent() && attachment.get().queues() != queues) {
       return lost(
@@ -75,7 +75,8 @@ final class Judge {
       return paused("interface " + name + " is down", "ip link set dev " + name + " up");
     }
     if (!link.hasCarrier()) {
-      return paused("interface " + name + " has no carrier", "look at cable and peer");
+      return paused(
+          "interface " + name + " has no carrier", "check the cable and the link partner");
     }
     return program(attachment);
   }
@@ -90,12 +91,13 @@ final class Judge {
       return Trouble.refused(Trouble.Kind.PAUSED, e);
     }
     return new Trouble(
-        Trouble.Kind.DETACHED, "our XDP program was detached", "it is attached again by itself");
+        Trouble.Kind.DETACHED,
+        "our XDP program was detached",
+        "none needed: it is reattached automatically");
   }
 
   private static Trouble lost(String outcome) {
-    return new Trouble(
-        Trouble.Kind.LOST, outcome, "AF_XDP is taken up again by itself when it can be");
+    return new Trouble(Trouble.Kind.LOST, outcome, "none needed: AF_XDP is retried automatically");
   }
 
   private static Trouble paused(String outcome, String remedy) {

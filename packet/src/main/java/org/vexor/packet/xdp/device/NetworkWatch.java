@@ -97,7 +97,8 @@ final class NetworkWatch implements AutoCloseable, Runnable {
       return owner.getAsLong();
     } catch (KernelException e) {
       // Tables that never hold still, or a kernel short of memory: the next look tries again.
-      LOG.log(Level.WARNING, "network not read or not followed, trying again: {0}", e.getMessage());
+      LOG.log(
+          Level.WARNING, "cannot read the network configuration, retrying: {0}", e.getMessage());
       return RETRY_NS;
     } catch (RuntimeException e) {
       // A mistake of ours must not end the watch: nothing would bring AF_XDP back then.

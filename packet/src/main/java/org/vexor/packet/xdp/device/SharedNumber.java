@@ -40,14 +40,14 @@ public final class SharedNumber {
         throw new PortException(
             "port "
                 + bind
-                + " not opened: another program's socket shares the number (inode "
+                + " not opened: another program's socket shares the port (inode "
                 + foreign.get()
                 + ")",
-            "`ss -uanpe sport = :" + bind.port() + "` tells whose it is; choose another port");
+            "`ss -uanpe sport = :" + bind.port() + "` shows its owner; choose another port");
       }
     } catch (IOException e) {
       throw new PortException(
-          "port " + bind + " not opened: who shares the number is not known: " + e.getMessage(),
+          "port " + bind + " not opened: cannot list the sockets on this port: " + e.getMessage(),
           "mount /proc",
           e);
     }

@@ -33,8 +33,8 @@ record Trouble(Kind kind, String outcome, String remedy) {
 
   /// What to log of it.
   String text(String device) {
-    return "AF_XDP not in use on %s, going on over kernel sockets: %s%s"
-        .formatted(device, outcome, remedy.isEmpty() ? "" : "; to mend: " + remedy);
+    return "AF_XDP not in use on %s, falling back to kernel sockets: %s%s"
+        .formatted(device, outcome, remedy.isEmpty() ? "" : "; fix: " + remedy);
   }
 
   static Trouble refused(Kind kind, KernelException refusal) {

@@ -1,0 +1,47 @@
+package org.vexor.node.cli;
+
+import java.io.IOException;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.vexor.linux.KernelException;
+import org.vexor.linux.process.UserSwitch;
+import org.vexor.packet.probe.Surroundings;
+import picocli.CommandLine.Option;
+
+/// Drops root before the node opens its files and ports.
+final class UserOption {
+  @Option(
+      names = "--user",
+      paramLabel = "NAME",
+      description =
+          "When started as root, run as this user with only the capabilities that"
+              + " AF_XDP needs (default: keep the current user)")
+  private @Nullable String user;
+
+  /// Restarts the process as the user, unless it runs as that user already.
+  ///
+  /// @param mayUseXdp false drops every capability
+  void apply(boolean mayUseXdp) throws UserException, InterruptedException {
+    if (user == null) {
+      return;
+    }
+    String option = "--user " + user + ": ";
+    try {
+      UserSwitch target =
+          UserSwitch.to(user)
+              .orElseThrow(
+                  () ->
+                      new UserException(option + "no such user; create it with useradd --system"));
+      Surroundings here = Surroundings.here();
+      if (here.privileges().uid() == target.uid()) {
+        return;
+      }
+      if (here.privileges().uid() != 0) {
+        throw new UserException(option + "only root can change the user; start with sudo");
+      }
+      target.restart(mayUseXdp ? here.capabilities().wanted() : Set.of());
+    } catch (IOException | KernelException e) {
+      throw new UserException(option + e.getMessage(), e);
+    }
+  }
+}

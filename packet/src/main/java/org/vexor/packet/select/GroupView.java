@@ -1,0 +1,65 @@
+package org.vexor.packet.select;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.vexor.packet.BackendReport;
+import org.vexor.packet.ForwardingEngine;
+import org.vexor.packet.PacketEngine;
+import org.vexor.packet.TrafficCounters;
+
+/// The first engine of a group, with the counters and queues of all of them.
+final class GroupView extends ForwardingEngine {
+  private final List<PacketEngine> group;
+  private final TrafficCounters counters;
+
+  GroupView(List<PacketEngine> group) {
+    super(group.getFirst());
+    this.group = List.copyOf(group);
+    counters = TrafficCounters.sumOf(group.stream().map(PacketEngine::counters).toList());
+  }
+
+  PacketEngine first() {
+    return beneath();
+  }
+
+  @Override
+  public TrafficCounters counters() {
+    return counters;
+  }
+
+  /// Names the worst backend in the group, so that a fallback of one engine shows.
+  @Override
+  public BackendReport report() {
+    List<BackendReport> all = group.stream().map(PacketEngine::report).toList();
+    BackendReport worst = Collections.max(all, Comparator.comparing(BackendReport::backend));
+    List<Integer> queues =
+        all.stream()
+            .flatMap(each -> each.device().stream())
+            .flatMap(on -> on.queues().stream())
+            .toList();
+    Map<String, Long> kernel = new LinkedHashMap<>();
+    all.forEach(
+        each ->
+            each.kernelCounters().forEach((name, count) -> kernel.merge(name, count, Long::sum)));
+    return new BackendReport(
+        worst.backend(),
+        worst.mode(),
+        worst
+            .device()
+            .map(
+                on ->
+                    new BackendReport.Device(
+                        on.networkInterface(),
+                        on.driver(),
+                        queues,
+                        on.modeAsked(),
+                        on.modeObtained())),
+        worst.since(),
+        worst.attempts(),
+        kernel,
+        all.stream().flatMap(each -> each.notes().stream()).distinct().toList());
+  }
+}

@@ -1,0 +1,94 @@
+package org.vexor.runtime;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.agrona.concurrent.Agent;
+import org.vexor.packet.Backend;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.ForwardingEngine;
+import org.vexor.packet.PacketEngine;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.turbine.fec.ShredSink;
+import org.vexor.turbine.retransmit.RetransmitQueue;
+
+/// Decides where retransmit and forward run. A NIC queue has one AF_XDP socket with one owner, so
+/// they send by AF_XDP on the first receive thread; on other backends each has a thread and engine.
+final class ShredSenders {
+  private final List<Agent> hosted = new ArrayList<>();
+  private Optional<PacketEngine> shared = Optional.empty();
+
+  /// The TVU's engine for a guest, which may open ports but neither drives nor closes it.
+  private static final class Borrowed extends ForwardingEngine {
+    private Borrowed(PacketEngine engine) {
+      super(engine);
+    }
+
+    @Override
+    public int doWork() {
+      return 0;
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  /// What the producer of a sender's queue writes to.
+  ShredSink sink(RetransmitQueue queue) {
+    return queue.and((_, _, _) -> shared.ifPresent(PacketEngine::wakeup));
+  }
+
+  /// The engine for a role; pass it to [#run].
+  PacketEngine engine(NodeContext node, String role) throws ConfigException {
+    PacketEngine tvu = node.receiver().engine();
+    return tvu.report().backend() == Backend.AF_XDP && node.environment().isDirect(role)
+        ? new Borrowed(tvu)
+        : node.environment().engine(role, EngineOptions.DEFAULT);
+  }
+
+  void run(NodeContext node, Agent sender, PacketEngine engine, RetransmitQueue queue) {
+    if (engine instanceof Borrowed) {
+      hosted.add(sender);
+      shared = Optional.of(engine);
+    } else {
+      node.supervisor().add(SenderIdle.worker(sender, queue));
+    }
+  }
+
+  /// Adds the hosted senders to the duty cycle of the first receive stage. While that has work,
+  /// they get at most half of the time.
+  Agent host(Agent receive, LongSupplier clockNs) {
+    return new Agent() {
+      private long dueNs = clockNs.getAsLong();
+
+      @Override
+      public int doWork() throws Exception {
+        int work = receive.doWork();
+        if (hosted.isEmpty()) {
+          return work;
+        }
+        long startNs = clockNs.getAsLong();
+        if (work == 0 || startNs - dueNs >= 0) {
+          for (int i = 0; i < hosted.size(); i++) {
+            work += hosted.get(i).doWork();
+          }
+          long endNs = clockNs.getAsLong();
+          dueNs = endNs + (endNs - startNs);
+        }
+        return work;
+      }
+
+      @Override
+      public String roleName() {
+        return receive.roleName();
+      }
+
+      @Override
+      public void onClose() {
+        hosted.forEach(Agent::onClose);
+        receive.onClose();
+      }
+    };
+  }
+}

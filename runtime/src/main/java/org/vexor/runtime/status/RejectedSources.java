@@ -1,0 +1,23 @@
+package org.vexor.runtime.status;
+
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.function.IntFunction;
+
+/// Names the top sources of rejected packets in a status row. They are text and not figures, since
+/// senders must not be able to create metric series.
+public final class RejectedSources {
+  private static final int SHOWN = 3;
+
+  private RejectedSources() {}
+
+  /// A clause to append to the row's reason; empty when nothing was rejected.
+  ///
+  /// @param top gives so many addresses with their counts
+  public static String clause(IntFunction<Map<String, Long>> top) {
+    var clause =
+        new StringJoiner(", ", "; top sources of rejected packets: ", "").setEmptyValue("");
+    top.apply(SHOWN).forEach((address, count) -> clause.add(address + " (" + count + ")"));
+    return clause.toString();
+  }
+}
