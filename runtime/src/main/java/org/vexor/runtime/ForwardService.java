@@ -39,8 +39,8 @@ final class ForwardService implements Service {
       new RecentDrops(() -> unsent.get() + queue.dropped(), packets::get);
 
   private record Target(Endpoint address, PacketPort port) {
-    static Target open(PacketEngine engine, Endpoint address, List<Subnet> allowed) {
-      Endpoint any = address.anyLocal().withPort(0);
+    static Target open(PacketEngine engine, Endpoint address, int port, List<Subnet> allowed) {
+      Endpoint any = address.anyLocal().withPort(port);
       return new Target(
           address, engine.open(PortOptions.bind(any).withSenders(allowed), (_, _) -> {}));
     }
@@ -66,7 +66,7 @@ final class ForwardService implements Service {
     try {
       targets =
           addresses.stream()
-              .map(address -> Target.open(engine, address, node.config.tvuSenders))
+              .map(address -> node.openDynamicPort("forward", port -> Target.open(engine, address, port, node.config.tvuSenders)))
               .toList();
     } catch (PortException e) {
       throw new ConfigException("--forward: " + e.getMessage(), e);

@@ -23,7 +23,13 @@ final class MembershipService extends ReportingService {
     node.sockets.forEach((key, local) -> served.put(key, local.get()));
     Membership gossip =
         Membership.open(
-            node.cluster.join().orElseThrow(),
+            node.cluster
+                .join()
+                .orElseThrow()
+                .withAdvertised(
+                    reached ->
+                        node.config.ports.advertised(
+                            reached, node.receiver().port().localEndpoint().port())),
             new Membership.Host(
                 host.engine("gossip", EngineOptions.DEFAULT),
                 host::currentTimeMillis,

@@ -33,6 +33,7 @@ public final class NodeConfig {
   final Optional<Map<Pubkey, Long>> stakes;
   final Optional<RankMap> rankMap;
   final Selection tvu;
+  final PortConfig ports;
   final List<Subnet> tvuSenders;
   final ThreadingMode threading;
   final TvuThreads tvuThreads;
@@ -63,6 +64,7 @@ public final class NodeConfig {
     stakes = builder.stakes;
     rankMap = builder.rankMap;
     tvu = builder.tvu;
+    ports = builder.ports;
     tvuSenders = builder.tvuSenders;
     threading = builder.threading;
     tvuThreads = builder.tvuThreads;
@@ -165,6 +167,7 @@ public final class NodeConfig {
     private Optional<Map<Pubkey, Long>> stakes = Optional.empty();
     private Optional<RankMap> rankMap = Optional.empty();
     private Selection tvu = Selection.automatic(Endpoint.parse("0.0.0.0:9004"));
+    private PortConfig ports = PortConfig.DEFAULT;
     private List<Subnet> tvuSenders = List.of();
     private ThreadingMode threading = ThreadingMode.SHARED;
     private TvuThreads tvuThreads = TvuThreads.DEFAULT;
@@ -258,6 +261,12 @@ public final class NodeConfig {
     /// The TVU address and its packet backend. Default: port 9004 on the best backend.
     public Builder tvu(Selection value) {
       tvu = value;
+      return this;
+    }
+
+    /// The dynamic port range and the advertised addresses.
+    public Builder ports(PortConfig value) {
+      ports = value;
       return this;
     }
 

@@ -1,10 +1,12 @@
 package org.vexor.runtime;
 
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +85,26 @@ public final class NodeContext {
   /// The configured TVU address; other ports bind to the same IP address.
   public Endpoint bindAddress() {
     return config.tvu.bind();
+  }
+
+  /// Opens the first free port of the dynamic range, and logs it.
+  ///
+  /// @param open binds the given port, or throws [org.vexor.packet.PortException]
+  public <T> T openDynamicPort(String role, IntFunction<T> open) {
+    Endpoint tvu = bindAddress();
+    var reserved = new HashSet<>(List.of(tvu.port(), config.cluster.gossip(tvu).port()));
+    config.serveRepairPort.ifPresent(reserved::add);
+    config.votor.map(Endpoint::port).ifPresent(reserved::add);
+    return config.ports.open(
+        tvu.port() == 0 || tvu.address().isLoopbackAddress(),
+        reserved,
+        port -> {
+          T opened = open.apply(port);
+          log()
+              .info(
+                  "  %-13s UDP port %s".formatted(role, port == 0 ? "chosen by the kernel" : port));
+          return opened;
+        });
   }
 
   /// This host's address as the entrypoints saw it at start.

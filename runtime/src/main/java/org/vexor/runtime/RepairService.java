@@ -34,17 +34,20 @@ final class RepairService extends ReportingService {
     PacketEngine engine = host.engine("repair", EngineOptions.DEFAULT);
     try {
       var client =
-          new RepairClient(
-              new RepairClient.Wiring(
-                  engine,
-                  PortOptions.bind(node.receiver().port().localEndpoint().withPort(0)),
-                  new Ed25519Signer(node.identity()),
-                  host.verifier(),
-                  desk,
-                  gossip::repairPeers,
-                  host::nanoTime,
-                  host::currentTimeMillis,
-                  new SplittableRandom(host.random().nextLong())));
+          node.openDynamicPort(
+              "repair",
+              port ->
+                  new RepairClient(
+                      new RepairClient.Wiring(
+                          engine,
+                          PortOptions.bind(node.receiver().port().localEndpoint().withPort(port)),
+                          new Ed25519Signer(node.identity()),
+                          host.verifier(),
+                          desk,
+                          gossip::repairPeers,
+                          host::nanoTime,
+                          host::currentTimeMillis,
+                          new SplittableRandom(host.random().nextLong()))));
       node.supervisor().add(Worker.onEngine(client, engine, client::idleNs));
       rows.add(() -> List.of(row(client)));
     } catch (PortException e) {

@@ -3,6 +3,7 @@ package org.vexor.runtime;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
@@ -44,6 +45,10 @@ final class ServeRepairService extends ReportingService {
 
   private static RepairServer bind(NodeContext node, PacketEngine engine) {
     Endpoint tvu = node.receiver().port().localEndpoint();
+    IntFunction<RepairServer> onPort = port -> open(node, engine, tvu.withPort(port));
+    if (node.config.serveRepairPort.isEmpty() && node.config.ports.range().isPresent()) {
+      return node.openDynamicPort("serve_repair", onPort);
+    }
     try {
       return open(
           node,
@@ -53,7 +58,7 @@ final class ServeRepairService extends ReportingService {
       if (node.config.serveRepairPort.isPresent()) {
         throw e;
       }
-      return open(node, engine, tvu.withPort(0));
+      return node.openDynamicPort("serve_repair", onPort);
     }
   }
 

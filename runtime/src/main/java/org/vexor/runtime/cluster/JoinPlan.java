@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.crypto.Keypair;
 
@@ -15,6 +16,7 @@ import org.vexor.solana.crypto.Keypair;
 /// @param entrypoints whom to ask first
 /// @param contacts where known nodes are kept from one run to the next
 /// @param supervision present for a long-running node, which recovers by itself
+/// @param advertised applies the configured public addresses
 public record JoinPlan(
     Keypair identity,
     int shredVersion,
@@ -22,7 +24,8 @@ public record JoinPlan(
     Endpoint seen,
     List<Endpoint> entrypoints,
     Optional<Path> contacts,
-    Optional<Supervision> supervision) {
+    Optional<Supervision> supervision,
+    UnaryOperator<Endpoint> advertised) {
   /// What a long-running node needs to diagnose and recover its membership.
   ///
   /// @param query queries the entrypoints again; blocks
@@ -41,6 +44,26 @@ public record JoinPlan(
     entrypoints = List.copyOf(entrypoints);
   }
 
+  /// Without configured public addresses.
+  public JoinPlan(
+      Keypair identity,
+      int shredVersion,
+      Endpoint bind,
+      Endpoint seen,
+      List<Endpoint> entrypoints,
+      Optional<Path> contacts,
+      Optional<Supervision> supervision) {
+    this(
+        identity,
+        shredVersion,
+        bind,
+        seen,
+        entrypoints,
+        contacts,
+        supervision,
+        UnaryOperator.identity());
+  }
+
   /// For a short-lived client.
   public JoinPlan(
       Keypair identity,
@@ -53,11 +76,17 @@ public record JoinPlan(
   }
 
   JoinPlan withSeen(Endpoint address) {
-    return new JoinPlan(identity, shredVersion, bind, address, entrypoints, contacts, supervision);
+    return new JoinPlan(
+        identity, shredVersion, bind, address, entrypoints, contacts, supervision, advertised);
+  }
+
+  public JoinPlan withAdvertised(UnaryOperator<Endpoint> mapping) {
+    return new JoinPlan(
+        identity, shredVersion, bind, seen, entrypoints, contacts, supervision, mapping);
   }
 
   /// Where others reach what is bound at `local`.
   Endpoint reached(Endpoint local) {
-    return local.isAnyLocal() ? seen.withPort(local.port()) : local;
+    return advertised.apply(local.isAnyLocal() ? seen.withPort(local.port()) : local);
   }
 }

@@ -190,7 +190,9 @@ public final class Membership implements AutoCloseable {
     sockets.forEach((key, endpoint) -> log.info("  %-13s %s".formatted(key.text(), endpoint)));
     for (Endpoint local :
         plan.supervision().map(JoinPlan.Supervision::unreachable).orElse(List.of())) {
-      if (sockets.containsValue(plan.reached(local))) { // else the port is at a proxy
+      // The check says nothing about a port at a proxy, or one that NAT maps to another.
+      if (sockets.containsValue(plan.reached(local))
+          && plan.reached(local).port() == local.port()) {
         log.warn(
             "the entrypoint cannot reach UDP %s; check the firewall and NAT port forwarding"
                 .formatted(plan.reached(local)));
