@@ -36,6 +36,21 @@ find_jdk() {
   return 1
 }
 
+# Extracts this machine's native libraries, which would otherwise be loaded from /tmp and fail where that is mounted noexec.
+#
+# unpack_native JDK JAR_DIRECTORY NEW_DIRECTORY
+unpack_native() (
+  work=$(mktemp -d "$3.XXXXXX") || exit 1
+  trap 'rm -rf "$work"' EXIT
+  machine=$(uname -m | sed s/x86_64/amd64/)
+  for each in "$2"/*-linux-*.jar "$2"/jblst-*.jar; do
+    "$1/bin/jar" -J-XX:TieredStopAtLevel=1 -xf "$each" -C "$work/jars" || exit 1
+  done
+  mkdir -m 755 "$work/native" &&
+    find "$work/jars" -name '*.so' \( ! -name libblst.so -o -path "*/Linux/$machine/*" \) -exec install -m 644 -t "$work/native" {} + &&
+    mv -T "$work/native" "$3"
+)
+
 # Loading code is most of what a start costs. A few commands run once, on loopback, and what they loaded is kept in an archive of class
 # data, which the JVM maps. Without the archive all works, and starts slower.
 #

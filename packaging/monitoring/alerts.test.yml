@@ -1,44 +1,108 @@
 # promtool test rules alerts.test.yml
+# Each series is healthy for ten minutes, then fails.
 rule_files: [alerts.yml]
 evaluation_interval: 30s
 tests:
   - interval: 30s
     input_series:
-      - series: 'vexor_node_up{node="a"}'
-        values: "1x4 0x20"
-      - series: 'vexor_tvu_blocks_complete_total{node="a"}'
-        values: "0+75x10 750x20"
-      - series: 'vexor_tvu_blocks_complete_total{node="b"}'
-        values: "0+75x30"
-      - series: 'vexor_component_state{component="TVU", state="degraded"}'
-        values: "1x30"
-      - series: 'vexor_transaction_steps_total{step="expired"}'
-        values: "0+10x40"
-      - series: 'vexor_transaction_steps_total{step="accepted"}'
-        values: "0+100x40"
-    alert_rule_test:
-      - eval_time: 2m
-        alertname: VexorNodeGone
-        exp_alerts: []
-      - eval_time: 5m
-        alertname: VexorNodeGone
-        exp_alerts:
-          - exp_labels: { severity: critical, node: a }
-            exp_annotations: { summary: "a does not report to its aggregator any more" }
-      - eval_time: 10m
-        alertname: VexorNoBlocks
-        exp_alerts:
-          - exp_labels: { severity: critical, node: a }
-            exp_annotations:
-              { summary: "no block was complete for four minutes; the dashboard's first panel says why" }
-      - eval_time: 6m
-        alertname: VexorPartDegraded
-        exp_alerts:
-          - exp_labels: { severity: warning, component: TVU, state: degraded }
-            exp_annotations:
-              { summary: "TVU works less well than it can; 'vexor status' says what to do" }
-      - eval_time: 12m
-        alertname: VexorTransactionsExpire
-        exp_alerts:
-          - exp_labels: { severity: warning }
-            exp_annotations: { summary: "more than one transaction in twenty does not land" }
+      - { series: 'up{job="vexor"}', values: 1x20 0x40 }
+    promql_expr_test:
+      - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
+      - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorTargetDown", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
+  - interval: 30s
+    input_series:
+      - { series: 'vexor_node_up{node="a"}', values: 1x20 0x40 }
+    promql_expr_test:
+      - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
+      - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorNodeGone", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
+  - interval: 30s
+    input_series:
+      - { series: 'vexor_ready', values: 1x20 0x40 }
+    promql_expr_test:
+      - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
+      - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorNotReady", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
+  - interval: 30s
+    input_series:
+      - { series: 'vexor_tvu_kept_total', values: 0+9x20 180x40 }
+    promql_expr_test:
+      - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
+      - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorNoShreds", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
+  - interval: 30s
+    input_series:
+      - { series: 'vexor_tvu_blocks_complete_total', values: 0+9x20 180x40 }
+    promql_expr_test:
+      - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
+      - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorNoBlocks", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
+  - interval: 30s
+    input_series:
+      - { series: 'vexor_final_slot', values: 0+9x20 180x40 }
+    promql_expr_test:
+      - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
+      - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorNothingFinal", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
+  - interval: 30s
+    input_series:
+      - { series: 'vexor_slot_lag_slots', values: 2x20 200x40 }
+    promql_expr_test:
+      - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
+      - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorBehind", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
+  - interval: 30s
+    input_series:
+      - { series: 'vexor_component_state{component="ledger", state="degraded"}', values: _x20 1x40 }
+    promql_expr_test:
+      - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
+      - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorLedgerWriteFailed", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
+  - interval: 30s
+    input_series:
+      - { series: 'vexor_component_state{component="output events", state="degraded"}', values: _x20 1x40 }
+    promql_expr_test:
+      - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
+      - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorOutputFailed", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
+  - interval: 30s
+    input_series:
+      - { series: 'vexor_component_state{component="Leaders", state="degraded"}', values: _x20 1x40 }
+    promql_expr_test:
+      - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
+      - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorRpcDown", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
+  - interval: 30s
+    input_series:
+      - { series: 'vexor_component_state{component="nats", state="degraded"}', values: _x20 1x40 }
+    promql_expr_test:
+      - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
+      - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorNatsDown", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
+  - interval: 30s
+    input_series:
+      - { series: 'vexor_component_state{component="MASQUE", state="off"}', values: _x20 1x40 }
+    promql_expr_test:
+      - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
+      - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorProxyDown", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
+  - interval: 30s
+    input_series:
+      - { series: 'vexor_component_state{component="TVU", state="degraded"}', values: _x20 1x40 }
+    promql_expr_test:
+      - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
+      - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorPartDegraded", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
+  - interval: 30s
+    input_series:
+      - { series: 'vexor_dropped_packets_total{reason="r"}', values: 0x20 0+900x40 }
+    promql_expr_test:
+      - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
+      - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorDropsPackets", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
+  - interval: 30s
+    input_series:
+      - { series: 'vexor_transaction_steps_total{step="expired"}', values: 0x20 0+50x40 }
+      - { series: 'vexor_transaction_steps_total{step="accepted"}', values: 0+100x60 }
+    promql_expr_test:
+      - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
+      - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorTransactionsExpire", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
+  - interval: 30s
+    input_series:
+      - { series: 'process_open_fds{job="vexor"}', values: 9x20 60000x40 }
+    promql_expr_test:
+      - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
+      - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorDescriptorsGrow", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
+  - interval: 30s
+    input_series:
+      - { series: 'vexor_component_finality_behind_slots', values: _x20 0x40 }
+    promql_expr_test:
+      - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
+      - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorNothingFinal", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }

@@ -1,37 +1,91 @@
-# Alert rules for Prometheus. Metrics of an aggregator have a label `node`, those of a program alone have none.
+# Prometheus alert rules. The name of the scrape job must contain "vexor". Behind an aggregator, the label `node` names the source.
 groups:
   - name: vexor
     rules:
+      - alert: VexorTargetDown
+        expr: up{job=~".*vexor.*"} == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "A Vexor node, proxy or aggregator is down"
       - alert: VexorNodeGone
         expr: vexor_node_up == 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.node }} does not report to its aggregator any more"
+          summary: "A node has stopped reporting to the aggregator"
+      - alert: VexorNotReady
+        expr: vexor_ready == 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "The readiness check fails; /readyz gives the reason"
+      - alert: VexorNoShreds
+        expr: rate(vexor_tvu_kept_total[2m]) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "No valid shreds are arriving"
       - alert: VexorNoBlocks
         expr: rate(vexor_tvu_blocks_complete_total[2m]) == 0
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "no block was complete for four minutes; the dashboard's first panel says why"
+          summary: "No block has been completed for four minutes"
       - alert: VexorNothingFinal
-        expr: changes(vexor_final_slot[2m]) == 0
+        expr: changes(vexor_final_slot[2m]) == 0 or (vexor_component_finality_behind_slots unless vexor_final_slot)
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "no block became final for three minutes"
+          summary: "Finality has stalled or never started"
+      - alert: VexorBehind
+        expr: vexor_slot_lag_slots > 128 or vexor_finality_lag_slots > 128
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Shreds or finality lag by more than 128 slots"
+      - alert: VexorLedgerWriteFailed
+        expr: vexor_component_state{component="ledger", state="degraded"} == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The ledger cannot be written; the disk may be full"
+      - alert: VexorOutputFailed
+        expr: vexor_component_state{component=~"output .*", state="degraded"} == 1
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: "A log or event output is blocked or losing lines; the disk may be full"
+      - alert: VexorRpcDown
+        expr: vexor_component_state{component="Leaders", state="degraded"} == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The RPC node is down, behind, or lacks a required method"
+      - alert: VexorNatsDown
+        expr: vexor_component_state{component="nats", state="degraded"} == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Publishing to NATS fails"
+      - alert: VexorProxyDown
+        expr: vexor_component_state{component=~"MASQUE|MASQUE client", state!="ready"} == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "The MASQUE proxy is unreachable or refuses tunnels"
       - alert: VexorPartDegraded
         expr: vexor_component_state{state="degraded"} == 1
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.component }} works less well than it can; 'vexor status' says what to do"
+          summary: "A component is degraded; 'vexor status' gives the reason"
       - alert: VexorDropsPackets
         expr: sum by (instance, node, reason) (rate(vexor_dropped_packets_total[5m])) > 1
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "packets are lost before they are looked at: {{ $labels.reason }}"
+          summary: "Packets are dropped before processing"
       - alert: VexorTransactionsExpire
         expr: >
           sum by (instance, node) (rate(vexor_transaction_steps_total{step="expired"}[10m]))
@@ -39,10 +93,10 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "more than one transaction in twenty does not land"
+          summary: "More than 5 % of sent transactions expire"
       - alert: VexorDescriptorsGrow
         expr: process_open_fds{job=~".*vexor.*"} > 50000
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} open descriptors"
+          summary: "More than 50,000 file descriptors are open"

@@ -1,12 +1,15 @@
 package org.vexor.node;
 
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.vexor.node.cli.VexorCommand;
 import org.vexor.node.outbound.HttpWays;
+import org.vexor.node.run.SystemTrust;
 
 /// Entry point of the program. Everything it can do is listed by `vexor --help`.
 public final class Main {
@@ -47,6 +50,8 @@ public final class Main {
     byDefault(MACHINE, HexFormat.ofDelimiter(":").formatHex(id));
     byDefault(KEY_STORE_TURNS, "1");
     Thread.setDefaultUncaughtExceptionHandler(Main::exitAfter);
+    preferUnpackedLibraries();
+    SystemTrust.install();
     HttpWays.install(System.getenv());
     System.exit(VexorCommand.commandLineFor(arguments).execute(arguments));
   }
@@ -67,6 +72,18 @@ public final class Main {
       Thread.ofPlatform().name("exit").daemon(false).start(() -> System.exit(1));
     } catch (OutOfMemoryError _) {
       Runtime.getRuntime().halt(1);
+    }
+  }
+
+  /// The launchers put the native libraries on the library path, because `/tmp` may be mounted
+  /// `noexec`. Netty looks there first; these two must be configured to.
+  private static void preferUnpackedLibraries() {
+    Path directory = Path.of(System.getProperty("java.library.path", ""));
+    if (Files.isReadable(directory.resolve("libamazonCorrettoCryptoProvider.so"))) {
+      byDefault("com.amazon.corretto.crypto.provider.useExternalLib", "true");
+    }
+    if (Files.isReadable(directory.resolve("libblst.so"))) {
+      byDefault("supranational.blst.jniResource", "none");
     }
   }
 

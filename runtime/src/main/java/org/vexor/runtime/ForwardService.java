@@ -66,7 +66,11 @@ final class ForwardService implements Service {
     try {
       targets =
           addresses.stream()
-              .map(address -> node.openDynamicPort("forward", port -> Target.open(engine, address, port, node.config.tvuSenders)))
+              .map(
+                  address ->
+                      node.openDynamicPort(
+                          "forward",
+                          port -> Target.open(engine, address, port, node.config.tvuSenders)))
               .toList();
     } catch (PortException e) {
       throw new ConfigException("--forward: " + e.getMessage(), e);

@@ -108,17 +108,20 @@ final class RetransmitService extends ReportingService {
     PacketEngine engine = node.senders.engine(node, "retransmit");
     try {
       var retransmitter =
-          node.openDynamicPort("retransmit", port -> new Retransmitter(
-              new Retransmitter.Wiring(
-                  engine,
-                  PortOptions.bind(tvu.withPort(port)).withSenders(node.config.tvuSenders),
-                  new Ed25519Signer(node.identity()),
-                  queue,
-                  cluster.leaders(),
-                  cluster,
-                  bytesPerSecond,
-                  host::nanoTime,
-                  host.random().nextLong())));
+          node.openDynamicPort(
+              "retransmit",
+              port ->
+                  new Retransmitter(
+                      new Retransmitter.Wiring(
+                          engine,
+                          PortOptions.bind(tvu.withPort(port)).withSenders(node.config.tvuSenders),
+                          new Ed25519Signer(node.identity()),
+                          queue,
+                          cluster.leaders(),
+                          cluster,
+                          bytesPerSecond,
+                          host::nanoTime,
+                          host.random().nextLong())));
       node.senders.run(node, retransmitter, engine, queue);
       var unsent = new RecentDrops(retransmitter::unsent, retransmitter::packets);
       node.supervisor().everySecond(unsent::sample);

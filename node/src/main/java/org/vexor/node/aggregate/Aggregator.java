@@ -11,34 +11,35 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import org.vexor.node.http.EventSource;
 import org.vexor.node.http.HttpCall;
 import org.vexor.node.http.HttpSite;
 import org.vexor.node.http.SocketClient;
 import org.vexor.node.http.SocketListener;
 import org.vexor.node.metrics.MetricsSite;
-import org.vexor.node.metrics.ProcessMetrics;
 import org.vexor.node.page.PageFeed;
 import org.vexor.node.page.PageSite;
+import org.vexor.node.page.Watched;
 
 /// Takes the reports of nodes and shows all of them, or one. Any thread.
 public final class Aggregator {
-  private static final int MOST_NODES = 1_000;
-  private static final int LONGEST_NAME = 64;
 
   /// The table of the nodes of a large cluster.
   private static final int MOST_MESSAGE_BYTES = 2 << 20;
 
   private final JsonMapper mapper = new JsonMapper();
-  private final Map<String, NodeView> nodes = new ConcurrentSkipListMap<>();
-  private final Optional<Doorkeeper> door;
+  private final Map<String, NodeView> nodes;
+  private final NodeRegistry registry;
+  private final Optional<TokenAuthenticator> authenticator;
   private final PageFeed overview;
 
-  /// @param token that nodes and readers have to show; empty to let everybody in
-  /// @param overview of all nodes, closed by its owner
-  public Aggregator(Optional<String> token, PageFeed overview) {
-    this.door = token.map(Doorkeeper::new);
+  /// @param authenticator empty for no authentication
+  /// @param overview the feed of the page of all nodes, closed by its owner
+  public Aggregator(
+      Optional<TokenAuthenticator> authenticator, NodeRegistry registry, PageFeed overview) {
+    this.authenticator = authenticator;
+    this.registry = registry;
+    nodes = registry.nodes;
     this.overview = overview.add("nodes", 2, this::rows);
   }
 
@@ -49,7 +50,12 @@ public final class Aggregator {
     HttpSite site =
         PageSite.on(MetricsSite.on(new HttpSite(), this::metrics, Optional::empty), new Readers())
             .socket(Uplink.PATH, new Reporters());
-    return door.map(site::guard).orElse(site);
+    return authenticator.map(site::guard).orElse(site);
+  }
+
+  /// The aggregator itself as a monitored program.
+  public Watched self() {
+    return new Watched(overview, () -> "", Optional::empty);
   }
 
   private ArrayNode rows() {
@@ -60,7 +66,7 @@ public final class Aggregator {
 
   private String metrics() {
     // An empty label is none: these are the aggregator's own.
-    MergedMetrics all = new MergedMetrics().add("", ProcessMetrics.text());
+    MergedMetrics all = new MergedMetrics().add("", self().exposition());
     for (NodeView node : nodes.values()) {
       String up = "vexor_node_up";
       all.add(
@@ -116,26 +122,26 @@ public final class Aggregator {
         client.close();
         return;
       }
-      NodeView node = nodes.computeIfAbsent(name, NodeView::new);
+      NodeView node = registry.register(name);
       reporting.put(client, node);
       node.connected(client, parameter(call, "run").orElse(""));
     }
 
     private Optional<String> obstacle(HttpCall call, String name) {
       if (call.header("Origin").isPresent()) {
-        return Optional.of("a page in a browser is no node");
+        return Optional.of("reports from browsers are not accepted");
       }
-      if (name.isEmpty() || name.length() > LONGEST_NAME || !name.matches("[\\w .:@-]+")) {
+      if (!NodeRegistry.NAME.matcher(name).matches()) {
         return Optional.of("--report-as takes 1 to 64 letters, digits, blanks or .:@_-");
       }
       NodeView known = nodes.get(name);
       if (known != null && known.isTaken(parameter(call, "run").orElse(""))) {
         return Optional.of("another node reports as " + name + "; give one --report-as NAME");
       }
-      if (nodes.size() >= MOST_NODES && !nodes.containsKey(name)) {
+      if (nodes.size() >= NodeRegistry.MAX_NODES && !nodes.containsKey(name)) {
         nodes.values().removeIf(node -> !node.isLive());
-        if (nodes.size() >= MOST_NODES) {
-          return Optional.of("it has " + MOST_NODES + " nodes already");
+        if (nodes.size() >= NodeRegistry.MAX_NODES) {
+          return Optional.of("the limit of " + NodeRegistry.MAX_NODES + " nodes is reached");
         }
       }
       return Optional.empty();

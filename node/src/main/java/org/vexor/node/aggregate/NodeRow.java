@@ -53,7 +53,7 @@ final class NodeRow {
     for (JsonNode part : parts) {
       if (part.path("now").asBoolean() && needs.length() < LONGEST) {
         needs.append(needs.isEmpty() ? "" : "; ").append(part.path("name").asText());
-        needs.append(": ").append(part.path("action").asText());
+        needs.append(": ").append(part.path("why").asText());
       }
     }
     return shortened(needs.toString());

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.vexor.node.http.SocketClient;
 import org.vexor.node.page.Broadcast;
 
@@ -25,14 +26,30 @@ final class NodeView {
   private volatile String run = "";
   private volatile long sinceMs;
 
-  NodeView(String name) {
+  private final LongSupplier clockNs;
+  private long reportedNs;
+
+  NodeView(String name, LongSupplier clockNs) {
     this.name = name;
+    this.clockNs = clockNs;
+    changed();
+  }
+
+  synchronized void disconnectIfSilent(long timeoutNs) {
+    if (clockNs.getAsLong() - reportedNs > timeoutNs) {
+      client.ifPresent(
+          silent -> {
+            lost(silent);
+            silent.close();
+          });
+    }
   }
 
   /// A connection of the node; the one before it, if any, is over.
   ///
   /// @param which of the processes that had this name
-  void connected(SocketClient now, String which) {
+  synchronized void connected(SocketClient now, String which) {
+    reportedNs = clockNs.getAsLong();
     client.ifPresent(SocketClient::close);
     client = Optional.of(now);
     run = which;
@@ -40,7 +57,7 @@ final class NodeView {
     pace();
   }
 
-  void lost(SocketClient gone) {
+  synchronized void lost(SocketClient gone) {
     if (client.filter(gone::equals).isPresent()) {
       client = Optional.empty();
       changed();
@@ -68,6 +85,7 @@ final class NodeView {
   ///
   /// @return whether it has said too much
   synchronized boolean told(String topic, JsonNode state) {
+    reportedNs = clockNs.getAsLong();
     String text = state.toString();
     lengths.put(topic, text.length());
     if (lengths.size() > MOST_TOPICS

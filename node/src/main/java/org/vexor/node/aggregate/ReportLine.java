@@ -63,7 +63,7 @@ final class ReportLine implements WebSocket.Listener {
       return Optional.of(reason(sending.exceptionNow()));
     }
     return System.nanoTime() - heardNs > SILENCE_NS
-        ? Optional.of("it does not answer")
+        ? Optional.of("no response for 60 s")
         : Optional.empty();
   }
 
@@ -75,8 +75,10 @@ final class ReportLine implements WebSocket.Listener {
     if (cause instanceof WebSocketHandshakeException refused) {
       int status = refused.getResponse().statusCode();
       return status == UNAUTHORIZED
-          ? "it wants the token that it was given: --report-token FILE"
-          : "it answers with HTTP status " + status + ", and so is no 'vexor aggregate'";
+          ? "authentication failed (HTTP 401); check --report-token"
+          : "WebSocket upgrade failed: HTTP "
+              + status
+              + ". Check the URL; a reverse proxy must pass the Upgrade header";
     }
     return cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
   }
@@ -132,7 +134,7 @@ final class ReportLine implements WebSocket.Listener {
 
   @Override
   public @Nullable CompletionStage<?> onClose(WebSocket from, int status, String reason) {
-    end = end.or(() -> Optional.of("it closed the connection"));
+    end = end.or(() -> Optional.of("the aggregator closed the connection"));
     return null;
   }
 

@@ -14,8 +14,8 @@ import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.vexor.node.page.Watched;
+import org.vexor.runtime.status.NodeLog;
 
 /// Reports to an aggregator what the program's own page shows, by one connection outwards, which is
 /// made again when it is lost. The program never waits for it. While nobody looks at this node
@@ -44,7 +44,7 @@ public final class Uplink implements AutoCloseable {
   private final To to;
   private final URI address;
   private final Watched program;
-  private final Consumer<String> lines;
+  private final NodeLog log;
   private final HttpClient http;
   private final Outbox outbox = new Outbox();
   private final ScheduledExecutorService thread =
@@ -83,11 +83,11 @@ public final class Uplink implements AutoCloseable {
     }
   }
 
-  private Uplink(To to, Watched program, Consumer<String> lines) {
+  private Uplink(To to, Watched program, NodeLog log) {
     this.to = to;
     this.address = to.address();
     this.program = program;
-    this.lines = lines;
+    this.log = log;
     HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(CONNECT);
     to.proxy().map(ProxySelector::of).ifPresent(builder::proxy);
     http = builder.build();
@@ -95,9 +95,10 @@ public final class Uplink implements AutoCloseable {
 
   /// Begins to report.
   ///
-  /// @param lines takes a line for each change of the connection
-  public static Uplink start(To to, Watched program, Consumer<String> lines) {
-    var uplink = new Uplink(to, program, lines);
+  /// @param log receives a line for each change of the connection
+  public static Uplink start(To to, Watched program, NodeLog log) {
+    var uplink = new Uplink(to, program, log);
+    program.feed().recordHistory();
     var _ = uplink.thread.scheduleWithFixedDelay(uplink::turn, 0, TICK_MS, TimeUnit.MILLISECONDS);
     return uplink;
   }
@@ -129,9 +130,11 @@ public final class Uplink implements AutoCloseable {
       read(false);
       ticks = 0;
       pause = Math.clamp(2L * pause, SHORTEST_PAUSE, LONGEST_PAUSE);
-      say("cannot report to " + address.getAuthority() + ", trying again: " + end.get());
+      say(
+          System.Logger.Level.WARNING,
+          "cannot report to " + address.getAuthority() + ", trying again: " + end.get());
     } else if (open.isWelcome()) {
-      say("reports to " + address.getAuthority() + " as " + to.name());
+      say(System.Logger.Level.INFO, "reports to " + address.getAuthority() + " as " + to.name());
       pause = 0;
       report(open);
     }
@@ -161,10 +164,10 @@ public final class Uplink implements AutoCloseable {
     isReading = wanted;
   }
 
-  private void say(String now) {
+  private void say(System.Logger.Level level, String now) {
     if (!now.equals(said)) {
       said = now;
-      lines.accept(now);
+      log.log(level, now);
     }
   }
 

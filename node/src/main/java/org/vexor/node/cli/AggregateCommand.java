@@ -2,85 +2,187 @@ package org.vexor.node.cli;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.aggregate.Aggregator;
+import org.vexor.node.aggregate.NodeRegistry;
+import org.vexor.node.aggregate.TokenAuthenticator;
 import org.vexor.node.http.HttpPort;
+import org.vexor.node.log.ProcessLog;
+import org.vexor.node.run.HangupSignal;
+import org.vexor.node.run.HealthMonitor;
 import org.vexor.node.run.StopSignal;
 import org.vexor.packet.Endpoint;
+import org.vexor.quic.tls.TcpTlsContext;
+import org.vexor.quic.tls.TlsIdentity;
+import org.vexor.quic.tls.TlsOptions;
 import org.vexor.runtime.status.Components;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.status.NodeLog;
+import org.vexor.runtime.supervisor.NodeFailure;
+import org.vexor.runtime.supervisor.Supervisor;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `vexor aggregate`: many nodes on one page.
+/// `vexor aggregate`: collects the status and metrics of many nodes.
 @Command(
     name = "aggregate",
     description = {
-      "Show many nodes on one page, and give their metrics to Prometheus with a label 'node' each.",
-      "Nodes behind NATs and firewalls report by a connection that they open: --report-to"
-          + " http://HOST:PORT of 'run', 'localnet' and 'proxy'.",
-      "Its page and metrics are for those who have the token, if there is one.",
-      "Runs until Ctrl-C or SIGTERM.",
+      "Collect the status and metrics of many nodes for one dashboard and one Prometheus target.",
+      "Example: vexor aggregate --listen 0.0.0.0:9100 --cert cert.pem --key key.pem --token report.token --read-token read.token --state nodes.txt",
+      "Nodes connect with --report-to URL, also from behind NAT. Runs until Ctrl-C or SIGTERM.",
       ""
     },
     mixinStandardHelpOptions = true)
-final class AggregateCommand implements Callable<Integer> {
-  private static final int SHORTEST_TOKEN = 16;
-  private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(200);
+final class AggregateCommand implements Callable<Integer>, Validated {
+  private static final int MIN_TOKEN_LENGTH = 16;
 
   @Option(
       names = "--listen",
       paramLabel = "[ADDR:]PORT",
       required = true,
       description =
-          "where nodes report, and where the page is; without ADDR for this host only; for others"
-              + " --token is needed")
+          "TCP address for reports, dashboard and metrics. ADDR defaults to 127.0.0.1; other than loopback it requires --token")
   private String listen = "";
 
   @Option(
       names = "--token",
       paramLabel = "FILE",
       description =
-          "a file with the word that nodes have to show (--report-token), Prometheus as bearer token, and browsers as password of any name")
+          "File with the bearer token that nodes report with; without --read-token it also grants read access")
   private @Nullable Path token;
+
+  @Option(
+      names = "--read-token",
+      paramLabel = "FILE",
+      description =
+          "File with a separate token for reading: Prometheus sends it as a bearer token, browsers as the password")
+  private @Nullable Path readToken;
+
+  @Option(
+      names = "--cert",
+      paramLabel = "FILE",
+      description = "PEM certificate chain; enables TLS, and is reloaded on SIGHUP")
+  private @Nullable Path cert;
+
+  @Option(names = "--key", paramLabel = "FILE", description = "PEM private key of --cert")
+  private @Nullable Path key;
+
+  @Option(
+      names = "--state",
+      paramLabel = "FILE",
+      description =
+          "File that keeps the node names, so that a dead node is still reported after a restart")
+  private @Nullable Path state;
 
   @Spec private CommandSpec spec;
 
   @Override
-  public Integer call() throws UserException {
-    PrintWriter out = spec.commandLine().getOut();
-    StopSignal stop = StopSignal.install(() -> {});
-    try (var feed = MetricsOption.feed("aggregate", new Components())) {
-      InetSocketAddress address = MetricsOption.address(listen);
-      Optional<String> secret = ReportOptions.secret("--token", token);
-      boolean isOurs = address.getAddress().isLoopbackAddress();
-      if (!isOurs && secret.filter(word -> word.length() >= SHORTEST_TOKEN).isEmpty()) {
-        throw new UserException(
-            "--listen %s is reached by others: give --token FILE with %d characters or more; openssl rand -hex 32 makes some"
-                .formatted(listen, SHORTEST_TOKEN));
+  public void validate() throws UserException {
+    var _ = authenticator();
+    var _ = certificate();
+  }
+
+  @Override
+  public Integer call() throws UserException, ConfigException {
+    NodeLog log = ProcessLog.of(spec.commandLine().getErr());
+    Optional<TokenAuthenticator> authenticator = authenticator();
+    Optional<TcpTlsContext> tls = certificate().map(first -> tls(first, log));
+    if (tls.isEmpty() && !isLoopback()) {
+      log.warn("tokens and metrics are sent unencrypted; set --cert and --key");
+    }
+    var registry = new NodeRegistry(Optional.ofNullable(state), log, System::nanoTime);
+    var components = new Components();
+    components.add(registry);
+    var end = new CompletableFuture<Optional<NodeFailure>>();
+    StopSignal stop =
+        StopSignal.install(() -> end.complete(Optional.empty()), Duration.ofSeconds(2));
+    try (var feed = MetricsOption.feed("aggregate", components)) {
+      var aggregator = new Aggregator(authenticator, registry, feed);
+      try (var port = HttpPort.start(aggregator.site(), tls, MetricsOption.address(listen));
+          var supervisor = new Supervisor(System::nanoTime, log)) {
+        components.add(supervisor);
+        supervisor.watch("vexor-http", port.executor());
+        supervisor.everySecond(registry::tick);
+        HealthMonitor.attach(aggregator.self(), supervisor, log);
+        var _ = supervisor.failure().thenAccept(failure -> end.complete(Optional.of(failure)));
+        supervisor.start();
+        announce((tls.isPresent() ? "https://" : "http://") + Endpoint.of(port.address()));
+        end.join()
+            .ifPresent(
+                failure -> {
+                  throw failure;
+                });
       }
-      try (var port = HttpPort.start(new Aggregator(secret, feed).site(), address)) {
-        Endpoint at = Endpoint.of(port.address());
-        out.println("  dashboard     http://%s/".formatted(at));
-        out.println("  metrics       http://%s/metrics".formatted(at));
-        out.println("  nodes report  --report-to http://%s".formatted(at));
-        out.flush();
-        while (!stop.isRequested()) {
-          LockSupport.parkNanos(LOOK_NS);
-        }
-      }
-    } catch (IOException | IllegalArgumentException e) {
+    } catch (IOException e) {
       throw new UserException("--listen " + listen + ": " + e.getMessage(), e);
     } finally {
       stop.finished();
     }
     return 0;
+  }
+
+  private void announce(String url) {
+    PrintWriter out = spec.commandLine().getOut();
+    out.println("  dashboard     " + url + "/");
+    out.println("  metrics       " + url + "/metrics");
+    out.println("  nodes report  --report-to " + url);
+    out.flush();
+  }
+
+  private boolean isLoopback() throws UserException {
+    return MetricsOption.address("--listen", listen).getAddress().isLoopbackAddress();
+  }
+
+  private Optional<TokenAuthenticator> authenticator() throws UserException {
+    Optional<String> report = ReportOptions.secret("--token", token);
+    String read = ReportOptions.secret("--read-token", readToken).or(() -> report).orElse("");
+    if (report.isEmpty() && readToken != null) {
+      throw new UserException("--read-token requires --token FILE for the nodes");
+    }
+    if (!isLoopback() && Math.min(report.orElse("").length(), read.length()) < MIN_TOKEN_LENGTH) {
+      throw new UserException(
+          "--listen %s requires authentication: set --token FILE. Tokens need at least %d characters; create one with 'openssl rand -hex 32'"
+              .formatted(listen, MIN_TOKEN_LENGTH));
+    }
+    return report.map(secret -> new TokenAuthenticator(secret, read));
+  }
+
+  private Optional<TlsIdentity> certificate() throws UserException {
+    if (cert == null && key == null) {
+      return Optional.empty();
+    }
+    if (cert == null || key == null) {
+      throw new UserException("--cert and --key must be given together");
+    }
+    try {
+      return Optional.of(TlsIdentity.fromPem(cert, key));
+    } catch (IllegalArgumentException e) {
+      throw new UserException("--cert, --key: " + e.getMessage(), e);
+    }
+  }
+
+  private TcpTlsContext tls(TlsIdentity first, NodeLog log) {
+    var current = new AtomicReference<>(first);
+    HangupSignal.on(
+        () -> {
+          try {
+            certificate().ifPresent(current::set);
+            log.info("certificate reloaded");
+          } catch (UserException e) {
+            log.warn("keeping the old certificate: " + e.getMessage());
+          }
+        });
+    return TcpTlsContext.server(
+        TlsOptions.of("http/1.1")
+            .withIdentity(TlsIdentity.following(() -> Objects.requireNonNull(current.get()))));
   }
 }

@@ -85,4 +85,8 @@ final class ClusterAccessOptions {
       throw new UserException("--expected-genesis-hash: " + e.getMessage(), e);
     }
   }
+
+  String name() {
+    return cluster == null ? "" : cluster;
+  }
 }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.config.TextFile;
 import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.cluster.ClusterConfig;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.StakesJson;
@@ -13,13 +14,13 @@ import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// What cluster a node belongs to, and whom it asks about it.
+/// The cluster that a node joins, and its identity there.
 final class ClusterOptions {
 
   private static final int UNKNOWN = -1;
 
   @Option(
-      names = "--shred-version",
+      names = {"--shred-version", "--expected-shred-version"},
       paramLabel = "V",
       defaultValue = "-1",
       description =
@@ -34,15 +35,14 @@ final class ClusterOptions {
       paramLabel = "FILE",
       description =
           "Stake distribution: JSON as RPC getVoteAccounts or 'solana validators --output json' give it,"
-              + " {\"identity\": lamports}, or lines of KEY LAMPORTS (default: what --rpc says, else"
-              + " nobody)")
+              + " {\"identity\": lamports}, or lines of KEY LAMPORTS (default: from --rpc)")
   private @Nullable Path stakes;
 
   @Mixin private GossipNodeOptions nodeOptions = new GossipNodeOptions();
 
   void configure(NodeConfig.Builder node) throws UserException {
     stakes().ifPresent(node::stakes);
-    node.cluster(access.config()).identity(nodeOptions.keypair());
+    node.identity(nodeOptions.keypair());
     nodeOptions.contactFile().ifPresent(node::contacts);
     if (shredVersion != UNKNOWN) {
       node.shredVersion(shredVersion);
@@ -69,9 +69,25 @@ final class ClusterOptions {
       return Optional.empty();
     }
     try {
-      return Optional.of(StakesJson.parse(TextFile.read(stakes)));
+      Map<Pubkey, Long> parsed = StakesJson.parse(TextFile.read(stakes));
+      if (parsed.isEmpty()) {
+        System.getLogger("org.vexor.stakes")
+            .log(
+                System.Logger.Level.WARNING,
+                "--stakes " + stakes + " is empty: every node is treated as unstaked");
+      }
+      return Optional.of(parsed);
     } catch (ConfigException | IllegalArgumentException | ArithmeticException e) {
       throw new UserException("--stakes " + stakes + ": " + e.getMessage(), e);
     }
+  }
+
+  /// The name given with `--cluster`, or an empty string.
+  String name() {
+    return access.name();
+  }
+
+  ClusterConfig access() throws UserException {
+    return access.config();
   }
 }

@@ -6,9 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.config.FileFailure;
@@ -16,21 +19,25 @@ import org.vexor.node.masque.MasqueConfig;
 import org.vexor.node.proxy.ProxyConfig;
 import org.vexor.node.settings.ConfigTemplate;
 import org.vexor.node.settings.OptionTable;
+import org.vexor.node.settings.RoleTemplate;
 import org.vexor.node.settings.Setting;
 import org.vexor.node.settings.Settings;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /// `vexor config`: the file for all commands.
 @Command(
     name = "config",
     description = {
-      "Make, check and explain vexor.toml, in which every option of every command can stand.",
+      "Create, validate and inspect vexor.toml, which can set any option of any command.",
+      "Example: vexor config init --role node",
       ""
     },
     synopsisSubcommandLabel = "COMMAND",
@@ -40,21 +47,35 @@ final class ConfigCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "say what to do: init, check or show");
+    throw new ParameterException(spec.commandLine(), "missing subcommand: init, check or show");
   }
 
   @Command(
       name = "init",
-      description = "Write a file with every key, explained and not in force.",
+      description =
+          "Write a configuration file: a short one for a role, or every key commented out.",
       mixinStandardHelpOptions = true)
   int init(
+      @Option(
+              names = "--role",
+              paramLabel = "ROLE",
+              split = ",",
+              description =
+                  "Write only the common keys of node, proxy or aggregator; may be repeated")
+          @Nullable List<String> roles,
       @Parameters(
               paramLabel = "FILE",
               defaultValue = "vexor.toml",
-              description = "where to (default ${DEFAULT-VALUE}); - for standard output")
+              description = "File to create (default ${DEFAULT-VALUE}); - for standard output")
           String file)
       throws UserException {
-    String text = ConfigTemplate.of(spec.root());
+    Set<RoleTemplate> chosen = EnumSet.noneOf(RoleTemplate.class);
+    for (String role : roles == null ? List.<String>of() : roles) {
+      chosen.add(
+          BackendOptions.word(
+              "--role", role, RoleTemplate.values(), each -> each.name().toLowerCase(Locale.ROOT)));
+    }
+    String text = chosen.isEmpty() ? ConfigTemplate.of(spec.root()) : RoleTemplate.of(chosen);
     PrintWriter out = spec.commandLine().getOut();
     if (file.equals("-")) {
       out.print(text);
@@ -66,25 +87,25 @@ final class ConfigCommand implements Runnable {
     } catch (IOException e) {
       throw new UserException(file + " cannot be written: " + FileFailure.why(e), e);
     }
-    out.println("wrote " + file + "; take away the # in front of what you set");
+    out.println("wrote " + file + "; edit it, then run 'vexor config check " + file + "'");
     return 0;
   }
 
   @Command(
       name = "check",
-      description = "Read a file as all commands would, without starting anything.",
+      description = "Validate a configuration file as at start-up, without starting anything.",
       mixinStandardHelpOptions = true)
-  int check(@Parameters(paramLabel = "FILE", description = "the file") Path file)
+  int check(@Parameters(paramLabel = "FILE", description = "Configuration file") Path file)
       throws UserException {
     try {
       for (OptionTable table : OptionTable.all(spec.root())) {
         Settings settings = Settings.of(table, Optional.of(file), Map.of());
-        var typed = new ArrayList<>(List.of(table.name().split("\\.", -1)));
-        typed.addAll(settings.arguments(_ -> false));
-        settings.blame(
-            ConfiguredLine.look(VexorCommand.typedAlone(), typed.toArray(String[]::new)).errors());
+
         if (table.name().equals("proxy")) {
           var _ = ProxyConfig.read(file, table.options().keySet());
+        }
+        if (!settings.byKey().isEmpty()) {
+          validate(file, table, settings);
         }
       }
       var _ = MasqueConfig.read(file);
@@ -97,15 +118,18 @@ final class ConfigCommand implements Runnable {
 
   @Command(
       name = "show",
-      description = "Show what a command is told by file and environment, and by which of them.",
+      description = "Show a command's settings and their sources, with secrets hidden.",
       mixinStandardHelpOptions = true)
   int show(
       @Option(
-              names = "--file",
+              names = {"--config", "--file"},
               paramLabel = "FILE",
-              description = "the file (default: the one that VEXOR_CONFIG names, if any)")
+              description = "Configuration file (default: the VEXOR_CONFIG environment variable)")
           @Nullable Path file,
-      @Parameters(paramLabel = "COMMAND", arity = "1..*", description = "as it is typed: tpu serve")
+      @Parameters(
+              paramLabel = "COMMAND",
+              arity = "1..*",
+              description = "The command, such as 'run' or 'tpu serve'")
           List<String> words)
       throws UserException {
     String name = String.join(".", words);
@@ -130,18 +154,41 @@ final class ConfigCommand implements Runnable {
     PrintWriter out = spec.commandLine().getOut();
     try {
       Map<String, Setting> said = Settings.of(table, from, environment).byKey();
-      for (String key : table.options().keySet()) {
+      for (Map.Entry<String, OptionSpec> option : table.options().entrySet()) {
+        String key = option.getKey();
         Setting setting = said.get(key);
         out.println(
             setting == null
-                ? key + ": default"
-                : "%s = %s   (%s)"
-                    .formatted(key, String.join(" ", setting.values()), setting.source()));
+                ? key
+                    + Setting.defaultOf(option.getValue())
+                        .map(value -> " = " + value + "   (default)")
+                        .orElse(": not set")
+                : "%s = %s   (%s)".formatted(key, setting.redacted(), setting.source()));
       }
     } catch (ConfigException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
     out.flush();
     return 0;
+  }
+
+  private static void validate(Path file, OptionTable table, Settings settings)
+      throws ConfigException {
+    var arguments = new ArrayList<>(List.of(table.name().split("\\.", -1)));
+    arguments.add(OptionTable.FILE + "=" + file);
+    arguments.addAll(settings.arguments(_ -> false));
+    ParseResult parsed =
+        ConfiguredLine.look(VexorCommand.typedAlone(), arguments.toArray(String[]::new));
+    settings.blame(parsed.errors());
+    if (parsed.commandSpec().userObject() instanceof Validated command) {
+      try {
+        if (!parsed.errors().isEmpty()) {
+          throw new UserException(String.valueOf(parsed.errors().getFirst().getMessage()));
+        }
+        command.validate();
+      } catch (UserException | ConfigException e) {
+        throw new ConfigException(file + ": [" + table.name() + "] " + e.getMessage(), e);
+      }
+    }
   }
 }

@@ -59,7 +59,7 @@ final class ConfiguredLine extends CommandLine {
       command = next.getCommandSpec();
       words++;
     }
-    if (!command.optionsMap().containsKey(OptionTable.FILE)) {
+    if (!OptionTable.exists(command)) {
       return arguments;
     }
     ParseResult typed = look(another.get(), arguments);

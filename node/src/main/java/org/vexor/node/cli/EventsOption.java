@@ -1,42 +1,52 @@
 package org.vexor.node.cli;
 
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
+import org.vexor.node.config.FileFailure;
+import org.vexor.node.log.LineOutput;
+import org.vexor.node.run.BlockEvents;
+import org.vexor.node.run.FinalityEvents;
+import org.vexor.runtime.NodeConfig;
 import picocli.CommandLine.Option;
 
-/// Where a node tells of slots, and whether for programs.
+/// The output of block and finality events.
 final class EventsOption {
   @Option(
       names = "--events",
       paramLabel = "FILE|-",
-      description = "append one JSON line for each slot to FILE, or write it to standard output")
+      description =
+          "Append block and finality events as JSON lines to FILE, which SIGHUP and SIGUSR1 reopen; - for standard output")
   private @Nullable String events;
 
-  /// Whether events are JSON.
-  boolean isGiven() {
-    return events != null;
-  }
+  @Option(
+      names = "--no-slot-lines",
+      description =
+          "Do not print a text line for each slot; --quiet and --log-format json imply this. Does not affect --events")
+  private boolean noSlotLines;
 
-  /// @param out for events that go to no file
-  PrintWriter open(PrintWriter out) throws UserException {
-    if (events == null || events.equals("-")) {
-      return out;
+  /// Opens the output and subscribes it to the node.
+  ///
+  /// @param isTerse whether the log options rule out text lines
+  StatusOptions.Served open(NodeConfig.Builder node, boolean isTerse) throws UserException {
+    boolean json = events != null;
+    if (!json && (noSlotLines || isTerse)) {
+      return () -> {};
     }
-    Path file = Path.of(events);
     try {
-      OutputStream stream =
-          new BufferedOutputStream(
-              Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND));
-      return new PrintWriter(stream, false, StandardCharsets.UTF_8);
+      LineOutput output =
+          events == null || events.equals("-")
+              ? LineOutput.stdout(json ? LineOutput.JSON_MARKER : count -> count + " lines lost")
+              : LineOutput.file("events", Path.of(events), LineOutput.JSON_MARKER);
+      // A finalized block must reach the file before the ledger records it, or a crash loses the
+      // event.
+      node.digests(json)
+          .listener(new BlockEvents(output.writer(), json))
+          .listener(new FinalityEvents(json ? output.flushingWriter() : output.writer(), json));
+      return output::close;
     } catch (IOException e) {
-      throw new UserException("--events " + file + " cannot be written: " + e.getMessage(), e);
+      throw new UserException(
+          "--events " + events + " cannot be written: " + FileFailure.why(e), e);
     }
   }
 }

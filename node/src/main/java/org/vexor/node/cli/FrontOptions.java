@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 /// Where a node answers JSON-RPC, if at all.
 final class FrontOptions {
   @Option(
-      names = "--rpc-bind",
+      names = {"--rpc-bind", "--rpc-port"},
       paramLabel = "[ADDR:]PORT",
       description =
           "answer JSON-RPC there, and its WebSocket subscriptions on the next port: sends"
@@ -24,6 +24,19 @@ final class FrontOptions {
     if (bind == null) {
       return Optional.empty();
     }
+    validate(cluster);
+    try {
+      return Optional.of(
+          new RpcProxyService(MetricsOption.address(bind), BuildVersion.version(), routes));
+    } catch (IOException | IllegalArgumentException e) {
+      throw new UserException("--rpc-bind: " + e.getMessage(), e);
+    }
+  }
+
+  void validate(ClusterOptions cluster) throws UserException {
+    if (bind == null) {
+      return;
+    }
     if (!cluster.joins()) {
       throw new UserException(
           "--rpc-bind needs --entrypoint HOST:PORT: leaders are found by gossip");
@@ -31,11 +44,6 @@ final class FrontOptions {
     if (!cluster.asksRpc()) {
       throw new UserException("--rpc-bind needs --rpc URL: blockhashes come from there");
     }
-    try {
-      return Optional.of(
-          new RpcProxyService(MetricsOption.address(bind), BuildVersion.version(), routes));
-    } catch (IOException | IllegalArgumentException e) {
-      throw new UserException("--rpc-bind: " + e.getMessage(), e);
-    }
+    var _ = MetricsOption.address("--rpc-bind", bind);
   }
 }

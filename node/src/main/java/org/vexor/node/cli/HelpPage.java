@@ -26,6 +26,7 @@ final class HelpPage extends Help {
   private static final List<Map.Entry<String, String>> TITLES =
       List.of(
           Map.entry("ClusterOptions", "The cluster"),
+          Map.entry("NodePortOptions", "Ports and addresses"),
           Map.entry("LandingOptions", "The cluster"),
           Map.entry("LeaderOptions", "Who leads"),
           Map.entry("GossipNodeOptions", "Gossip"),
@@ -39,11 +40,12 @@ final class HelpPage extends Help {
           Map.entry("FrontOptions", "For wallets and SDKs"),
           Map.entry("MasqueOptions", "Through a MASQUE proxy"),
           Map.entry("ProxyAccessOptions", "The proxy"),
-          Map.entry("EventsOption", "To watch it"),
-          Map.entry("StatusOptions", "To watch it"),
-          Map.entry("HttpOptions", "To watch it"),
-          Map.entry("MetricsOption", "To watch it"),
-          Map.entry("ReportOptions", "To watch it"));
+          Map.entry("EventsOption", "Monitoring"),
+          Map.entry("StatusOptions", "Monitoring"),
+          Map.entry("HttpOptions", "Monitoring"),
+          Map.entry("MetricsOption", "Monitoring"),
+          Map.entry("LogOptions", "Logging"),
+          Map.entry("ReportOptions", "Monitoring"));
 
   private final CommandSpec command;
   private final int columns;

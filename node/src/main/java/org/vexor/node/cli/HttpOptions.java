@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.page.Watched;
+import org.vexor.runtime.supervisor.Supervisor;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -14,15 +15,15 @@ final class HttpOptions extends MetricsOption {
       names = "--http",
       paramLabel = "[ADDR:]PORT",
       description =
-          "show what it does: a page at http://ADDR:PORT/, and all that --metrics gives, which may"
-              + " be given besides (default: none)")
+          "Serve the dashboard, Prometheus metrics (/metrics) and health checks (/livez, /readyz) without authentication; ADDR defaults to 127.0.0.1. Same as --metrics")
   private @Nullable String http;
 
   @Mixin private ReportOptions reportOptions = new ReportOptions();
 
   @Override
-  StatusOptions.Served serve(Watched program, PrintWriter messages) throws UserException {
-    StatusOptions.Served shown = super.serve(program, messages);
+  StatusOptions.Served serve(Watched program, PrintWriter messages, Supervisor supervisor)
+      throws UserException {
+    StatusOptions.Served shown = super.serve(program, messages, supervisor);
     StatusOptions.Served reported = reportOptions.start(program, messages);
     return () -> {
       reported.close();
@@ -37,5 +38,11 @@ final class HttpOptions extends MetricsOption {
       all.put("--http", http);
     }
     return all;
+  }
+
+  @Override
+  public void validate() throws UserException {
+    super.validate();
+    var _ = reportOptions.target();
   }
 }

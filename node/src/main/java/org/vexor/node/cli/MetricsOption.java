@@ -8,21 +8,23 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.http.HttpPort;
+import org.vexor.node.log.LineOutput;
+import org.vexor.node.log.ProcessLog;
 import org.vexor.node.page.PageFeed;
 import org.vexor.node.page.Watched;
+import org.vexor.node.run.HealthMonitor;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.status.Components;
+import org.vexor.runtime.supervisor.Supervisor;
 import picocli.CommandLine.Option;
 
 /// Where one can look at a running program, if at all.
-class MetricsOption {
+class MetricsOption implements Validated {
   @Option(
       names = "--metrics",
       paramLabel = "[ADDR:]PORT",
       description =
-          "show what it does: a page at http://ADDR:PORT/, metrics for Prometheus at /metrics, and"
-              + " for who keeps it running /livez and /readyz; without ADDR to this host only"
-              + " (default: none)")
+          "Serve the dashboard, Prometheus metrics (/metrics) and health checks (/livez, /readyz) without authentication; ADDR defaults to 127.0.0.1")
   private @Nullable String metrics;
 
   /// The addresses that were given, by option.
@@ -30,11 +32,39 @@ class MetricsOption {
     return metrics == null ? Map.of() : Map.of("--metrics", metrics);
   }
 
-  /// Starts to show it, if asked to.
+  @Override
+  public void validate() throws UserException {
+    for (Map.Entry<String, String> given : given().entrySet()) {
+      var _ = address(given.getKey(), given.getValue());
+    }
+  }
+
+  /// Monitors a program under a new supervisor, whose failure ends the process.
+  final StatusOptions.Served serve(Watched program, PrintWriter messages) throws UserException {
+    var supervisor = new Supervisor(System::nanoTime, ProcessLog.of(messages));
+    var _ =
+        supervisor
+            .failure()
+            .thenAccept(
+                failure ->
+                    Thread.currentThread()
+                        .getThreadGroup()
+                        .uncaughtException(Thread.currentThread(), failure));
+    StatusOptions.Served served = serve(program, messages, supervisor);
+    supervisor.start();
+    return () -> {
+      supervisor.close();
+      served.close();
+    };
+  }
+
+  /// Monitors a program, and opens the configured HTTP ports.
   ///
-  /// @param program its feed ends with what this returns
-  /// @throws UserException when an address is none, or cannot be bound
-  StatusOptions.Served serve(Watched program, PrintWriter messages) throws UserException {
+  /// @param program its feed is closed with the result
+  /// @param supervisor must be closed before the result
+  StatusOptions.Served serve(Watched program, PrintWriter messages, Supervisor supervisor)
+      throws UserException {
+    validate();
     List<HttpPort> ports = new ArrayList<>();
     StatusOptions.Served served =
         () -> {
@@ -44,22 +74,25 @@ class MetricsOption {
     for (Map.Entry<String, String> given : given().entrySet()) {
       try {
         ports.add(HttpPort.start(program.site(), address(given.getValue())));
-      } catch (IOException | IllegalArgumentException e) {
+      } catch (IOException e) {
         served.close();
         throw new UserException(given.getKey() + " " + given.getValue() + ": " + e.getMessage(), e);
       }
+      supervisor.watch("vexor-http", ports.getLast().executor());
       Endpoint at = Endpoint.of(ports.getLast().address());
       messages.println("  dashboard     http://%s/".formatted(at));
       messages.println("  metrics       http://%s/metrics".formatted(at));
       messages.flush();
     }
+    HealthMonitor.attach(program, supervisor, ProcessLog.of(messages));
     return served;
   }
 
-  /// For its page: what it is, and its parts.
+  /// Creates the dashboard feed, and adds the outputs of the process to `components`.
   ///
   /// @param program as its command is called
   static PageFeed feed(String program, Components components) throws UserException {
+    components.add(LineOutput::statusOfAll);
     try {
       return new PageFeed(program, BuildVersion.version(), components);
     } catch (IOException e) {
@@ -70,5 +103,13 @@ class MetricsOption {
   /// An address, of this host where only a port is given.
   static InetSocketAddress address(String text) {
     return Endpoint.parse(text.contains(":") ? text : "127.0.0.1:" + text).toSocketAddress();
+  }
+
+  static InetSocketAddress address(String option, String text) throws UserException {
+    try {
+      return address(text);
+    } catch (IllegalArgumentException e) {
+      throw new UserException(option + " " + text + ": " + e.getMessage(), e);
+    }
   }
 }

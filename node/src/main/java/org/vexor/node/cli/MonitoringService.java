@@ -5,7 +5,9 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import org.vexor.node.front.RpcProxyService;
+import org.vexor.node.metrics.ChainPosition;
 import org.vexor.node.metrics.NodeMetrics;
+import org.vexor.node.page.ChainJson;
 import org.vexor.node.page.GossipJson;
 import org.vexor.node.page.PageFeed;
 import org.vexor.node.page.RoutesJson;
@@ -23,6 +25,9 @@ import org.vexor.turbine.tvu.TvuReceiver;
 
 /// Publishes a node's state: dashboard, metrics, health checks and the status socket.
 final class MonitoringService implements Service {
+  private static final int SUMMARY_SECONDS = 60;
+
+  private final ChainJson chain;
   private final HttpOptions http;
   private final StatusOptions status;
   private final ProxyEnvironment proxy;
@@ -30,13 +35,16 @@ final class MonitoringService implements Service {
   private final PrintWriter messages;
   private final Components proxyRows = new Components();
   private final ArrayDeque<StatusOptions.Served> servers = new ArrayDeque<>();
+  private long seconds;
 
   MonitoringService(
       HttpOptions http,
       StatusOptions status,
       ProxyEnvironment proxy,
       Optional<RpcProxyService> rpc,
+      String cluster,
       PrintWriter messages) {
+    chain = new ChainJson(cluster);
     this.http = http;
     this.status = status;
     this.proxy = proxy;
@@ -45,24 +53,37 @@ final class MonitoringService implements Service {
   }
 
   @Override
+  public void prepare(NodeContext node) {
+    node.subscribe().blocks(chain);
+  }
+
+  @Override
   public void start(NodeContext node) throws ConfigException {
     proxy.use().ifPresent(use -> use.show(proxyRows));
     var components = new Components();
     components.add(node::status);
     try {
-      servers.push(http.serve(watched(node, components), messages));
+      servers.push(http.serve(watched(node, components), messages, node.supervisor()));
     } catch (UserException e) {
       throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
     servers.push(status.serve(components, node::engineStatus, messages));
+    node.supervisor()
+        .everySecond(
+            () -> {
+              if (++seconds % SUMMARY_SECONDS == 0) {
+                node.log().info(new ChainPosition(node).summary());
+              }
+            });
   }
 
   private Watched watched(NodeContext node, Components components)
       throws UserException, ConfigException {
     TvuReceiver receiver = node.receiver();
     FinalityFigures finality = node.finality().figures();
-    var metrics = new NodeMetrics(components, node::engineStatus, receiver);
+    var metrics = new NodeMetrics(node::engineStatus, receiver);
     metrics.add(finality);
+    metrics.add(new ChainPosition(node));
     PageFeed feed = HttpOptions.feed("run", components);
     feed.add(
         "slots",
@@ -71,6 +92,7 @@ final class MonitoringService implements Service {
             receiver.progress(),
             () -> finality.last().map(last -> last.block().slot()).orElse(-1L),
             node.leaders().orElse((_, _) -> false)));
+    feed.add("chain", 4, () -> chain.of(node));
     feed.add("traffic", 2, () -> TrafficJson.of(node.engineStatus(), receiver.counters()));
     node.membership()
         .ifPresent(

@@ -1,19 +1,14 @@
 package org.vexor.node.cli;
 
+import org.vexor.packet.Endpoint;
 import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.cluster.ClusterConfig;
 import org.vexor.turbine.tvu.TvuReceiver;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /// The options of `vexor run` that make up the node's configuration.
 final class NodeOptions {
-  @Option(
-      names = "--tvu-bind",
-      paramLabel = "ADDR:PORT",
-      defaultValue = "0.0.0.0:9004",
-      description =
-          "UDP address of the TVU, which receives shreds (default ${DEFAULT-VALUE}). A public cluster sends them to only one node per IP address")
-  private String tvuBind = "";
+  @Mixin private final NodePortOptions ports = new NodePortOptions();
 
   @Mixin final ClusterOptions cluster = new ClusterOptions();
   @Mixin final BackendOptions backend = new BackendOptions();
@@ -28,14 +23,15 @@ final class NodeOptions {
   @Mixin private final RetransmitOptions retransmit = new RetransmitOptions();
   @Mixin private final SourceOptions source = new SourceOptions();
 
-  /// Reads the options and the files that they name. Opens no port and starts no thread.
+  /// Reads the options and the files that they name. Keeps no port open and starts no thread.
   NodeConfig.Builder configure() throws UserException {
+    ClusterConfig access = cluster.access();
+    Endpoint tvu = ports.tvu(access);
     NodeConfig.Builder node =
         NodeConfig.builder()
-            .tvu(
-                backend.selection(
-                    GossipNodeOptions.endpoint("--tvu-bind", tvuBind),
-                    TvuReceiver.engineOptions(threads.threading())))
+            .cluster(ports.withGossip(access, tvu))
+            .ports(ports.config())
+            .tvu(backend.selection(tvu, TvuReceiver.engineOptions(threads.threading())))
             .threading(threads.threading())
             .idle(threads.idle());
     leader.slotLeaders().ifPresent(node::leaders);

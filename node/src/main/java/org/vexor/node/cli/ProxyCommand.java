@@ -38,6 +38,8 @@ import org.vexor.node.proxy.ProxySetup;
 import org.vexor.node.proxy.StakedNodes;
 import org.vexor.node.run.HangupSignal;
 import org.vexor.node.run.StopSignal;
+import org.vexor.node.settings.OptionTable;
+import org.vexor.node.settings.StartupKeys;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketEngine;
@@ -63,7 +65,7 @@ import picocli.CommandLine.Spec;
       ""
     },
     mixinStandardHelpOptions = true)
-final class ProxyCommand implements Callable<Integer> {
+final class ProxyCommand implements Callable<Integer>, Validated {
   private static final long LOOK_NS = 200_000_000;
   private static final int LOOKS_A_SECOND = 5;
 
@@ -166,6 +168,7 @@ final class ProxyCommand implements Callable<Integer> {
     outside.upstream().ifPresent(next -> components.add(new ClientRow(next.client())));
     StopSignal stop = StopSignal.install(() -> {}, config.drain());
     var reload = new ProxyReload(proxy, config, proxyOptions::config, files(config), clients);
+    var startupKeys = new StartupKeys(OptionTable.of(spec), proxyOptions.file());
     HangupSignal.on(
         () -> {
           reload.ask();
@@ -185,7 +188,7 @@ final class ProxyCommand implements Callable<Integer> {
           if (outside.staked().filter(StakedNodes::look).isPresent()) {
             reload.ask();
           }
-          reload.look().ifPresent(line -> print(messages, line));
+          reload.look().ifPresent(line -> print(messages, line + startupKeys.changes()));
           certificate.look().ifPresent(line -> print(messages, line));
         }
       }
@@ -283,5 +286,18 @@ final class ProxyCommand implements Callable<Integer> {
       figures.forEach((name, value) -> out.println("  %-28s %s".formatted(name, value)));
       out.flush();
     }
+  }
+
+  @Override
+  public void validate() throws UserException, ConfigException {
+    ProxyConfig config = proxyOptions.config();
+    Object stakes = spec.findOption("--stakes").getValue();
+    if (!String.valueOf(stakes).contains("://")) { // otherwise this would query an RPC node
+      var _ = ProxySetup.settings(config, new ClientList(proxyOptions.staked()));
+    }
+    if (config.selfSigned().isEmpty()) { // otherwise this would create a CA
+      var _ = ProxyCertificate.open(config);
+    }
+    httpOptions.validate();
   }
 }

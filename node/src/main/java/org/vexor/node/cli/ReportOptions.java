@@ -1,15 +1,17 @@
 package org.vexor.node.cli;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.UnknownHostException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.node.aggregate.Uplink;
 import org.vexor.node.config.TextFile;
+import org.vexor.node.log.ProcessLog;
 import org.vexor.node.page.Watched;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Option;
@@ -20,51 +22,64 @@ final class ReportOptions {
       names = "--report-to",
       paramLabel = "URL",
       description =
-          "report all that the page shows to a 'vexor aggregate' there, by one connection outwards")
+          "URL of an aggregator ('vexor aggregate') to send status and metrics to, over an outbound WebSocket")
   private @Nullable String url;
 
   @Option(
       names = "--report-as",
       paramLabel = "NAME",
-      description = "by which name (default: that of this host)")
+      description = "Name of this node at the aggregator (default: the host name)")
   private @Nullable String name;
 
   @Option(
       names = "--report-token",
       paramLabel = "FILE",
-      description = "a file with the word that the aggregator wants")
+      description = "File with the aggregator's bearer token")
   private @Nullable Path token;
 
   @Option(
       names = "--report-proxy",
       paramLabel = "HOST:PORT",
-      description = "the HTTP proxy on the way there, which has to allow CONNECT")
+      description = "HTTP proxy (CONNECT) for the connection to the aggregator")
   private @Nullable String proxy;
 
-  /// Begins to report, if asked to.
+  /// Starts reporting, if it is configured.
   StatusOptions.Served start(Watched program, PrintWriter messages) throws UserException {
+    Optional<Uplink> uplink =
+        target().map(to -> Uplink.start(to, program, ProcessLog.of(messages)));
+    return () -> uplink.ifPresent(Uplink::close);
+  }
+
+  Optional<Uplink.To> target() throws UserException {
     if (url == null) {
-      return () -> {};
+      return Optional.empty();
     }
     if (!url.matches("https?://[^/\\s]+/?.*")) {
-      throw new UserException("--report-to " + url + " is no address of the form http://HOST:PORT");
+      throw new UserException(
+          "--report-to " + url + ": expected http://HOST:PORT or https://HOST:PORT");
     }
     try {
-      Uplink uplink =
-          Uplink.start(
-              new Uplink.To(
-                  URI.create(url),
-                  name == null ? InetAddress.getLocalHost().getHostName() : name,
-                  secret("--report-token", token),
-                  Optional.ofNullable(proxy).map(ReportOptions::address)),
-              program,
-              line -> {
-                messages.println(line);
-                messages.flush();
-              });
-      return uplink::close;
-    } catch (UnknownHostException | IllegalArgumentException e) {
+      return Optional.of(
+          new Uplink.To(
+              URI.create(url),
+              name == null ? hostName() : name,
+              secret("--report-token", token),
+              Optional.ofNullable(proxy).map(ReportOptions::address)));
+    } catch (IllegalArgumentException e) {
       throw new UserException("--report-to " + url + ": " + e.getMessage(), e);
+    }
+  }
+
+  /// Prefers the kernel's, because the JDK fails if the name does not resolve.
+  private static String hostName() throws UserException {
+    Path kernel = Path.of("/proc/sys/kernel/hostname");
+    try {
+      return Files.isReadable(kernel)
+          ? Files.readAllLines(kernel).getFirst()
+          : InetAddress.getLocalHost().getHostName();
+    } catch (IOException e) {
+      throw new UserException(
+          "cannot determine the host name: " + e.getMessage() + "; set --report-as NAME", e);
     }
   }
 
@@ -76,7 +91,7 @@ final class ReportOptions {
     return new InetSocketAddress(proxy.getHost(), proxy.getPort());
   }
 
-  /// The word in a file.
+  /// Reads a token file.
   static Optional<String> secret(String option, @Nullable Path file) throws UserException {
     if (file == null) {
       return Optional.empty();
@@ -84,7 +99,7 @@ final class ReportOptions {
     try {
       String word = TextFile.read(file).strip();
       if (word.isEmpty() || word.contains("\n")) {
-        throw new UserException(option + " " + file + " has to hold one word");
+        throw new UserException(option + " " + file + " must contain a token on a single line");
       }
       return Optional.of(word);
     } catch (ConfigException e) {

@@ -5,8 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.vexor.node.front.RpcProxyService;
-import org.vexor.node.run.BlockEvents;
-import org.vexor.node.run.FinalityEvents;
+import org.vexor.node.log.ProcessLog;
 import org.vexor.node.run.NodeSignals;
 import org.vexor.packet.Backend;
 import org.vexor.packet.select.PacketEngines;
@@ -14,7 +13,6 @@ import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.VexorNode;
 import org.vexor.runtime.status.ConfigException;
-import org.vexor.runtime.status.NodeLog;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -30,7 +28,7 @@ import picocli.CommandLine.Spec;
       ""
     },
     mixinStandardHelpOptions = true)
-final class RunCommand implements Callable<Integer> {
+final class RunCommand implements Callable<Integer>, Validated {
   /// For the ledger and the streams to write what is pending.
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(8);
 
@@ -48,17 +46,13 @@ final class RunCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws UserException, ConfigException, InterruptedException {
-    user.apply(options.backend.mayUseXdp());
+    switchUser();
     options.threads.hurry();
     PrintWriter messages = spec.commandLine().getErr();
-    NodeConfig.Builder config =
-        options.configure().log(NodeLog.to(messages)).digests(events.isGiven());
-    PrintWriter output = events.open(spec.commandLine().getOut());
-    config
-        .listener(new BlockEvents(output, events.isGiven()))
-        .listener(new FinalityEvents(output, events.isGiven()));
+    NodeConfig.Builder config = options.configure().log(ProcessLog.of(messages));
     masque.wanted().ifPresent(_ -> config.warmUp(Optional.of(WARM_UP_AFTER_PROXY)));
     try (var signals = new NodeSignals(SHUTDOWN_TIMEOUT);
+        var _ = events.open(config, LogOptions.isTerse(spec));
         ProxyStart proxy = ProxyStart.begin(masque, options.cluster.identity(), messages)) {
       var environment = new ProxyEnvironment(proxy);
       Optional<RpcProxyService> rpc = front.service(options.cluster, environment::routes);
@@ -66,7 +60,9 @@ final class RunCommand implements Callable<Integer> {
       config
           .environment(environment)
           .service(signals.service())
-          .service(new MonitoringService(http, status, environment, rpc, messages));
+          .service(
+              new MonitoringService(
+                  http, status, environment, rpc, options.cluster.name(), messages));
       try (VexorNode node = VexorNode.start(config.build())) {
         confirm(node.context(), messages);
         signals.await(node);
@@ -75,11 +71,24 @@ final class RunCommand implements Callable<Integer> {
     return 0;
   }
 
+  @Override
+  public void validate() throws UserException, ConfigException {
+    var _ = options.configure().build();
+    var _ = masque.wanted();
+    front.validate(options.cluster);
+    http.validate();
+  }
+
   private void confirm(NodeContext node, PrintWriter messages) {
     int seconds = options.backend.confirmSeconds();
     if (seconds > 0 && node.engineStatus().backend().backend() == Backend.AF_XDP) {
       Confirmation.ask(
           seconds, System.in, messages, () -> PacketEngines.confirm(node.receiver().engine()));
     }
+  }
+
+  /// Applies `--user`; does nothing the second time.
+  void switchUser() throws UserException, InterruptedException {
+    user.apply(options.backend.mayUseXdp());
   }
 }

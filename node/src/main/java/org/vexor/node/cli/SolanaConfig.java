@@ -29,7 +29,12 @@ record SolanaConfig(Path file, Map<String, String> settings) {
       for (String line : Files.readAllLines(file)) {
         int colon = line.indexOf(": ");
         if (colon > 0 && !line.startsWith(" ") && !line.startsWith("#")) {
-          String value = line.substring(colon + 2).strip().replaceAll("^['\"]|['\"]$", "");
+          String value =
+              line.substring(colon + 2)
+                  .strip()
+                  .replaceFirst("^('[^']*'|\"[^\"]*\"|[^'\"].*?)\\s+#.*", "$1")
+                  .replaceFirst("^#.*", "")
+                  .replaceAll("^['\"]|['\"]$", "");
           settings.put(line.substring(0, colon), value);
         }
       }

@@ -17,20 +17,25 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "status",
     description = {
-      "Ask a node that 'vexor run' started, as the same user, how it is: for each component its"
-          + " state (ready, degraded, off), what it measured, why, and what you have to do.",
+      "Show the state, measurements and problems of each component of a running node, proxy or tunnel. Run it as the same user.",
+      "Example: vexor status --check --socket /run/vexor/status.sock",
       ""
     },
     mixinStandardHelpOptions = true)
 final class StatusCommand implements Callable<Integer> {
-  @Option(names = "--json", description = "one JSON object, with all that the node knows")
+  @Option(names = "--json", description = "Print the full status as one JSON object")
   private boolean json;
 
   @Option(
       names = {"--socket", "--status-socket"},
       paramLabel = "PATH",
-      description = "the node's socket (default: the one node of this user that runs)")
+      description = "Status socket of the process (default: that of this user's only running node)")
   private @Nullable Path socket;
+
+  @Option(
+      names = "--check",
+      description = "Exit with status 1 if a component is degraded, or off although it is needed")
+  private boolean check;
 
   @Spec private CommandSpec spec;
 
@@ -41,7 +46,15 @@ final class StatusCommand implements Callable<Integer> {
       JsonNode status = StatusClient.ask(socket == null ? StatusClient.find() : socket);
       out.print(json ? status.toString() + System.lineSeparator() : StatusTable.of(status));
       out.flush();
-      return 0;
+      boolean isUnhealthy =
+          status
+              .path("components")
+              .valueStream()
+              .anyMatch(
+                  row ->
+                      !row.path("healthy")
+                          .asBoolean(!row.path("state").asText().equals("degraded")));
+      return check && isUnhealthy ? 1 : 0;
     } catch (StatusException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }

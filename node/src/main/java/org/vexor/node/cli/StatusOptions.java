@@ -21,8 +21,7 @@ final class StatusOptions {
       names = "--status-socket",
       paramLabel = "PATH",
       description =
-          "Unix socket that 'vexor status' asks, in a folder that only you can enter, or none"
-              + " (default: PID.sock in /run/vexor, $XDG_RUNTIME_DIR/vexor or /tmp/vexor-UID)")
+          "Unix socket for 'vexor status', in a directory with mode 0700, or none (default: PID.sock in /run/vexor, $XDG_RUNTIME_DIR/vexor or /tmp/vexor-UID)")
   private @Nullable String socket;
 
   /// Nothing to close, or the server.
@@ -45,7 +44,7 @@ final class StatusOptions {
               : StatusServer.start(document);
       return server::close;
     } catch (StatusException | IOException e) {
-      messages.println("'vexor status' cannot ask this node: " + e.getMessage());
+      messages.println("warning: cannot open the status socket: " + e.getMessage());
       return () -> {};
     }
   }

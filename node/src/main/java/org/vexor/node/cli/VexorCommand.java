@@ -79,15 +79,16 @@ public final class VexorCommand implements Runnable {
     return commandLine(COMMANDS, System.getenv());
   }
 
-  /// The same, to execute these arguments alone: the model of all commands takes longer to make
-  /// than most commands to run.
+  /// The command line of the main program, which takes over logging and signals. It models only the
+  /// command in `arguments`, which is faster.
   public static CommandLine commandLineFor(String... arguments) {
     List<Class<?>> typed =
         COMMANDS.stream()
             .filter(each -> arguments.length > 0 && name(each).equals(arguments[0]))
             .filter(each -> !ABOUT_ALL.contains(each))
             .toList();
-    return commandLine(typed.isEmpty() ? COMMANDS : typed, System.getenv());
+    return commandLine(typed.isEmpty() ? COMMANDS : typed, System.getenv())
+        .setExecutionStrategy(LogOptions::execute);
   }
 
   private static String name(Class<?> command) {
@@ -120,10 +121,9 @@ public final class VexorCommand implements Runnable {
         .forEach(VexorCommand::addFile);
     CommandTree.all(line.getCommandSpec()).stream()
         .filter(command -> RUN_ON.contains(command.name()) && command.subcommands().isEmpty())
-        .forEach(LogLines::addOptions);
+        .forEach(LogOptions::addTo);
     return line.setUsageHelpAutoWidth(true)
         .setHelpFactory(HelpPage::new)
-        .setExecutionStrategy(LogLines::execute)
         .setParameterExceptionHandler(new UsageErrors())
         .setExecutionExceptionHandler(new ExecutionErrors());
   }
@@ -140,7 +140,7 @@ public final class VexorCommand implements Runnable {
         OptionSpec.builder(OptionTable.FILE)
             .paramLabel("F")
             .type(Path.class)
-            .description("a TOML file with a table for these options; see 'vexor config'")
+            .description("TOML configuration file; see 'vexor config'")
             .build());
   }
 

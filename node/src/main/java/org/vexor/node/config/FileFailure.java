@@ -25,6 +25,13 @@ public final class FileFailure {
   /// A message for people about a failure that has one of the JDK's in its causes: where it ends
   /// with that exception's text, the cause in words stands there instead.
   public static String explain(Throwable failure) {
+    String message = withCause(failure);
+    return message.contains("Read-only file system")
+        ? message + "; under systemd, add the directory to ReadWritePaths= with 'systemctl edit'"
+        : message;
+  }
+
+  private static String withCause(Throwable failure) {
     String message = String.valueOf(failure.getMessage());
     Throwable cause = failure;
     for (int depth = 0; cause != null && depth < 10; depth++) {

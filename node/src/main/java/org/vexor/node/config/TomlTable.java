@@ -3,12 +3,14 @@ package org.vexor.node.config;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.toml.TomlMapper;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -43,11 +45,27 @@ public final class TomlTable {
   public static TomlTable read(Path file) throws ConfigException {
     String text = plainSpaces(TextFile.read(file));
     try {
-      return new TomlTable(file, "", new TomlMapper().readTree(text));
+      return new TomlTable(file, "", underscored(file, new TomlMapper().readTree(text)));
     } catch (JsonProcessingException e) {
       throw new ConfigException(
           file + ", line " + e.getLocation().getLineNr() + ": " + e.getOriginalMessage(), e);
     }
+  }
+
+  /// Keys may be spelt with `-`, as the options are.
+  private static JsonNode underscored(Path file, JsonNode value) throws ConfigException {
+    if (!value.isObject()) {
+      return value;
+    }
+    ObjectNode table = JsonNodeFactory.instance.objectNode();
+    for (Map.Entry<String, JsonNode> entry : value.properties()) {
+      String key = entry.getKey().replace('-', '_');
+      if (table.replace(key, underscored(file, entry.getValue())) != null) {
+        throw new ConfigException(
+            file + ": " + key + " is set twice, with '-' and with '_'; remove one");
+      }
+    }
+    return table;
   }
 
   /// TOML knows two spaces; the others are copied from pages, and count as one outside quotes.
@@ -65,7 +83,7 @@ public final class TomlTable {
     JsonNode inner = values.path(key);
     String path = name.isEmpty() ? key : name + "." + key;
     if (!inner.isMissingNode() && !inner.isObject()) {
-      throw new ConfigException(file + ": " + path + " is no table; write [" + path + "]");
+      throw new ConfigException(file + ": " + path + " is not a table; write [" + path + "]");
     }
     return new TomlTable(
         file, path, inner.isObject() ? inner : JsonNodeFactory.instance.objectNode());
@@ -115,16 +133,18 @@ public final class TomlTable {
     return value.map(JsonNode::asText);
   }
 
-  /// A file or folder. A relative one counts from the working folder, as on the command line, and
-  /// where there is nothing from the folder of this file, so that services find it too.
+  /// A path. A relative one is looked up in the working directory, then next to this file. A new
+  /// one is placed next to this file unless that directory is read-only, as `/etc` is for a
+  /// service.
   public Optional<Path> path(String key) throws ConfigException {
-    return text(key)
-        .map(Path::of)
-        .map(
-            named ->
-                named.isAbsolute() || Files.exists(named)
-                    ? named
-                    : file.toAbsolutePath().resolveSibling(named));
+    return text(key).map(Path::of).map(this::resolve);
+  }
+
+  private Path resolve(Path path) {
+    Path sibling = file.toAbsolutePath().resolveSibling(path);
+    boolean isUsable =
+        Files.exists(sibling) || Files.isWritable(file.toAbsolutePath().resolveSibling("."));
+    return Files.exists(path) || !isUsable ? path : sibling;
   }
 
   public Optional<Boolean> flag(String key) throws ConfigException {
@@ -162,7 +182,7 @@ public final class TomlTable {
     var typed = new ArrayList<String>();
     for (JsonNode each : value.get().isArray() ? value.get() : List.of(value.get())) {
       if (!each.isValueNode()) {
-        throw notA(key, "a text, a number, true, false or a list of such");
+        throw notA(key, "a string, number, boolean or array of these");
       }
       typed.add(each.asText());
     }

@@ -32,6 +32,7 @@ final class EventConnection extends ChannelInboundHandlerAdapter {
     response
         .headers()
         .set(HttpHeaderNames.CONTENT_TYPE, "text/event-stream")
+        .set("X-Accel-Buffering", "no") // or nginx buffers the stream
         .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE);
     var _ = context.writeAndFlush(response);
     reader =

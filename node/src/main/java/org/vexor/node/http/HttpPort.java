@@ -20,7 +20,10 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.vexor.quic.tls.TcpTlsContext;
 
 /// Serves a site by HTTP/1.1 at one or more addresses, on one thread and as many virtual ones as
 /// there are requests.
@@ -41,7 +44,10 @@ public final class HttpPort implements AutoCloseable {
   private final List<Channel> listeners = new ArrayList<>();
   private final HttpSite site;
 
-  private HttpPort(HttpSite site) {
+  private final Optional<TcpTlsContext> tls;
+
+  private HttpPort(HttpSite site, Optional<TcpTlsContext> tls) {
+    this.tls = tls;
     this.site = site;
   }
 
@@ -50,13 +56,19 @@ public final class HttpPort implements AutoCloseable {
   /// @param binds at least one; port 0 takes any one
   /// @throws IOException when one cannot be bound, which it names; none is then
   public static HttpPort start(HttpSite site, InetSocketAddress... binds) throws IOException {
-    var port = new HttpPort(site);
+    return start(site, Optional.empty(), binds);
+  }
+
+  /// Starts to serve, over TLS if a context is given.
+  public static HttpPort start(
+      HttpSite site, Optional<TcpTlsContext> tls, InetSocketAddress... binds) throws IOException {
+    var port = new HttpPort(site, tls);
     for (InetSocketAddress bind : binds) {
       ChannelFuture bound = port.bind(bind);
       if (!bound.isSuccess()) {
         port.close();
         throw new IOException(
-            "cannot have TCP port %s:%d: %s; give another one"
+            "cannot bind TCP port %s:%d: %s; choose another port"
                 .formatted(
                     bind.getAddress().getHostAddress(), bind.getPort(), bound.cause().getMessage()),
             bound.cause());
@@ -88,6 +100,7 @@ public final class HttpPort implements AutoCloseable {
       return;
     }
     boolean _ = connections.add(connection);
+    tls.ifPresent(context -> connection.pipeline().addLast(context.accept(connection.alloc())));
     connection
         .pipeline()
         .addLast(
@@ -102,6 +115,11 @@ public final class HttpPort implements AutoCloseable {
   /// Where it listens first, with the port that the system chose for 0.
   public InetSocketAddress address() {
     return (InetSocketAddress) listeners.getFirst().localAddress();
+  }
+
+  /// The event loop, for a supervisor to watch.
+  public Executor executor() {
+    return thread;
   }
 
   /// Ends all connections.

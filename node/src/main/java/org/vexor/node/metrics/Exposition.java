@@ -21,6 +21,16 @@ final class Exposition {
     return begin(name, help, "gauge");
   }
 
+  /// Writes a gauge without labels.
+  void gauge(String name, String help, long value) {
+    gauge(name, help).sample(name, value, Map.of());
+  }
+
+  /// Begins a metric that may be a counter or a gauge.
+  Exposition untyped(String name, String help) {
+    return begin(name, help, "untyped");
+  }
+
   /// Begins a metric of times; its samples are given by [#buckets].
   Exposition histogram(String name, String help) {
     return begin(name, help, "histogram");

@@ -18,16 +18,16 @@ final class FinalityMetrics implements MetricsSource {
   @Override
   public void write(Exposition out) {
     String slot = "vexor_final_slot";
-    out.gauge(slot, "newest slot with a certificate that makes it final");
+    out.gauge(slot, "Last finalized slot");
     figures.last().ifPresent(last -> out.sample(slot, last.block().slot(), Map.of()));
     String blocks = "vexor_final_blocks_total";
-    out.counter(blocks, "blocks that became final, by what made them so");
+    out.counter(blocks, "Finalized blocks by kind of finality");
     for (How how : How.values()) {
       out.sample(
           blocks, figures.count(how), Map.of("finality", how.name().toLowerCase(Locale.ROOT)));
     }
     String refused = "vexor_final_certificates_refused_total";
-    out.counter(refused, "certificates in blocks that proved nothing")
+    out.counter(refused, "Certificates that failed verification")
         .sample(refused, figures.refusals(), Map.of());
     String gaps = "vexor_final_gaps_total";
     out.counter(gaps, "gaps reported in the finalized chain")

@@ -17,7 +17,7 @@ final class GossipMetrics implements MetricsSource {
     out.gauge(peers, "nodes of the cluster that are known")
         .sample(peers, node.contacts().size(), Map.of());
     String events = "vexor_gossip_events_total";
-    out.counter(events, "what gossip counts, by name");
+    out.counter(events, "Gossip counters by name");
     node.counters().all().forEach((name, count) -> out.sample(events, count, Map.of("name", name)));
   }
 }

@@ -1,8 +1,11 @@
 package org.vexor.node.metrics;
 
 import java.io.IOException;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -38,6 +41,25 @@ public final class ProcessMetrics implements MetricsSource {
     Runtime jvm = Runtime.getRuntime();
     out.gauge(heap, "memory of the JVM that is in use, garbage included")
         .sample(heap, jvm.totalMemory() - jvm.freeMemory(), Map.of("area", "heap"));
+    out.gauge("jvm_memory_max_bytes", "Heap limit")
+        .sample("jvm_memory_max_bytes", jvm.maxMemory(), Map.of("area", "heap"));
+    out.gauge(
+        "jvm_threads_current",
+        "Live platform threads",
+        ManagementFactory.getThreadMXBean().getThreadCount());
+    collections(out);
+  }
+
+  private static void collections(Exposition out) {
+    List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
+    String count = "jvm_gc_collections_total";
+    out.counter(count, "Garbage collections or pauses, by collector");
+    collectors.forEach(
+        gc -> out.sample(count, gc.getCollectionCount(), Map.of("gc", gc.getName())));
+    String time = "jvm_gc_collection_seconds_total";
+    out.counter(time, "Time spent in garbage collections or pauses, by collector");
+    collectors.forEach(
+        gc -> out.sample(time, gc.getCollectionTime() / 1e3, Map.of("gc", gc.getName())));
   }
 
   private static Optional<Long> resident() {

@@ -9,18 +9,25 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.vexor.node.http.EventSource;
 import org.vexor.node.http.HttpCall;
 import org.vexor.node.http.SocketClient;
+import org.vexor.node.metrics.ComponentMetrics;
+import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.Components;
 
 /// What the page shows, topic by topic, to all who read it. Asks its sources on a thread of its
-/// own, and only while somebody reads.
+/// own, and only while somebody reads, except for the history.
 public final class PageFeed implements EventSource, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(PageFeed.class.getName());
   private static final int TICK_MS = 500;
 
+  private final String program;
+  private final String version;
+  private final Components components;
+  private final AtomicBoolean isRecording = new AtomicBoolean();
   private final Broadcast broadcast = new Broadcast();
   private final List<Topic> topics = new CopyOnWriteArrayList<>();
   private final ScheduledExecutorService thread =
@@ -38,6 +45,9 @@ public final class PageFeed implements EventSource, AutoCloseable {
   ///
   /// @param program as its command is called
   public PageFeed(String program, String version, Components components) {
+    this.program = program;
+    this.version = version;
+    this.components = components;
     JsonNode about =
         JsonNodeFactory.instance
             .objectNode()
@@ -47,6 +57,39 @@ public final class PageFeed implements EventSource, AutoCloseable {
             .put("sinceMs", System.currentTimeMillis());
     add("about", 1, () -> about);
     add("parts", 2, () -> PartsJson.of(components.status()));
+  }
+
+  /// The program's status rows.
+  public ComponentSource components() {
+    return components;
+  }
+
+  /// The metrics that every program has.
+  String metrics(boolean isReady) {
+    return ComponentMetrics.text(program, version, isReady, components.status());
+  }
+
+  /// Starts recording the topic `history`, unless that has been done.
+  public void recordHistory() {
+    if (!isRecording.getAndSet(true)) {
+      var history = new History();
+      add("history", 2 * History.PERIOD_SECONDS, history::json);
+      var _ =
+          thread.scheduleWithFixedDelay(
+              () ->
+                  history.sample(System.currentTimeMillis(), current("traffic"), current("chain")),
+              History.PERIOD_SECONDS,
+              History.PERIOD_SECONDS,
+              TimeUnit.SECONDS);
+    }
+  }
+
+  private JsonNode current(String name) {
+    return topics.stream()
+        .filter(topic -> topic.name().equals(name))
+        .findFirst()
+        .flatMap(PageFeed::json)
+        .orElse(JsonNodeFactory.instance.missingNode());
   }
 
   /// Adds a topic. Any thread.
@@ -79,10 +122,14 @@ public final class PageFeed implements EventSource, AutoCloseable {
   }
 
   private static Optional<String> state(Topic topic) {
+    return json(topic).map(JsonNode::toString);
+  }
+
+  private static Optional<JsonNode> json(Topic topic) {
     try {
-      return Optional.of(topic.state().get().toString());
+      return Optional.of(topic.state().get());
     } catch (RuntimeException e) {
-      LOG.log(System.Logger.Level.WARNING, "the page cannot show " + topic.name(), e);
+      LOG.log(System.Logger.Level.WARNING, "the dashboard cannot show " + topic.name(), e);
       return Optional.empty();
     }
   }

@@ -8,6 +8,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.vexor.node.http.EventSource;
 import org.vexor.node.http.HttpAnswer;
 import org.vexor.node.http.HttpSite;
@@ -19,17 +20,20 @@ public final class PageSite {
   private static final String HTML = "text/html; charset=utf-8";
 
   private static final Map<String, String> TYPES =
-      Map.of(
-          "index.html", HTML,
-          "figures.html", HTML,
-          "page.css", STYLE,
-          "page.js", SCRIPT,
-          "dom.js", SCRIPT,
-          "slots.js", SCRIPT,
-          "panels.js", SCRIPT,
-          "uplot.js", SCRIPT,
-          "uplot.css", STYLE,
-          "uplot-license.txt", "text/plain; charset=utf-8");
+      Map.of("html", HTML, "css", STYLE, "js", SCRIPT, "txt", "text/plain; charset=utf-8");
+  private static final List<String> FILES =
+      List.of(
+          "index.html",
+          "figures.html",
+          "page.css",
+          "page.js",
+          "dom.js",
+          "slots.js",
+          "panels.js",
+          "charts.js",
+          "uplot.js",
+          "uplot.css",
+          "uplot-license.txt");
 
   /// Text of strangers is on the page: it may load, run and ask nothing but what is here.
   private static final String MAY =
@@ -49,13 +53,12 @@ public final class PageSite {
   ///
   /// @throws IOException when the build left something out
   public static HttpSite on(HttpSite site, EventSource feed) throws IOException {
-    for (Map.Entry<String, String> file : TYPES.entrySet()) {
-      String name = file.getKey();
+    for (String name : FILES) {
+      String type = Objects.requireNonNull(TYPES.get(name.substring(name.indexOf('.') + 1)));
       HttpAnswer answer =
           name.equals("index.html")
               ? index()
-              : answer(
-                  file.getValue(), read(name), name.equals("figures.html") ? FIGURES_MAY : MAY);
+              : answer(type, read(name), name.equals("figures.html") ? FIGURES_MAY : MAY);
       site.get(path(name), _ -> answer);
     }
     return site.events("/events", feed);

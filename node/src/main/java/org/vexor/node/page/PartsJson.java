@@ -22,7 +22,7 @@ public final class PartsJson {
           .put("why", row.why())
           .put("measured", row.performance())
           .put("action", row.action())
-          .put("now", !row.action().isEmpty() && !isSpare(row));
+          .put("now", isUnhealthy(row) || (row.state() == State.READY && !row.action().isEmpty()));
     }
     return json;
   }
@@ -31,5 +31,11 @@ public final class PartsJson {
   private static boolean isSpare(ComponentStatus row) {
     return row.state() == State.OFF
         && Arrays.stream(Backend.values()).anyMatch(is -> is.label().equals(row.component()));
+  }
+
+  /// Whether a component is degraded, or off although it is needed.
+  public static boolean isUnhealthy(ComponentStatus row) {
+    return row.state() == State.DEGRADED
+        || (row.state() == State.OFF && !row.action().isEmpty() && !isSpare(row));
   }
 }

@@ -16,13 +16,14 @@ public record Watched(
     PageFeed feed, Supplier<String> metrics, Supplier<Optional<String>> obstacle) {
   /// All that Prometheus is told: the program's metrics, and what its process costs.
   public String exposition() {
-    return metrics.get() + ProcessMetrics.text();
+    return metrics.get() + feed.metrics(obstacle.get().isEmpty()) + ProcessMetrics.text();
   }
 
   /// A new site with the page and the metrics.
   ///
   /// @throws IOException when the build left something out
   public HttpSite site() throws IOException {
+    feed.recordHistory();
     return PageSite.on(MetricsSite.on(new HttpSite(), this::exposition, obstacle), feed);
   }
 }

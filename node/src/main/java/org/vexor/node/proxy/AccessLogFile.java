@@ -4,9 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -15,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.vexor.masque.proxy.tunnel.AccessLog;
 import org.vexor.masque.proxy.tunnel.TunnelRecord;
+import org.vexor.node.log.LineOutput;
 
 /// Writes a JSON object a line for each request that is over, on a thread of its own. What that
 /// thread cannot keep up with is dropped and counted.
@@ -37,8 +36,7 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
   /// Appends to a file.
   public static AccessLogFile append(Path file) throws IOException {
     return new AccessLogFile(
-        new PrintWriter(
-            Files.newBufferedWriter(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)));
+        LineOutput.file("access-log", file, LineOutput.JSON_MARKER).flushingWriter());
   }
 
   /// Writes to `out`, which stays the caller's.

@@ -1,12 +1,18 @@
 package org.vexor.node.run;
 
-/// SIGHUP as a request to read the configuration again.
+import org.vexor.node.log.LineOutput;
+
+/// SIGHUP as a request to reopen the output files and reload the configuration.
 public final class HangupSignal {
   private HangupSignal() {}
 
-  /// Calls `action` on each SIGHUP, on a thread of the JVM; where that cannot be had, says so once,
-  /// and SIGHUP ends the process as ever.
-  public static void on(Runnable action) {
-    SystemSignal.on("HUP", action);
+  /// Sets the reload action, which runs on a JVM signal thread.
+  public static void on(Runnable reload) {
+    SystemSignal.on(
+        "HUP",
+        () -> {
+          LineOutput.reopenAll();
+          reload.run();
+        });
   }
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.vexor.node.log.LineOutput;
 
 /// Turns SIGINT and SIGTERM into a request that a running loop sees, and holds the end of the
 /// process back until the loop has said its last word. Who ends by SIGTERM did as it was told: the
@@ -39,7 +40,13 @@ public final class StopSignal {
     var signal = new StopSignal(PATIENCE_MS + more.toMillis());
     Runtime.getRuntime()
         .addShutdownHook(
-            Thread.ofPlatform().name("stop-signal").unstarted(() -> signal.stop(wakeup)));
+            Thread.ofPlatform()
+                .name("stop-signal")
+                .unstarted(
+                    () -> {
+                      boolean _ = signal.stop(wakeup);
+                      LineOutput.flushAll();
+                    }));
     SystemSignal.on(
         "TERM",
         () -> {
@@ -80,7 +87,7 @@ public final class StopSignal {
       if (finished.await(patienceNs, TimeUnit.NANOSECONDS)) {
         return true;
       }
-      System.err.println("vexor: it did not end in time");
+      System.err.println("vexor: shutdown timed out");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -80,7 +80,7 @@ record ConfigKey(String name, String sample, String says) {
               new ConfigKey("connect_seconds", "10", "for a TCP target to answer"),
               new ConfigKey(
                   "silence_seconds",
-                  "10",
+                  "30",
                   "after which an HTTP/3 client that acknowledges nothing is given up"),
               new ConfigKey(
                   "idle_seconds",
@@ -97,8 +97,7 @@ record ConfigKey(String name, String sample, String says) {
     }
     String label = option.paramLabel();
     boolean number = Number.class.isAssignableFrom(boxed(option.type()));
-    String given = option.defaultValue();
-    String value = given != null ? given : number ? "0" : label.replace("\"", "");
+    String value = Setting.defaultOf(option).orElse(label.replace("\"", ""));
     String quoted = number ? value : "\"" + value + "\"";
     return option.isMultiValue() ? "[" + quoted + "]" : quoted;
   }

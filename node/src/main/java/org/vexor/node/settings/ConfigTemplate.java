@@ -15,6 +15,7 @@ public final class ConfigTemplate {
   /// Its text.
   public static String of(CommandSpec top) {
     var tables = new LinkedHashMap<String, List<ConfigKey>>();
+    tables.put("run", List.of()); // first in the file
     for (OptionTable table : OptionTable.all(top)) {
       var keys = new ArrayList<ConfigKey>();
       List<ConfigKey> owned = ConfigKey.OF_OWNERS.getOrDefault(table.name(), List.of());
@@ -31,10 +32,7 @@ public final class ConfigTemplate {
     var text = new StringBuilder();
     comment(
         text,
-        "Settings of vexor: a table for each command, a key for each of its options. Take away the #"
-            + " in front of a key to set it. The command line comes first, then the environment"
-            + " (VEXOR_RUN_TVU_BIND for tvu_bind of [run]), then this file. 'vexor config check FILE'"
-            + " reads it without starting anything.");
+        "Vexor configuration: one table per command, one key per option. Uncomment a key to set it; upper-case values are placeholders. The command line overrides the environment (VEXOR_RUN_TVU_BIND for tvu_bind in [run]), which overrides this file. Validate it with 'vexor config check FILE'.");
     tables.forEach((name, keys) -> table(text, name, keys));
     return text.toString();
   }

@@ -21,6 +21,9 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
   /// What belongs to one call.
   private static final Set<String> OF_A_CALL = Set.of("--help", "--version", FILE);
 
+  /// Names that do not determine the key of an option that has another.
+  private static final Set<String> AGAVE_ALIASES = Set.of("--expected-shred-version", "--rpc-port");
+
   /// That of a command.
   public static OptionTable of(CommandSpec command) {
     var options = new TreeMap<String, OptionSpec>();
@@ -35,7 +38,9 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
   }
 
   static String key(OptionSpec option) {
-    return option.longestName().replaceFirst("^-+", "").replace('-', '_');
+    String name =
+        AGAVE_ALIASES.contains(option.longestName()) ? option.names()[0] : option.longestName();
+    return name.replaceFirst("^-+", "").replace('-', '_');
   }
 
   /// The proxy of what sends has a table of its own, for all commands.
@@ -65,12 +70,14 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
     return "VEXOR_" + name.replace('.', '_').toUpperCase(Locale.ROOT) + "_";
   }
 
+  /// Whether a command has a table. `config show` takes a file only to inspect it.
+  public static boolean exists(CommandSpec command) {
+    return command.optionsMap().containsKey(FILE) && !command.parent().name().equals("config");
+  }
+
   /// Those of all commands that are told so.
   public static List<OptionTable> all(CommandSpec top) {
-    return CommandTree.all(top).stream()
-        .filter(each -> each.optionsMap().containsKey(FILE))
-        .map(OptionTable::of)
-        .toList();
+    return CommandTree.all(top).stream().filter(OptionTable::exists).map(OptionTable::of).toList();
   }
 
   /// Whether the proxy reads this key itself, and again while it runs.

@@ -1,6 +1,10 @@
 package org.vexor.node.settings;
 
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -36,5 +40,40 @@ public record Setting(OptionSpec option, List<String> values, String source) {
       return values.getFirst().equals("true") ? List.of(option.longestName()) : List.of();
     }
     return values.stream().map(value -> option.longestName() + "=" + value).toList();
+  }
+
+  /// The values without credentials. URLs keep only scheme, host and port, since providers put API
+  /// keys in any other part.
+  public String redacted() {
+    boolean isSecret =
+        option.longestName().matches(".*(auth|token|password|secret|header).*")
+            && !Path.class.equals(option.type());
+    return values.stream()
+        .map(
+            value ->
+                isSecret && !isFlag(option)
+                    ? "***"
+                    : value
+                        .replaceFirst("^(.*?://)[^?#]*@", "$1***@")
+                        .replaceFirst("^[^/]*:[^/]*@", "***@")
+                        .replaceFirst("(://[^/?#]*)[/?#].+", "$1/***")
+                        .replaceFirst("\\?.+", "?***"))
+        .collect(Collectors.joining(" "));
+  }
+
+  /// An option's default, if that is a plain value.
+  public static Optional<String> defaultOf(OptionSpec option) {
+    if (isFlag(option)) {
+      return Optional.of("false");
+    }
+    return Optional.ofNullable(option.defaultValue())
+        .filter(value -> !value.equals("-1"))
+        .or(
+            () ->
+                Pattern.compile("\\(default:? ([0-9][0-9.:-]*)[),;]")
+                    .matcher(String.join(" ", option.description()))
+                    .results()
+                    .map(found -> found.group(1))
+                    .findFirst());
   }
 }

@@ -43,14 +43,27 @@ public final class Settings {
     Map<String, OptionSpec> variables = table.variables();
     for (Map.Entry<String, String> said : environment.entrySet()) {
       OptionSpec option = variables.get(said.getKey());
-      if (option != null) {
+      if (option != null && !isServiceUrl(said)) {
         all.take(option, said.getKey(), said.getValue());
-      } else if (said.getKey().startsWith(table.prefix())) {
+      } else if (said.getKey().startsWith(table.prefix()) && !isServiceLink(said)) {
         throw new ConfigException(
             said.getKey() + " is not known" + Nearest.of(said.getKey(), variables.keySet()));
       }
     }
     return all;
+  }
+
+  /// Kubernetes sets these variables in every pod for a Service with a name such as `vexor-proxy`.
+  private static boolean isServiceLink(Map.Entry<String, String> variable) {
+    return isServiceUrl(variable)
+        || variable
+            .getKey()
+            .matches(".*_(SERVICE_HOST|SERVICE_PORT(_.+)?|PORT_[0-9]+_(TCP|UDP|SCTP)(_.+)?)");
+  }
+
+  private static boolean isServiceUrl(Map.Entry<String, String> variable) {
+    return variable.getKey().endsWith("_PORT")
+        && variable.getValue().matches("(tcp|udp|sctp)://.*");
   }
 
   private void take(OptionSpec option, String variable, String value) throws ConfigException {

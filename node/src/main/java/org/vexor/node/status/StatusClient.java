@@ -67,7 +67,7 @@ public final class StatusClient {
       byte[] answer = read(channel, socket);
       return new ObjectMapper().readTree(new String(answer, StandardCharsets.UTF_8));
     } catch (JsonProcessingException e) {
-      throw new StatusException("what answers at " + socket + " is no node of this version", e);
+      throw new StatusException("invalid status response from " + socket + "; check --socket", e);
     } catch (IOException | IllegalArgumentException e) {
       throw new StatusException(
           "no node answers at " + socket + ": " + e.getMessage() + "; is it running?", e);
@@ -93,7 +93,7 @@ public final class StatusClient {
     }
     if (buffer.position() == 0) {
       throw new StatusException(
-          "the node at " + socket + " hung up: only the user that runs it may ask");
+          "the node at " + socket + " closed the connection: run this command as the same user");
     }
     return Arrays.copyOf(buffer.array(), buffer.position());
   }

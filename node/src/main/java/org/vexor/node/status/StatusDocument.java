@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Supplier;
 import org.vexor.node.json.StatusJson;
+import org.vexor.node.page.PartsJson;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
@@ -38,6 +39,7 @@ public final class StatusDocument implements Supplier<String> {
       ObjectNode row = rows.addObject();
       row.put("component", status.component());
       row.put("state", status.state().word());
+      row.put("healthy", !PartsJson.isUnhealthy(status));
       row.put("why", status.why());
       row.put("performance", status.performance());
       row.put("action", status.action());

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.node.TextNode;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -28,6 +27,7 @@ import org.vexor.node.page.Watched;
 import org.vexor.runtime.status.Components;
 
 final class AggregatorTest {
+  private static final String REPORT_TOKEN = "fedcba9876543210";
   private static final String TOKEN = "0123456789abcdef";
 
   private final HttpClient http = HttpClient.newHttpClient();
@@ -36,14 +36,18 @@ final class AggregatorTest {
   private final HttpPort port;
   private final URI address;
 
-  AggregatorTest() throws IOException {
+  AggregatorTest() throws Exception {
     port = start(0);
     address = URI.create("http://127.0.0.1:" + port.address().getPort());
   }
 
-  private HttpPort start(int at) throws IOException {
+  private HttpPort start(int at) throws Exception {
     return HttpPort.start(
-        new Aggregator(Optional.of(TOKEN), overview).site(),
+        new Aggregator(
+                Optional.of(new TokenAuthenticator(REPORT_TOKEN, TOKEN)),
+                new NodeRegistry(Optional.empty(), (_, _) -> {}, System::nanoTime),
+                overview)
+            .site(),
         new InetSocketAddress(InetAddress.getLoopbackAddress(), at));
   }
 
@@ -62,11 +66,13 @@ final class AggregatorTest {
         new Watched(
             feed, () -> "# HELP a_total x\n# TYPE a_total counter\na_total 3\n", Optional::empty);
     return Uplink.start(
-        new Uplink.To(address, name, Optional.of(token), proxy), program, lines::add);
+        new Uplink.To(address, name, Optional.of(token), proxy),
+        program,
+        (_, line) -> lines.add(line));
   }
 
   private Uplink report(String name) {
-    return report(name, TOKEN, Optional.empty());
+    return report(name, REPORT_TOKEN, Optional.empty());
   }
 
   private <T> HttpResponse<T> get(String path, String credentials, HttpResponse.BodyHandler<T> as)
@@ -120,7 +126,7 @@ final class AggregatorTest {
 
   @Test
   void nobodyComesInWithoutTheToken() throws Exception {
-    try (var _ = report("one", "a guess", Optional.empty())) {
+    try (var _ = report("one", TOKEN, Optional.empty())) {
       line("--report-token");
     }
     String name = Base64.getEncoder().encodeToString(("me:" + TOKEN).getBytes(UTF_8));
@@ -130,6 +136,8 @@ final class AggregatorTest {
       assertTrue(refused.headers().firstValue("WWW-Authenticate").isPresent());
     }
     assertEquals(200, get("/", "Basic " + name, BodyHandlers.ofString()).statusCode());
+    assertEquals(
+        401, get("/metrics", "Bearer " + REPORT_TOKEN, BodyHandlers.ofString()).statusCode());
     assertEquals(401, get("/", "Basic ?", BodyHandlers.ofString()).statusCode());
     assertEquals(200, get("/livez", "none", BodyHandlers.ofString()).statusCode());
   }
@@ -163,7 +171,7 @@ final class AggregatorTest {
   @Test
   void goesThroughAnHttpProxy() throws Exception {
     try (var proxy = new ConnectProxy();
-        var _ = report("one", TOKEN, Optional.of(proxy.address()))) {
+        var _ = report("one", REPORT_TOKEN, Optional.of(proxy.address()))) {
       line("reports to");
       assertEquals("CONNECT " + address.getAuthority() + " HTTP/1.1", proxy.request());
     }

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.node.config.VexorToml;
 import org.vexor.node.proxy.ProxyConfig;
 import org.vexor.node.settings.OptionTable;
+import org.vexor.node.settings.StartupKeys;
 
 final class ConfigCommandTest {
   @TempDir private Path folder;
@@ -100,6 +102,12 @@ final class ConfigCommandTest {
           """
           [run]\\ntvu_bnd = "x"            | run.tvu_bnd is not known; did you mean 'tvu_bind'?
           [run]\\nshred_version = "five"   | run.shred_version: 'five' is no whole number
+          [run]\\nbackend = "afxpd"        | afxpd
+          [run]\\nentrypoint = ["h"]       | --entrypoint
+          [run]\\nledger = "x"             | --cluster
+          [run]\\nlog-level = "loud"       | run.log_level
+          [run]\\na-b = 1\\na_b = 2         | a_b is set twice
+          [aggregate]\\nlisten="0.0.0.0:1" | requires authentication
           [run]\\ncheck_poh = 1            | run.check_poh is not true or false
           [run]\\ntvu_bind = ["a", "b"]    | run.tvu_bind takes one value, not 2
           [tpu.sevre]\\nbind = "x"         | tpu.sevre is not known; did you mean 'serve'?
@@ -130,7 +138,56 @@ final class ConfigCommandTest {
     Path file = file("[tpu.serve]\nbind = \"127.0.0.1:1\"\n");
     CliRun show = CliRun.of("config", "show", "--file", file.toString(), "tpu", "serve");
     assertTrue(show.out().contains("bind = 127.0.0.1:1   (" + file + ": tpu.serve.bind)"));
-    assertTrue(show.out().contains("\nidentity: default\n"), show.out());
+    assertTrue(show.out().contains("\nidentity: not set\n"), show.out());
     assertTrue(CliRun.of("config", "show", "version").err().contains("these have: localnet"));
+  }
+
+  @Test
+  void roleTemplatesAreValid() throws Exception {
+    Path file = file(CliRun.of("config", "init", "--role", "node,proxy,aggregator", "-").out());
+    assertEquals("", CliRun.of("config", "check", file.toString()).err());
+  }
+
+  @Test
+  void showHidesSecretsAndPrintsDefaults() throws Exception {
+    Path file =
+        file(
+            "[run]\nrpc = ['https://a/?k=SECRET', 'https://b/SECRET', 'https://u:SECRET@c', 'u:SECRET@d:1']");
+    String shown = CliRun.of("config", "show", "run", "--config", file.toString()).out();
+    assertTrue(shown.contains("rpc = https://a/*** https://b/*** https://***@c ***@d:1 "), shown);
+    assertTrue(shown.contains("tvu_bind = 0.0.0.0:9004   (default)"), shown);
+  }
+
+  @Test
+  void kubernetesServiceVariablesAreIgnored() throws Exception {
+    var table =
+        OptionTable.all(VexorCommand.commandLine().getCommandSpec()).stream()
+            .filter(each -> each.name().equals("run"))
+            .findFirst()
+            .orElseThrow();
+    var links =
+        Map.of(
+            "VEXOR_RUN_SERVICE_HOST",
+            "h",
+            "VEXOR_RUN_PORT",
+            "tcp://h:1",
+            "VEXOR_RUN_PORT_1_UDP_ADDR",
+            "h",
+            "VEXOR_MASQUE_PROXY_PORT",
+            "udp://h:1");
+    assertEquals(
+        Map.of(), org.vexor.node.settings.Settings.of(table, Optional.empty(), links).byKey());
+  }
+
+  @Test
+  void aReloadNamesTheKeysThatNeedARestart() throws Exception {
+    var table =
+        OptionTable.all(VexorCommand.commandLine().getCommandSpec()).stream()
+            .filter(each -> each.name().equals("proxy"))
+            .findFirst()
+            .orElseThrow();
+    var keys = new StartupKeys(table, Optional.of(file("[proxy]\nhttp = '1'\nquiet = true")));
+    file("[proxy]\nhttp = '2'\nquiet = true\nallow = []");
+    assertEquals("; restart to apply http", keys.changes());
   }
 }

@@ -71,7 +71,9 @@ final class RunCommandTest {
               "UDP ready",
               "TVU ready",
               "Consensus ready",
-              "threads ready"),
+              "threads ready",
+              "output log ready",
+              "output stdout ready"),
           status.path("components").valueStream().map(RunCommandTest::state).toList());
       assertEquals(
           made.shreds(), status.path("engine").path("totals").path("received_packets").asLong());

@@ -56,6 +56,7 @@ final class MonitoringFilesTest {
     Arrays.stream(Transport.values())
         .map(each -> "vexor_proxy_tunnels_" + each.name().toLowerCase(Locale.ROOT))
         .forEach(asked::remove);
+    asked.remove("vexor_component_finality_behind_slots"); // a figure of FinalityRow
     assertEquals(Set.of(), asked);
   }
 

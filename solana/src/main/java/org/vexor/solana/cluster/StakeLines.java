@@ -1,11 +1,12 @@
 package org.vexor.solana.cluster;
 
+import java.math.BigInteger;
 import java.util.HashMap;
 import java.util.Map;
 import org.vexor.solana.Pubkey;
 
 /// Stakes as lines: a key and its lamports, separated by spaces, a comma or `=`. Lines that are
-/// empty or begin with `#` say nothing.
+/// empty or begin with `#` are skipped, and so is a header row.
 final class StakeLines {
   private StakeLines() {}
 
@@ -13,6 +14,7 @@ final class StakeLines {
   static Map<Pubkey, Long> parse(String text) {
     Map<Pubkey, Long> stakes = new HashMap<>();
     int number = 0;
+    boolean isFirst = true;
     for (String line : text.lines().toList()) {
       number++;
       String said = line.strip();
@@ -20,11 +22,27 @@ final class StakeLines {
         continue;
       }
       String[] parts = said.split("[\\s,=]+", -1);
+      boolean isHeader =
+          isFirst
+              && said.matches("[^0-9]+")
+              && parts.length > 1
+              && parts[0].length() < Pubkey.LENGTH;
+      isFirst = false;
+      if (isHeader) {
+        continue;
+      }
       try {
-        if (parts.length != 2 || Long.parseLong(parts[1]) < 0) {
-          throw new IllegalArgumentException("it is not 'KEY LAMPORTS'");
+        if (parts.length != 2
+            || !parts[1].matches("\\+?[0-9]+")
+            || new BigInteger(parts[1]).bitLength() >= Long.SIZE) {
+          throw new IllegalArgumentException("expected 'KEY LAMPORTS'");
         }
-        stakes.put(Pubkey.fromBase58(parts[0]), Long.parseLong(parts[1]));
+        long lamports = Long.parseLong(parts[1]);
+        Long earlier = stakes.put(Pubkey.fromBase58(parts[0]), lamports);
+        if (earlier != null && earlier != lamports) {
+          throw new IllegalArgumentException(
+              "duplicate identity " + parts[0] + " with a different stake; remove one line");
+        }
       } catch (IllegalArgumentException e) {
         throw new IllegalArgumentException("line " + number + ": " + e.getMessage(), e);
       }

@@ -1,10 +1,13 @@
-// Listens to the program as long as somebody looks.
+// Subscribes to the server's events while the page is visible.
 import { $, repaint } from './dom.js';
 import * as slots from './slots.js';
+import * as charts from './charts.js';
 import * as panels from './panels.js';
 
 const topics = {
-  about: it => { $('program').textContent = [it.program, it.name, it.version].filter(Boolean).join(' '); },
+  about: panels.about,
+  chain: panels.chain,
+  history: charts.take,
   parts: panels.parts,
   slots: it => { slots.take(it); panels.slots(); },
   traffic: panels.traffic,
@@ -12,7 +15,10 @@ const topics = {
   routes: panels.routes,
   gossip: it => { slots.know(it); panels.gossip(it); },
   nodes: panels.nodes,
-  node: it => live(it.name + (it.live ? ', live' : ' is gone since ' + new Date(it.sinceMs).toLocaleTimeString())),
+  node: it => {
+    live(it.name + (it.live ? ', live' : ', down'));
+    panels.offline(it.live ? '' : it.name + ' has not reported since ' + new Date(it.sinceMs).toLocaleString());
+  },
 };
 
 let source;
@@ -20,8 +26,13 @@ const live = text => { if ($('live').textContent !== text) $('live').textContent
 
 function listen() {
   source = new EventSource('events' + location.search);
-  source.onopen = () => live('live');
-  source.onerror = () => live('no connection, trying again');
+  source.onopen = () => { live('live'); panels.offline(''); };
+  source.onerror = ({ target }) => {
+    live('disconnected');
+    panels.offline('No connection to the server; retrying');
+    // Browsers give up after an error status, such as a reverse proxy's 502.
+    if (target.readyState === EventSource.CLOSED) setTimeout(() => source === target && !document.hidden && listen(), 3000);
+  };
   for (const topic in topics) source.addEventListener(topic, event => topics[topic](JSON.parse(event.data)));
 }
 
@@ -37,7 +48,7 @@ function paint(theme) {
   $('theme').textContent = 'theme: ' + theme;
   repaint();
   slots.draw();
-  panels.repaint();
+  charts.repaint();
 }
 $('theme').addEventListener('click', () => {
   const next = themes[(themes.indexOf(root.dataset.theme) + 1) % themes.length];

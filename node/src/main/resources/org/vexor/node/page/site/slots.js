@@ -5,7 +5,7 @@ const SHOWN = 64, WINDOW = 4, FILLING = 0, COMPLETE = 1;
 const canvas = $('strips');
 let slots = new Map(), leaders = new Map(), clients = new Map(), newest = -1, last = -1, chosen = -1, pace = [];
 
-export const state = () => ({ newest, last, complete: [...slots.values()].filter(each => each[4] === COMPLETE).length, known: slots.size });
+export const state = () => ({ newest, last });
 
 export function take(now) {
   show('slots');
@@ -61,9 +61,9 @@ function draw() {
 
 function words(number_) {
   const slot = slots.get(number_), who = leader(number_), by = who ? ', led by ' + (clients.get(who) || '') + ' ' + who.slice(0, 8) : '';
-  if (!slot) return 'slot ' + number(number_) + by + ': no block came';
+  if (!slot) return 'slot ' + number(number_) + by + ': no shreds received';
   const [, received, recovered, missing, state, ms] = slot;
-  const how = state === COMPLETE ? 'complete after ' + ms + ' ms' + (number_ <= last ? ', final' : ', not final yet') : state === FILLING ? 'filling' : 'given up';
+  const how = state === COMPLETE ? 'complete after ' + ms + ' ms' + (number_ <= last ? ', finalized' : ', not finalized') : state === FILLING ? 'incomplete' : 'abandoned';
   return `slot ${number(number_)}${by}: ${received} received, ${recovered} recovered, ${missing} missing; ${how}`;
 }
 

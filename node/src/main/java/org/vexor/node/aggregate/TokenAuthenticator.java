@@ -9,30 +9,35 @@ import java.util.function.Function;
 import org.vexor.node.http.HttpAnswer;
 import org.vexor.node.http.HttpCall;
 
-/// Lets in who has the token: nodes and Prometheus show it as such (RFC 6750), browsers as the
-/// password of whatever name (RFC 7617), for which they ask their user.
+/// Accepts a token as a bearer token (RFC 6750) or, from browsers, as the password of any user name
+/// (RFC 7617).
 ///
-/// @param token never printed
-record Doorkeeper(String token) implements Function<HttpCall, Optional<HttpAnswer>> {
-  private static final HttpAnswer WHO =
-      HttpAnswer.of("text/plain; charset=utf-8", "the token is wanted, as password of any name\n")
+/// @param reportToken required to report; never printed
+/// @param readToken required for everything else except `/livez`; never printed
+public record TokenAuthenticator(String reportToken, String readToken)
+    implements Function<HttpCall, Optional<HttpAnswer>> {
+  private static final HttpAnswer UNAUTHORIZED =
+      HttpAnswer.of(
+              "text/plain; charset=utf-8",
+              "authentication required: use the token as a bearer token or as the password\n")
           .withStatus(401)
           .with("WWW-Authenticate", "Basic realm=\"vexor aggregate\", charset=\"UTF-8\"");
 
   @Override
   public Optional<HttpAnswer> apply(HttpCall call) {
     String[] words = call.header("Authorization").orElse("").split(" ", 2);
+    String token = call.path().equals(Uplink.PATH) ? reportToken : readToken;
     boolean isKnown =
         words.length == 2
             && switch (words[0].toLowerCase(Locale.ROOT)) {
-              case "bearer" -> is(words[1]);
-              case "basic" -> is(password(words[1]));
+              case "bearer" -> matches(words[1], token);
+              case "basic" -> matches(password(words[1]), token);
               default -> false;
             };
-    return isKnown || call.path().equals("/livez") ? Optional.empty() : Optional.of(WHO);
+    return isKnown || call.path().equals("/livez") ? Optional.empty() : Optional.of(UNAUTHORIZED);
   }
 
-  private boolean is(String word) {
+  private static boolean matches(String word, String token) {
     return MessageDigest.isEqual(
         word.getBytes(StandardCharsets.UTF_8), token.getBytes(StandardCharsets.UTF_8));
   }
@@ -48,6 +53,6 @@ record Doorkeeper(String token) implements Function<HttpCall, Optional<HttpAnswe
 
   @Override
   public String toString() {
-    return "Doorkeeper";
+    return "TokenAuthenticator";
   }
 }

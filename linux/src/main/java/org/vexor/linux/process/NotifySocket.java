@@ -1,0 +1,45 @@
+package org.vexor.linux.process;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import org.vexor.linux.FileDescriptor;
+import org.vexor.linux.Syscall;
+
+/// The service manager's notification socket (sd_notify(3)). The JDK has no Unix datagram sockets.
+///
+/// @param path the value of `NOTIFY_SOCKET`; a leading `@` denotes the abstract namespace
+public record NotifySocket(String path) {
+  private static final short AF_UNIX = 1;
+  private static final int SOCK_DGRAM_CLOEXEC = 2 | 0x80000;
+  private static final int MSG_DONTWAIT = 0x40;
+
+  /// Sends assignments such as `READY=1`, one on each line, without blocking.
+  ///
+  /// @throws org.vexor.linux.KernelException if they cannot be sent
+  public void send(String state) {
+    String what = "notification socket " + path;
+    byte[] name = path.replaceFirst("^@", "\0").getBytes(UTF_8);
+    try (Arena arena = Arena.ofConfined();
+        var socket =
+            FileDescriptor.own(
+                Syscall.SOCKET.check(Syscall.SOCKET.call(AF_UNIX, SOCK_DGRAM_CLOEXEC, 0), what),
+                what)) {
+      MemorySegment address = arena.allocate((long) Short.BYTES + name.length, Short.BYTES);
+      address.set(ValueLayout.JAVA_SHORT, 0, AF_UNIX);
+      MemorySegment.copy(name, 0, address, ValueLayout.JAVA_BYTE, Short.BYTES, name.length);
+      MemorySegment text = arena.allocateFrom(ValueLayout.JAVA_BYTE, state.getBytes(UTF_8));
+      Syscall.SENDTO.check(
+          Syscall.SENDTO.call(
+              socket.number(),
+              text.address(),
+              text.byteSize(),
+              MSG_DONTWAIT,
+              address.address(),
+              address.byteSize()),
+          what);
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package org.vexor.node.cli;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.vexor.node.config.FileFailure;
+import org.vexor.node.log.LineOutput;
+import org.vexor.node.log.LogFormat;
+import org.vexor.node.log.LogLevels;
+import org.vexor.node.log.ProcessLog;
+import org.vexor.node.run.HangupSignal;
+import org.vexor.node.run.SystemSignal;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.TypeConversionException;
+
+/// The logging options of commands that run until they are stopped.
+final class LogOptions {
+  private static final String MIXIN = "log";
+  private static final Set<String> SERVICES = Set.of("run", "proxy", "aggregate");
+
+  /// Commands whose standard output is a log as well. `run` opens its own.
+  private static final Set<String> LOGS_TO_STDOUT = Set.of("proxy", "ip", "socks", "udp");
+
+  @Option(
+      names = "--log",
+      paramLabel = "FILE",
+      description =
+          "Append the log to FILE, which SIGHUP and SIGUSR1 reopen (default: -, standard error)")
+  private String file = "-";
+
+  @Option(
+      names = "--log-format",
+      paramLabel = "plain|time|json",
+      converter = Formats.class,
+      description =
+          "Log format: plain messages, with time and level, or JSON lines (default: plain; time with --log)")
+  private @Nullable LogFormat format;
+
+  @Option(
+      names = "--log-level",
+      paramLabel = "LEVELS",
+      converter = Levels.class,
+      description =
+          "Log level: error, warn, info or debug, also per component, as in info,gossip=debug (default: info)")
+  private @Nullable LogLevels levels;
+
+  @Option(names = "--quiet", description = "Log only warnings and errors")
+  private boolean quiet;
+
+  static final class Formats implements CommandLine.ITypeConverter<LogFormat> {
+    @Override
+    public LogFormat convert(String text) {
+      return Arrays.stream(LogFormat.values())
+          .filter(each -> each.name().equalsIgnoreCase(text))
+          .findFirst()
+          .orElseThrow(
+              () -> new TypeConversionException("'" + text + "' is not plain, time or json"));
+    }
+  }
+
+  static final class Levels implements CommandLine.ITypeConverter<LogLevels> {
+    @Override
+    public LogLevels convert(String text) {
+      try {
+        return LogLevels.parse(text);
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException(e.getMessage());
+      }
+    }
+  }
+
+  static void addTo(CommandSpec command) {
+    command.addMixin(MIXIN, CommandSpec.forAnnotatedObject(new LogOptions()));
+  }
+
+  private static Optional<LogOptions> of(CommandSpec command) {
+    return Optional.ofNullable(command.mixins().get(MIXIN))
+        .map(mixin -> (LogOptions) mixin.userObject());
+  }
+
+  /// Whether the operator has asked for output without running text.
+  static boolean isTerse(CommandSpec command) {
+    return of(command).filter(log -> log.quiet || log.format == LogFormat.JSON).isPresent();
+  }
+
+  /// Runs the parsed command as the main program, whose standard streams and signals it takes over.
+  static int execute(ParseResult all) {
+    Integer help = CommandLine.executeHelpRequest(all);
+    if (help != null) {
+      return help;
+    }
+    CommandSpec command = all.asCommandLineList().getLast().getCommandSpec();
+    Optional<LogOptions> options = of(command);
+    try {
+      if (command.userObject() instanceof RunCommand run) {
+        run.switchUser(); // first, or root would own the log file
+      }
+      if (options.isPresent()) {
+        options.get().install(all.commandSpec().commandLine(), command.name());
+      }
+    } catch (UserException | InterruptedException e) {
+      throw new CommandLine.ExecutionException(command.commandLine(), "cannot start", e);
+    }
+    return new CommandLine.RunLast().execute(all);
+  }
+
+  private void install(CommandLine line, String command) throws UserException {
+    Optional<Path> path = file.equals("-") ? Optional.empty() : Optional.of(Path.of(file));
+    try {
+      line.setErr(
+          ProcessLog.install(
+              path,
+              Objects.requireNonNullElse(
+                  format, path.isPresent() ? LogFormat.TIME : LogFormat.PLAIN),
+              Objects.requireNonNullElse(levels, LogLevels.parse(quiet ? "warn" : "info"))));
+      if (LOGS_TO_STDOUT.contains(command)) {
+        line.setOut(LineOutput.stdout(LineOutput.JSON_MARKER).writer());
+      }
+    } catch (IOException e) {
+      throw new UserException("--log " + file + " cannot be written: " + FileFailure.why(e), e);
+    }
+    SystemSignal.on("USR1", LineOutput::reopenAll);
+    if (path.isPresent() || (SERVICES.contains(command) && !isOnTerminal())) {
+      HangupSignal.on(() -> {});
+    }
+  }
+
+  /// Closing a terminal must still stop the command that runs in it.
+  private static boolean isOnTerminal() {
+    try {
+      return Files.readSymbolicLink(Path.of("/proc/self/fd/2"))
+          .toString()
+          .matches("/dev/(pts/|tty).*");
+    } catch (IOException _) {
+      return false;
+    }
+  }
+}

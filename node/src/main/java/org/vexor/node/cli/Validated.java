@@ -1,0 +1,9 @@
+package org.vexor.node.cli;
+
+import org.vexor.runtime.status.ConfigException;
+
+/// A command or option group that `vexor config check` can validate.
+interface Validated {
+  /// Runs the start-up validation without contacting a host or writing a file.
+  void validate() throws UserException, ConfigException;
+}

@@ -1,0 +1,332 @@
+package org.vexor.node.log;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.WritableByteChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import org.vexor.node.config.FileFailure;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.runtime.status.NodeLog;
+
+/// Writes lines to a file or a standard stream on its own thread. Thread-safe.
+///
+/// Producers never wait for I/O. Failed writes are retried, so lines are lost only when the queue
+/// is full; a marker with their count then takes their place.
+public final class LineOutput implements AutoCloseable {
+  /// The marker for outputs of JSON lines.
+  public static final LongFunction<String> JSON_MARKER =
+      count -> "{\"event\":\"lost\",\"lines\":" + count + "}";
+
+  private static final int CAPACITY_CHARS = 4 << 20;
+  private static final Duration RETRY = Duration.ofMillis(250);
+  private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(1);
+  private static final long STALL_NS = TimeUnit.SECONDS.toNanos(10);
+  private static final long LOSS_SHOWN_NS = TimeUnit.MINUTES.toNanos(1);
+
+  /// Signals and the exit of the process concern all outputs.
+  private static final List<LineOutput> OPEN = new CopyOnWriteArrayList<>();
+
+  /// Receives write errors.
+  static volatile NodeLog errorLog = System.getLogger(LineOutput.class.getName())::log;
+
+  /// Opens the destination; a standard stream returns the same channel every time.
+  interface Destination {
+    WritableByteChannel open() throws IOException;
+  }
+
+  private final String name;
+  private final Destination destination;
+  private final boolean isRegularFile;
+  private final LongFunction<String> marker;
+  private final int capacity;
+  private volatile boolean isReopenRequested;
+  private volatile boolean isClosed;
+  private volatile String writeError = "";
+  private volatile String reopenError = "";
+
+  /// Used by the writer thread only.
+  private WritableByteChannel channel;
+
+  // Guarded by this, which is never held during I/O.
+  private StringBuilder queue = new StringBuilder();
+  private long offered;
+  private long completed;
+  private long unmarked;
+  private long dropped;
+  private long droppedNs;
+  private long progressNs;
+  private long overdue;
+
+  LineOutput(
+      String name,
+      Destination destination,
+      boolean isRegularFile,
+      LongFunction<String> marker,
+      int capacity)
+      throws IOException {
+    this.name = name;
+    this.destination = destination;
+    this.isRegularFile = isRegularFile;
+    this.marker = marker;
+    this.capacity = capacity;
+    channel = destination.open();
+    OPEN.add(this);
+    Thread.ofPlatform().daemon().name("write-" + name).start(this::run);
+  }
+
+  /// Appends to a file.
+  ///
+  /// @param name identifies the output in messages and metrics
+  /// @param marker formats the line that replaces a number of dropped lines
+  public static LineOutput file(String name, Path file, LongFunction<String> marker)
+      throws IOException {
+    return new LineOutput(
+        name,
+        () -> append(file),
+        Files.notExists(file) || Files.isRegularFile(file),
+        marker,
+        CAPACITY_CHARS);
+  }
+
+  /// Writes to standard output.
+  public static LineOutput stdout(LongFunction<String> marker) throws IOException {
+    return new LineOutput(
+        "stdout",
+        new StandardStream(FileDescriptor.out),
+        Files.isRegularFile(Path.of("/dev/stdout")),
+        marker,
+        CAPACITY_CHARS);
+  }
+
+  static LineOutput stderr(LongFunction<String> marker) throws IOException {
+    return new LineOutput(
+        "log", new StandardStream(FileDescriptor.err), false, marker, CAPACITY_CHARS);
+  }
+
+  private record StandardStream(WritableByteChannel open) implements Destination {
+    StandardStream(FileDescriptor descriptor) {
+      this(new FileOutputStream(descriptor).getChannel());
+    }
+  }
+
+  private static FileChannel append(Path file) throws IOException {
+    if (endsMidLine(file)) {
+      Files.writeString(file, "\n", StandardOpenOption.APPEND);
+    }
+    return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+  }
+
+  private static boolean endsMidLine(Path file) throws IOException {
+    if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+      return false;
+    }
+    try (FileChannel in = FileChannel.open(file)) {
+      ByteBuffer last = ByteBuffer.allocate(1);
+      return in.read(last, Math.max(0, in.size() - 1)) == 1 && last.get(0) != '\n';
+    }
+  }
+
+  /// Reopens every output file, for log rotation.
+  public static void reopenAll() {
+    OPEN.forEach(LineOutput::reopen);
+  }
+
+  /// Waits briefly for every output, before the process exits. The log, opened first, comes last.
+  public static void flushAll() {
+    List.copyOf(OPEN).reversed().forEach(LineOutput::drain);
+  }
+
+  /// A status row for every output.
+  public static List<ComponentStatus> statusOfAll() {
+    return OPEN.stream().map(LineOutput::status).toList();
+  }
+
+  /// A new writer that never waits.
+  public PrintWriter writer() {
+    return new PrintWriter(new LineSplitter(this::offer, () -> {}));
+  }
+
+  /// A new writer whose `flush` waits up to a second until a regular file has the lines. After a
+  /// timeout it does not wait again until those lines are written.
+  public PrintWriter flushingWriter() {
+    return isRegularFile ? new PrintWriter(new LineSplitter(this::offer, this::flush)) : writer();
+  }
+
+  synchronized void offer(String line) {
+    if (offered++ == completed) {
+      progressNs = System.nanoTime();
+    }
+    if (queue.length() >= capacity) {
+      unmarked++;
+      dropped++;
+      droppedNs = System.nanoTime();
+    } else {
+      queue.append(line).append('\n');
+      notifyAll();
+    }
+  }
+
+  synchronized void reopen() {
+    isReopenRequested = !(destination instanceof StandardStream);
+    notifyAll();
+  }
+
+  private synchronized void flush() {
+    if (completed >= overdue && awaitWritten(FLUSH_TIMEOUT) > 0) {
+      overdue = offered;
+    }
+  }
+
+  /// Returns how many of the lines offered so far are still pending.
+  synchronized long awaitWritten(Duration timeout) {
+    long target = offered;
+    long deadlineNs = System.nanoTime() + timeout.toNanos();
+    try {
+      while (completed < target && deadlineNs - System.nanoTime() > 0) {
+        TimeUnit.NANOSECONDS.timedWait(this, deadlineNs - System.nanoTime());
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+    return Math.max(0, target - completed);
+  }
+
+  private record Batch(StringBuilder text, long lost, long upTo) {}
+
+  private synchronized Batch take() throws InterruptedException {
+    while (queue.isEmpty() && !isReopenRequested && !isClosed) {
+      wait();
+    }
+    var batch = new Batch(queue, unmarked, offered);
+    queue = new StringBuilder();
+    unmarked = 0;
+    return batch;
+  }
+
+  private synchronized void complete(Batch batch) {
+    completed = batch.upTo();
+    progressNs = System.nanoTime();
+    notifyAll();
+  }
+
+  private void run() {
+    try {
+      while (!isClosed) {
+        Batch batch = take();
+        if (batch.lost() > 0) {
+          batch.text().append(marker.apply(batch.lost())).append('\n');
+          warn("dropped " + batch.lost() + " lines: the queue was full");
+        }
+        write(ByteBuffer.wrap(batch.text().toString().getBytes(UTF_8)));
+        complete(batch);
+      }
+      if (!(destination instanceof StandardStream)) {
+        channel.close();
+      }
+    } catch (IOException e) {
+      warn("cannot close: " + FileFailure.why(e));
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void write(ByteBuffer bytes) throws InterruptedException {
+    do {
+      if (isReopenRequested) {
+        switchFile(bytes);
+      }
+      try {
+        if (bytes.hasRemaining() && channel.write(bytes) == 0) {
+          Thread.sleep(RETRY);
+        }
+        writeError = "";
+      } catch (IOException e) {
+        String why = "cannot write: " + FileFailure.why(e);
+        if (!why.equals(writeError)) {
+          writeError = why;
+          warn(why + "; retrying");
+        }
+        Thread.sleep(RETRY);
+      }
+    } while (bytes.hasRemaining() && !isClosed);
+  }
+
+  private void switchFile(ByteBuffer pending) {
+    isReopenRequested = false;
+    try {
+      WritableByteChannel old = channel;
+      channel = destination.open();
+      reopenError = "";
+      // A partly written line is repeated whole.
+      while (pending.position() > 0 && pending.get(pending.position() - 1) != '\n') {
+        pending.position(pending.position() - 1);
+      }
+      old.close();
+    } catch (IOException e) {
+      reopenError = "cannot reopen: " + FileFailure.why(e) + "; still writing to the old file";
+      warn(reopenError);
+    }
+  }
+
+  private void warn(String problem) {
+    String message = "output " + name + ": " + problem;
+    if (name.equals("log")) {
+      System.err.println("warning: " + message); // the log cannot report its own failure
+    } else {
+      errorLog.warn(message);
+    }
+  }
+
+  synchronized ComponentStatus status() {
+    long nowNs = System.nanoTime();
+    String why = writeError.isEmpty() ? reopenError : writeError;
+    if (why.isEmpty() && offered > completed && nowNs - progressNs > STALL_NS) {
+      why = "blocked for " + TimeUnit.NANOSECONDS.toSeconds(nowNs - progressNs) + " s";
+    } else if (why.isEmpty() && dropped > 0 && nowNs - droppedNs < LOSS_SHOWN_NS) {
+      why = "dropped lines in the last minute";
+    }
+    return new ComponentStatus(
+        "output " + name,
+        why.isEmpty() ? State.READY : State.DEGRADED,
+        why,
+        offered + " lines, " + dropped + " dropped",
+        why.isEmpty()
+            ? ""
+            : "check the free disk space, the permissions, or the program that reads this output",
+        new TreeMap<>(
+            Map.of("lines", offered, "pending", offered - completed, "dropped", dropped)));
+  }
+
+  private void drain() {
+    long pending = awaitWritten(FLUSH_TIMEOUT);
+    if (pending > 0 && !name.equals("log")) { // stderr may be what is blocked
+      warn("up to " + pending + " lines were not written before exit");
+    }
+  }
+
+  @Override
+  public void close() {
+    drain();
+    OPEN.remove(this);
+    synchronized (this) {
+      isClosed = true;
+      notifyAll();
+    }
+  }
+}

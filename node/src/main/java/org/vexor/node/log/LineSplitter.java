@@ -1,0 +1,38 @@
+package org.vexor.node.log;
+
+import java.io.Writer;
+import java.util.function.Consumer;
+
+/// Passes on whole lines. Its `PrintWriter` provides the locking.
+final class LineSplitter extends Writer {
+  private final Consumer<String> lines;
+  private final Runnable onFlush;
+  private final StringBuilder line = new StringBuilder();
+
+  LineSplitter(Consumer<String> lines, Runnable onFlush) {
+    this.lines = lines;
+    this.onFlush = onFlush;
+  }
+
+  @Override
+  public void write(char[] text, int from, int length) {
+    for (int i = from; i < from + length; i++) {
+      if (text[i] == '\n') {
+        lines.accept(line.toString());
+        line.setLength(0);
+      } else if (text[i] != '\r') {
+        line.append(text[i]);
+      }
+    }
+  }
+
+  @Override
+  public void flush() {
+    onFlush.run();
+  }
+
+  @Override
+  public void close() {
+    flush();
+  }
+}

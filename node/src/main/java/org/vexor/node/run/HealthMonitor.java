@@ -1,0 +1,88 @@
+package org.vexor.node.run;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.vexor.linux.process.NotifySocket;
+import org.vexor.node.metrics.ComponentMetrics;
+import org.vexor.node.page.PartsJson;
+import org.vexor.node.page.Watched;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.NodeLog;
+import org.vexor.runtime.supervisor.Supervisor;
+
+/// Logs lasting changes of component state, and feeds systemd's watchdog while no thread is
+/// stalled. A node that is merely not ready keeps feeding it, since a restart would not help. Not
+/// thread-safe.
+public final class HealthMonitor {
+  private static final int CHECK_SECONDS = 5;
+
+  /// Components are briefly degraded at every start.
+  private static final int CHECKS_UNTIL_WARNING = 4;
+
+  private final Watched program;
+  private final Supervisor supervisor;
+  private final NodeLog log;
+  private final Consumer<String> systemd;
+  private final Map<String, Integer> failedChecks = new HashMap<>();
+  private long seconds;
+
+  HealthMonitor(Watched program, Supervisor supervisor, NodeLog log, Consumer<String> systemd) {
+    this.program = program;
+    this.supervisor = supervisor;
+    this.log = log;
+    this.systemd = systemd;
+  }
+
+  /// Monitors a program once the supervisor has started.
+  public static void attach(Watched program, Supervisor supervisor, NodeLog log) {
+    Optional<NotifySocket> socket =
+        Optional.ofNullable(System.getenv("NOTIFY_SOCKET"))
+            .filter(path -> !path.isEmpty())
+            .map(NotifySocket::new);
+    supervisor.everySecond(
+        new HealthMonitor(program, supervisor, log, state -> socket.ifPresent(to -> to.send(state)))
+            ::tick);
+  }
+
+  void tick() {
+    if (seconds++ % CHECK_SECONDS != 0) {
+      return;
+    }
+    List<ComponentStatus> rows = program.feed().components().status();
+    rows.forEach(this::check);
+    boolean isStalled =
+        supervisor.obstacle().isPresent()
+            || rows.stream()
+                .anyMatch(
+                    row ->
+                        row.component().equals("threads")
+                            && row.figures().getOrDefault("stalled", 0).longValue() > 0);
+    String status =
+        program.obstacle().get().map(why -> "not ready: " + why.replace('\n', ' ')).orElse("ready");
+    systemd.accept((isStalled ? "" : "READY=1\nWATCHDOG=1\n") + "STATUS=" + status);
+  }
+
+  private void check(ComponentStatus row) {
+    String name = row.component();
+    System.getLogger("org.vexor." + ComponentMetrics.kind(row))
+        .log(
+            System.Logger.Level.DEBUG, () -> name + " " + row.state().word() + " " + row.figures());
+    if (PartsJson.isUnhealthy(row)) {
+      if (failedChecks.merge(name, 1, Integer::sum) == CHECKS_UNTIL_WARNING) {
+        log.warn(
+            "%s is %s: %s%s"
+                .formatted(
+                    name,
+                    row.state().word(),
+                    row.why(),
+                    row.action().isEmpty() ? "" : "; to fix: " + row.action()));
+      }
+    } else if (Objects.requireNonNullElse(failedChecks.remove(name), 0) >= CHECKS_UNTIL_WARNING) {
+      log.info(name + " has recovered");
+    }
+  }
+}

@@ -1,0 +1,53 @@
+// The last ten minutes, which the server records. A chart without data stays hidden.
+import { $, brief, colour, el, items, show } from './dom.js';
+import { headline } from './panels.js';
+
+const SECONDS = 600, SMOOTHING = 3;
+const CHARTS = {
+  'chart-transactions': [['transactions', 'in blocks', '--final']],
+  'chart-shreds': [['repair', 'repair', '--recovered'], ['in', 'turbine', '--received']],
+  'chart-lag': [['lag', 'finalized to newest', '--recovered']],
+  'chart-packets': [['in', 'in', '--received'], ['out', 'out', '--final'], ['dropped', 'dropped', '--missing']],
+};
+const plots = new Map();
+
+export function take(history) {
+  const known = name => (history[name] || []).filter(value => value !== null);
+  const mean = name => known(name).slice(-SMOOTHING).reduce((sum, value, _, all) => sum + value / all.length, 0);
+  if (known('transactions').length) headline('Transactions/s', brief(mean('transactions')));
+  for (const [id, series] of Object.entries(CHARTS)) {
+    if (!known(series[0][0]).length) continue;
+    show('charts');
+    items(show(id).querySelector('ul'), series.map(([name, label, ink]) => {
+      const sign = el('i');
+      sign.style.color = `var(${ink})`;
+      return [sign, label + ' ', el('b', '', brief(mean(name)))];
+    }));
+    const data = [history.time, ...series.map(([name]) => history[name])];
+    if (plots.has(id)) plots.get(id).setData(data);
+    else plots.set(id, plot($(id).querySelector('.chart'), series, data));
+  }
+}
+
+function plot(place, series, data) {
+  const size = () => ({ width: place.clientWidth, height: place.clientHeight });
+  const rem = parseFloat(getComputedStyle(document.documentElement).fontSize);
+  const axis = { stroke: () => colour('--dim'), font: .8 * rem + 'px system-ui, sans-serif', grid: { stroke: () => colour('--line'), width: 1 }, ticks: { show: false } };
+  const clock = seconds => new Date(seconds * 1000).toTimeString().slice(0, seconds % 60 ? 8 : 5);
+  const chart = new uPlot({
+    ...size(), legend: { show: false }, cursor: { show: false },
+    scales: {
+      x: { range: (_, from, to) => [Math.max(to - SECONDS, Math.min(from, to - 60)), to] },
+      y: { range: (_, from, to) => [0, Math.max(10, to * 1.1)] },
+    },
+    axes: [
+      { ...axis, values: (_, at) => at.map(clock), space: 5 * rem, size: 1.6 * rem },
+      { ...axis, values: (_, at) => at.map(brief), size: 3 * rem },
+    ],
+    series: [{}, ...series.map(([, , ink]) => ({ stroke: () => colour(ink), width: 2, points: { show: false } }))],
+  }, data, place);
+  new ResizeObserver(() => chart.setSize(size())).observe(place);
+  return chart;
+}
+
+export const repaint = () => plots.forEach(chart => chart.redraw());

@@ -1,0 +1,82 @@
+package org.vexor.node.log;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.ByteBuffer;
+import java.nio.channels.WritableByteChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.runtime.status.ComponentStatus.State;
+
+final class LineOutputTest {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  @TempDir private Path directory;
+
+  /// Accepts one byte at a time, up to its size.
+  private static final class Disk implements WritableByteChannel {
+    private final ByteArrayOutputStream content = new ByteArrayOutputStream();
+    private volatile int size = 3;
+
+    @Override
+    public int write(ByteBuffer bytes) throws IOException {
+      if (content.size() >= size) {
+        throw new IOException("No space left on device");
+      }
+      content.write(bytes.get());
+      return 1;
+    }
+
+    @Override
+    public boolean isOpen() {
+      return true;
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  @Test
+  void aFullDiskIsReportedAndEveryLineIsWrittenOrCountedInItsPlace() throws Exception {
+    var disk = new Disk();
+    try (var output = new LineOutput("test", () -> disk, true, count -> "lost " + count, 4)) {
+      PrintWriter writer = output.flushingWriter();
+      writer.println("first");
+      writer.flush();
+      while (!output.status().why().contains("No space left")) {
+        Thread.sleep(10);
+      }
+      for (int i = 0; i < 1_000; i++) {
+        writer.println(i);
+        writer.flush(); // must not wait again
+      }
+      disk.size = Integer.MAX_VALUE;
+      assertEquals(0, output.awaitWritten(TIMEOUT));
+      writer.println("last");
+      assertEquals(0, output.awaitWritten(TIMEOUT));
+      assertEquals("first\n0\n1\nlost 998\nlast\n", disk.content.toString(UTF_8));
+      assertEquals(State.DEGRADED, output.status().state());
+    }
+  }
+
+  @Test
+  void reopensARotatedFileAndNeverContinuesATornLine() throws Exception {
+    Path file = Files.writeString(directory.resolve("events"), "torn");
+    try (var output = LineOutput.file("test", file, LineOutput.JSON_MARKER)) {
+      output.offer("old");
+      assertEquals(0, output.awaitWritten(TIMEOUT));
+      Path rotated = Files.move(file, directory.resolve("events.1"));
+      output.reopen();
+      output.offer("new");
+      assertEquals(0, output.awaitWritten(TIMEOUT));
+      assertEquals("torn\nold\n", Files.readString(rotated));
+      assertEquals("new\n", Files.readString(file));
+    }
+  }
+}
