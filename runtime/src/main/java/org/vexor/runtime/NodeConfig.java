@@ -360,8 +360,7 @@ public final class NodeConfig {
       return this;
     }
 
-    /// When to spend about three CPU seconds on compiling the receive path ahead of a burst; empty
-    /// for never. Default: at start.
+    /// When to precompile the receive path (3 CPU seconds); empty for never. Default: at start.
     public Builder warmUp(Optional<Duration> value) {
       warmUp = value;
       return this;
