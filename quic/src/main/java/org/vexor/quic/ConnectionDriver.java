@@ -117,7 +117,10 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
       case QuicConnection.PathChanged _ -> pathChanged();
       case QuicPathEvent.PeerMigrated _ -> {
         QuicChannel channel = connection.channel();
-        channel.parent().pipeline().get(ReceivePass.class).movedPeers().moved(channel);
+        ReceivePass pass = channel.parent().pipeline().get(ReceivePass.class);
+        if (pass.directIo()) {
+          pass.movedPeers().moved(channel);
+        }
         pathChanged();
       }
       default -> {

@@ -33,13 +33,14 @@ public final class QuicClient extends QuicEndpoint {
   private final AtomicInteger nextChannel = new AtomicInteger();
   private final ChannelSet channels;
 
-  private QuicClient(
+  QuicClient(
       DatagramTransport transport,
       InetSocketAddress local,
       int channelCount,
       TlsOptions tls,
-      EndpointOptions options) {
-    super(transport);
+      EndpointOptions options,
+      boolean directIo) {
+    super(transport, directIo);
     this.options = options;
     this.tls = TlsContext.client(tls);
     this.channels = ChannelSet.bind(transport, local, channelCount, false, this::codec);
@@ -56,14 +57,15 @@ public final class QuicClient extends QuicEndpoint {
       int channelCount,
       TlsOptions tls,
       EndpointOptions options) {
-    return new QuicClient(transport, local, channelCount, tls, options);
+    return new QuicClient(
+        transport, local, channelCount, tls, options, NettyCompatibility.directIo());
   }
 
   private ChannelHandler codec() {
     return new ChannelInitializer<>() {
       @Override
       protected void initChannel(Channel channel) {
-        var pass = new ReceivePass();
+        var pass = new ReceivePass(directIo);
         channel.attr(PASS).set(pass);
         channel.attr(PacketDatagramChannel.NAMES_ITSELF).set(true);
         channel

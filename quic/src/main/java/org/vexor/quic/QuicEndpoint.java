@@ -8,7 +8,11 @@ public abstract sealed class QuicEndpoint implements AutoCloseable permits QuicS
   private final DatagramTransport transport;
   private final EndpointCounters counters = new EndpointCounters();
 
-  QuicEndpoint(DatagramTransport transport) {
+  /// Whether packets of established connections bypass Netty's pipeline.
+  final boolean directIo;
+
+  QuicEndpoint(DatagramTransport transport, boolean directIo) {
+    this.directIo = directIo;
     this.transport = transport;
   }
 

@@ -18,6 +18,7 @@ import org.vexor.quic.admission.AdmissionControl;
 import org.vexor.quic.admission.AdmissionGate;
 import org.vexor.quic.admission.ConnectionLimits;
 import org.vexor.quic.direct.PacketIntake;
+import org.vexor.quic.quiche.CodecCalls;
 import org.vexor.quic.tls.PeerIdentity;
 import org.vexor.quic.tls.TlsContext;
 import org.vexor.quic.tls.TlsOptions;
@@ -36,15 +37,16 @@ public final class QuicServer extends QuicEndpoint {
   private final AdmissionGate.Maker gates;
   private final ChannelSet channels;
 
-  private QuicServer(
+  QuicServer(
       DatagramTransport transport,
       InetSocketAddress local,
       int channelCount,
       TlsOptions tls,
       EndpointOptions options,
       ConnectionLimits limits,
-      Application application) {
-    super(transport);
+      Application application,
+      boolean directIo) {
+    super(transport, directIo);
     this.options = options;
     this.tls = TlsContext.server(tls);
     this.application = application;
@@ -73,7 +75,15 @@ public final class QuicServer extends QuicEndpoint {
       EndpointOptions options,
       ConnectionLimits limits,
       Application application) {
-    return new QuicServer(transport, local, channelCount, tls, options, limits, application);
+    return new QuicServer(
+        transport,
+        local,
+        channelCount,
+        tls,
+        options,
+        limits,
+        application,
+        NettyCompatibility.directIo());
   }
 
   /// @param ids makes another one each time. Netty's default signs the first id of a connection, so
@@ -81,7 +91,7 @@ public final class QuicServer extends QuicEndpoint {
   ///   them again, with a dozen hashes, for every packet received
   private void addCodec(Channel channel, QuicConnectionIdGenerator ids) {
     AdmissionGate gate = gates.gate(PacketIntake.ID_BYTES);
-    var pass = new ReceivePass();
+    var pass = new ReceivePass(directIo);
     QuicServerCodecBuilder builder =
         Codecs.server(options)
             .tokenHandler(gate)
@@ -92,7 +102,9 @@ public final class QuicServer extends QuicEndpoint {
     options
         .qlogFolder()
         .ifPresent(folder -> builder.option(QuicChannelOption.QLOG, Codecs.qlog(folder)));
-    channel.pipeline().addLast(pass).addLast(ChannelSet.QUIC, builder.build());
+    ChannelHandler codec = builder.build();
+    channel.pipeline().addLast(pass).addLast(ChannelSet.QUIC, codec);
+    CodecCalls.ignoreTokens(codec, gate::isForeign);
   }
 
   private final class SingleChannel extends ChannelInitializer<Channel> {

@@ -32,9 +32,19 @@ final class ReceivePass extends ChannelDuplexHandler {
   /// Where the channel is one of Vexor's own.
   private Optional<PacketOutlet> outlet = Optional.empty();
 
+  private final boolean directIo;
+
+  ReceivePass(boolean directIo) {
+    this.directIo = directIo;
+  }
+
+  boolean directIo() {
+    return directIo;
+  }
+
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
-    if (context.channel() instanceof PacketDatagramChannel own) {
+    if (directIo && context.channel() instanceof PacketDatagramChannel own) {
       outlet = Optional.of(new PacketOutlet(own.portWriter()));
     }
   }
@@ -72,7 +82,7 @@ final class ReceivePass extends ChannelDuplexHandler {
     if (message instanceof DatagramPacket packet) {
       movedPeers.heard(packet.sender());
       // The codec is the last handler of a datagram channel.
-      if (intake.take(packet, context.pipeline().last())) {
+      if (directIo && intake.take(packet, context.pipeline().last())) {
         return;
       }
     }

@@ -6,7 +6,7 @@ import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.vexor.quic.direct.DirectConnection;
-import org.vexor.quic.quiche.ChannelCalls;
+import org.vexor.quic.quiche.CodecCalls;
 import org.vexor.quic.quiche.QuicheCalls;
 
 /// Opens a connection's streams, and clears away those that QUIC is done with. Event loop only.
@@ -73,7 +73,7 @@ final class StreamDesk {
       return false;
     }
     var _ = stream.close();
-    ChannelCalls.forgetStream(channel, id);
+    CodecCalls.forgetStream(channel, id);
     return true;
   }
 }

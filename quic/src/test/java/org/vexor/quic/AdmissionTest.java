@@ -156,6 +156,15 @@ final class AdmissionTest {
   }
 
   @Test
+  void aForeignTokenGetsARetryWhenAddressValidationIsRequired() throws Exception {
+    QuicServer server = server(PROVE);
+    send(attacker, server, forge.initial(new byte[8], new byte[30]));
+    InitialForge.Retry retry = retry(attacker);
+    send(attacker, server, forge.initial(retry.connectionId(), retry.token()));
+    awaitCount(server, AdmissionOutcome.ADMITTED, 1);
+  }
+
+  @Test
   void unfinishedHandshakesEnd() throws Exception {
     QuicServer server =
         server(ConnectionLimits.DEFAULT.withHandshakeTimeout(Duration.ofMillis(200)));

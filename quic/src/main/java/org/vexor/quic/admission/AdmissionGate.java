@@ -101,7 +101,7 @@ public final class AdmissionGate implements QuicTokenHandler {
             : Optional.of(AdmissionOutcome.TOKEN_MALFORMED);
     if (refusal.isPresent()) {
       control.add(refusal.get());
-      return stranger(refusal.get(), address);
+      return TokenValidationResult.invalidToken();
     }
     waiting = control.admit(address.getAddress());
     return waiting.isPresent()
@@ -109,17 +109,18 @@ public final class AdmissionGate implements QuicTokenHandler {
         : TokenValidationResult.invalidToken();
   }
 
-  /// A token of the server that was here before, for example, counts as none (RFC 9000 §8.1.3). Who
-  /// would have to prove its address now gets no answer, as Netty lets no Retry be sent from here.
-  private TokenValidationResult stranger(AdmissionOutcome refusal, InetSocketAddress address) {
-    boolean unknown =
-        refusal == AdmissionOutcome.TOKEN_MALFORMED || refusal == AdmissionOutcome.TOKEN_NOT_OURS;
-    if (unknown && !mustProve(address)) {
-      waiting = control.admit(address.getAddress());
+  /// Whether this server did not issue the token to this address. Such a token is counted, and must
+  /// be treated as absent (RFC 9000 §8.1.3).
+  public boolean isForeign(ByteBuf token, InetSocketAddress address) {
+    TokenVerdict verdict = tokens.check(ByteBufUtil.getBytes(token), address);
+    if (verdict == TokenVerdict.GENUINE || verdict == TokenVerdict.EXPIRED) {
+      return false;
     }
-    return waiting.isPresent()
-        ? TokenValidationResult.odcidFromDestinationConnectionId()
-        : TokenValidationResult.invalidToken();
+    control.add(
+        verdict == TokenVerdict.MALFORMED
+            ? AdmissionOutcome.TOKEN_MALFORMED
+            : AdmissionOutcome.TOKEN_NOT_OURS);
+    return true;
   }
 
   /// The token is used up only when all else is well: a client that is held back by a limit may

@@ -19,8 +19,8 @@ public final class DirectConnection {
   private final QuicChannel channel;
   private final Object connection;
   private final Optional<DatagramSink> sink;
-  private final ByteBuffer receiveInfo;
-  private final long receiveInfoAddress;
+  private @Nullable ByteBuffer receiveInfo;
+  private long receiveInfoAddress;
 
   /// Packets came in this turn.
   boolean touched;
@@ -54,8 +54,6 @@ public final class DirectConnection {
     this.connection = QuicheCalls.connection(channel);
     this.first = (InetSocketAddress) channel.remoteSocketAddress();
     this.sink = sink;
-    this.receiveInfo = ChannelCalls.receiveInfo(connection);
-    this.receiveInfoAddress = ChannelCalls.address(receiveInfo);
   }
 
   /// That of a channel, which keeps it.
@@ -134,10 +132,16 @@ public final class DirectConnection {
     return sink;
   }
 
+  /// Resolved on first use, because only direct packet I/O needs it.
   ByteBuffer receiveInfo() {
+    if (receiveInfo == null) {
+      receiveInfo = ChannelCalls.receiveInfo(connection);
+      receiveInfoAddress = ChannelCalls.address(receiveInfo);
+    }
     return receiveInfo;
   }
 
+  /// Valid after [#receiveInfo].
   long receiveInfoAddress() {
     return receiveInfoAddress;
   }

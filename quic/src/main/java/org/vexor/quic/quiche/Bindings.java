@@ -12,10 +12,7 @@ final class Bindings {
 
   static LinkageError missing(ReflectiveOperationException cause) {
     return new LinkageError(
-        "this Netty is not the one that Vexor was built with (4.2.22): "
-            + cause.getMessage()
-            + "; put the netty-codec-classes-quic of the build on the class path",
-        cause);
+        NettyInternals.incompatible("missing member " + cause.getMessage()), cause);
   }
 
   /// Netty's calls declare nothing that is checked.

@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 
 /// What Netty's QUIC channel and codec keep to themselves: the steps of a turn. Event loop only.
 public final class ChannelCalls {
-  private static final MethodHandle TOUCHED;
+
   private static final MethodHandle MARK_TOUCHED;
   private static final MethodHandle BY_ID;
   private static final MethodHandle ADD_ID;
   private static final MethodHandle REMOVE_ID;
   private static final MethodHandle RETIRED_IDS;
   private static final MethodHandle NEW_IDS;
-  private static final MethodHandle FORGET_STREAM;
+
   private static final MethodHandle REMOTE;
   private static final MethodHandle SET_REMOTE;
   private static final MethodHandle LOCAL;
@@ -52,10 +52,7 @@ public final class ChannelCalls {
       Class<?> address = InetSocketAddress.class;
       MethodType getAddress = MethodType.methodType(address, QuicChannel.class);
       MethodType setAddress = MethodType.methodType(void.class, QuicChannel.class, address);
-      TOUCHED =
-          inCodec
-              .findGetter(codec, "needsFireChannelReadComplete", Queue.class)
-              .asType(MethodType.methodType(Queue.class, ChannelHandler.class));
+
       MARK_TOUCHED = of(inChannel, channel, "markInFireChannelReadCompleteQueue", boolean.class);
       BY_ID =
           inCodec
@@ -70,10 +67,7 @@ public final class ChannelCalls {
       REMOVE_ID = inCodec.findVirtual(codec, "removeMapping", mapping).asType(mappingOfCodec);
       RETIRED_IDS = of(inChannel, channel, "retiredSourceConnectionId", List.class);
       NEW_IDS = of(inChannel, channel, "newSourceConnectionIds", List.class);
-      FORGET_STREAM =
-          inChannel
-              .findVirtual(channel, "streamClosed", MethodType.methodType(void.class, long.class))
-              .asType(MethodType.methodType(void.class, QuicChannel.class, long.class));
+
       REMOTE = inChannel.findGetter(channel, "remote", address).asType(getAddress);
       SET_REMOTE = inChannel.findSetter(channel, "remote", address).asType(setAddress);
       LOCAL = inChannel.findGetter(channel, "local", address).asType(getAddress);
@@ -134,13 +128,8 @@ public final class ChannelCalls {
   }
 
   /// Connections that packets came for in this turn, as Netty's codec notes them.
-  @SuppressWarnings("unchecked")
   public static Queue<Object> touched(ChannelHandler codec) {
-    try {
-      return (Queue<Object>) (Queue) TOUCHED.invokeExact(codec);
-    } catch (Throwable e) {
-      throw Bindings.unexpected(e);
-    }
+    return CodecCalls.touched(codec);
   }
 
   /// Notes that packets came for a connection in this turn, whose end then sends its answers.
@@ -184,11 +173,7 @@ public final class ChannelCalls {
 
   /// Drops what the channel knows of a stream.
   public static void forgetStream(QuicChannel channel, long stream) {
-    try {
-      FORGET_STREAM.invokeExact(channel, stream);
-    } catch (Throwable e) {
-      throw Bindings.unexpected(e);
-    }
+    CodecCalls.forgetStream(channel, stream);
   }
 
   /// Says between which addresses the next packet travelled.

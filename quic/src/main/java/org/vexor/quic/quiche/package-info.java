@@ -6,11 +6,10 @@
 ///                                                └▶ ChannelCalls  what Netty's channel and codec note of a turn
 /// ```
 ///
-/// Reaches into Netty 4.2.22, whose version the build pins: it knows by name what is not public,
-/// says at its first use what is missing, and tests ask it. Invariants: nothing is kept here; an
-/// address of a connection is good until the next call that may end the connection. Event loop
-/// only. Entry types: [QuicheCalls], [ChannelCalls]. Knows nothing else of Vexor. Facts: quiche's
-/// `quiche.h`.
+/// This is the only package that uses private members of Netty; [NettyInternals] checks them before
+/// the first endpoint opens. Invariants: nothing is kept here; an address of a connection is good
+/// until the next call that may end the connection. Event loop only. Entry types: [QuicheCalls],
+/// [ChannelCalls]. Knows nothing else of Vexor. Facts: quiche's `quiche.h`.
 @NullMarked
 package org.vexor.quic.quiche;
 

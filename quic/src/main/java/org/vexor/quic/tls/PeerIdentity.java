@@ -10,7 +10,13 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 /// Who the peer proved to be.
 ///
 /// @param certificates its own first; empty for a client that showed none
-public record PeerIdentity(List<X509Certificate> certificates) {
+/// @param untrustedIssuer CAs are configured but none issued the certificate, so only its key is
+///   authenticated
+public record PeerIdentity(List<X509Certificate> certificates, boolean untrustedIssuer) {
+  public PeerIdentity(List<X509Certificate> certificates) {
+    this(certificates, false);
+  }
+
   public PeerIdentity {
     certificates = List.copyOf(certificates);
   }

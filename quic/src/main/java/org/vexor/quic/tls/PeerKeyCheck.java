@@ -1,14 +1,20 @@
 package org.vexor.quic.tls;
 
+import java.io.IOException;
 import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /// Believes Ed25519 keys instead of authorities. A connection may pin one key; the pins of engines
@@ -19,9 +25,50 @@ final class PeerKeyCheck extends X509ExtendedTrustManager {
   private final Optional<Ed25519Key> defaultPin;
   private final Map<SSLEngine, Ed25519Key> pins = Collections.synchronizedMap(new WeakHashMap<>());
 
+  /// Validates client certificates where CAs are trusted besides keys.
+  private final Optional<X509TrustManager> issuers;
+
   PeerKeyCheck(PeerTrust trust) {
+    issuers =
+        trust instanceof PeerTrust.Authorities named
+            ? Optional.of(pkix(named.roots()))
+            : Optional.empty();
     this.defaultPin =
         trust instanceof PeerTrust.PinnedKey pinned ? Optional.of(pinned.key()) : Optional.empty();
+  }
+
+  private static X509TrustManager pkix(List<X509Certificate> roots) {
+    try {
+      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+      store.load(null, null);
+      for (X509Certificate root : roots) {
+        store.setCertificateEntry("ca-" + store.size(), root);
+      }
+      TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+      factory.init(store);
+      return (X509TrustManager) factory.getTrustManagers()[0];
+    } catch (GeneralSecurityException | IOException e) {
+      throw new IllegalArgumentException("cannot load the client CAs: " + e.getMessage(), e);
+    }
+  }
+
+  private boolean hasTrustedIssuer(X509Certificate[] chain) {
+    if (issuers.isEmpty() || chain.length == 0) {
+      return false;
+    }
+    try {
+      issuers.get().checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
+      return true;
+    } catch (CertificateException _) {
+      return false;
+    }
+  }
+
+  /// As [#of], for a server.
+  static Optional<PeerKeyCheck> ofServer(PeerTrust trust) {
+    return trust instanceof PeerTrust.Authorities named && named.orAnyClientKey()
+        ? Optional.of(new PeerKeyCheck(trust))
+        : of(trust);
   }
 
   /// What checks the peers of a context; empty where authorities are trusted instead.
@@ -33,6 +80,11 @@ final class PeerKeyCheck extends X509ExtendedTrustManager {
   /// resumed session would not have noticed.
   static Optional<PeerIdentity> verify(Optional<PeerKeyCheck> keys, SSLEngine engine) {
     PeerIdentity peer = PeerIdentity.of(engine);
+    if (keys.isPresent() && keys.get().issuers.isPresent()) {
+      boolean trusted =
+          keys.get().hasTrustedIssuer(peer.certificates().toArray(X509Certificate[]::new));
+      return Optional.of(new PeerIdentity(peer.certificates(), !trusted));
+    }
     Optional<Ed25519Key> pin = keys.flatMap(manager -> manager.pinOf(engine));
     boolean nobody = !engine.getUseClientMode() && peer.certificates().isEmpty();
     boolean right = pin.isEmpty() || nobody || pin.equals(peer.ed25519());
@@ -70,7 +122,9 @@ final class PeerKeyCheck extends X509ExtendedTrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    check(chain, defaultPin);
+    if (!hasTrustedIssuer(chain)) {
+      check(chain, defaultPin);
+    }
   }
 
   @Override

@@ -11,7 +11,14 @@ public sealed interface PeerTrust {
   record SystemAuthorities() implements PeerTrust {}
 
   /// These authorities and no others; a client also checks that the certificate names the server.
-  record Authorities(List<X509Certificate> roots) implements PeerTrust {
+  ///
+  /// @param orAnyClientKey servers only: also complete the handshake with any Ed25519 client key,
+  ///   and report it by [PeerIdentity#untrustedIssuer]
+  record Authorities(List<X509Certificate> roots, boolean orAnyClientKey) implements PeerTrust {
+    public Authorities(List<X509Certificate> roots) {
+      this(roots, false);
+    }
+
     public Authorities {
       roots = List.copyOf(roots);
       if (roots.isEmpty()) {
@@ -31,6 +38,11 @@ public sealed interface PeerTrust {
   /// The certificates of a PEM file as authorities.
   static PeerTrust authorities(Path file) {
     return new Authorities(PemFiles.certificates(file));
+  }
+
+  /// For servers: the CAs of a PEM file, and any Ed25519 key for the application to authorize.
+  static PeerTrust authoritiesOrAnyClientKey(Path file) {
+    return new Authorities(PemFiles.certificates(file), true);
   }
 
   /// Whether keys are trusted instead of authorities.

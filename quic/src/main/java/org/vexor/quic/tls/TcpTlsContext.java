@@ -55,13 +55,14 @@ public final class TcpTlsContext {
         SslContextBuilder.forServer(new SingleIdentity(own))
             .clientAuth(options.clientCertificate().netty()),
         options,
-        PeerKeyCheck.of(options.trust()));
+        PeerKeyCheck.ofServer(options.trust()));
   }
 
   private static TcpTlsContext build(
       SslContextBuilder builder, TlsOptions options, Optional<PeerKeyCheck> keys) {
     switch (options.trust()) {
       case PeerTrust.SystemAuthorities _ -> builder.trustManager((TrustManagerFactory) null);
+      case PeerTrust.Authorities _ when keys.isPresent() -> builder.trustManager(keys.get());
       case PeerTrust.Authorities named ->
           builder.trustManager(named.roots().toArray(X509Certificate[]::new));
       case PeerTrust.PinnedKey _, PeerTrust.AnyKey _ -> builder.trustManager(keys.orElseThrow());

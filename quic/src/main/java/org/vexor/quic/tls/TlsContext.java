@@ -69,7 +69,7 @@ public final class TlsContext {
             .identity()
             .orElseThrow(
                 () -> new IllegalArgumentException("a QUIC server needs a TLS identity: give one"));
-    Optional<PeerKeyCheck> keys = PeerKeyCheck.of(options.trust());
+    Optional<PeerKeyCheck> keys = PeerKeyCheck.ofServer(options.trust());
     QuicSslContextBuilder builder =
         QuicSslContextBuilder.forServer(new SingleIdentity(own), null)
             .clientAuth(options.clientCertificate().netty());
@@ -80,6 +80,7 @@ public final class TlsContext {
       QuicSslContextBuilder builder, TlsOptions options, Optional<PeerKeyCheck> keys) {
     switch (options.trust()) {
       case PeerTrust.SystemAuthorities _ -> builder.trustManager((TrustManagerFactory) null);
+      case PeerTrust.Authorities _ when keys.isPresent() -> builder.trustManager(keys.get());
       case PeerTrust.Authorities named ->
           builder.trustManager(named.roots().toArray(X509Certificate[]::new));
       case PeerTrust.PinnedKey _, PeerTrust.AnyKey _ -> builder.trustManager(keys.orElseThrow());

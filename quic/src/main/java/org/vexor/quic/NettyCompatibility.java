@@ -1,0 +1,58 @@
+package org.vexor.quic;
+
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.vexor.quic.quiche.NettyInternals;
+
+/// Decides once per process how QUIC runs on the Netty that the application's build selected.
+/// Thread-safe.
+final class NettyCompatibility {
+  private static final System.Logger LOG = System.getLogger(NettyCompatibility.class.getName());
+
+  private static @Nullable Boolean directIo;
+
+  private NettyCompatibility() {}
+
+  /// Whether packets may bypass Netty's pipeline.
+  ///
+  /// @throws IllegalStateException if QUIC does not work with this Netty
+  static synchronized boolean directIo() {
+    if (directIo == null) {
+      boolean tested = NettyInternals.version().equals(NettyInternals.TESTED_VERSION);
+      if (!tested) {
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "Netty {0} is untested with Vexor (tested: {1}); running a QUIC self-test. Versions before 4.2.22 can hang when a connection closes.",
+            NettyInternals.version(),
+            NettyInternals.TESTED_VERSION);
+      }
+      directIo =
+          select(
+              direct ->
+                  NettyInternals.linkRequired()
+                      .or(() -> direct ? NettyInternals.linkDirectIo() : Optional.empty())
+                      .or(() -> tested ? Optional.empty() : SelfTest.run(direct)));
+    }
+    return directIo;
+  }
+
+  /// @param check returns the failure, if any, with or without direct packet I/O
+  static boolean select(Function<Boolean, Optional<String>> check) {
+    Optional<String> direct = check.apply(true);
+    if (direct.isEmpty()) {
+      return true;
+    }
+    Optional<String> fallback = check.apply(false);
+    if (fallback.isPresent()) {
+      throw new IllegalStateException(NettyInternals.incompatible(fallback.get()));
+    }
+    LOG.log(
+        System.Logger.Level.WARNING,
+        "direct QUIC packet I/O does not work with Netty {0} ({1}); falling back to the slower Netty pipeline. Use Netty {2}.",
+        NettyInternals.version(),
+        direct.get(),
+        NettyInternals.TESTED_VERSION);
+    return false;
+  }
+}

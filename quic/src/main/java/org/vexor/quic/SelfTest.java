@@ -1,0 +1,129 @@
+package org.vexor.quic;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.memory.MemoryNetwork;
+import org.vexor.quic.admission.ConnectionLimits;
+import org.vexor.quic.message.MessageReceiver;
+import org.vexor.quic.message.MessageSender;
+import org.vexor.quic.message.MessageSink;
+import org.vexor.quic.tls.TlsIdentity;
+import org.vexor.quic.tls.TlsOptions;
+
+/// Exercises Netty's private members end to end on an in-memory network: a handshake, a datagram
+/// and an acknowledged message.
+final class SelfTest implements MessageHandler, MessageSender.Outcome<byte[]> {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final EngineOptions ENGINE = new EngineOptions(2_048, 256, 128);
+  private static final byte[] PAYLOAD = {1, 2, 3, 4};
+
+  private final CompletableFuture<QuicConnection> accepted = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> message = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> datagram = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> acknowledged = new CompletableFuture<>();
+
+  private SelfTest() {}
+
+  /// Blocks until the test ends, and returns the failure, if any.
+  static Optional<String> run(boolean directIo) {
+    var test = new SelfTest();
+    var network = new MemoryNetwork(0);
+    InetSocketAddress any = Endpoint.loopback(0).toSocketAddress();
+    TlsOptions tls = TlsOptions.solana(TlsIdentity.solanaEphemeral(new SecureRandom()));
+    var receiver = new Application.Messages(_ -> test, PAYLOAD.length, TIMEOUT);
+    try (PortLoops loops = PortLoops.start("quic-self-test", 2, () -> network.engine(ENGINE));
+        var server =
+            new QuicServer(
+                loops.transport(),
+                any,
+                1,
+                tls,
+                EndpointOptions.DEFAULT,
+                ConnectionLimits.DEFAULT.withHandshakeTimeout(TIMEOUT),
+                receiver,
+                directIo);
+        var client =
+            new QuicClient(loops.transport(), any, 1, tls, EndpointOptions.DEFAULT, directIo)) {
+      QuicConnection connection =
+          await(
+              client.connect(
+                  ConnectRequest.named(
+                          server.localAddress(),
+                          "",
+                          new Application.Handlers(
+                              (opened, _) -> opened.onDatagrams(test::received)))
+                      .withTimeout(TIMEOUT)));
+      // The datagram goes last: unlike a stream it is not retransmitted through Netty's pipeline.
+      boolean passed =
+          connection.execute(() -> test.send(connection))
+              && await(test.message)
+              && await(test.acknowledged)
+              && await(test.accepted).sendDatagram(ByteBuffer.wrap(PAYLOAD))
+              && await(test.datagram);
+      return passed ? Optional.empty() : Optional.of("self-test data was not delivered intact");
+    } catch (RuntimeException | LinkageError e) {
+      return Optional.of("self-test failed: " + e);
+    }
+  }
+
+  private static <T> T await(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
+  }
+
+  private void received(ByteBuf bytes) {
+    datagram.complete(Arrays.equals(PAYLOAD, ByteBufUtil.getBytes(bytes)));
+  }
+
+  private void send(QuicConnection connection) {
+    MessageSender<byte[]> sender = connection.messages(1, this);
+    connection.onTurn(sender::settle);
+    var _ = sender.offer(PAYLOAD, PAYLOAD, 0);
+    sender.flush();
+  }
+
+  @Override
+  public void opened(QuicConnection connection, MessageReceiver receiver) {
+    accepted.complete(connection);
+  }
+
+  @Override
+  public int allowance() {
+    return Integer.MAX_VALUE;
+  }
+
+  @Override
+  public void message(ByteBuffer bytes) {
+    message.complete(bytes.equals(ByteBuffer.wrap(PAYLOAD)));
+  }
+
+  @Override
+  public void refused(MessageSink.Refusal why) {
+    message.complete(false);
+  }
+
+  @Override
+  public void closed(QuicConnection connection, CloseReason reason) {
+    message.complete(false);
+  }
+
+  @Override
+  public void acknowledged(byte[] sent, long takenNs) {
+    acknowledged.complete(true);
+  }
+
+  @Override
+  public void stopped(byte[] sent, long takenNs) {
+    acknowledged.complete(false);
+  }
+}

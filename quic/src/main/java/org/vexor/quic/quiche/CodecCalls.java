@@ -1,0 +1,88 @@
+package org.vexor.quic.quiche;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandler;
+import io.netty.handler.codec.quic.QuicChannel;
+import io.netty.handler.codec.quic.QuicHeaderParser.QuicHeaderProcessor;
+import io.netty.handler.codec.quic.QuicPacketType;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodHandles.Lookup;
+import java.lang.invoke.MethodType;
+import java.lang.invoke.VarHandle;
+import java.net.InetSocketAddress;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.function.BiPredicate;
+
+/// Private members of Netty's QUIC codec that have no public equivalent. Event loop only.
+public final class CodecCalls {
+  private static final MethodHandle TOUCHED;
+  private static final MethodHandle FORGET_STREAM;
+  private static final VarHandle HEADER_PROCESSOR;
+
+  static {
+    try {
+      Class<?> codec = Bindings.type("QuicheQuicCodec");
+      Class<?> channel = Bindings.type("QuicheQuicChannel");
+      Lookup lookup = MethodHandles.privateLookupIn(codec, MethodHandles.lookup());
+      TOUCHED =
+          lookup
+              .findGetter(codec, "needsFireChannelReadComplete", Queue.class)
+              .asType(MethodType.methodType(Queue.class, ChannelHandler.class));
+      FORGET_STREAM =
+          lookup
+              .findVirtual(channel, "streamClosed", MethodType.methodType(void.class, long.class))
+              .asType(MethodType.methodType(void.class, QuicChannel.class, long.class));
+      HEADER_PROCESSOR = lookup.findVarHandle(codec, "parserCallback", QuicHeaderProcessor.class);
+    } catch (ReflectiveOperationException e) {
+      throw Bindings.missing(e);
+    }
+  }
+
+  private CodecCalls() {}
+
+  /// The connections that received packets in the current read batch.
+  @SuppressWarnings("unchecked")
+  public static Queue<Object> touched(ChannelHandler codec) {
+    try {
+      return (Queue<Object>) (Queue) TOUCHED.invokeExact(codec);
+    } catch (Throwable e) {
+      throw Bindings.unexpected(e);
+    }
+  }
+
+  /// Discards the channel's state of a stream.
+  public static void forgetStream(QuicChannel channel, long stream) {
+    try {
+      FORGET_STREAM.invokeExact(channel, stream);
+    } catch (Throwable e) {
+      throw Bindings.unexpected(e);
+    }
+  }
+
+  /// Makes a server codec process Initial packets with a matching token as if they had none.
+  /// Netty's token handler can only drop such a packet or treat it as the response to a Retry.
+  ///
+  /// @param codec already added to its pipeline
+  public static void ignoreTokens(
+      ChannelHandler codec, BiPredicate<ByteBuf, InetSocketAddress> ignored) {
+    var next = Objects.requireNonNull((QuicHeaderProcessor) HEADER_PROCESSOR.get(codec));
+    QuicHeaderProcessor filter =
+        (sender, recipient, packet, type, version, scid, dcid, token) -> {
+          boolean ignore =
+              type == QuicPacketType.INITIAL && token.isReadable() && ignored.test(token, sender);
+          next.process(
+              sender,
+              recipient,
+              packet,
+              type,
+              version,
+              scid,
+              dcid,
+              ignore ? Unpooled.EMPTY_BUFFER : token);
+        };
+    HEADER_PROCESSOR.set(codec, filter);
+  }
+}
