@@ -41,6 +41,10 @@ public final class PacketChannelConfig extends DefaultChannelConfig
   public static final ChannelOption<Boolean> UNFRAGMENTED =
       ChannelOption.valueOf(PacketChannelConfig.class, "UNFRAGMENTED");
 
+  /// The firewall mark of sent datagrams; see [PortSetting#MARK].
+  public static final ChannelOption<Integer> SO_MARK =
+      ChannelOption.valueOf(PacketChannelConfig.class, "SO_MARK");
+
   private static final PortOptions DEFAULTS = PortOptions.bind(Endpoint.loopback(0));
 
   private record Option(Supplier<@Nullable Object> get, Consumer<Object> set) {}
@@ -68,6 +72,7 @@ public final class PacketChannelConfig extends DefaultChannelConfig
     option(ChannelOption.IP_MULTICAST_ADDR, this::getInterface, this::setInterface);
     option(ChannelOption.IP_MULTICAST_IF, this::getNetworkInterface, this::setNetworkInterface);
     option(ChannelOption.IP_MULTICAST_TTL, this::getTimeToLive, this::setTimeToLive);
+    option(SO_MARK, () -> get(PortSetting.MARK, 0), mark -> set(PortSetting.MARK, mark));
     option(REPORT_UNDELIVERED, this::reportsUndelivered, this::reportUndelivered);
     option(
         UNFRAGMENTED,

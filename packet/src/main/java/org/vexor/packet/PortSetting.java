@@ -17,5 +17,7 @@ public enum PortSetting {
   /// 1: no datagram is fragmented, here or on the way (DF): one that the link does not hold is
   /// dropped as [DropReason#SEND_TOO_LARGE], one that a later link does not hold is lost. For
   /// protocols that find out by themselves what a path holds (RFC 8899).
-  UNFRAGMENTED
+  UNFRAGMENTED,
+  /// The firewall mark of sent datagrams (SO_MARK), for policy routing. Needs CAP_NET_ADMIN.
+  MARK
 }

@@ -25,6 +25,9 @@ public final class InterfaceSetup implements AutoCloseable {
   private static final int RTA_DST = 1;
   private static final int RTA_OIF = 4;
   private static final int RTA_PREFSRC = 7;
+  private static final int RTA_METRICS = 8;
+  private static final int RTA_TABLE = 15;
+  private static final short RTAX_MTU = 2;
   private static final int RT_TABLE_MAIN = 254;
   private static final int RTPROT_STATIC = 4;
   private static final int RT_SCOPE_LINK = 253;
@@ -125,6 +128,24 @@ public final class InterfaceSetup implements AutoCloseable {
       }
       throw e;
     }
+  }
+
+  /// Adds or atomically replaces a route through this interface in another table than the main one.
+  ///
+  /// @param source the preferred source address
+  /// @throws KernelException if the kernel refuses
+  public void replaceRoute(int table, IpPrefix destination, IpPrefix source, int mtu) {
+    ask(
+        route(
+                destination.high(),
+                destination.low(),
+                destination.bits(),
+                0,
+                NetlinkSocket.NLM_F_CREATE | NLM_F_REPLACE)
+            .attribute(RTA_TABLE, table)
+            .address(RTA_PREFSRC, source.high(), source.low())
+            .attribute(
+                RTA_METRICS, bytes(8).putShort((short) 8).putShort(RTAX_MTU).putInt(mtu).array()));
   }
 
   /// Undoes [#addRoute].

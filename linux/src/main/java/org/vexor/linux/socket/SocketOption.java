@@ -39,7 +39,9 @@ public enum SocketOption {
   IPV6_TCLASS(41, 67),
   IPV6_RECVORIGDSTADDR(41, 74),
   UDP_SEGMENT(17, 103),
-  UDP_GRO(17, 104);
+  UDP_GRO(17, 104),
+  /// The firewall mark of sent packets. Needs CAP_NET_ADMIN.
+  SO_MARK(1, 36);
 
   /// Value of the MTU_DISCOVER options, the system's default: fragment what does not fit.
   public static final int PMTUDISC_WANT = 1;

@@ -153,6 +153,7 @@ public final class BoundSocket implements AutoCloseable {
     boolean ipv4 = family() == AddressFamily.INET;
     SocketOption option =
         switch (setting) {
+          case MARK -> SocketOption.SO_MARK;
           case BROADCAST -> SocketOption.SO_BROADCAST;
           case TRAFFIC_CLASS -> ipv4 ? SocketOption.IP_TOS : SocketOption.IPV6_TCLASS;
           case MULTICAST_INTERFACE ->

@@ -227,6 +227,8 @@ final class XdpPort implements PacketPort {
       }
       // Headers that are written here say so anyway.
       case UNFRAGMENTED -> value != 0 && beneath.set(setting, value);
+      // AF_XDP bypasses policy routing.
+      case MARK -> false;
       case BROADCAST, MULTICAST_INTERFACE, MULTICAST_HOPS, MULTICAST_LOOPBACK ->
           beneath.set(setting, value);
     };

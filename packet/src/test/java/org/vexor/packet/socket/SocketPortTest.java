@@ -10,6 +10,7 @@ import java.net.Inet6Address;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,7 +76,8 @@ final class SocketPortTest {
   void takesEverySetting(String address) {
     try (PacketEngine engine = new BatchEngine(OPTIONS)) {
       PacketPort port = engine.open(PortOptions.bind(Endpoint.parse(address)), (_, _) -> {});
-      for (PortSetting setting : PortSetting.values()) {
+      // MARK needs CAP_NET_ADMIN.
+      for (PortSetting setting : EnumSet.complementOf(EnumSet.of(PortSetting.MARK))) {
         assertTrue(port.set(setting, 1), setting.name());
       }
     }

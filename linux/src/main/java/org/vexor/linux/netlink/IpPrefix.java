@@ -1,0 +1,24 @@
+package org.vexor.linux.netlink;
+
+import org.vexor.linux.socket.AddressFamily;
+import org.vexor.linux.socket.SocketAddress;
+
+/// An address prefix. IPv4 is mapped, as in [SocketAddress].
+///
+/// @param bits prefix length out of 128
+public record IpPrefix(long high, long low, int bits) {
+  private static final int MAPPED_BITS = 96;
+
+  public boolean isIpv4() {
+    return SocketAddress.isIpv4(high, low);
+  }
+
+  /// The prefix length within its own address family.
+  int length() {
+    return isIpv4() ? bits - MAPPED_BITS : bits;
+  }
+
+  AddressFamily family() {
+    return isIpv4() ? AddressFamily.INET : AddressFamily.INET6;
+  }
+}
