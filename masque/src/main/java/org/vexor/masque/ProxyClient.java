@@ -11,6 +11,8 @@ import java.util.function.Consumer;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.client.UdpTunnel;
+import org.vexor.masque.link.MarkedSockets;
+import org.vexor.masque.link.ProxyResolver;
 import org.vexor.masque.link.TcpTransport;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.masque.uri.UriTemplate;
@@ -51,13 +53,21 @@ public final class ProxyClient implements AutoCloseable {
   private final EventLoopGroup tcp;
   private final MasqueClient client;
 
-  private ProxyClient(ClientOptions options) {
+  private ProxyClient(
+      ClientOptions options, Optional<MarkedSockets> marked, ProxyResolver resolver) {
     packets = PortLoops.start("masque-packets", 1, () -> engine);
     tcp =
         new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("masque-tcp", true), NioIoHandler.newFactory());
-    client =
-        MasqueClient.start(options, Optional.of(toProxy()), Optional.of(TcpTransport.nio(tcp)));
+    DatagramTransport datagrams =
+        marked
+            .map(sockets -> toProxy().withOption(PacketChannelConfig.SO_MARK, sockets.mark()))
+            .orElseGet(this::toProxy);
+    TcpTransport streams =
+        marked
+            .map(sockets -> new TcpTransport(sockets.loop(), sockets::newTcpChannel))
+            .orElse(TcpTransport.nio(tcp));
+    client = MasqueClient.start(options, Optional.of(datagrams), Optional.of(streams), resolver);
   }
 
   /// Finds out what the path carries (RFC 9000 §14), and tells of a proxy's closed port on every
@@ -83,7 +93,17 @@ public final class ProxyClient implements AutoCloseable {
   ///
   /// @throws org.vexor.packet.PortException when no engine opens
   public static ProxyClient start(ClientOptions options) {
-    return new ProxyClient(options);
+    return new ProxyClient(options, Optional.empty(), ProxyResolver.SYSTEM);
+  }
+
+  /// Starts a client for a host that routes its traffic into the tunnel: all connections to the
+  /// proxy carry a firewall mark.
+  ///
+  /// @param sockets closed by the caller, after the client
+  /// @param resolver must work while the tunnel is down
+  public static ProxyClient start(
+      ClientOptions options, MarkedSockets sockets, ProxyResolver resolver) {
+    return new ProxyClient(options, Optional.of(sockets), resolver);
   }
 
   /// Opens a tunnel to a target. Payloads may be sent at once; they wait a moment for the proxy.

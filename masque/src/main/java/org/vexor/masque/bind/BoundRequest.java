@@ -107,7 +107,7 @@ public final class BoundRequest {
         if (close.context() == CONTEXT) {
           flow.abort(StreamError.CANCELLED, "the proxy takes no datagrams of all peers");
         }
-        yield true;
+        yield close.context() != 0;
       }
       case BindCapsule.Assign assign -> {
         boolean odd = (assign.context() & 1) != 0;

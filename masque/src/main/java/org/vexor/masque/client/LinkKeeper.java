@@ -205,7 +205,7 @@ final class LinkKeeper {
   }
 
   private String silence() {
-    return "the proxy gave no sign of life for " + options.times().deadAfter().toMillis() + " ms";
+    return "no response from the proxy for " + options.times().deadAfter().toMillis() + " ms";
   }
 
   /// It is back; perhaps before another one was found.
@@ -263,7 +263,7 @@ final class LinkKeeper {
       held.look(nowNs);
       boolean silent = held.isSilent(interval, options.times().deadAfter());
       if (held.isLost(interval)) {
-        held.link.close("the proxy is gone without a word");
+        held.link.close("the connection to the proxy timed out");
       } else if (silent && links.contains(held)) {
         doubt(held);
       } else if (!silent && held.doubted) {

@@ -292,7 +292,7 @@ final class ManagedTunnel implements UdpTunnel {
   static String reason(FlowEnd end) {
     return switch (end.kind()) {
       case FINISHED -> "the proxy ended the tunnel";
-      case ABORTED -> "the proxy gave the tunnel up, code 0x" + Long.toHexString(end.code());
+      case ABORTED -> "the proxy reset the tunnel, code 0x" + Long.toHexString(end.code());
       case MALFORMED -> "the proxy sent " + end.text();
       case LOCAL -> "closed";
       case CONNECTION_LOST -> "the connection to the proxy is lost";

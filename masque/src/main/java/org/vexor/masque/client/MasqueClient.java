@@ -14,6 +14,7 @@ import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.link.Destination;
 import org.vexor.masque.link.Dialer;
 import org.vexor.masque.link.Http3Dialer;
+import org.vexor.masque.link.ProxyResolver;
 import org.vexor.masque.link.QuicEndpoints;
 import org.vexor.masque.link.TcpDialer;
 import org.vexor.masque.link.TcpTransport;
@@ -34,9 +35,13 @@ public final class MasqueClient implements AutoCloseable {
   private final LinkKeeper keeper;
 
   private MasqueClient(
-      ClientOptions options, Optional<DatagramTransport> udp, Optional<TcpTransport> tcp) {
+      ClientOptions options,
+      Optional<DatagramTransport> udp,
+      Optional<TcpTransport> tcp,
+      ProxyResolver resolver) {
     this.options = options;
-    Destination proxy = new Destination(options.template().host(), options.template().port());
+    Destination proxy =
+        new Destination(options.template().host(), options.template().port(), resolver);
     var dialers = new ArrayList<Dialer>();
     endpoints =
         options.versions().contains(HttpVersion.HTTP_3)
@@ -78,7 +83,16 @@ public final class MasqueClient implements AutoCloseable {
   /// @throws IllegalArgumentException when no HTTP version that is allowed has its transport
   public static MasqueClient start(
       ClientOptions options, Optional<DatagramTransport> udp, Optional<TcpTransport> tcp) {
-    var client = new MasqueClient(options, udp, tcp);
+    return start(options, udp, tcp, ProxyResolver.SYSTEM);
+  }
+
+  /// Begins to connect, with a custom resolver for the proxy's name.
+  public static MasqueClient start(
+      ClientOptions options,
+      Optional<DatagramTransport> udp,
+      Optional<TcpTransport> tcp,
+      ProxyResolver resolver) {
+    var client = new MasqueClient(options, udp, tcp, resolver);
     client.control.execute(client.keeper::start);
     return client;
   }

@@ -16,7 +16,8 @@ final class StatusBoard {
   private static final System.Logger LOG = System.getLogger(StatusBoard.class.getName());
 
   private static final String IN_VAIN =
-      "no datagrams were agreed on, and nothing comes back by capsules: does the proxy take them?";
+      "QUIC datagrams were not negotiated and capsules get no response; the proxy may not "
+          + "support them";
 
   private final String proxy;
   private final HttpVersion best;

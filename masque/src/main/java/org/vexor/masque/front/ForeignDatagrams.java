@@ -26,7 +26,8 @@ import org.vexor.masque.uri.UdpTarget;
 import org.vexor.packet.Endpoint;
 
 /// Datagrams that programs send to somebody else, and answers that seem to come from there: a
-/// tunnel, and a socket with the target's address, for each pair of a program's port and a target.
+/// tunnel for each pair of a program's port and a target. Replies use [RawReplies], or else a
+/// socket bound to the target's address.
 ///
 /// A thread of its own waits for datagrams, as Netty does not tell where those of IPv6 were going;
 /// they are handled on the event loop.
@@ -47,6 +48,7 @@ final class ForeignDatagrams implements AutoCloseable {
   private final ReceiveBatch batch = new ReceiveBatch(arena, BATCH, MOST_BYTES);
   private final EventFd end = new EventFd();
   private final Thread reader;
+  private final Optional<RawReplies> replies;
   private volatile boolean closed;
 
   private record Pair(InetSocketAddress program, InetSocketAddress target) {}
@@ -76,6 +78,7 @@ final class ForeignDatagrams implements AutoCloseable {
     this.counters = counters;
     this.listener = listener;
     tunnels = new TunnelTable<>(loop, limits, counters);
+    replies = RawReplies.open(socket.family(), counters, listener);
     reader = Thread.ofPlatform().daemon().name("transparent-" + own).start(this::read);
   }
 
@@ -132,6 +135,11 @@ final class ForeignDatagrams implements AutoCloseable {
 
   private UdpTunnel open(Pair pair) {
     UdpTarget target = UdpTarget.of(pair.target().getAddress(), pair.target().getPort());
+    if (replies.isPresent()) {
+      return client.open(
+          target,
+          replies.get().listener(target, Endpoint.of(pair.target()), Endpoint.of(pair.program())));
+    }
     Channel answers =
         new Bootstrap()
             .group(loop)
@@ -157,6 +165,7 @@ final class ForeignDatagrams implements AutoCloseable {
     }
     var _ = loop.submit(tunnels::close).awaitUninterruptibly();
     socket.close();
+    replies.ifPresent(RawReplies::close);
     end.close();
     arena.close();
   }

@@ -52,7 +52,9 @@ final class SocksDatagram {
   private static Optional<UdpTarget> named(byte[] name, int port) {
     String host = new String(name, StandardCharsets.ISO_8859_1);
     return switch (UdpTarget.parse(host, Integer.toString(port))) {
-      case UdpTarget.Parsed.Valid valid -> Optional.of(valid.target());
+      // An address literal is the same target, and uses the same tunnel, in any spelling.
+      case UdpTarget.Parsed.Valid(var target) ->
+          Optional.of(target.address().map(address -> UdpTarget.of(address, port)).orElse(target));
       case UdpTarget.Parsed.Invalid _ -> Optional.empty();
     };
   }

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.vexor.linux.KernelException;
 import org.vexor.masque.client.MasqueClient;
+import org.vexor.masque.link.LastingEpoll;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.packet.Endpoint;
 

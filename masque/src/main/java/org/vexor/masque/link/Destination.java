@@ -8,10 +8,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.vexor.masque.dial.AddressRace;
 
-/// Where a proxy is: its name, asked of the system's resolver at each dial.
+/// Where a proxy is: its name, resolved at each dial.
 ///
 /// @param host name, or address without brackets
-public record Destination(String host, int port) {
+public record Destination(String host, int port, ProxyResolver resolver) {
+  /// With the system resolver.
+  public Destination(String host, int port) {
+    this(host, port, ProxyResolver.SYSTEM);
+  }
+
   /// Its addresses in the resolver's order, the families taking turns. The question is asked on a
   /// virtual thread, as it blocks.
   CompletionStage<List<InetAddress>> resolve() {
@@ -24,8 +29,7 @@ public record Destination(String host, int port) {
                   try {
                     result.complete(
                         AddressRace.alternating(
-                            List.of(InetAddress.getAllByName(host)),
-                            address -> address instanceof Inet4Address));
+                            resolver.resolve(host), address -> address instanceof Inet4Address));
                   } catch (UnknownHostException _) {
                     result.completeExceptionally(
                         new DialException(

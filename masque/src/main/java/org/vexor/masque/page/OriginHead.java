@@ -45,7 +45,13 @@ public final class OriginHead {
   public static String text(String method, PageUrl url, FieldLines fields) {
     var text = new StringBuilder(method).append(' ').append(url.path());
     text.append(" HTTP/1.1\r\nHost: ").append(url.authority());
-    for (Map.Entry<String, String> line : fields.lines()) {
+    // HTTP/2 and HTTP/3 split cookies into several fields; HTTP/1.1 allows one (RFC 9113 §8.2.3).
+    List<String> cookies = fields.values("cookie");
+    FieldLines joined =
+        cookies.size() > 1
+            ? fields.without("cookie").with("cookie", String.join("; ", cookies))
+            : fields;
+    for (Map.Entry<String, String> line : joined.lines()) {
       text.append("\r\n");
       boolean capital = true;
       for (char c : line.getKey().toCharArray()) {
@@ -66,7 +72,7 @@ public final class OriginHead {
       return Optional.of("both a length and a transfer coding");
     }
     if (lengths.size() > 1 || !lengths.stream().allMatch(OriginHead::isLength)) {
-      return Optional.of("a content-length that is none");
+      return Optional.of("invalid content-length");
     }
     if (codings.size() > 1 || !codings.stream().allMatch("chunked"::equalsIgnoreCase)) {
       return Optional.of("a transfer coding other than chunked");
@@ -76,7 +82,7 @@ public final class OriginHead {
             && head.path().chars().allMatch(c -> c > ' ' && c != 0x7f && c <= 0xff)
             && head.fields().lines().stream()
                 .allMatch(line -> isToken(line.getKey()) && isValue(line.getValue()));
-    return clean ? Optional.empty() : Optional.of("characters that have no place in a request");
+    return clean ? Optional.empty() : Optional.of("invalid characters in the request");
   }
 
   private static boolean isLength(String text) {

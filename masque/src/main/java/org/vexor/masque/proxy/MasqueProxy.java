@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.vexor.masque.bind.proxy.BindDesk;
 import org.vexor.masque.bind.proxy.BindService;
 import org.vexor.masque.http.HttpVersion;
@@ -37,6 +38,7 @@ import org.vexor.masque.proxy.tunnel.AccessLog;
 import org.vexor.masque.proxy.tunnel.Client;
 import org.vexor.masque.proxy.tunnel.FrontDesk;
 import org.vexor.masque.proxy.tunnel.ProxyCounters;
+import org.vexor.masque.proxy.tunnel.TunnelService;
 import org.vexor.netty.PacketChannelConfig;
 import org.vexor.packet.Backend;
 import org.vexor.packet.Endpoint;
@@ -226,15 +228,8 @@ public final class MasqueProxy implements AutoCloseable {
 
   /// Who answers the requests of a connection.
   private RequestHandler requests(Client client) {
-    RequestHandler tunnels = desk.requests(client);
-    return (stream, head) -> {
-      if (ip.isPresent() && head.isConnectIp()) {
-        return ip.get().request(stream, head, client);
-      }
-      return bound.isPresent() && bound.get().takes(head)
-          ? bound.get().request(stream, head, client)
-          : tunnels.request(stream, head);
-    };
+    return desk.requests(
+        client, Stream.<TunnelService>concat(ip.stream(), bound.stream()).toList());
   }
 
   private boolean isOwn(Endpoint target) {
@@ -258,8 +253,8 @@ public final class MasqueProxy implements AutoCloseable {
     return gate.settings();
   }
 
-  /// Other settings from now on. Tunnels that are there go on under those that they began with, but
-  /// those of clients that are no longer let in end.
+  /// Applies new settings. Open tunnels continue unless their credentials are revoked or their
+  /// destination is now denied.
   public void settings(ProxySettings changed) {
     gate.settings(changed);
   }

@@ -146,7 +146,7 @@ public final class UriTemplate {
     return new IllegalArgumentException(
         "'"
             + hidden(text)
-            + "' is no URI template of a proxy: "
+            + "' is not a valid proxy URI template: "
             + why
             + "; give https://HOST:PORT or https://HOST:PORT/PATH/{target_host}/{target_port}/");
   }

@@ -173,6 +173,8 @@ final class CapsuleParserTest {
     if (bytes == null) {
       return;
     }
+    // The fuzzer reuses this instance.
+    found.clear();
     try (CapsuleParser fresh = parser(64)) {
       ByteBuf in = Unpooled.wrappedBuffer(bytes);
       while (in.isReadable()) {

@@ -70,7 +70,7 @@ final class MasqueClientTest extends ClientLab {
       assertTrue(tunnel.send(Unpooled.wrappedBuffer(new byte[10])));
     }
     phase(client, Phase.DEGRADED);
-    assertTrue(client.status().toString().contains("nothing comes back by capsules"));
+    assertTrue(client.status().toString().contains("capsules get no response"));
     assertEquals(3, tunnel.counters().capsulesSent());
     tunnel.close();
     phase(client, Phase.READY);

@@ -71,7 +71,7 @@ final class RevokedCredentialsTest {
           () ->
               tunnel.state() instanceof TunnelState.Refused refused
                   && refused.reason().contains("407")
-                  && refused.reason().contains("no longer, known"));
+                  && refused.reason().contains("revoked"));
       MasqueLab.await("no tunnel", () -> lab.proxy.gate().ledger().tunnels() == 0);
     }
   }

@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.net.InetAddress;
+import java.util.HexFormat;
 import java.util.Optional;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -15,6 +16,7 @@ import net.jqwik.api.constraints.AlphaChars;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import net.jqwik.api.constraints.StringLength;
+import org.junit.jupiter.api.Test;
 import org.vexor.masque.uri.UdpTarget;
 
 final class SocksDatagramTest {
@@ -43,5 +45,10 @@ final class SocksDatagramTest {
       ByteBuf again = Unpooled.wrappedBuffer(SocksDatagram.header(target.get()));
       assertEquals(target, SocksDatagram.read(again));
     }
+  }
+
+  @Test
+  void anAddressLiteralSentAsANameIsNormalized() {
+    anyBytesAreATargetOrNone(HexFormat.of().parseHex("0000000304453a3a450035"));
   }
 }

@@ -51,6 +51,7 @@ final class IpClientRulesTest {
     host.port.arrives(udp("10.9.0.2", "9.9.9.9"));
     host.port.arrives(udp("10.9.0.3", "9.9.9.9"));
     assertEquals(udp("10.9.0.3", "9.9.9.9"), tunnel.packet());
+    assertEquals(0x030d, host.port.next().getUnsignedShort(20), "ICMP: prohibited");
     tunnel.send(udp("9.9.9.9", "10.9.0.2"));
     tunnel.send(udp("9.9.9.9", "10.9.0.3"));
     assertEquals(udp("9.9.9.9", "10.9.0.3"), host.port.next());

@@ -39,10 +39,14 @@ final class IpLab implements AutoCloseable {
 
   /// @param pool networks of the pool
   IpLab(String... pool) {
+    this(Integer.MAX_VALUE, pool);
+  }
+
+  IpLab(int perClient, String... pool) {
     var service =
         new IpService(
             List.of(TEMPLATE),
-            new IpPool(Arrays.stream(pool).map(Network::parse).toList()),
+            new IpPool(Arrays.stream(pool).map(Network::parse).toList(), perClient),
             List.of(
                 IpRange.of(Network.parse("0.0.0.0/0"), 0), IpRange.of(Network.parse("::/0"), 0)),
             world,
@@ -63,7 +67,9 @@ final class IpLab implements AutoCloseable {
                     Set.of(Transport.UDP, Transport.TCP),
                     AccessList.everybody(),
                     new AddressPolicy(
-                        List.of(Rule.parse("10.9.0.0/16")), List.of(Rule.parse("*:25")), Set.of()),
+                        List.of(Rule.parse("10.9.0.0/16"), Rule.parse("10.8.0.0/16:53")),
+                        List.of(Rule.parse("*:25")),
+                        Set.of()),
                     ProxyLimits.DEFAULT,
                     false),
                 IpLab::resolve,

@@ -126,4 +126,35 @@ final class IpProxyCapsulesTest {
     other.send(udp("10.9.0.2"));
     assertEquals(udp("10.9.0.2"), lab.world.next());
   }
+
+  @Test
+  void aClientTakesItsAddressOverFromItsSilentTunnel() throws Exception {
+    var old = open("10.9.0.2", "fd09::2");
+    var next = open("10.9.0.3", "fd09::3");
+    Thread.sleep(1_100);
+    next.send(wish(address(1, "10.9.0.2")));
+    assertEquals(answer(address(1, "10.9.0.2"), address(0, "fd09::2")), next.capsule());
+    var _ = MasqueLab.await(old.end);
+    lab.world.arrives(IpPackets.ipv4("9.9.9.9", "10.9.0.2", 64, UDP, new byte[8]));
+    assertEquals(0x0a090002, next.packet().getInt(16));
+  }
+
+  @Test
+  void oneClientCannotExhaustThePool() throws Exception {
+    try (var small = new IpLab(0, "10.9.0.0/29")) {
+      var greedy = new RawIpClient(small);
+      for (int status : new int[] {200, 200, 503}) {
+        assertEquals(status, MasqueLab.await(greedy.ask("*", "*").head).status());
+      }
+    }
+  }
+
+  @Test
+  void fragmentsFollowThePortRules() throws Exception {
+    var raw = open("10.9.0.2", "fd09::2");
+    raw.send(IpPackets.ipv4("10.9.0.2", "10.7.0.1", 64, UDP, new byte[8]).setShort(6, 1));
+    raw.send(IpPackets.ipv4("10.9.0.2", "9.9.9.9", 64, UDP, new byte[2]).setShort(6, 0x2000));
+    raw.send(IpPackets.ipv4("10.9.0.2", "10.8.0.1", 64, UDP, new byte[8]).setShort(6, 1));
+    assertEquals(0x0a080001, lab.world.next().getInt(16));
+  }
 }

@@ -140,4 +140,16 @@ final class OriginRequestTest {
     }
     ReferenceCountUtil.release(seen);
   }
+
+  @Test
+  void cookieFieldsAreJoined() {
+    String text =
+        OriginHead.text(
+            "GET",
+            new PageUrl("example.com", "/"),
+            FieldLines.EMPTY.with("cookie", "a=1").with("cookie", "b=2"));
+    assertEquals(
+        List.of("Cookie: a=1; b=2"),
+        text.lines().filter(line -> line.startsWith("Cookie")).toList());
+  }
 }

@@ -11,12 +11,15 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import org.vexor.masque.MasqueLab;
+import org.vexor.masque.bind.proxy.BindAddress;
+import org.vexor.masque.bind.proxy.BindService;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RecordedTunnel;
@@ -27,6 +30,7 @@ import org.vexor.masque.http2.Http2Connection;
 import org.vexor.masque.http2.Http2Options;
 import org.vexor.masque.http3.Http3Connection;
 import org.vexor.masque.http3.Http3Options;
+import org.vexor.masque.ip.proxy.IpService;
 import org.vexor.masque.proxy.access.AccessList;
 import org.vexor.masque.proxy.limit.ProxyLimits;
 import org.vexor.masque.proxy.policy.AddressPolicy;
@@ -34,12 +38,14 @@ import org.vexor.masque.proxy.policy.Rule;
 import org.vexor.masque.proxy.request.ProxySettings;
 import org.vexor.masque.proxy.request.Wanted.Transport;
 import org.vexor.masque.proxy.resolve.HostResolver;
+import org.vexor.masque.proxy.resolve.Resolution;
 import org.vexor.masque.proxy.tunnel.TunnelRecord;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.quic.ConnectRequest;
 import org.vexor.quic.QuicClient;
 import org.vexor.quic.tls.TcpTlsContext;
+import org.vexor.quic.tls.TlsOptions;
 
 /// A proxy on loopback, its clients over each HTTP version, and UDP targets that echo.
 final class ProxyLab implements AutoCloseable {
@@ -65,6 +71,22 @@ final class ProxyLab implements AutoCloseable {
             ProxyOptions.quic(settings.limits().streamsPerConnection()));
     return lab.also(
         MasqueProxy.start(options, settings, resolver, records::add), MasqueProxy::close);
+  }
+
+  /// A proxy that also offers CONNECT-IP and bound UDP.
+  MasqueProxy startWith(
+      ProxySettings settings, TlsOptions tls, Optional<IpService> ip, String bindAddress) {
+    var options =
+        new ProxyOptions("lab", MasqueLab.anyPort(), tls, 1, true, true, ProxyOptions.quic(100));
+    return lab.also(
+        MasqueProxy.start(
+            options,
+            settings,
+            _ -> CompletableFuture.completedFuture(new Resolution.NotFound("NXDOMAIN")),
+            records::add,
+            ip,
+            Optional.of(new BindService(List.of(BindAddress.parse(bindAddress))))),
+        MasqueProxy::close);
   }
 
   static ProxySettings settings(AccessList access, ProxyLimits limits, Rule... allow) {

@@ -207,8 +207,10 @@ final class ProxyRefusalTest {
     ProxyLab.Requests client = lab.client(HttpVersion.HTTP_3, proxy);
     RecordedTunnel tunnel = client.udp(target);
     tunnel.echoes(1);
-    proxy.settings(ProxyLab.settings(AccessList.everybody(), ProxyLimits.DEFAULT));
-    refused(client.udp(target), 403, "destination_ip_prohibited");
+    proxy.settings(
+        ProxyLab.settings(
+            AccessList.everybody(), ProxyLimits.DEFAULT, Rule.parse(target.toString())));
+    refused(client.udp(lab.echo()), 403, "destination_ip_prohibited");
     tunnel.echoes(2);
   }
 

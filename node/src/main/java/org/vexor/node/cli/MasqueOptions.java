@@ -28,61 +28,62 @@ final class MasqueOptions {
 
   @Option(
       names = "--enable-masque",
-      description = "send through a MASQUE proxy where that is needed (default: no)")
+      description = "Use a MASQUE proxy according to --masque-policy (default: off)")
   private boolean enabled;
 
   @Option(
       names = "--masque-proxy-host",
       paramLabel = "H|URL",
-      description = "the proxy's name, or https://NAME:PASSWORD@HOST:PORT")
+      description = "Host name of the MASQUE proxy, or https://NAME:PASSWORD@HOST:PORT")
   private @Nullable String host;
 
   @Option(
       names = "--masque-proxy-port",
       paramLabel = "P",
-      description = "its port, of UDP and TCP (default 443)")
+      description = "UDP and TCP port of the MASQUE proxy (default: 443)")
   private @Nullable Integer port;
 
   @Option(
       names = "--masque-ca",
       paramLabel = "F",
-      description = "PEM file: authorities of the proxy's certificate (default: the JVM's)")
+      description =
+          "PEM file with the CAs of the MASQUE proxy's certificate (default: the JVM's trust "
+              + "store)")
   private @Nullable Path ca;
 
   @Option(
       names = "--masque-proxy-key",
       paramLabel = "HEX",
-      description = "instead: the Ed25519 key of the proxy's certificate, and no authority")
+      description = "Pin the Ed25519 key of the MASQUE proxy instead of using --masque-ca")
   private @Nullable String key;
 
   @Option(
       names = "--masque-auth",
       paramLabel = "F|NAME:PASSWORD",
       description =
-          "what the proxy knows you by: a file with 'basic NAME PASSWORD' or 'bearer NAME TOKEN', or"
-              + " NAME:PASSWORD, or bearer:TOKEN")
+          "MASQUE proxy credentials: a file with 'basic NAME PASSWORD' or 'bearer NAME TOKEN'; "
+              + "or NAME:PASSWORD or bearer:TOKEN, which other local users can see")
   private @Nullable String auth;
 
   @Option(
       names = "--masque-policy",
       paramLabel = "direct|race|bind|require",
       description =
-          "direct: straight to others, through the proxy to whom that fails, and back when it works"
-              + " again; race: both at once with a head start for the straight way; bind: as direct,"
-              + " and others reach the node by ports of the proxy's own; require: do not"
-              + " start without the proxy and send nothing past it (default direct)")
+          "When to use the MASQUE proxy: direct (only as failover), race (try both paths), bind"
+              + " (as direct, and receive on public ports of the proxy) or require (always) (default:"
+              + " direct)")
   private @Nullable String policy;
 
   @Option(
       names = "--masque-echo",
       paramLabel = "HOST:PORT",
-      description = "verify the proxy by something behind it that sends back what it gets")
+      description = "UDP echo server for the health check of the MASQUE proxy")
   private @Nullable String echo;
 
   @Option(
       names = "--config",
       paramLabel = "F",
-      description = "a TOML file with a table for these options, and [masque]")
+      description = "TOML configuration file with this command's table and [masque]")
   private @Nullable Path file;
 
   /// The file, with the command line laid over it.

@@ -14,41 +14,48 @@ final class ProxyAccessOptions {
       paramLabel = "URL",
       required = true,
       description =
-          "the proxy: https://HOST:PORT, HOST:PORT, or its URI template with {target_host} and"
+          "MASQUE proxy: https://HOST:PORT, HOST:PORT, or a URI template with {target_host} and"
               + " {target_port}")
   private String proxy = "";
 
   @Option(
       names = "--ca",
       paramLabel = "F",
-      description = "PEM file: authorities of the proxy's certificate (default: the JVM's)")
+      description =
+          "PEM file with the CAs of the proxy's certificate (default: the JVM's trust store)")
   private @Nullable Path ca;
 
   @Option(
       names = "--proxy-key",
       paramLabel = "HEX",
-      description = "instead: the Ed25519 key of the proxy's certificate, and no authority")
+      description = "Pin the Ed25519 key of the proxy's certificate instead of using --ca")
   private @Nullable String proxyKey;
 
   @Option(
       names = "--auth",
       paramLabel = "F|NAME:PASSWORD",
       description =
-          "what the proxy knows you by: a file with 'basic NAME PASSWORD' or 'bearer NAME TOKEN', or"
-              + " NAME:PASSWORD, or bearer:TOKEN (which others on this host can see; prefer a file)")
+          "Proxy credentials: a file with 'basic NAME PASSWORD' or 'bearer NAME TOKEN'; or "
+              + "NAME:PASSWORD or bearer:TOKEN, which other local users can see")
   private @Nullable String auth;
 
-  @Option(names = "--cert", paramLabel = "F", description = "PEM file: your own certificate")
+  @Option(
+      names = "--cert",
+      paramLabel = "F",
+      description = "PEM file with the client certificate (mTLS)")
   private @Nullable Path cert;
 
-  @Option(names = "--key", paramLabel = "F", description = "PEM file: its private key (PKCS#8)")
+  @Option(
+      names = "--key",
+      paramLabel = "F",
+      description = "PEM file with the private key for --cert (PKCS#8)")
   private @Nullable Path key;
 
   @Option(
       names = "--http",
       paramLabel = "V[,V]",
       split = ",",
-      description = "versions that may be used: 3, 2, 1.1 (default: all, better ones first)")
+      description = "Allowed HTTP versions: 3, 2, 1.1 (default: all, newest first)")
   private List<String> http = List.of();
 
   ProxyAccess access() {

@@ -16,12 +16,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.bind.proxy.BindService;
+import org.vexor.masque.ip.proxy.IpDesk;
 import org.vexor.masque.ip.proxy.IpService;
 import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.masque.proxy.outbound.Upstream;
 import org.vexor.masque.proxy.resolve.SystemResolver;
 import org.vexor.masque.proxy.tunnel.AccessLog;
 import org.vexor.masque.uri.UriTemplate;
+import org.vexor.node.ip.ForwardFirewall;
 import org.vexor.node.ip.IpGateway;
 import org.vexor.node.masque.ClientRow;
 import org.vexor.node.metrics.ProxyMetrics;
@@ -58,16 +60,19 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "proxy",
     description = {
-      "Run a MASQUE proxy: UDP tunnels (CONNECT-UDP), TCP tunnels (CONNECT) and pages by http, over"
-          + " HTTP/3 on UDP and HTTP/2 and HTTP/1.1 on TCP, on one port number.",
-      "Private, local and other special addresses are not served unless --allow names them.",
-      "Runs until Ctrl-C or SIGTERM, or for --seconds; then prints what it counted.",
+      "Run a MASQUE proxy for UDP, TCP and IP over HTTP/3, HTTP/2 and HTTP/1.1.",
+      "Example:",
+      "  vexor proxy --listen 0.0.0.0:443 --self-signed pki --auth clients",
+      "Private and other special-purpose destinations are denied unless --allow lists them."
+          + " Prints its counters on exit.",
       ""
     },
     mixinStandardHelpOptions = true)
 final class ProxyCommand implements Callable<Integer>, Validated {
   private static final long LOOK_NS = 200_000_000;
   private static final int LOOKS_A_SECOND = 5;
+  private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
+  private static final int LOOKS_A_MINUTE = 60 * LOOKS_A_SECOND;
 
   @Mixin private ProxyOptionsMixin proxyOptions = new ProxyOptionsMixin();
 
@@ -76,6 +81,8 @@ final class ProxyCommand implements Callable<Integer>, Validated {
   @Mixin private HttpOptions httpOptions = new HttpOptions();
 
   @Spec private CommandSpec spec;
+
+  private List<String> firewallWarnings = List.of();
 
   ProxyCommand() {}
 
@@ -100,8 +107,8 @@ final class ProxyCommand implements Callable<Integer>, Validated {
       var options = ProxySetup.options(config, clients, certificate);
       var resolver = new SystemResolver(config.limits().lookUpTime(), config.limits().lookUps());
       Optional<BindService> ports = proxyOptions.ports();
-      Optional<IpService> packets = ProxySetup.packets(config, certificate);
       Optional<ProxyClient> upstream = proxyOptions.upstream();
+      Optional<IpService> packets = ProxySetup.packets(config, certificate);
       try (MasqueProxy proxy =
           MasqueProxy.start(
               options,
@@ -115,6 +122,8 @@ final class ProxyCommand implements Callable<Integer>, Validated {
         log.filter(lost -> lost.dropped() > 0)
             .ifPresent(lost -> print(out, "access log: " + lost.dropped() + " records dropped"));
       } finally {
+        // Restores the host even if the proxy failed to start.
+        packets.ifPresent(service -> service.port().close());
         upstream.ifPresent(ProxyClient::close);
         log.ifPresent(AccessLogFile::close);
       }
@@ -142,14 +151,18 @@ final class ProxyCommand implements Callable<Integer>, Validated {
   }
 
   private static void announce(IpService packets, ProxyConfig config, PrintWriter out) {
-    out.println("  IP tunnels    lend addresses of " + packets.pool().networks());
+    out.println("  IP tunnels    address pool " + packets.pool().networks());
     switch (config.ip().egress()) {
       case KERNEL -> {
-        out.println("                for others than this host, type:");
-        IpGateway.missing(packets).forEach(command -> out.println("  " + command));
+        out.println("                to forward their traffic, run:");
+        try {
+          IpGateway.missing(packets).forEach(command -> out.println("  " + command));
+        } catch (IOException e) {
+          out.println("  cannot read the forwarding sysctls: " + e);
+        }
       }
-      case NAT -> out.println("                others see this host's address");
-      case NONE -> out.println("                clients reach each other alone");
+      case NAT -> out.println("                NAT to this host's address");
+      case NONE -> out.println("                no egress; clients reach only each other");
     }
   }
 
@@ -166,7 +179,10 @@ final class ProxyCommand implements Callable<Integer>, Validated {
     var components = new Components();
     components.add(new ProxyRow(proxy));
     outside.upstream().ifPresent(next -> components.add(new ClientRow(next.client())));
-    StopSignal stop = StopSignal.install(() -> {}, config.drain());
+    StopSignal stop =
+        StopSignal.install(
+            () -> {},
+            proxy.ip().isPresent() ? config.drain().plus(CLEANUP_TIMEOUT) : config.drain());
     var reload = new ProxyReload(proxy, config, proxyOptions::config, files(config), clients);
     var startupKeys = new StartupKeys(OptionTable.of(spec), proxyOptions.file());
     HangupSignal.on(
@@ -177,12 +193,16 @@ final class ProxyCommand implements Callable<Integer>, Validated {
     PrintWriter messages = proxyOptions.json() ? spec.commandLine().getErr() : out;
     try (var _ = statusOptions.serve(components, () -> EngineStatus.of(engine, rates), messages);
         var _ = httpOptions.serve(watched(components, proxy), messages)) {
+      checkFirewall(config, messages);
       announce(proxy, config, certificate, out);
       long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(proxyOptions.seconds());
       for (int look = 1;
           !stop.isRequested() && (proxyOptions.seconds() == 0 || System.nanoTime() < endNs);
           look++) {
         LockSupport.parkNanos(LOOK_NS);
+        if (look % LOOKS_A_MINUTE == 0) {
+          checkFirewall(config, messages);
+        }
         if (look % LOOKS_A_SECOND == 0) {
           boolean _ = rates.sample();
           if (outside.staked().filter(StakedNodes::look).isPresent()) {
@@ -195,6 +215,8 @@ final class ProxyCommand implements Callable<Integer>, Validated {
       drain(proxy, config.drain(), messages);
       last(proxy, out);
     } finally {
+      // After SIGINT the JVM halts as soon as this is finished, so restore the host first.
+      proxy.ip().ifPresent(IpDesk::close);
       stop.finished();
     }
   }
@@ -205,6 +227,16 @@ final class ProxyCommand implements Callable<Integer>, Validated {
             .add("traffic", 2, () -> TrafficJson.of(ProxyFigures.of(proxy))),
         new ProxyMetrics(() -> ProxyFigures.of(proxy)),
         () -> components.worse(State.READY));
+  }
+
+  private void checkFirewall(ProxyConfig config, PrintWriter messages) {
+    if (!config.ip().pool().isEmpty() && config.ip().isPassedOn()) {
+      List<String> now = ForwardFirewall.warnings(config.ip().pool());
+      now.stream()
+          .filter(each -> !firewallWarnings.contains(each))
+          .forEach(each -> print(messages, "warning: " + each));
+      firewallWarnings = now;
+    }
   }
 
   private List<Path> files(ProxyConfig config) {
@@ -250,8 +282,8 @@ final class ProxyCommand implements Callable<Integer>, Validated {
     out.println(
         "  clients       "
             + (proxy.settings().access().isOpen()
-                ? "everybody on this host"
-                : "those who prove who they are"));
+                ? "no authentication (loopback only)"
+                : "authentication required"));
     out.println("  allowed       global addresses" + exceptions(proxy));
     proxy.ip().ifPresent(ip -> announce(ip.service(), config, out));
     out.flush();
@@ -267,7 +299,7 @@ final class ProxyCommand implements Callable<Integer>, Validated {
     if (tunnels > 0 && !patience.isZero()) {
       print(
           messages,
-          "no more tunnels; " + tunnels + " may end within " + patience.toSeconds() + " s");
+          "draining; " + tunnels + " open tunnels may continue for " + patience.toSeconds() + " s");
     }
     try {
       boolean _ = proxy.drain(patience);

@@ -30,94 +30,88 @@ final class ProxyOptionsMixin {
   @Option(
       names = "--listen",
       paramLabel = "ADDR:PORT",
-      description = "where clients come; other than loopback addresses need --auth or --client-ca")
+      description = "UDP and TCP listen address; authentication is required unless it is loopback")
   private @Nullable String listen;
 
   @Option(
       names = "--cert",
       paramLabel = "F",
-      description =
-          "PEM file: the proxy's certificate and those up to its authority; read again when it"
-              + " changes")
+      description = "PEM file with the proxy's certificate chain; reloaded when it changes")
   private @Nullable Path cert;
 
   @Option(
       names = "--key",
       paramLabel = "F",
-      description = "PEM file: its private key (default: in the file of --cert)")
+      description = "PEM file with the proxy's private key (default: the --cert file)")
   private @Nullable Path key;
 
   @Option(
       names = "--self-signed",
       paramLabel = "FOLDER",
-      description = "instead: a certificate of its own making; clients need FOLDER/ca.pem")
+      description = "Create a CA and certificate in this directory; clients need its ca.pem")
   private @Nullable Path selfSigned;
 
   @Option(
       names = "--name",
       paramLabel = "HOST",
-      description =
-          "a name or address that clients know the proxy by, for --self-signed: that of a NAT in"
-              + " front, for example; may be given more than once")
+      description = "Additional host name or address for the --self-signed certificate; repeatable")
   private List<String> certificateNames = List.of();
 
   @Option(
       names = "--auth",
       paramLabel = "F",
       description =
-          "who may come, a line each: basic NAME PASSWORD, bearer NAME TOKEN (or sha256:HEX instead"
-              + " of the secret), key NAME HEX of an Ed25519 key that the client's certificate has;"
-              + " read again when it changes")
+          "Credentials file with lines 'basic NAME PASSWORD', 'bearer NAME TOKEN' or 'key NAME "
+              + "ED25519_KEY'; a secret may be sha256:HEX; reloaded when it changes")
   private @Nullable Path auth;
 
   @Option(
       names = "--stakes",
       paramLabel = "URL|F",
       description =
-          "let in nodes of a cluster that have stake, by their identity: as this RPC node says, asked"
-              + " again every ten minutes, or a file as 'vexor run --stakes' takes it")
+          "Admit staked nodes by their identity, from an RPC URL or a stakes file; refreshed "
+              + "every ten minutes")
   private @Nullable String stakes;
 
   @Option(
       names = "--least-stake",
       paramLabel = "SOL",
       defaultValue = "1",
-      description = "with --stakes: how much they must have (default ${DEFAULT-VALUE})")
+      description = "Minimum stake in SOL for --stakes (default: ${DEFAULT-VALUE})")
   private long leastStake;
 
   @Option(
       names = "--client-ca",
       paramLabel = "F",
-      description = "PEM file: clients with a certificate of these authorities may come")
+      description = "PEM file with the CAs whose client certificates are admitted (mTLS)")
   private @Nullable Path clientCa;
 
   @Option(
       names = "--allow",
       paramLabel = "CIDR[:PORTS]",
       description =
-          "targets to serve though they are special: 127.0.0.0/8, 10.0.0.0/8:53,8000-8999,"
-              + " [fd00::/8]:443; may be given more than once")
+          "Allow a private or special-purpose destination, such as 10.0.0.0/8:53,8000-8999 or "
+              + "[fd00::/8]:443; repeatable")
   private List<String> allow = List.of();
 
   @Option(
       names = "--deny",
       paramLabel = "CIDR[:PORTS]",
-      description = "targets never to serve: 8.8.0.0/16, *:25; may be given more than once")
+      description = "Deny a destination, such as 8.8.0.0/16 or *:25; overrides --allow; repeatable")
   private List<String> deny = List.of();
 
-  @Option(names = "--udp", description = "UDP tunnels only, unless --tcp is given too")
+  @Option(names = "--udp", description = "Carry only UDP, unless --tcp is also given")
   private boolean udp;
 
-  @Option(names = "--tcp", description = "TCP tunnels only, unless --udp is given too")
+  @Option(names = "--tcp", description = "Carry only TCP, unless --udp is also given")
   private boolean tcp;
 
   @Option(
       names = "--bind-address",
       paramLabel = "ADDR[=PUBLIC]",
       description =
-          "offer clients UDP ports of this host's own, on this address, by which anybody reaches"
-              + " them; behind a NAT with the address that others see; give one for each client that"
-              + " needs one to itself (default: none are offered)")
+          "Offer public UDP ports on this address for NAT traversal (bound UDP); LOCAL=PUBLIC "
+              + "behind a one-to-one NAT; repeatable (default: disabled)")
   private List<String> bindAddresses = List.of();
 
   @Mixin private UpstreamOptions upstreamOptions = new UpstreamOptions();
@@ -126,72 +120,76 @@ final class ProxyOptionsMixin {
       names = "--ip-pool",
       paramLabel = "CIDR",
       description =
-          "offer tunnels of IP packets (CONNECT-IP), and lend clients addresses of this network; once for"
-              + " IPv4, once for IPv6. Needs CAP_NET_ADMIN")
+          "Enable IP tunnels (CONNECT-IP) and assign client addresses from this network; at "
+              + "most one IPv4 and one IPv6 pool; needs CAP_NET_ADMIN")
   private List<String> ipPool = List.of();
 
   @Option(
       names = "--ip-route",
       paramLabel = "CIDR",
-      description =
-          "what such clients are to send here; may be given more than once (default: everything)")
+      description = "Route to advertise to IP tunnel clients; repeatable (default: all addresses)")
   private List<String> ipRoutes = List.of();
 
   @Option(
       names = "--ip-egress",
       paramLabel = "kernel|nat|none",
       description =
-          "where their packets go: on by this host, once it is set up for that (the start says how); on"
-              + " under this host's address, set up by nftables until the proxy ends; or from one to"
-              + " another alone (default: kernel)")
+          "Egress of IP tunnels: kernel (you configure forwarding), nat (the proxy configures "
+              + "forwarding and masquerading) or none (only between clients) (default: kernel)")
   private @Nullable String ipEgress;
+
+  @Option(
+      names = "--ip-addresses-per-client",
+      paramLabel = "N",
+      description = "Maximum IP tunnels of one client (default: a quarter of the pool, at least 2)")
+  private @Nullable Integer ipAddressesPerClient;
 
   /// The command that has these options among others.
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command;
 
-  @Option(names = "--cores", paramLabel = "N", description = "event loops for packets (default: 1)")
+  @Option(
+      names = "--cores",
+      paramLabel = "N",
+      description = "Number of packet event loops (default: 1)")
   private @Nullable Integer cores;
 
   @Option(
       names = "--backend",
       paramLabel = "B",
       description =
-          "what moves the packets of HTTP/3: udp, io_uring, af_xdp (one core), or auto for the best"
-              + " that works here (default: udp)")
+          "Packet I/O for HTTP/3: udp, io_uring, af_xdp (one core) or auto (default: udp)")
   private @Nullable String backend;
 
   @Option(
       names = "--interface",
       paramLabel = "IF",
-      description = "network interface for AF_XDP (default: the one that --listen is on)")
+      description = "Network interface for AF_XDP (default: that of the --listen address)")
   private @Nullable String networkInterface;
 
   @Option(
       names = "--access-log",
       paramLabel = "F",
-      description = "a JSON line for each request that is over; - for standard output")
+      description = "File for one JSON line per completed request; - for standard output")
   private @Nullable String accessLog;
 
-  @Option(names = "--log-targets", description = "let the access log name targets")
+  @Option(names = "--log-targets", description = "Include destinations in the access log")
   private boolean logTargets;
 
   @Option(
       names = "--config",
       paramLabel = "F",
-      description =
-          "a TOML file with a table for these options and limits; read again when it changes"
-              + " and on SIGHUP")
+      description = "TOML configuration file; reloaded when it changes and on SIGHUP")
   private @Nullable Path file;
 
   @Option(
       names = "--seconds",
       paramLabel = "N",
       defaultValue = "0",
-      description = "how long to run (default: until it is stopped)")
+      description = "Exit after this many seconds (default: run until stopped)")
   private int seconds;
 
-  @Option(names = "--json", description = "start and summary as JSON objects, a line each")
+  @Option(names = "--json", description = "Print the start-up event and the summary as JSON lines")
   private boolean json;
 
   int seconds() {
@@ -264,7 +262,10 @@ final class ProxyOptionsMixin {
           new ProxyIp(
               ipPool.isEmpty() ? base.ip().pool() : networks(ipPool),
               ipRoutes.isEmpty() ? base.ip().routes() : networks(ipRoutes),
-              ipEgress == null ? base.ip().egress() : IpEgress.parse(ipEgress)));
+              ipEgress == null ? base.ip().egress() : IpEgress.parse(ipEgress),
+              ipAddressesPerClient == null
+                  ? base.ip().addressesPerClient()
+                  : ipAddressesPerClient));
     } catch (IllegalArgumentException e) {
       throw new ConfigException(String.valueOf(e.getMessage()), e);
     }

@@ -8,7 +8,7 @@ import picocli.CommandLine.Spec;
 /// `vexor tunnel`: ports on this host that lead through a proxy.
 @Command(
     name = "tunnel",
-    description = "Lead local programs through a MASQUE proxy.",
+    description = "Tunnel local traffic through a MASQUE proxy.",
     subcommands = {
       TunnelUdpCommand.class,
       TunnelSocksCommand.class,

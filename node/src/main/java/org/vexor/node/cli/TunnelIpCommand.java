@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.tun.TunDevice;
@@ -14,9 +15,7 @@ import org.vexor.masque.ip.port.TunPort;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.node.ip.IpInterface;
-import org.vexor.node.ip.IpWishes;
-import org.vexor.node.ip.NameServers;
-import org.vexor.node.ip.WayToProxy;
+import org.vexor.node.ip.RouteOptions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -27,9 +26,11 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "ip",
     description = {
-      "Make a network interface whose packets go through a proxy (CONNECT-IP), with the addresses and"
-          + " routes that the proxy gives. The way to the proxy itself stays outside.",
-      "Interface, addresses and routes go with this program, however it ends. Needs CAP_NET_ADMIN.",
+      "Create a VPN interface through a proxy (CONNECT-IP).",
+      "Example:",
+      "  vexor tunnel ip --proxy proxy.example:443 --auth credentials",
+      "The LAN and inbound connections such as SSH stay direct. Needs CAP_NET_ADMIN; the "
+          + "interface and its routes are removed on exit.",
       ""
     },
     mixinStandardHelpOptions = true)
@@ -38,50 +39,53 @@ final class TunnelIpCommand implements Callable<Integer> {
       names = "--tun",
       paramLabel = "NAME",
       defaultValue = "vexor%d",
-      description = "name of the interface (default: vexor0 or the next that is free)")
+      description = "Name of the TUN interface (default: the first free vexorN)")
   private String name = "";
 
   @Option(
       names = "--target",
       paramLabel = "HOST|CIDR",
       defaultValue = "*",
-      description = "ask for a way to this host or network alone (default: to all)")
+      description = "Request a tunnel to this host or network only (default: all)")
   private String target = "";
 
   @Option(
       names = "--ipproto",
       paramLabel = "N",
       defaultValue = "*",
-      description = "ask for one protocol of IP alone, such as 17 for UDP (default: all)")
+      description =
+          "Request a tunnel for one IP protocol number, such as 17 for UDP (default: all)")
   private String protocol = "";
 
   @Option(
       names = "--route",
       paramLabel = "CIDR",
       description =
-          "send only this into the tunnel, of what the proxy leads to; may be given more than once"
-              + " (default: all of it)")
+          "Route only this part of the proxy's routes into the tunnel; repeatable (default: "
+              + "all)")
   private List<String> routes = List.of();
 
   @Option(
       names = "--dns",
       paramLabel = "ADDR",
       description =
-          "ask this name server, through the tunnel, by systemd-resolved; may be given more than once")
+          "Name server to query through the tunnel, set with systemd-resolved; repeatable")
   private List<String> dns = List.of();
 
   @Option(
       names = "--mtu",
       paramLabel = "N",
       defaultValue = "1500",
-      description = "longest packet at most, from 1280 on (default: what goes through)")
+      description =
+          "Maximum MTU in bytes, at least 1280 (default: the tunnel's path MTU, up to 1500)")
   private int mtu;
 
   @Option(
       names = "--ip-path",
       paramLabel = "TEMPLATE",
       defaultValue = UriTemplate.DEFAULT_IP_PATH,
-      description = "where the proxy offers it (default: ${DEFAULT-VALUE})")
+      description =
+          "URI template path of the proxy's CONNECT-IP service (default: ${DEFAULT-VALUE})")
   private String path = "";
 
   @Mixin private TunnelSession session = new TunnelSession();
@@ -102,7 +106,7 @@ final class TunnelIpCommand implements Callable<Integer> {
               .orElseThrow(
                   () ->
                       new IllegalArgumentException(
-                          "--target %s --ipproto %s is no host or network, and a number from 1 to 255"
+                          "invalid --target %s or --ipproto %s: expected a host or CIDR, and 1 to 255"
                               .formatted(target, protocol)));
       only = routes.stream().map(Network::parse).toList();
       dns.forEach(InetAddress::ofLiteral);
@@ -112,7 +116,7 @@ final class TunnelIpCommand implements Callable<Integer> {
     if (mtu < 1_280) {
       throw new UserException("--mtu " + mtu + " is below the 1280 that IPv6 needs");
     }
-    return session.run(
+    return session.runMarked(
         spec.commandLine().getOut(),
         spec.commandLine().getErr(),
         (run, told) -> open(run, told, template, scope, only));
@@ -126,13 +130,11 @@ final class TunnelIpCommand implements Callable<Integer> {
       List<Network> only) {
     try {
       TunDevice device = TunDevice.open(name);
-      var names = new NameServers(device.name(), dns);
-      var wishes = new IpWishes(only, WayToProxy.of(run.client().options().template(), names), mtu);
+      var options = new RouteOptions(only, dns.stream().map(InetAddress::ofLiteral).toList(), mtu);
       var face =
           new IpInterface(
               device.name(),
-              wishes,
-              names,
+              options,
               line ->
                   told.say(
                       "interface",
@@ -152,8 +154,14 @@ final class TunnelIpCommand implements Callable<Integer> {
       var figures = new LinkedHashMap<String, Number>();
       figures.put("packets_out", tunnel.packetsOut());
       figures.put("packets_in", tunnel.packetsIn());
+      figures.put("packets_dropped", tunnel.packetsDropped());
       figures.put("refused_by_kernel", port.refused());
       return figures;
+    }
+
+    @Override
+    public Optional<String> problem() {
+      return face.problem();
     }
 
     @Override

@@ -3,16 +3,21 @@ package org.vexor.node.cli;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.vexor.masque.ProxyClient;
+import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.client.ClientStatus;
 import org.vexor.masque.client.TunnelState;
+import org.vexor.masque.link.MarkedSockets;
 import org.vexor.masque.uri.UdpTarget;
+import org.vexor.node.ip.BypassResolver;
 import org.vexor.node.masque.ClientRow;
 import org.vexor.node.masque.RefusalMeaning;
 import org.vexor.node.masque.RefusedTunnel;
@@ -21,6 +26,7 @@ import org.vexor.node.page.TrafficJson;
 import org.vexor.node.page.Watched;
 import org.vexor.node.run.StopSignal;
 import org.vexor.packet.PortException;
+import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.Components;
 import org.vexor.runtime.status.ConfigException;
@@ -33,6 +39,7 @@ final class TunnelSession {
   private static final long LOOK_NS = 200_000_000;
   private static final int LOOKS_A_SECOND = 5;
   private static final int REMEMBERED = 1_000;
+  private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
 
   /// What is said of the client stands by this one.
   private static final UdpTarget EVERYWHERE = new UdpTarget("*", Optional.empty(), 1);
@@ -47,10 +54,10 @@ final class TunnelSession {
       names = "--seconds",
       paramLabel = "N",
       defaultValue = "0",
-      description = "how long to run (default: until it is stopped)")
+      description = "Exit after this many seconds (default: run until stopped)")
   private int seconds;
 
-  @Option(names = "--json", description = "all that is said as JSON objects, a line each")
+  @Option(names = "--json", description = "Print events as JSON lines")
   private boolean json;
 
   /// The ports of a command.
@@ -58,6 +65,11 @@ final class TunnelSession {
     /// Whether its programs have to know how large their datagrams may be.
     default boolean saysLargest() {
       return false;
+    }
+
+    /// Why no traffic passes even if the proxy is connected; empty while all is well.
+    default Optional<String> problem() {
+      return Optional.empty();
     }
 
     /// Counts of all of them by name.
@@ -89,23 +101,54 @@ final class TunnelSession {
   ///
   /// @throws UserException when something is wrong, or a port cannot be bound
   int run(PrintWriter output, PrintWriter messages, Opening opening) throws UserException {
+    return run(output, messages, opening, ProxyClient::start);
+  }
+
+  /// As `run`, for a command that captures the host's traffic: connections to the proxy bypass it.
+  int runMarked(PrintWriter output, PrintWriter messages, Opening opening) throws UserException {
+    try (var sockets = new MarkedSockets(BypassResolver.MARK)) {
+      return run(
+          output,
+          messages,
+          opening,
+          options -> ProxyClient.start(options, sockets, new BypassResolver(sockets)));
+    } catch (IllegalStateException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private int run(
+      PrintWriter output,
+      PrintWriter messages,
+      Opening opening,
+      Function<ClientOptions, ProxyClient> start)
+      throws UserException {
     out = output;
     err = messages;
-    try (ProxyClient run = ProxyClient.start(accessOptions.access().options())) {
+    // Finished only after the fronts have closed, since closing them restores the host.
+    StopSignal stop = StopSignal.install(() -> {}, CLEANUP_TIMEOUT);
+    try (ProxyClient run = start.apply(accessOptions.access().options())) {
       run.client().onStatus(this::proxy);
       try (Fronts fronts = opening.open(run, this)) {
-        serve(run, fronts, messages);
+        serve(run, fronts, stop, messages);
       }
     } catch (ConfigException | PortException | IllegalStateException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
+    } finally {
+      stop.finished();
     }
     return 0;
   }
 
-  private void serve(ProxyClient run, Fronts fronts, PrintWriter messages) throws UserException {
+  private void serve(ProxyClient run, Fronts fronts, StopSignal stop, PrintWriter messages)
+      throws UserException {
     var components = new Components();
     components.add(new ClientRow(run.client(), refused));
-    StopSignal stop = StopSignal.install(() -> {});
+    components.add(
+        () ->
+            fronts.problem().stream()
+                .map(why -> new ComponentStatus("Tunnel", State.OFF, why, "", ""))
+                .toList());
     Supplier<Map<String, Number>> figures = fronts::figures;
     try (var _ = statusOptions.serve(components, run::engine, messages);
         var _ = metricsOption.serve(watched(components, figures), messages)) {
@@ -122,8 +165,6 @@ final class TunnelSession {
         }
       }
       summary(fronts.figures());
-    } finally {
-      stop.finished();
     }
   }
 

@@ -21,8 +21,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "socks",
     description = {
-      "Be a SOCKS5 server for local programs: TCP goes through the proxy by CONNECT, UDP by"
-          + " CONNECT-UDP (UDP ASSOCIATE), both on one connection. Names are looked up at the proxy.",
+      "Run a local SOCKS5 and HTTP proxy that tunnels TCP and UDP.",
+      "Example:",
+      "  vexor tunnel socks --proxy proxy.example:443 --auth credentials",
+      "The MASQUE proxy resolves host names.",
       ""
     },
     mixinStandardHelpOptions = true)
@@ -32,16 +34,16 @@ final class TunnelSocksCommand implements Callable<Integer> {
       paramLabel = "ADDR:PORT",
       defaultValue = "127.0.0.1:1080",
       description =
-          "where programs come (default ${DEFAULT-VALUE}); other than loopback addresses need"
-              + " --socks-auth")
+          "SOCKS5 listen address; needs --socks-auth unless it is loopback (default: "
+              + "${DEFAULT-VALUE})")
   private String listen = "";
 
   @Option(
       names = "--socks-auth",
       paramLabel = "F|NAME:PASSWORD",
       description =
-          "what programs have to prove: a file with 'basic NAME PASSWORD', or NAME:PASSWORD (default:"
-              + " nothing)")
+          "Credentials required from SOCKS clients: a file with 'basic NAME PASSWORD', or "
+              + "NAME:PASSWORD (default: none)")
   private @Nullable String socksAuth;
 
   @Mixin private TunnelSession session = new TunnelSession();
@@ -64,7 +66,9 @@ final class TunnelSocksCommand implements Callable<Integer> {
     }
     if (login.isEmpty() && !address.address().isLoopbackAddress()) {
       throw new UserException(
-          "--listen " + address + " can be reached from elsewhere: give --socks-auth");
+          "--listen "
+              + address
+              + " is not a loopback address, so authentication is required: set --socks-auth");
     }
     return session.run(
         spec.commandLine().getOut(),
@@ -91,7 +95,7 @@ final class TunnelSocksCommand implements Callable<Integer> {
     return switch (CredentialText.parse(socksAuth)) {
       case Credentials.Basic basic -> Optional.of(new SocksLogin(basic.user(), basic.password()));
       case Credentials.Bearer _, Credentials.None _ ->
-          throw new ConfigException("SOCKS knows names and passwords only");
+          throw new ConfigException("SOCKS5 supports only a user name and password");
     };
   }
 

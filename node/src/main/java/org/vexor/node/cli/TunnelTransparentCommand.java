@@ -1,7 +1,10 @@
 package org.vexor.node.cli;
 
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.vexor.masque.ProxyClient;
@@ -9,9 +12,9 @@ import org.vexor.masque.front.FrontLimits;
 import org.vexor.masque.front.TransparentFront;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.node.ip.NameServers;
-import org.vexor.node.ip.WayToProxy;
 import org.vexor.node.transparent.LedTraffic;
 import org.vexor.node.transparent.TransparentRules;
+import org.vexor.packet.Endpoint;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -22,27 +25,30 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "transparent",
     description = {
-      "Lead all TCP and UDP that programs of this host, or network namespace, send to others through"
-          + " a proxy, without their knowing. Names are looked up as before. What has a route of its"
-          + " own stays outside, and so do the way to the proxy and connections that are open.",
-      "The kernel's rules are a table of nftables of our own, which goes with this program. Needs"
-          + " root and the program nft.",
+      "Tunnel the TCP and UDP traffic of this host and its containers (TPROXY).",
+      "Example:",
+      "  vexor tunnel transparent --proxy proxy.example:443 --auth credentials",
+      "The LAN, the host's name servers, and inbound and open connections stay direct. "
+          + "Needs root and nft; the rules are removed on exit.",
       ""
     },
     mixinStandardHelpOptions = true)
 final class TunnelTransparentCommand implements Callable<Integer> {
+  private static final String RULES_LOST =
+      "the nftables rules were removed, so traffic bypasses the proxy; restart the tunnel";
+
   @Option(
       names = "--route",
       paramLabel = "CIDR",
       description =
-          "lead only what goes there; may be given more than once (default: all that takes the default"
-              + " route)")
+          "Capture only this destination; repeatable (default: all that takes the default "
+              + "route)")
   private List<String> routes = List.of();
 
   @Option(
       names = "--except",
       paramLabel = "CIDR",
-      description = "leave what goes there as it is; may be given more than once")
+      description = "Do not capture this destination; repeatable")
   private List<String> exceptions = List.of();
 
   @Option(
@@ -50,8 +56,13 @@ final class TunnelTransparentCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "4096",
       description =
-          "connections, and pairs of a UDP port and a target, at most (default ${DEFAULT-VALUE})")
+          "Maximum number of TCP connections, and of UDP flows (default: ${DEFAULT-VALUE})")
   private int tunnels;
+
+  @Option(
+      names = "--no-containers",
+      description = "Do not capture traffic that this host forwards from bridges")
+  private boolean noContainers;
 
   @Mixin private TunnelSession session = new TunnelSession();
 
@@ -71,39 +82,57 @@ final class TunnelTransparentCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
-    return session.run(
+    return session.runMarked(
         spec.commandLine().getOut(),
         spec.commandLine().getErr(),
         (run, told) -> open(run, told, limits, only, except));
   }
 
-  private static TunnelSession.Fronts open(
+  private TunnelSession.Fronts open(
       ProxyClient run,
       TunnelSession told,
       FrontLimits limits,
       List<Network> only,
       List<Network> except) {
-    List<Network> way =
-        WayToProxy.of(run.client().options().template(), new NameServers("", List.of()));
-    List<Network> outside = Stream.concat(way.stream(), except.stream()).toList();
+    List<Network> outside =
+        Stream.concat(directHosts(run.client().options().template().host()), except.stream())
+            .toList();
     TransparentFront front = TransparentFront.start(run.client(), limits, told::tunnel);
     try {
-      TransparentRules rules = TransparentRules.open(new LedTraffic(only, outside), front);
+      var traffic = new LedTraffic(only, outside);
+      TransparentRules rules = TransparentRules.open(traffic, front);
+      if (!noContainers) {
+        rules
+            .captureBridges(traffic, front.udp())
+            .ifPresent(why -> say(told, "bridged containers bypass the proxy: " + why));
+      }
       say(
           told,
           "%s to %s goes through %s"
               .formatted(
                   rules.leadsUdp() ? "TCP and UDP" : "TCP",
-                  only.isEmpty() ? "everybody" : String.join(", ", texts(only)),
+                  only.isEmpty() ? "all destinations" : String.join(", ", texts(only)),
                   run.client().options().template().authority()));
       if (!rules.leadsUdp()) {
-        say(told, "UDP goes past the proxy: this kernel has no TPROXY; try `modprobe nft_tproxy`");
+        say(told, "UDP bypasses the proxy: this kernel has no TPROXY; try `modprobe nft_tproxy`");
       }
-      rules.onLoss(() -> say(told, "the kernel's rules are gone: all goes past the proxy"));
+      rules.onLoss(() -> say(told, RULES_LOST));
       return new Led(front, rules);
     } catch (IllegalStateException e) {
       front.close();
       throw e;
+    }
+  }
+
+  /// The host's name servers, and the proxy's host, which refuses tunnels to itself.
+  private static Stream<Network> directHosts(String proxy) {
+    try {
+      return Stream.concat(
+              NameServers.ofHost().stream(), Stream.of(InetAddress.getAllByName(proxy)))
+          .map(each -> Endpoint.of(each, 0))
+          .map(each -> new Network(each.high(), each.low(), 128));
+    } catch (UnknownHostException e) {
+      throw new IllegalStateException("cannot resolve the host of --proxy: " + e.getMessage(), e);
     }
   }
 
@@ -120,6 +149,11 @@ final class TunnelTransparentCommand implements Callable<Integer> {
     @Override
     public Map<String, Number> figures() {
       return front.counters().figures();
+    }
+
+    @Override
+    public Optional<String> problem() {
+      return rules.isLost() ? Optional.of(RULES_LOST) : Optional.empty();
     }
 
     @Override

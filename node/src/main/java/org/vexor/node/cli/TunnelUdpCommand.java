@@ -23,10 +23,12 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "udp",
     description = {
-      "Open local UDP ports that each stand for a target behind a proxy: what is sent to such a port"
-          + " goes there by CONNECT-UDP, and the answers come back.",
-      "Each local program gets a tunnel of its own. Give --target and --listen in pairs, as many as"
-          + " you like. Tunnels come back by themselves when the proxy does.",
+      "Forward local UDP ports through a proxy (CONNECT-UDP).",
+      "Example:",
+      "  vexor tunnel udp --proxy proxy.example:443 --auth credentials \\",
+      "    --target 192.0.2.7:53 --listen 127.0.0.1:5353",
+      "Repeat --target and --listen for more ports. Each local sender gets its own tunnel, "
+          + "which reconnects automatically.",
       ""
     },
     mixinStandardHelpOptions = true)
@@ -37,14 +39,14 @@ final class TunnelUdpCommand implements Callable<Integer> {
         names = "--target",
         paramLabel = "HOST:PORT",
         required = true,
-        description = "where to, as the proxy sees it; names are looked up there")
+        description = "Destination of the forwarded datagrams; the proxy resolves its name")
     private String target = "";
 
     @Option(
         names = "--listen",
         paramLabel = "ADDR:PORT",
         required = true,
-        description = "local port for it")
+        description = "Local UDP address that is forwarded to --target")
     private String listen = "";
   }
 
@@ -55,8 +57,7 @@ final class TunnelUdpCommand implements Callable<Integer> {
       names = "--tunnels",
       paramLabel = "N",
       defaultValue = "1024",
-      description =
-          "local programs with a tunnel, for each port at most (default ${DEFAULT-VALUE})")
+      description = "Maximum number of local senders per port (default: ${DEFAULT-VALUE})")
   private int tunnels;
 
   @Mixin private TunnelSession session = new TunnelSession();

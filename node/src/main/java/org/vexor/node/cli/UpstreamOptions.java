@@ -15,27 +15,30 @@ final class UpstreamOptions {
       names = "--upstream",
       paramLabel = "URL",
       description =
-          "reach all targets by another proxy, https://[NAME:PASSWORD@]HOST:PORT; names are looked up"
-              + " there")
+          "Chain UDP and TCP tunnels through the proxy at https://[NAME:PASSWORD@]HOST:PORT, "
+              + "which also resolves names")
   private @Nullable String url;
 
   @Option(
       names = "--upstream-ca",
       paramLabel = "F",
-      description = "PEM file: authorities of its certificate (default: the JVM's)")
+      description =
+          "PEM file with the CAs of the upstream proxy's certificate (default: the JVM's trust "
+              + "store)")
   private @Nullable Path ca;
 
   @Option(
       names = "--upstream-auth",
       paramLabel = "F",
-      description = "what it knows this proxy by, as --auth of 'vexor tunnel'")
+      description =
+          "Upstream proxy credentials: a file with 'basic NAME PASSWORD' or 'bearer NAME "
+              + "TOKEN'; or NAME:PASSWORD or bearer:TOKEN, which other local users can see")
   private @Nullable String auth;
 
   Optional<ProxyClient> start() throws ConfigException {
     if (url == null) {
       if (ca != null || auth != null) {
-        throw new ConfigException(
-            "--upstream-ca and --upstream-auth are about a proxy: --upstream URL");
+        throw new ConfigException("--upstream-ca and --upstream-auth require --upstream URL");
       }
       return Optional.empty();
     }

@@ -2,8 +2,6 @@ package org.vexor.node.ip;
 
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +20,7 @@ import org.vexor.packet.EngineThread;
 
 /// The proxy's end of IP tunnels on its host.
 public final class IpGateway {
-  private static final String NAME = "vexor-ip%d";
+  static final String PREFIX = "vexor-ip";
 
   /// Of the interface; what does not fit a client's tunnel is told to its sender.
   private static final int MTU = 1_500;
@@ -42,11 +40,14 @@ public final class IpGateway {
   /// @throws IOException when forwarding cannot be turned on
   /// @throws IllegalStateException when there are no rules of nftables to be had
   public static IpService open(ProxyIp config, List<Network> outside) throws IOException {
-    var pool = new IpPool(config.pool());
+    var pool = new IpPool(config.pool(), config.addressesPerClient());
+    if (config.isPassedOn()) {
+      HostNat.restore(new HostForwarding()); // after a proxy that was killed
+    }
     IpPort port =
         switch (config.egress()) {
           case KERNEL -> open(pool);
-          case NAT -> new NatPort(open(pool), HostNat.start(pool.networks()));
+          case NAT -> openWithNat(pool);
           case NONE -> new ClientsOnly();
         };
     List<Network> reached =
@@ -54,12 +55,17 @@ public final class IpGateway {
             ? config.routes()
             : config.isPassedOn() ? EVERYWHERE : config.pool();
     List<IpRange> routes =
-        new IpWishes(List.of(), outside, MTU)
-            .of(
-                reached.stream()
-                    .filter(each -> pool.networks().stream().anyMatch(own -> alike(own, each)))
-                    .map(each -> IpRange.of(each, 0))
-                    .toList());
+        reached.stream()
+            .filter(each -> pool.networks().stream().anyMatch(own -> alike(own, each)))
+            .map(each -> IpRange.of(each, 0))
+            .toList();
+    // For clients without policy routing, whose own packets would otherwise enter their tunnel.
+    for (Network address : outside) {
+      routes =
+          routes.stream()
+              .flatMap(each -> each.without(address.high(), address.low()).stream())
+              .toList();
+    }
     return new IpService(
         List.of(UriTemplate.parseIp("https://localhost" + UriTemplate.DEFAULT_IP_PATH)),
         pool,
@@ -71,8 +77,18 @@ public final class IpGateway {
     return Endpoint.isIpv4(one.high(), one.low()) == Endpoint.isIpv4(other.high(), other.low());
   }
 
-  private static IpPort open(IpPool pool) {
-    TunDevice device = TunDevice.open(NAME);
+  private static IpPort openWithNat(IpPool pool) throws IOException {
+    TunPort port = open(pool);
+    try {
+      return new NatPort(port, HostNat.start(port.device().name(), pool.networks()));
+    } catch (IOException | IllegalStateException e) {
+      port.close();
+      throw e;
+    }
+  }
+
+  private static TunPort open(IpPool pool) {
+    TunDevice device = TunDevice.open(PREFIX + "%d");
     try (InterfaceSetup setup = InterfaceSetup.of(device.name())) {
       setup.up(MTU);
       List<Network> own = pool.own();
@@ -89,26 +105,26 @@ public final class IpGateway {
 
   /// What is missing for clients to reach the world through this host, as commands; empty when
   /// nothing is.
-  public static List<String> missing(IpService service) {
+  public static List<String> missing(IpService service) throws IOException {
     var commands = new ArrayList<String>();
     for (Network each : service.pool().networks()) {
-      Path forwarding = HostNat.forwarding(each);
-      if (isOff(forwarding)) {
-        String key = Path.of("/proc/sys").relativize(forwarding).toString().replace('/', '.');
-        commands.add("sysctl -w " + key + "=1");
+      boolean ipv4 = HostNat.isIpv4(each);
+      var rules = new ArrayList<>(HostNat.rules(each));
+      boolean disabled = !HostForwarding.isEnabled(ipv4);
+      if (disabled) {
+        rules.add("add chain %1$s guard { type filter hook forward priority filter; }");
+        rules.add(
+            "add rule %1$s guard meta nfproto "
+                + (ipv4 ? "ipv4" : "ipv6")
+                + " iifname != \"vexor-ip*\" oifname != \"vexor-ip*\" drop");
       }
-      String rules = String.join("; ", HostNat.rules(each)).formatted("inet vexor");
-      commands.add("nft 'add table inet vexor; " + rules + "'");
+      commands.add(
+          "nft 'add table inet vexor; " + String.join("; ", rules).formatted("inet vexor") + "'");
+      if (disabled) {
+        commands.addAll(HostForwarding.commands(ipv4));
+      }
     }
     return List.copyOf(commands);
-  }
-
-  private static boolean isOff(Path setting) {
-    try {
-      return Files.readString(setting).strip().equals("0");
-    } catch (IOException e) {
-      return true;
-    }
   }
 
   /// Goes with the rules that its packets need.

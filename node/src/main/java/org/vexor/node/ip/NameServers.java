@@ -2,91 +2,75 @@ package org.vexor.node.ip;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
+import org.vexor.masque.proxy.policy.AddressPolicy;
+import org.vexor.masque.proxy.policy.Verdict;
+import org.vexor.node.nft.CommandResult;
 
-/// Who looks up names while a tunnel is there. systemd-resolved forgets what it was told of an
-/// interface when that goes, so that nothing has to be taken back.
+/// The host's DNS configuration. systemd-resolved drops an interface's settings with the interface,
+/// so nothing needs to be restored.
 public final class NameServers {
-  private static final Path RESOLVER = Path.of("/etc/resolv.conf");
+  private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
 
-  /// Those behind systemd-resolved, which is all that /etc/resolv.conf names then.
-  private static final Path BEHIND = Path.of("/run/systemd/resolve/resolv.conf");
+  /// The upstream servers of systemd-resolved.
+  private static final Path UPSTREAM = Path.of("/run/systemd/resolve/resolv.conf");
 
-  private final String device;
-  private final List<String> wanted;
-  private boolean used;
+  private NameServers() {}
 
-  /// @param device whose name servers these are
-  /// @param wanted literal addresses; none leaves everything as it is
-  public NameServers(String device, List<String> wanted) {
-    this.device = device;
-    this.wanted = List.copyOf(wanted);
-  }
-
-  /// Those that this host asks without the tunnel.
-  public List<InetAddress> before() {
-    try (Stream<String> lines = Files.lines(Files.exists(BEHIND) ? BEHIND : RESOLVER)) {
+  /// The host's current name servers, without local stubs.
+  public static List<InetAddress> ofHost() {
+    try (Stream<String> lines =
+        Files.lines(Files.exists(UPSTREAM) ? UPSTREAM : RESOLV_CONF, StandardCharsets.ISO_8859_1)) {
       return lines
           .map(line -> line.strip().split("\\s+"))
           .filter(words -> words.length > 1 && words[0].equals("nameserver"))
           .flatMap(words -> literal(words[1]).stream())
           .filter(each -> !each.isLoopbackAddress())
           .toList();
-    } catch (IOException e) {
-      return List.of(); // a host without any
+    } catch (IOException _) {
+      return List.of(); // a host without DNS
     }
   }
 
   private static Optional<InetAddress> literal(String text) {
     try {
-      return Optional.of(InetAddress.ofLiteral(text.replaceFirst("%.*", "")));
+      return Optional.of(InetAddress.ofLiteral(text));
     } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }
 
-  /// From now on names are looked up by those that are wanted.
+  /// Those of the host's name servers that have no global address, which a proxy cannot reach.
+  static List<InetAddress> privateOfHost() {
+    var policy = new AddressPolicy(List.of(), List.of(), Set.of());
+    return ofHost().stream()
+        .filter(each -> policy.judge(each, 0) instanceof Verdict.Denied)
+        .toList();
+  }
+
+  /// Directs all queries to the given servers, through an interface.
   ///
-  /// @return why not, for people; empty when all is well
-  public Optional<String> use() {
-    if (used || wanted.isEmpty()) {
-      return Optional.empty();
+  /// @return a warning if that fails
+  static Optional<String> use(String device, List<InetAddress> servers) {
+    var command = new ArrayList<>(List.of("resolvectl", "dns", device));
+    servers.forEach(each -> command.add(each.getHostAddress()));
+    CommandResult result = CommandResult.run("", command);
+    if (result.succeeded()) {
+      result = CommandResult.run("", List.of("resolvectl", "domain", device, "~."));
     }
-    var servers = new ArrayList<>(List.of("resolvectl", "dns", device));
-    servers.addAll(wanted);
-    used = run(servers) && run(List.of("resolvectl", "domain", device, "~."));
-    return used
+    return result.succeeded() || (!ofHost().isEmpty() && servers.containsAll(ofHost()))
         ? Optional.empty()
         : Optional.of(
-            "--dns needs systemd-resolved, which does not answer: names are looked up as before");
-  }
-
-  /// Names are looked up as before, until the next [#use]: the tunnel is lost, and the proxy has to
-  /// be found.
-  public void rest() {
-    if (used) {
-      used = !run(List.of("resolvectl", "revert", device));
-    }
-  }
-
-  private static boolean run(List<String> command) {
-    try {
-      Process process =
-          new ProcessBuilder(command)
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      return process.waitFor() == 0;
-    } catch (IOException e) {
-      return false;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
+            "--dns cannot configure systemd-resolved ("
+                + result.reason()
+                + "); queries still go to the host's name servers. List only the --dns servers in "
+                + RESOLV_CONF);
   }
 }

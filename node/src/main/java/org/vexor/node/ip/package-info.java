@@ -6,8 +6,9 @@
 ///                                           told or, with IpEgress.NAT, done by HostNat
 /// ```
 ///
-/// Invariants: what is set up goes with its interface, and that with the process, however it ends;
-/// the way to the proxy stays outside of its tunnel. Entry types: [IpInterface], [IpGateway].
+/// Invariants: the main routing table is not modified; traffic that was routed into a tunnel is
+/// carried or refused; every change to the host is undone at exit, or at the next start after a
+/// kill. Entry types: [IpInterface], [IpGateway].
 @NullMarked
 package org.vexor.node.ip;
 

@@ -49,8 +49,8 @@ public final class ClientRow implements ComponentSource {
         "no tunnel to " + refusal.target() + ": " + refusal.reason(),
         now.toString(),
         refusal.aboutUs()
-            ? "give the credentials that the proxy knows: --auth FILE"
-            : "see whether that target is right, and allowed at the proxy",
+            ? "set valid proxy credentials: --auth FILE"
+            : "check the target and the proxy's --allow and --deny rules",
         figures(now));
   }
 
@@ -65,7 +65,7 @@ public final class ClientRow implements ComponentSource {
   static String action(MasqueClient client, ClientStatus now) {
     return switch (now.phase()) {
       case DEGRADED, UNREACHABLE ->
-          "mend what the reason says, here or at " + client.options().template().authority();
+          "run vexor doctor --proxy " + client.options().template().authority();
       case READY, CONNECTING, CLOSED -> "";
     };
   }

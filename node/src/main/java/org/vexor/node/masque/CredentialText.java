@@ -36,7 +36,7 @@ public final class CredentialText {
         return new Credentials.Basic(text.substring(0, colon), text.substring(colon + 1));
       }
       throw new ConfigException(
-          "credentials: what was given is no file, and neither NAME:PASSWORD nor bearer:TOKEN");
+          "credentials: expected an existing file, NAME:PASSWORD or bearer:TOKEN");
     } catch (IllegalArgumentException e) {
       throw new ConfigException("credentials: " + e.getMessage(), e);
     }
@@ -54,7 +54,7 @@ public final class CredentialText {
     } catch (IllegalArgumentException _) {
       // Its message would have a part of them in it.
       throw new ConfigException(
-          "credentials: what stands before the proxy's host is not percent-encoded");
+          "credentials: the user information in the proxy URL is not percent-encoded");
     }
   }
 
@@ -81,7 +81,7 @@ public final class CredentialText {
               : new Credentials.Bearer(secret);
         }
         refused =
-            " has the digest of the secret of '%s', which the proxy alone can use; write the secret"
+            " has the digest of the secret of '%s', but a client needs the secret itself"
                 .formatted(line.get().name());
       }
     }

@@ -130,8 +130,8 @@ public record MasqueConfig(
         host.orElseThrow(
             () ->
                 new ConfigException(
-                    "say where the proxy is: --masque-proxy-host H --masque-proxy-port P, or"
-                        + " proxy_host in [masque]"));
+                    "no MASQUE proxy address: set --masque-proxy-host H --masque-proxy-port P, or "
+                        + "proxy_host in [masque]"));
     if (port < 1 || port > 0xffff) {
       throw new ConfigException("the proxy's port " + port + " is not between 1 and 65535");
     }

@@ -86,9 +86,9 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
         verdict.isUsable()
             ? ""
             : switch (config.policy()) {
-              case REQUIRE -> "; nothing goes past it";
-              case BIND -> "; nobody reaches this node until it is back";
-              case DIRECT, RACE -> "; going on without it";
+              case REQUIRE -> "; traffic is blocked";
+              case BIND -> "; this node is unreachable until the proxy recovers";
+              case DIRECT, RACE -> "; continuing without the proxy";
             };
     return "MASQUE proxy " + proxy + " " + verdict + echo(verdict) + otherwise;
   }
@@ -175,8 +175,8 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
   private String action(Kind kind) {
     return switch (kind) {
       case READY, TRYING -> "";
-      case REFUSED -> "give credentials that the proxy knows: --masque-auth";
-      case DEGRADED, SILENT, UNREACHABLE -> "mend what the reason says, here or at " + proxy;
+      case REFUSED -> "set valid proxy credentials: --masque-auth";
+      case DEGRADED, SILENT, UNREACHABLE -> "run vexor doctor --proxy " + proxy;
     };
   }
 

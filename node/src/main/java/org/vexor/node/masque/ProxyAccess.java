@@ -92,8 +92,7 @@ public record ProxyAccess(
   private TlsOptions tls() throws ConfigException {
     TlsOptions tls = TlsOptions.of(HttpVersion.HTTP_3.alpn());
     if (key.isPresent() && ca.isPresent()) {
-      throw new ConfigException(
-          "the proxy is known by its key or by an authority: give one of the two");
+      throw new ConfigException("a pinned proxy key and a CA file are mutually exclusive");
     }
     if (key.isPresent()) {
       tls = tls.withTrust(new PeerTrust.PinnedKey(pinned(key.get())));
@@ -101,7 +100,7 @@ public record ProxyAccess(
       tls = tls.withTrust(PeerTrust.authorities(ca.get()));
     }
     if (clientCert.isPresent() != clientKey.isPresent()) {
-      throw new ConfigException("a client's certificate and its private key go together");
+      throw new ConfigException("--cert and --key must be given together");
     }
     return clientCert.isPresent()
         ? tls.withIdentity(TlsIdentity.fromPem(clientCert.get(), clientKey.orElseThrow()))
@@ -126,7 +125,8 @@ public record ProxyAccess(
             case "2" -> HttpVersion.HTTP_2;
             case "1.1" -> HttpVersion.HTTP_1_1;
             default ->
-                throw new ConfigException("HTTP version '" + word + "' is none of 3, 2 and 1.1");
+                throw new ConfigException(
+                    "HTTP version '" + word + "' is not supported; use 3, 2 or 1.1");
           });
     }
     return chosen.toArray(HttpVersion[]::new);

@@ -72,7 +72,7 @@ public final class ProxyUse implements AutoCloseable, HttpDetour {
     book.turned(
         "http to " + place,
         byDetour ? node.name() : RouteBook.DIRECT,
-        byDetour ? "as it is not reached directly: " + why : "which is free again");
+        byDetour ? "as the direct connection failed: " + why : "which has recovered");
   }
 
   @Override

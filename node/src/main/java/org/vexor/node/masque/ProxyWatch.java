@@ -152,7 +152,7 @@ final class ProxyWatch implements TunnelListener {
     return nowNs - openSinceNs < SILENCE_NS
         ? verdict.isUsable() ? verdict : ProxyVerdict.UNKNOWN
         : new ProxyVerdict(
-            Kind.SILENT, status.version(), "no echo comes back from " + tunnel.target());
+            Kind.SILENT, status.version(), "no echo response from " + tunnel.target());
   }
 
   private void ask(long nowNs) {

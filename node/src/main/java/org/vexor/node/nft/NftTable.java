@@ -2,7 +2,6 @@ package org.vexor.node.nft;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,8 +42,7 @@ public final class NftTable implements AutoCloseable {
   /// Takes away what a run left that could not do so itself.
   ///
   /// @param name with its family, as `inet vexor`
-  /// @return false when that run goes on still
-  /// @throws IllegalStateException when there is no `nft`
+  /// @return false when that run is still active
   public static boolean removeRemains(String name) {
     return run("delete table " + name).isEmpty() || !run("list table " + name).isEmpty();
   }
@@ -96,8 +94,7 @@ public final class NftTable implements AutoCloseable {
       command.addAll(List.of(options));
       return new ProcessBuilder(command).redirectErrorStream(true).start();
     } catch (IOException e) {
-      throw new IllegalStateException(
-          "the program nft cannot be started, which sets the kernel's rules: install nftables", e);
+      throw new IllegalStateException("cannot run the program nft: install nftables", e);
     }
   }
 
@@ -105,19 +102,8 @@ public final class NftTable implements AutoCloseable {
   ///
   /// @return the first line of what is wrong; empty when all is well
   private static String run(String commands) {
-    Process process = start("-f", "-");
-    try {
-      try (Writer input = process.outputWriter()) {
-        input.write(commands + "\n");
-      }
-      List<String> said = process.inputReader().lines().toList();
-      return process.waitFor() == 0 ? "" : said.isEmpty() ? "nft failed" : said.getFirst();
-    } catch (IOException | UncheckedIOException e) {
-      return "nft: " + e.getMessage();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return "interrupted";
-    }
+    CommandResult result = CommandResult.nft(commands);
+    return result.succeeded() ? "" : result.reason();
   }
 
   /// Is told when the table goes though nobody closed it.

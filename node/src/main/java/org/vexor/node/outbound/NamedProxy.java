@@ -25,7 +25,8 @@ public record NamedProxy(InetSocketAddress address, Optional<PasswordAuthenticat
       url = new URI(text.contains("://") ? text : "http://" + text);
     } catch (URISyntaxException _) {
       // Its message would have the password in it.
-      throw new IllegalArgumentException("is no URL; in a password write @ as %40, / as %2F");
+      throw new IllegalArgumentException(
+          "is not a valid URL; in a password write @ as %40, / as %2F");
     }
     if (url.getHost() == null || !"http".equalsIgnoreCase(url.getScheme())) {
       throw new IllegalArgumentException(

@@ -87,6 +87,9 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
             .put("to_client_bytes", record.toClientBytes())
             .put("ms", record.durationNs() / NS_PER_MS);
     record.target().ifPresent(target -> node.put("target", target));
+    if (!record.assigned().isEmpty()) {
+      record.assigned().forEach(node.putArray("assigned")::add);
+    }
     return node;
   }
 

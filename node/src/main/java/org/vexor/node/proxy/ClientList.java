@@ -22,6 +22,9 @@ public final class ClientList {
   private final Optional<StakedNodes> staked;
   private Optional<Piped> piped = Optional.empty();
 
+  /// An empty file is a mistake at start-up; on a reload it revokes the last credential.
+  private boolean loaded;
+
   /// Of files alone.
   public ClientList() {
     this(Optional.empty());
@@ -50,9 +53,11 @@ public final class ClientList {
       List<String> all = new ArrayList<>(lines(file).stream().map(ClientList::withKey).toList());
       staked.ifPresent(nodes -> all.addAll(nodes.lines()));
       AccessList access = AccessList.parse(all, authorities);
-      if (access.size() == 0 && !authorities) {
-        throw new ConfigException(file + " has no credentials: nobody could come in");
+      if (access.size() == 0 && !authorities && !loaded) {
+        throw new ConfigException(
+            file + " has no credentials: add a line such as 'basic NAME PASSWORD'");
       }
+      loaded = true;
       return access;
     } catch (IllegalArgumentException e) {
       throw new ConfigException(file + ", " + e.getMessage(), e);

@@ -150,7 +150,7 @@ public final class ProxyCertificate {
       current = now;
       return Optional.of("certificate reloaded: " + this);
     } catch (ConfigException e) {
-      return Optional.of("certificate not reloaded, the old one is shown: " + e.getMessage());
+      return Optional.of("certificate not reloaded, keeping the previous one: " + e.getMessage());
     }
   }
 
@@ -160,19 +160,19 @@ public final class ProxyCertificate {
   public Optional<String> trouble() throws ConfigException {
     TlsIdentity now = current;
     if (now.validUntil().isBefore(Instant.now())) {
-      return Optional.of("it has expired, and clients refuse it: renew it");
+      return Optional.of("the certificate has expired and clients will reject it: renew it");
     }
     if (now.names().toString().isEmpty()) {
-      return Optional.of("it names no host (subjectAltName), and most clients refuse it");
+      return Optional.of("the certificate has no subjectAltName, so most clients will reject it");
     }
     Set<InetAddress> missing = addresses();
     missing.removeAll(now.names().addresses());
     return config.cert().isPresent() || missing.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "clients refuse it where they know the proxy by %s, and its folder has no key to make"
+            "the certificate does not cover %s, and its directory has no CA key to issue"
                     .formatted(missing.iterator().next().getHostAddress())
-                + " another: give --self-signed another folder");
+                + " another: use a new --self-signed directory");
   }
 
   /// What it is for, and until when.

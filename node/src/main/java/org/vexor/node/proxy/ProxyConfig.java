@@ -92,6 +92,7 @@ public record ProxyConfig(
           "ip_pool",
           "ip_routes",
           "ip_egress",
+          "ip_addresses_per_client",
           "limits");
 
   private static final Set<String> LIMITS =
@@ -228,7 +229,8 @@ public record ProxyConfig(
           new ProxyIp(
               networks(table.texts("ip_pool")),
               networks(table.texts("ip_routes")),
-              table.text("ip_egress").map(IpEgress::parse).orElse(IpEgress.KERNEL)));
+              table.text("ip_egress").map(IpEgress::parse).orElse(IpEgress.KERNEL),
+              number(table, "ip_addresses_per_client", 0)));
     } catch (IllegalArgumentException | ArithmeticException e) {
       throw new ConfigException(file + ": " + e.getMessage(), e);
     }
@@ -243,7 +245,8 @@ public record ProxyConfig(
             Map.entry("cert", cert.equals(other.cert) && key.equals(other.key)),
             Map.entry("self_signed", selfSigned.equals(other.selfSigned)),
             Map.entry("names", names.equals(other.names)),
-            Map.entry("ip_pool, ip_routes or ip_egress", ip.equals(other.ip)),
+            Map.entry(
+                "ip_pool, ip_routes, ip_egress or ip_addresses_per_client", ip.equals(other.ip)),
             Map.entry("client_ca", clientCa.equals(other.clientCa)),
             Map.entry("name", name.equals(other.name)),
             Map.entry("cores", cores == other.cores),
@@ -252,7 +255,7 @@ public record ProxyConfig(
             Map.entry("packet_bytes", packetBytes == other.packetBytes),
             Map.entry("access_log", accessLog.equals(other.accessLog)),
             Map.entry("drain_seconds", drain.equals(other.drain)),
-            Map.entry("limits of connections and look-ups", sameFixed(limits, other.limits)));
+            Map.entry("connection and DNS lookup limits", sameFixed(limits, other.limits)));
     same.forEach(
         (what, unchanged) -> {
           if (!unchanged) {

@@ -14,6 +14,7 @@ import org.vexor.masque.proxy.request.RefusalReason;
 import org.vexor.masque.proxy.request.Wanted.Transport;
 import org.vexor.masque.proxy.tunnel.ProxyCounters;
 import org.vexor.masque.proxy.tunnel.TunnelDrop;
+import org.vexor.masque.proxy.tunnel.TunnelKind;
 import org.vexor.packet.DropReason;
 import org.vexor.quic.CloseReason;
 
@@ -33,6 +34,8 @@ public final class ProxyFigures {
       figures.put("tunnels_" + word(transport), counters.granted(transport));
       figures.put("tunnels_" + word(transport) + "_now", counters.open(transport));
     }
+    figures.put("tunnels_bind", counters.granted(TunnelKind.BIND));
+    figures.put("tunnels_bind_now", counters.open(TunnelKind.BIND));
     figures.put("clients_now", proxy.gate().ledger().clients());
     figures.put("connections_http3_now", proxy.connections());
     proxy

@@ -56,9 +56,7 @@ public final class ProxyReload {
         ? ""
         : tunnels.entrySet().stream()
             .map(each -> each.getKey() + " (" + each.getValue() + ")")
-            .collect(
-                Collectors.joining(
-                    ", ", ", but for those of clients that are no longer let in: ", ""));
+            .collect(Collectors.joining(", ", ", except for revoked clients: ", ""));
   }
 
   /// Reloads if there is reason to.
@@ -76,15 +74,15 @@ public final class ProxyReload {
       ProxySettings settings = ProxySetup.settings(config, clients);
       List<String> fixed = new ArrayList<>(config.fixedChanges(started));
       if (settings.access().usesKeys() && !askedForKeys) {
-        fixed.add("keys in auth, which the handshake does not ask for");
+        fixed.add("the first key credential in auth");
       }
       Map<String, Integer> revoked = proxy.change(settings);
       return Optional.of(
-          "settings reloaded; tunnels go on"
+          "settings reloaded; permitted tunnels continue"
               + revoked(revoked)
-              + (fixed.isEmpty() ? "" : "; these take a restart: " + String.join(", ", fixed)));
+              + (fixed.isEmpty() ? "" : "; restart required for: " + String.join(", ", fixed)));
     } catch (ConfigException e) {
-      return Optional.of("settings not reloaded, the old ones hold: " + e.getMessage());
+      return Optional.of("settings not reloaded, keeping the previous ones: " + e.getMessage());
     }
   }
 }

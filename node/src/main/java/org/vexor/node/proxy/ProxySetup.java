@@ -3,6 +3,7 @@ package org.vexor.node.proxy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +39,7 @@ public final class ProxySetup {
             .orElseThrow(
                 () ->
                     new ConfigException(
-                        "say where to listen: --listen ADDR:PORT, or listen in the file"));
+                        "no listen address: set --listen ADDR:PORT, or listen in the file"));
     try {
       return Endpoint.parse(text);
     } catch (IllegalArgumentException e) {
@@ -63,8 +64,12 @@ public final class ProxySetup {
     TlsOptions tls = TlsOptions.of("h3").withIdentity(certificate.identity());
     try {
       if (config.clientCa().isPresent()) {
+        Path ca = config.clientCa().get();
         tls =
-            tls.withTrust(PeerTrust.authorities(config.clientCa().get()))
+            tls.withTrust(
+                    access.usesKeys()
+                        ? PeerTrust.authoritiesOrAnyClientKey(ca)
+                        : PeerTrust.authorities(ca))
                 .withClientCertificate(ClientCertificate.REQUESTED);
       } else if (access.usesKeys()) {
         tls =
@@ -136,8 +141,8 @@ public final class ProxySetup {
       throw new ConfigException(
           "--listen "
               + listen
-              + " can be reached from elsewhere, and everybody would be served: give --auth FILE"
-              + " or --client-ca FILE");
+              + " is not a loopback address, so authentication is required: set --auth FILE or "
+              + "--client-ca FILE");
     }
     try {
       var templates = new ArrayList<UriTemplate>();

@@ -56,12 +56,21 @@ public final class StakedNodes {
               .map(StakedNodes::line)
               .toList();
     } catch (ConfigException | IOException | IllegalArgumentException | ArithmeticException e) {
-      throw new ConfigException("--stakes " + source + ": " + e.getMessage(), e);
+      throw new ConfigException("--stakes " + redactedSource() + ": " + e.getMessage(), e);
     }
     if (rich.isEmpty()) {
-      throw new ConfigException("--stakes " + source + ": nobody there has so much stake");
+      throw new ConfigException(
+          "--stakes " + redactedSource() + ": no node has the minimum stake; lower --least-stake");
     }
     return rich;
+  }
+
+  private String redactedSource() {
+    try {
+      return source.contains("://") ? RpcUrl.parse(source).toString() : source;
+    } catch (IllegalArgumentException _) {
+      return "URL";
+    }
   }
 
   private Map<Pubkey, Long> stakes() throws IOException, ConfigException {
@@ -102,8 +111,12 @@ public final class StakedNodes {
       boolean isNew = !now.equals(lines);
       lines = now;
       changed |= isNew;
-    } catch (ConfigException _) {
-      // Those who could come go on to.
+    } catch (ConfigException e) {
+      System.getLogger(StakedNodes.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "cannot refresh the staked nodes; keeping the previous list and retrying in ten minutes: "
+                  + e.getMessage());
     } finally {
       askedNs = System.nanoTime();
       asking.set(false);

@@ -55,7 +55,8 @@ final class DetourEngine implements PacketEngine {
     detour = new Detour(only);
     byTunnel = only;
     tunnel = proxy.engine(options);
-    told.turned(role, only ? proxy.name() : "direct", only ? "the only one allowed" : "preferred");
+    told.turned(
+        role, only ? proxy.name() : "direct", only ? "as the policy requires" : "preferred");
   }
 
   @Override
@@ -108,8 +109,8 @@ final class DetourEngine implements PacketEngine {
     int work = direct.doWork() + tunnel.doWork();
     switch (detour.judge(clockNs.getAsLong(), proxy.isUsable())) {
       case NONE -> {}
-      case TO_TUNNEL -> turn(proxy.name(), "as nothing comes back directly");
-      case TO_DIRECT -> turn("direct", "which is free again");
+      case TO_TUNNEL -> turn(proxy.name(), "as direct requests get no response");
+      case TO_DIRECT -> turn("direct", "which has recovered");
       case PROXY_LOST -> turn("direct", "as the proxy cannot be used now");
     }
     return work + (port.isPresent() ? port.get().flush() : 0);

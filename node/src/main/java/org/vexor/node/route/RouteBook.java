@@ -109,12 +109,12 @@ public final class RouteBook implements RouteListener, ComponentSource {
     line.append(": ").append(decision.route().orElse("none")).append(", ");
     line.append(
         switch (decision.reason()) {
-          case POLICY -> "the only one allowed";
+          case POLICY -> "as the policy requires";
           case DIRECT_PREFERRED -> "preferred";
           case DIRECT_FAILED -> "as direct failed";
           case DIRECT_FAILED_RECENTLY -> "as direct failed a short while ago";
           case DIRECT_DOWN -> "as direct failed to all that were tried lately";
-          case DIRECT_AGAIN -> "which is free again";
+          case DIRECT_AGAIN -> "which has recovered";
           case WON_RACE -> "the faster one";
           case NO_TUNNEL -> "and the proxy cannot be used now";
           case NOTHING_CAME_THROUGH -> "nothing came through";

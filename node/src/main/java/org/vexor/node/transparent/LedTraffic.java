@@ -25,6 +25,8 @@ public record LedTraffic(List<Network> only, List<Network> outside) {
     rules.add("add chain %s leave { type route hook output priority mangle; }");
     rules.add("add rule %s leave fib daddr type != unicast return");
     rules.add("add rule %s leave ct direction reply return");
+    // Our replies to applications, whose source is the original destination.
+    rules.add("add rule %s leave fib saddr type != local return");
     rules.add("add rule %s leave ct mark " + MARK + " meta mark set " + MARK + " return");
     // Who marks packets has plans of its own for them.
     rules.add("add rule %s leave meta mark != 0 return");
@@ -38,6 +40,58 @@ public record LedTraffic(List<Network> only, List<Network> outside) {
     rules.add("add chain %s arrive { type filter hook prerouting priority mangle; }");
     tcp.forEach(each -> rules.add(handOver("tcp", each)));
     udp.forEach(each -> rules.add(handOver("udp", each)));
+    return rules;
+  }
+
+  /// Captures packets that are forwarded from a bridge, after the host's firewall has accepted
+  /// them. They are re-injected through the loopback, because TPROXY on the bridge itself loses the
+  /// socket when br_netfilter is active. For a table of one address family.
+  List<String> bridges(boolean ipv4, List<Network> connected) {
+    String family = ipv4 ? "ip" : "ip6";
+    String rule = "add rule %s capture ";
+    var rules = new ArrayList<String>();
+    rules.add("add chain %s capture");
+    rules.add(rule + "meta l4proto != { tcp, udp } return");
+    rules.add(rule + "meta mark != 0 return");
+    // Inbound and older connections. Captured ones are never confirmed.
+    rules.add(rule + "ct status confirmed,dnat return");
+    // Frames that are only bridged, and a bridge that is the uplink. nftables cannot compare
+    // two variables, so a set holds each input interface paired with itself.
+    rules.add("add set %s same { type ifname . ifname; flags dynamic; timeout 1m; }");
+    rules.add(rule + "update @same { iifname . iifname }");
+    rules.add(rule + "iifname . oifname @same return");
+    rules.add(rule + "fib daddr type != unicast return");
+    outside.stream()
+        .filter(each -> family(each).equals(family))
+        .forEach(each -> rules.add(rule + family + " daddr " + each + " return"));
+    String mark = "meta mark set " + MARK;
+    String divert = mark + " dup to " + (ipv4 ? "127.0.0.1" : "::1") + " device lo drop";
+    if (only.isEmpty()) {
+      if (ipv4) {
+        // With the mark, only destinations with a specific route have an output interface.
+        rules.add(rule + mark + " fib daddr . mark oif exists meta mark set 0 return");
+      } else {
+        // That lookup also finds the default route in IPv6, so list the local networks.
+        rules.add(rule + "ip6 daddr fc00::/7 return");
+        connected.stream()
+            .filter(each -> family(each).equals(family))
+            .forEach(each -> rules.add(rule + "ip6 daddr " + each + " return"));
+      }
+      rules.add(rule + divert);
+    }
+    only.stream()
+        .filter(each -> family(each).equals(family))
+        .forEach(each -> rules.add(rule + family + " daddr " + each + " " + divert));
+
+    rules.add("add chain %s accepted { type filter hook forward priority 200; }");
+    rules.add("add rule %s accepted meta iifkind \"bridge\" jump capture");
+    // The kernel does not forward segments that belong to a local socket.
+    rules.add("add chain %s open { type filter hook prerouting priority mangle; }");
+    rules.add(
+        "add rule %s open meta iifkind \"bridge\" meta l4proto tcp fib daddr type unicast socket transparent 1 "
+            + divert);
+    rules.add("add chain %s replies { type filter hook output priority raw; }");
+    rules.add("add rule %s replies meta oifkind \"bridge\" fib saddr type != local notrack");
     return rules;
   }
 

@@ -24,7 +24,9 @@ public final class TransparentRules implements AutoCloseable {
 
   private final NftTable table;
   private final Optional<MarkedRoutes> routes;
+  private final List<NftTable> bridges = new ArrayList<>();
   private volatile boolean closed;
+  private volatile boolean lost;
 
   private TransparentRules(NftTable table, Optional<MarkedRoutes> routes) {
     this.table = table;
@@ -37,7 +39,8 @@ public final class TransparentRules implements AutoCloseable {
   public static TransparentRules open(LedTraffic traffic, TransparentFront front) {
     if (!NftTable.removeRemains(TABLE)) {
       throw new IllegalStateException(
-          "another `vexor tunnel transparent` leads this network namespace");
+          "another `vexor tunnel transparent` is running in this network namespace; stop it "
+              + "first");
     }
     boolean ownRoutes = traffic.only().isEmpty();
     MarkedRoutes routes;
@@ -84,6 +87,34 @@ public final class TransparentRules implements AutoCloseable {
     return new Network(own.high(), own.low(), bits);
   }
 
+  /// Also captures what this host forwards from bridges.
+  ///
+  /// @param listeners one for each address family
+  /// @return the reason if the kernel cannot
+  public Optional<String> captureBridges(LedTraffic traffic, List<Endpoint> listeners) {
+    if (routes.isEmpty()) {
+      return Optional.of("this kernel has no TPROXY");
+    }
+    for (Endpoint listener : listeners) {
+      String name = (listener.isIpv4() ? "ip" : "ip6") + " vexor_bridges";
+      boolean _ = NftTable.removeRemains(name);
+      switch (NftTable.open(name, traffic.bridges(listener.isIpv4(), neighbours()))) {
+        case NftTable.Attempt.Done done -> bridges.add(done.table());
+        case NftTable.Attempt.Refused refused -> {
+          return Optional.of(
+              "the kernel needs nft_dup, nft_socket, and nft_fib in the forward hook: "
+                  + refused.reason());
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Whether the rules disappeared while this was open.
+  public boolean isLost() {
+    return lost;
+  }
+
   /// Whether UDP is led too.
   public boolean leadsUdp() {
     return routes.isPresent();
@@ -91,17 +122,21 @@ public final class TransparentRules implements AutoCloseable {
 
   /// Is told when the rules are gone though nobody closed them: traffic goes past the proxy.
   public void onLoss(Runnable task) {
-    table.onLoss(
+    Runnable report =
         () -> {
           if (!closed) {
+            lost = true;
             task.run();
           }
-        });
+        };
+    table.onLoss(report);
+    bridges.forEach(each -> each.onLoss(report));
   }
 
   @Override
   public void close() {
     closed = true;
+    bridges.forEach(NftTable::close);
     table.close();
     routes.ifPresent(MarkedRoutes::close);
   }

@@ -71,7 +71,7 @@ final class RunWithMasqueTest {
       String _ =
           without.awaitErr(line -> line.startsWith("warning: leader signatures are NOT checked"));
       String line = with.awaitErr(each -> each.startsWith("MASQUE proxy 127.0.0.1:9 unreachable"));
-      assertTrue(line.endsWith("; going on without it"), line);
+      assertTrue(line.endsWith("; continuing without the proxy"), line);
       List<String> none = threads(without);
       assertTrue(none.stream().noneMatch(name -> name.startsWith("masque")), none::toString);
       assertEquals(1, sockets(without), "the TVU port alone");

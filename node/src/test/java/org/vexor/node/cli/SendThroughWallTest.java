@@ -72,7 +72,7 @@ final class SendThroughWallTest {
         String over = sender.awaitErr(line -> line.contains(": tunnel by 10.77.0.2:" + PROXY));
         assertTrue(over.contains("as direct failed"), over);
         hosts.right().run("nft", "delete", "table", "inet", "wall");
-        sender.awaitErr(line -> line.endsWith(": direct, which is free again"));
+        sender.awaitErr(line -> line.endsWith(": direct, which has recovered"));
         assertEquals(0, sender.awaitEnd(), () -> sender.out() + " " + sender.err());
         assertTrue(
             sender.out().contains("  delivered       " + COUNT), () -> sender.out().toString());

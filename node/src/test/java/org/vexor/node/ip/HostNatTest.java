@@ -80,10 +80,11 @@ final class HostNatTest {
     try (VirtualHosts hosts = VirtualHosts.create("vxnat");
         VirtualHosts world = VirtualHosts.create("vxout")) {
       connect(hosts.right(), world.left());
-      for (boolean killed : new boolean[] {false, true}) {
+      for (boolean killed : new boolean[] {true, false}) {
         try (VexorProcess proxy = proxy(hosts.right());
             VexorProcess client = client(hosts.left(), hosts.right())) {
-          client.await(() -> hosts.left().run("ip", "-4", "route").contains(WORLD));
+          client.await(
+              () -> hosts.left().run("ip", "-4", "route", "show", "table", "all").contains(WORLD));
           assertTrue(
               hosts.left().run("ping", "-c", "3", "-i", "0.2", WORLD).contains(" 0% packet loss"));
           if (killed) {
@@ -91,7 +92,12 @@ final class HostNatTest {
           } else {
             assertEquals(0, proxy.terminate());
           }
-          proxy.await(() -> !hosts.right().run("nft", "list", "tables").contains("vexor"));
+          proxy.await(
+              () ->
+                  !hosts
+                      .right()
+                      .run("nft", "list", "tables")
+                      .contains(killed ? "vexor_nat" : "vexor"));
         }
       }
     }

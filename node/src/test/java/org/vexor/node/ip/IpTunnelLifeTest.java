@@ -113,7 +113,7 @@ final class IpTunnelLifeTest {
   }
 
   private int mtu(String device) {
-    var found = MTU.matcher(hosts.left().run("ip", "link", "show", device));
+    var found = MTU.matcher(hosts.left().run("ip", "route", "get", "198.18.0.1", "oif", device));
     assertTrue(found.find());
     return Integer.parseInt(found.group(1));
   }
@@ -145,7 +145,7 @@ final class IpTunnelLifeTest {
   }
 
   @Test
-  void whoIsKilledLeavesNothingAndItsAddressGoesToWhoWaits() throws Exception {
+  void aKilledClientsAddressIsReassignedAndItsRulesAreRemoved() throws Exception {
     try (VexorProcess _ = proxy();
         VexorProcess alice = client("alice")) {
       alice.await(() -> has("alice"));
@@ -153,8 +153,7 @@ final class IpTunnelLifeTest {
         awaitLine(bob, "no more addresses");
         assertTrue(kill(alice));
         bob.await(() -> has("bob") && pings(1_400));
-        assertTrue(kill(bob));
-        assertEquals(128 + 9, bob.awaitEnd());
+        assertEquals(0, bob.terminate());
       }
     }
     assertEquals(before, state());

@@ -115,7 +115,7 @@ final class MasqueNodeTest {
       assertEquals(Kind.REFUSED, node.awaitVerdict(Duration.ofSeconds(20)).kind());
       await("the line", () -> lines.size() == 1);
       assertTrue(lines.getFirst().contains("credentials are not accepted"), lines::toString);
-      assertTrue(lines.getFirst().endsWith("; going on without it"), lines::toString);
+      assertTrue(lines.getFirst().endsWith("; continuing without the proxy"), lines::toString);
       assertFalse(lines.toString().contains("wrong"), lines::toString);
       assertFalse(node.isUsable());
     }

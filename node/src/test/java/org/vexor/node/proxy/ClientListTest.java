@@ -1,7 +1,12 @@
 package org.vexor.node.proxy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -13,6 +18,7 @@ import org.vexor.masque.proxy.access.AccessList;
 import org.vexor.quic.tls.Ed25519Key;
 import org.vexor.quic.tls.PeerIdentity;
 import org.vexor.quic.tls.TlsIdentity;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.crypto.Keypair;
 
 final class ClientListTest {
@@ -43,5 +49,31 @@ final class ClientListTest {
     assertEquals(new AccessDecision.Missing(), judge(access, poor));
     AccessList alone = new ClientList(Optional.of(staked)).read(ProxyConfig.DEFAULT);
     assertEquals(new AccessDecision.Missing(), judge(alone, listed));
+  }
+
+  @Test
+  void anEmptyFileIsAnErrorOnlyAtStartUp() throws Exception {
+    Path auth = Files.writeString(folder.resolve("clients"), "basic a b");
+    ProxyConfig config =
+        ProxyConfig.read(
+            Files.writeString(folder.resolve("vexor.toml"), "[proxy]\nauth = 'clients'"));
+    var clients = new ClientList();
+    assertEquals(1, clients.read(config).size());
+    Files.writeString(auth, "");
+    assertEquals(0, clients.read(config).size());
+    assertFalse(clients.read(config).isOpen());
+    assertThrows(ConfigException.class, () -> new ClientList().read(config));
+  }
+
+  @Test
+  void aFailedStakeQueryHidesTheApiKey() throws Exception {
+    try (var refusing = new Socket()) {
+      refusing.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      String url = "http://127.0.0.1:" + refusing.getLocalPort() + "/?api-key=hunter2";
+      assertFalse(
+          assertThrows(ConfigException.class, () -> StakedNodes.of(url, 1))
+              .toString()
+              .contains("hunter2"));
+    }
   }
 }

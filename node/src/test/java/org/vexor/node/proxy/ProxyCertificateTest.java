@@ -58,7 +58,7 @@ final class ProxyCertificateTest {
     Files.delete(pki.resolve("ca-key.pem"));
     assertEquals(Optional.empty(), own("127.0.0.1:1", "").trouble());
     String told = own("192.0.2.7:1", "").trouble().orElseThrow();
-    assertTrue(told.contains("192.0.2.7") && told.contains("another folder"), told);
+    assertTrue(told.contains("192.0.2.7") && told.contains("--self-signed"), told);
   }
 
   @Test
@@ -85,7 +85,7 @@ final class ProxyCertificateTest {
 
     Files.writeString(old.resolve("key.pem"), "nothing");
     Optional<String> _ = certificate.look();
-    assertTrue(certificate.look().orElseThrow().contains("the old one is shown"));
+    assertTrue(certificate.look().orElseThrow().contains("keeping the previous one"));
   }
 
   private void replace(Path old, String name) throws Exception {

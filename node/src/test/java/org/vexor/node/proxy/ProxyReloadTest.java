@@ -46,14 +46,14 @@ final class ProxyReloadTest {
       assertEquals(Optional.empty(), reload.look());
 
       write("allow = [\"10.0.0.0/8\"]\n[proxy.limits]\ntunnels = 7\n");
-      assertEquals("settings reloaded; tunnels go on", reload.look().orElseThrow());
+      assertEquals("settings reloaded; permitted tunnels continue", reload.look().orElseThrow());
       assertEquals(List.of(Rule.parse("10.0.0.0/8")), proxy.settings().policy().allow());
       assertEquals(7, proxy.settings().limits().tunnels());
       assertEquals(Optional.empty(), reload.look());
 
       write("cores = 3\nname = \"other\"\n");
       String told = reload.look().orElseThrow();
-      assertTrue(told.endsWith("these take a restart: cores, name"), told);
+      assertTrue(told.endsWith("restart required for: cores, name"), told);
 
       write("alow = []\n");
       assertTrue(reload.look().orElseThrow().contains("did you mean 'allow'?"));

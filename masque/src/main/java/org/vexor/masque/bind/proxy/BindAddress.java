@@ -31,6 +31,6 @@ public record BindAddress(InetAddress local, InetAddress announced) {
       throw new AssertionError("4 and 16 bytes are addresses", e);
     }
     throw new IllegalArgumentException(
-        "'" + whole + "' is no address to bind: give one that others reach, or LOCAL=PUBLIC");
+        "'" + whole + "' is not a valid bind address: use a specific IP address, or LOCAL=PUBLIC");
   }
 }

@@ -1,33 +1,38 @@
 package org.vexor.masque.bind.proxy;
 
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.vexor.masque.bind.BoundRequest;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http.Unheard;
 import org.vexor.masque.proxy.outbound.TargetSockets;
-import org.vexor.masque.proxy.policy.Verdict;
 import org.vexor.masque.proxy.request.Gatekeeper;
 import org.vexor.masque.proxy.request.Refusal;
 import org.vexor.masque.proxy.request.RefusalReason;
+import org.vexor.masque.proxy.tunnel.AccessLog;
+import org.vexor.masque.proxy.tunnel.Admission;
 import org.vexor.masque.proxy.tunnel.Client;
+import org.vexor.masque.proxy.tunnel.Session;
+import org.vexor.masque.proxy.tunnel.TunnelKind;
+import org.vexor.masque.proxy.tunnel.TunnelService;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.packet.Endpoint;
 
 /// Takes requests for ports of the proxy's own. Any thread.
-public final class BindDesk {
+public final class BindDesk implements TunnelService {
   private final Gatekeeper gate;
   private final TargetSockets sockets;
   private final AddressBook addresses;
 
-  /// The ports that clients have, so that they reach one another.
-  private final Set<Endpoint> ports = ConcurrentHashMap.newKeySet();
+  /// The bound ports, through which clients may always reach each other.
+  private final Map<Endpoint, Endpoint> localByPublic = new ConcurrentHashMap<>();
+
+  private final Map<Endpoint, Endpoint> publicByLocal = new ConcurrentHashMap<>();
 
   public BindDesk(Gatekeeper gate, TargetSockets sockets, BindService service) {
     this.gate = gate;
@@ -37,6 +42,7 @@ public final class BindDesk {
 
   /// Whether a request is for such a port. One that names a target too is content with a plain
   /// tunnel.
+  @Override
   public boolean takes(RequestHead head) {
     return BoundRequest.isOne(head)
         && target(head.path()).filter(values -> values.contains(BoundRequest.ANY)).isPresent();
@@ -55,36 +61,30 @@ public final class BindDesk {
         values.getOrDefault(UriTemplate.TARGET_PORT, ""));
   }
 
-  /// Answers a request, on its stream's event loop.
+  /// Handles a request without the proxy's metrics and access log.
+  ///
+  /// @deprecated pass this service to `FrontDesk.requests`
+  @Deprecated
   public StreamListener request(ServerStream stream, RequestHead head, Client client) {
-    InetSocketAddress address = client.address().get();
-    return switch (gate.judgeIp(head, address, client.identity().get())) {
-      case Gatekeeper.IpDecision.Refused refused -> refuse(stream, refused.refusal());
-      case Gatekeeper.IpDecision.Admitted admitted -> {
-        List<String> both = List.of(BoundRequest.ANY, BoundRequest.ANY);
-        if (target(head.path()).filter(both::equals).isEmpty()) {
-          admitted.place().close();
-          yield refuse(
-              stream, Refusal.of(RefusalReason.BAD_REQUEST, "only one of host and port is *"));
-        }
-        String name = admitted.client().isEmpty() ? address.getHostString() : admitted.client();
-        var session = new BindSession(this, stream, name, admitted.place());
-        Gatekeeper.endWithCredentials(admitted.place(), stream, session.listener());
-        // What listens is told of the stream once this returns; only then may it begin.
-        stream.eventLoop().execute(session::begin);
-        yield session.listener();
-      }
-    };
+    return new Admission(gate, AccessLog.NONE).admit(stream, head, client, this);
   }
 
-  private StreamListener refuse(ServerStream stream, Refusal refusal) {
-    stream.refuseDatagrams();
-    stream.respond(refusal.response(gate.proxy()), true);
-    return Unheard.STREAM;
+  @Override
+  public TunnelKind kind() {
+    return TunnelKind.BIND;
   }
 
-  Gatekeeper gate() {
-    return gate;
+  @Override
+  public StreamListener open(ServerStream stream, RequestHead head, Session session) {
+    if (target(head.path()).filter(List.of(BoundRequest.ANY, BoundRequest.ANY)::equals).isEmpty()) {
+      stream.refuseDatagrams();
+      session.refuse(Refusal.of(RefusalReason.BAD_REQUEST, "only one of host and port is *"));
+      return Unheard.STREAM;
+    }
+    var tunnel = new BindSession(this, stream, session);
+    // The listener is attached when this returns; the tunnel must not begin earlier.
+    stream.eventLoop().execute(tunnel::begin);
+    return tunnel.listener();
   }
 
   TargetSockets sockets() {
@@ -95,24 +95,27 @@ public final class BindDesk {
     return addresses;
   }
 
-  void add(Endpoint port) {
-    ports.add(port);
+  void add(Endpoint local, Endpoint advertised) {
+    localByPublic.put(advertised, local);
+    publicByLocal.put(local, advertised);
   }
 
-  void remove(Endpoint port) {
-    ports.remove(port);
+  void remove(Endpoint local) {
+    localByPublic.remove(publicByLocal.remove(local));
   }
 
-  /// Whether clients may send there.
-  boolean allows(Endpoint peer) {
-    return ports.contains(peer)
-        || (peer.port() != 0
-            && gate.settings().policy().judge(peer.address(), peer.port())
-                instanceof Verdict.Allowed);
+  /// The local form of a client's port given in either form; null for any other peer.
+  @Nullable Endpoint localPort(Endpoint peer) {
+    return publicByLocal.containsKey(peer) ? peer : localByPublic.get(peer);
+  }
+
+  /// The public form of a client's local port; null for any other peer.
+  @Nullable Endpoint publicPort(Endpoint peer) {
+    return publicByLocal.get(peer);
   }
 
   /// Ports that clients have now.
   public int ports() {
-    return ports.size();
+    return publicByLocal.size();
   }
 }

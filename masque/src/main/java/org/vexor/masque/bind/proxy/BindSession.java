@@ -1,11 +1,13 @@
 package org.vexor.masque.bind.proxy;
 
 import io.netty.buffer.ByteBuf;
+import java.net.Inet4Address;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.agrona.collections.Long2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
 import org.vexor.masque.bind.BindCapsule;
 import org.vexor.masque.bind.BoundRequest;
 import org.vexor.masque.bind.PeerHeader;
@@ -16,32 +18,37 @@ import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http.UdpFlow;
 import org.vexor.masque.http.UdpFlowHandler;
-import org.vexor.masque.proxy.limit.TunnelLedger;
 import org.vexor.masque.proxy.outbound.PublicPort;
 import org.vexor.masque.proxy.request.Refusal;
 import org.vexor.masque.proxy.request.RefusalReason;
+import org.vexor.masque.proxy.tunnel.PeerFilter;
+import org.vexor.masque.proxy.tunnel.Session;
+import org.vexor.masque.proxy.tunnel.TunnelDrop;
 import org.vexor.packet.Endpoint;
 
 /// One request for a port. On the stream's event loop.
 final class BindSession implements UdpFlowHandler, PublicPort.Listener {
   /// Contexts that a client may have open.
-  private static final int MOST_CONTEXTS = 1_024;
+  private static final int MAX_CONTEXTS = 1_024;
 
-  /// Peers whose verdicts are remembered: it takes objects to ask.
-  private static final int MOST_VERDICTS = 4_096;
+  /// Responses to COMPRESSION_ASSIGN that may be queued while the stream is not writable.
+  private static final int MAX_BLOCKED_RESPONSES = 1_024;
+
+  private static final int CACHED_VERDICTS = 4_096;
 
   private static final long NO_CONTEXT = -1;
 
   private final BindDesk desk;
   private final ServerStream stream;
-  private final String client;
-  private final TunnelLedger.Place place;
+  private final Session session;
+  private final PeerFilter filter;
+  private final boolean behindNat;
   private final BindAddress address;
   private final UdpFlow flow;
   private final PeerHeader header = new PeerHeader();
   private final Long2ObjectHashMap<Endpoint> peers = new Long2ObjectHashMap<>();
   private final Map<Endpoint, Long> contexts = new HashMap<>();
-  private final Map<Endpoint, Boolean> verdicts = new HashMap<>();
+  private int blockedResponses;
 
   /// Whose datagrams say their peer themselves.
   private long anybody = NO_CONTEXT;
@@ -49,12 +56,13 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
   private Optional<PublicPort> port = Optional.empty();
   private boolean over;
 
-  BindSession(BindDesk desk, ServerStream stream, String client, TunnelLedger.Place place) {
+  BindSession(BindDesk desk, ServerStream stream, Session session) {
     this.desk = desk;
     this.stream = stream;
-    this.client = client;
-    this.place = place;
-    this.address = desk.addresses().take(client);
+    this.session = session;
+    this.filter = new PeerFilter(session, CACHED_VERDICTS);
+    this.address = desk.addresses().take(session.owner());
+    this.behindNat = !address.local().equals(address.announced());
     this.flow =
         new UdpFlow(stream, this, new FlowCounters(desk.sockets().flows(stream.eventLoop())));
   }
@@ -85,21 +93,20 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
   private void refuse(String why) {
     if (!over) {
       System.getLogger(BindSession.class.getName())
-          .log(System.Logger.Level.WARNING, "no port on " + address.local() + ": " + why);
-      stream.respond(
-          Refusal.of(RefusalReason.NO_SOCKET, "the proxy has no port to give")
-              .response(desk.gate().proxy()),
-          true);
+          .log(
+              System.Logger.Level.WARNING, "cannot bind a port on " + address.local() + ": " + why);
+      session.refuse(Refusal.of(RefusalReason.NO_SOCKET, "the proxy cannot bind a port"));
       flow.close();
     }
   }
 
   private void granted(PublicPort opened) {
     port = Optional.of(opened);
-    desk.add(opened.local());
-    stream.respond(
-        BoundRequest.granted(List.of(Endpoint.of(address.announced(), opened.local().port()))),
-        false);
+    Endpoint advertised = Endpoint.of(address.announced(), opened.local().port());
+    desk.add(opened.local(), advertised);
+    session.assigned(List.of(advertised.toString()));
+    session.granted();
+    stream.respond(BoundRequest.granted(List.of(advertised)), false);
     flow.open();
   }
 
@@ -118,7 +125,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
           case BindCapsule.Ack _ -> false;
           case BindCapsule.Close close -> {
             forget(close.context());
-            yield true;
+            yield close.context() != 0;
           }
         };
   }
@@ -128,10 +135,16 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     boolean even = context != 0 && (context & 1) == 0;
     boolean known = context == anybody || peers.containsKey(context);
     boolean twice = wish.peer().map(contexts::containsKey).orElse(anybody != NO_CONTEXT);
-    if (!even || known || twice || peers.size() >= MOST_CONTEXTS) {
+    if (!even || known || twice) {
       return false;
     }
-    boolean allowed = wish.peer().isEmpty() || allows(wish.peer().get());
+    blockedResponses = stream.isWritable() ? 0 : blockedResponses + 1;
+    if (blockedResponses > MAX_BLOCKED_RESPONSES) {
+      flow.abort(StreamError.EXCESSIVE_LOAD, "too many unread responses to COMPRESSION_ASSIGN");
+      return false;
+    }
+    boolean allowed =
+        wish.peer().isEmpty() || (peers.size() < MAX_CONTEXTS && route(wish.peer().get()) != null);
     if (allowed) {
       wish.peer()
           .ifPresentOrElse(
@@ -157,11 +170,16 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     }
   }
 
-  private boolean allows(Endpoint peer) {
-    if (verdicts.size() >= MOST_VERDICTS) {
-      verdicts.clear();
+  /// Where datagrams for a peer are sent; null if the peer is denied or of the other IP version.
+  private @Nullable Endpoint route(Endpoint peer) {
+    if (peer.port() == 0 || peer.isIpv4() != (address.local() instanceof Inet4Address)) {
+      return null;
     }
-    return verdicts.computeIfAbsent(peer, desk::allows);
+    Endpoint client = desk.localPort(peer);
+    if (client != null) {
+      return client;
+    }
+    return filter.allows(peer.high(), peer.low(), peer.port(), System.nanoTime()) ? peer : null;
   }
 
   /// Context 0 is the one target's, and there is none.
@@ -176,16 +194,19 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
     if (peer == null && (context != anybody || !header.read(payload))) {
       return false;
     }
-    Endpoint to = peer == null ? header.endpoint() : peer;
-    if (port.isPresent() && allows(to) && isWithin(payload)) {
+    Endpoint to = route(peer == null ? header.endpoint() : peer);
+    if (port.isEmpty()) {
+      session.dropped(TunnelDrop.EARLY_FULL);
+    } else if (to == null) {
+      session.dropped(TunnelDrop.PROHIBITED);
+    } else if (!filter.maySend(to.high(), to.low())) {
+      session.dropped(TunnelDrop.UNANSWERED);
+    } else if (!session.withinRate(payload.readableBytes())) {
+      session.dropped(TunnelDrop.RATE);
+    } else {
       port.get().send(payload, to);
     }
     return true;
-  }
-
-  private boolean isWithin(ByteBuf payload) {
-    return !place.allowance().isLimited()
-        || place.allowance().take(payload.readableBytes(), System.nanoTime());
   }
 
   @Override
@@ -196,20 +217,30 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
   /// From anybody; those that the client has no context for do not get in.
   @Override
   public void received(ByteBuf headed) {
-    if (over || !isWithin(headed)) {
+    int start = headed.readerIndex();
+    if (over || !header.read(headed)) {
       return;
     }
-    if (!contexts.isEmpty()) {
-      int start = headed.readerIndex();
-      Long context = header.read(headed) ? contexts.get(header.endpoint()) : null;
-      if (context != null) {
-        UdpFlow.Sent _ = flow.send(context, headed);
-        return;
-      }
-      headed.readerIndex(start);
-    }
-    if (anybody != NO_CONTEXT) {
-      UdpFlow.Sent _ = flow.send(anybody, headed);
+    filter.received(header.high(), header.low());
+    // Other clients of this proxy are known by their public address.
+    Endpoint translated = behindNat ? desk.publicPort(header.endpoint()) : null;
+    Long context =
+        contexts.isEmpty()
+            ? null
+            : contexts.get(translated == null ? header.endpoint() : translated);
+    if (context == null && anybody == NO_CONTEXT) {
+      session.dropped(TunnelDrop.NO_CONTEXT);
+    } else if (!session.withinRate(headed.readableBytes())) {
+      session.dropped(TunnelDrop.RATE);
+    } else if (context != null) {
+      UdpFlow.Sent _ = flow.send(context, headed);
+    } else if (translated == null) {
+      UdpFlow.Sent _ = flow.send(anybody, headed.readerIndex(start));
+    } else {
+      ByteBuf copy = stream.allocator().directBuffer(PeerHeader.MAX_BYTES + headed.readableBytes());
+      PeerHeader.write(copy, translated.high(), translated.low(), translated.port());
+      UdpFlow.Sent _ = flow.send(anybody, copy.writeBytes(headed));
+      boolean _ = copy.release();
     }
   }
 
@@ -226,7 +257,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
           desk.remove(open.local());
           open.close();
         });
-    desk.addresses().giveBack(client);
-    place.close();
+    desk.addresses().giveBack(session.owner());
+    session.over(end.toString(), flow.counters().receivedBytes(), flow.counters().sentBytes());
   }
 }

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.vexor.masque.client.MovableRequest;
 import org.vexor.masque.http.FlowCounters;
@@ -25,6 +24,7 @@ import org.vexor.masque.ip.Ipv6Room;
 import org.vexor.masque.ip.packet.ErrorLimit;
 import org.vexor.masque.ip.packet.IcmpError;
 import org.vexor.masque.ip.packet.IpHeader;
+import org.vexor.masque.ip.packet.Ipv4Fragmenter;
 import org.vexor.masque.ip.packet.LinkEcho;
 import org.vexor.masque.ip.port.IpPort;
 import org.vexor.masque.ip.port.PacketQueue;
@@ -51,6 +51,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   private final IpPort port;
   private final IpTunnelListener listener;
   private final IpHeader header = new IpHeader();
+  private final Consumer<ByteBuf> fragments = this::send;
   private final ErrorLimit errors = new ErrorLimit(System.nanoTime());
   private volatile Optional<PacketQueue> outbound = Optional.empty();
   private volatile Optional<IpFlow> flow = Optional.empty();
@@ -88,7 +89,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
       opened.packets().abort(StreamError.CANCELLED, obstacle.get());
       return opened;
     }
-    outbound = Optional.of(new PacketQueue(stream.eventLoop(), this, new LongAdder()));
+    outbound = Optional.of(new PacketQueue(stream.eventLoop(), this, tunnel.dropped));
     opened.packets().open();
     tunnel.up(this);
     var ipv6 = new Ipv6Room(opened.packets(), Ipv6Room.PATH_KNOWN, this::configure);
@@ -204,6 +205,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   @Override
   public void payload(ByteBuf packet) {
     if (!header.read(packet)) {
+      tunnel.dropped.increment();
       return;
     }
     if (rules.admits(header)) {
@@ -214,6 +216,8 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
           .filter(each -> !Endpoint.isIpv4(each.high(), each.low()))
           .findFirst()
           .ifPresent(own -> answer(packet, own));
+    } else {
+      tunnel.dropped.increment();
     }
   }
 
@@ -234,29 +238,37 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   @Override
   public void packet(ByteBuf packet) {
     if (flow.isEmpty() || !header.read(packet)) {
+      tunnel.dropped.increment();
       return;
     }
-    // The kernel's own talk to its neighbours, of which there are none, is not answered either.
     switch (rules.judge(header)) {
-      case BAD_SOURCE -> {}
+      case BAD_SOURCE -> tell(packet, IcmpError.BAD_SOURCE, 0);
       case NO_ROUTE -> tell(packet, IcmpError.NO_ROUTE, 0);
       case ALLOWED -> {
-        int length = packet.readableBytes();
-        UdpFlow packets = flow.get().packets();
-        UdpFlow.Sent sent = packets.send(packet);
-        if (sent == UdpFlow.Sent.QUEUED) {
-          tunnel.packetsOut.increment();
-        } else if (sent == UdpFlow.Sent.TOO_LARGE) {
-          packet.readerIndex(packet.writerIndex() - length);
-          tell(packet, IcmpError.TOO_BIG, packets.maxPayloadBytes());
+        if (!Ipv4Fragmenter.split(
+            packet, header, flow.get().packets().maxPayloadBytes(), fragments)) {
+          send(packet);
         }
       }
     }
   }
 
+  private void send(ByteBuf packet) {
+    int start = packet.readerIndex();
+    UdpFlow packets = flow.orElseThrow().packets();
+    switch (packets.send(packet)) {
+      case QUEUED -> tunnel.packetsOut.increment();
+      case TOO_LARGE ->
+          tell(packet.readerIndex(start), IcmpError.TOO_BIG, packets.maxPayloadBytes());
+      case QUEUE_FULL, CLOSED -> tunnel.dropped.increment();
+    }
+  }
+
   /// In the name of where the packet was to go, as there is no router in between.
   private void tell(ByteBuf packet, IcmpError error, int mtu) {
-    if (IcmpError.isAllowed(packet, header) && errors.take(System.nanoTime())) {
+    tunnel.dropped.increment();
+    // Before the proxy has sent its configuration, an error would break connections needlessly.
+    if (up && IcmpError.isAllowed(packet, header) && errors.take(System.nanoTime())) {
       ByteBuf told =
           error.about(packet.alloc(), packet, header, header.targetHigh(), header.targetLow(), mtu);
       port.send(told);

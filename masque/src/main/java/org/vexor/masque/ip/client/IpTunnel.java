@@ -31,6 +31,7 @@ public final class IpTunnel implements AutoCloseable {
   private final Backoff backoff = new Backoff(FIRST_PAUSE, LONGEST_PAUSE, new SecureRandom());
   final LongAdder packetsOut = new LongAdder();
   final LongAdder packetsIn = new LongAdder();
+  final LongAdder dropped = new LongAdder();
   private volatile Optional<IpLink> link = Optional.empty();
   private volatile boolean closed;
   private volatile int failures;
@@ -89,7 +90,12 @@ public final class IpTunnel implements AutoCloseable {
   }
 
   private void fromPort(ByteBuf packet) {
-    link.ifPresent(each -> each.fromPort(packet));
+    Optional<IpLink> current = link;
+    if (current.isPresent()) {
+      current.get().fromPort(packet);
+    } else {
+      dropped.increment();
+    }
   }
 
   private void ask() {
@@ -150,6 +156,12 @@ public final class IpTunnel implements AutoCloseable {
   /// Packets that came out of the tunnel.
   public long packetsIn() {
     return packetsIn.sum();
+  }
+
+  /// Packets dropped in either direction: malformed, outside the assigned addresses and routes, too
+  /// large, or sent while the tunnel was down or congested.
+  public long packetsDropped() {
+    return dropped.sum();
   }
 
   /// Ends it; packets go nowhere from now on.

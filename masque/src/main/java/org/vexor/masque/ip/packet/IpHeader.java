@@ -42,6 +42,7 @@ public final class IpHeader {
   private int protocol;
   private int payloadOffset;
   private boolean laterFragment;
+  private boolean truncated;
 
   /// Reads a packet, which stays as it is.
   ///
@@ -65,6 +66,7 @@ public final class IpHeader {
       return false;
     }
     ipv4 = true;
+    truncated = false;
     sourceHigh = 0;
     sourceLow = Endpoint.ipv4Low(packet.getInt(at + 12));
     targetHigh = 0;
@@ -88,6 +90,19 @@ public final class IpHeader {
     targetLow = packet.getLong(at + 32);
     hopLimit = packet.getUnsignedByte(at + 7);
     walk(packet, at, packet.getUnsignedByte(at + 6));
+    truncated =
+        switch (protocol) {
+          case HOP_BY_HOP,
+              ROUTING,
+              DESTINATION_OPTIONS,
+              AUTHENTICATION,
+              FRAGMENT,
+              MOBILITY,
+              HOST_IDENTITY,
+              SHIM ->
+              !laterFragment;
+          default -> false;
+        };
     // Such an address is on no wire, and means an IPv4 one here.
     return !Endpoint.isIpv4(sourceHigh, sourceLow) && !Endpoint.isIpv4(targetHigh, targetLow);
   }
@@ -186,5 +201,10 @@ public final class IpHeader {
 
   public boolean isIcmp() {
     return protocol == (ipv4 ? ICMP : ICMPV6);
+  }
+
+  /// Whether the IPv6 header chain ends beyond the packet, hiding the protocol (RFC 7112).
+  public boolean hasTruncatedHeaders() {
+    return truncated;
   }
 }

@@ -1,8 +1,9 @@
 package org.vexor.masque.ip.proxy;
 
 import io.netty.buffer.ByteBuf;
-import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,17 +20,23 @@ import org.vexor.masque.proxy.request.Refusal;
 import org.vexor.masque.proxy.request.RefusalReason;
 import org.vexor.masque.proxy.resolve.HostResolver;
 import org.vexor.masque.proxy.resolve.Resolution;
+import org.vexor.masque.proxy.tunnel.AccessLog;
+import org.vexor.masque.proxy.tunnel.Admission;
 import org.vexor.masque.proxy.tunnel.Client;
+import org.vexor.masque.proxy.tunnel.Session;
+import org.vexor.masque.proxy.tunnel.TunnelKind;
+import org.vexor.masque.proxy.tunnel.TunnelService;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineThread;
 
 /// Takes requests for tunnels of IP packets, and finds the tunnel that a packet belongs to. Any
 /// thread.
-public final class IpDesk implements AutoCloseable {
+public final class IpDesk implements TunnelService, AutoCloseable {
   private final Gatekeeper gate;
   private final IpService service;
   private final HostResolver resolver;
   private final IpCounters counters = new IpCounters();
+  private final Map<String, Integer> leasesByClient = new HashMap<>();
 
   /// By the numbers of their leases.
   private final AtomicReferenceArray<Optional<IpSession>> sessions;
@@ -53,34 +60,38 @@ public final class IpDesk implements AutoCloseable {
     service.port().start(packet -> fromPort(packet, header), tunnels);
   }
 
-  /// Answers a request, on its stream's event loop.
-  public StreamListener request(ServerStream stream, RequestHead head, Client client) {
-    InetSocketAddress address = client.address().get();
-    return switch (gate.judgeIp(head, address, client.identity().get())) {
-      case Gatekeeper.IpDecision.Refused refused -> refuse(stream, refused.refusal());
-      case Gatekeeper.IpDecision.Admitted admitted -> {
-        Optional<IpScope> scope = scope(head.path());
-        if (scope.isEmpty()) {
-          admitted.place().close();
-          yield refuse(
-              stream,
-              Refusal.of(
-                  RefusalReason.BAD_REQUEST, "the path is none of IP tunnels, or says nonsense"));
-        }
-        String name = admitted.client().isEmpty() ? address.getHostString() : admitted.client();
-        var session = new IpSession(this, stream, name, admitted.place());
-        Gatekeeper.endWithCredentials(admitted.place(), stream, session.listener());
-        // What listens is told of the stream once this returns; only then may it begin.
-        stream.eventLoop().execute(() -> begin(session, stream, scope.get()));
-        yield session.listener();
-      }
-    };
+  @Override
+  public boolean takes(RequestHead head) {
+    return head.isConnectIp();
   }
 
-  private StreamListener refuse(ServerStream stream, Refusal refusal) {
-    stream.refuseDatagrams();
-    stream.respond(refusal.response(gate.proxy()), true);
-    return Unheard.STREAM;
+  /// Handles a request without the proxy's metrics and access log.
+  ///
+  /// @deprecated pass this service to `FrontDesk.requests`
+  @Deprecated
+  public StreamListener request(ServerStream stream, RequestHead head, Client client) {
+    return new Admission(gate, AccessLog.NONE).admit(stream, head, client, this);
+  }
+
+  @Override
+  public TunnelKind kind() {
+    return TunnelKind.IP;
+  }
+
+  @Override
+  public StreamListener open(ServerStream stream, RequestHead head, Session session) {
+    Optional<IpScope> scope = scope(head.path());
+    if (scope.isEmpty()) {
+      stream.refuseDatagrams();
+      session.refuse(
+          Refusal.of(RefusalReason.BAD_REQUEST, "the path does not match the CONNECT-IP template"));
+      return Unheard.STREAM;
+    }
+    session.target(scope.get().values().getOrDefault("target", "*"));
+    var tunnel = new IpSession(this, stream, session);
+    // The listener is attached when this returns; the tunnel must not begin earlier.
+    stream.eventLoop().execute(() -> begin(tunnel, stream, scope.get()));
+    return tunnel.listener();
   }
 
   private Optional<IpScope> scope(String path) {
@@ -130,31 +141,57 @@ public final class IpDesk implements AutoCloseable {
     return session.isPresent();
   }
 
-  void add(IpPool.Lease lease, IpSession session) {
-    sessions.set(lease.number(), Optional.of(session));
+  synchronized boolean isAtQuota(String client) {
+    return leasesByClient.getOrDefault(client, 0) >= service.pool().perClient();
   }
 
-  /// Gives a client the place of an address that it would rather have.
+  /// Assigns addresses; empty if the pool or the client's quota is exhausted.
+  synchronized Optional<IpPool.Lease> assign(IpSession session) {
+    Optional<IpPool.Lease> lease =
+        isAtQuota(session.owner()) ? Optional.empty() : service.pool().lend(session.owner());
+    if (lease.isPresent()) {
+      sessions.set(lease.get().number(), Optional.of(session));
+      leasesByClient.merge(session.owner(), 1, Integer::sum);
+    }
+    return lease;
+  }
+
+  /// Moves a tunnel to the address that it requests, if that is free or held by a silent tunnel of
+  /// the same client, as it is after roaming.
   ///
-  /// @return empty when it stays where it is
-  Optional<IpPool.Lease> move(IpPool.Lease old, String client, Network wanted, IpSession session) {
-    Optional<IpPool.Lease> other = service.pool().lend(client, wanted.high(), wanted.low());
-    other.ifPresent(
-        lease -> {
-          add(lease, session);
-          sessions.set(old.number(), Optional.empty());
-          service.pool().forget(old);
-        });
-    return other;
+  /// @return empty if the tunnel keeps its address
+  synchronized Optional<IpPool.Lease> move(IpPool.Lease old, Network wanted, IpSession session) {
+    int number = service.pool().number(wanted.high(), wanted.low());
+    if (number == old.number() || !holds(session, old)) {
+      return Optional.empty();
+    }
+    Optional<IpSession> stale =
+        sessions
+            .get(number)
+            .filter(holder -> holder.owner().equals(session.owner()) && holder.isSilent());
+    Optional<IpPool.Lease> lease =
+        stale.isPresent()
+            ? Optional.of(service.pool().lease(number))
+            : service.pool().lend(session.owner(), wanted.high(), wanted.low());
+    if (lease.isPresent()) {
+      sessions.set(number, Optional.of(session));
+      sessions.set(old.number(), Optional.empty());
+      service.pool().forget(old);
+      stale.ifPresent(IpSession::replaced);
+    }
+    return lease;
   }
 
-  void remove(IpPool.Lease lease, String client) {
-    sessions.set(lease.number(), Optional.empty());
-    service.pool().giveBack(lease, client);
+  private boolean holds(IpSession session, IpPool.Lease lease) {
+    return sessions.get(lease.number()).equals(Optional.of(session));
   }
 
-  Gatekeeper gate() {
-    return gate;
+  synchronized void release(IpPool.Lease lease, IpSession session) {
+    leasesByClient.computeIfPresent(session.owner(), (_, count) -> count == 1 ? null : count - 1);
+    if (holds(session, lease)) {
+      sessions.set(lease.number(), Optional.empty());
+      service.pool().giveBack(lease, session.owner());
+    }
   }
 
   /// What it offers.

@@ -21,7 +21,9 @@ public enum IpDrop {
   /// To an address that no client has now.
   NOBODY,
   /// More than waits on the way to an event loop.
-  QUEUE_FULL;
+  QUEUE_FULL,
+  /// The destination has never responded, and the `unanswered` limit is reached.
+  UNANSWERED;
 
   /// For metrics.
   public String word() {

@@ -2,33 +2,45 @@ package org.vexor.masque.ip.proxy;
 
 import io.netty.buffer.ByteBuf;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.vexor.masque.http.UdpFlow;
 import org.vexor.masque.ip.IpFlow;
 import org.vexor.masque.ip.IpRules;
 import org.vexor.masque.ip.packet.ErrorLimit;
 import org.vexor.masque.ip.packet.IcmpError;
 import org.vexor.masque.ip.packet.IpHeader;
+import org.vexor.masque.ip.packet.Ipv4Fragmenter;
 import org.vexor.masque.ip.packet.LinkEcho;
 import org.vexor.masque.ip.port.PacketQueue;
-import org.vexor.masque.proxy.limit.TunnelLedger;
 import org.vexor.masque.proxy.policy.Network;
+import org.vexor.masque.proxy.request.Wanted.Transport;
+import org.vexor.masque.proxy.tunnel.PeerFilter;
+import org.vexor.masque.proxy.tunnel.Session;
 import org.vexor.packet.Endpoint;
 
 /// Judges each packet of a tunnel and passes it on, or says why not. On the stream's event loop.
 final class IpForwarder implements PacketQueue.Consumer {
+  private static final int TCP = 6;
+  private static final int UDP = 17;
+  private static final int PORT_BYTES = 4;
+  private static final int CACHED_VERDICTS = 256;
+
   private final IpDesk desk;
   private final IpFlow flow;
-  private final TunnelLedger.Place place;
+  private final Session session;
   private final IpHeader header = new IpHeader();
-  private final AllowedTargets targets = new AllowedTargets();
+  private final PeerFilter filter;
+  private final Consumer<ByteBuf> fragments = this::toClient;
   private final ErrorLimit errors = new ErrorLimit(System.nanoTime());
   private IpRules rules = IpRules.NONE;
+  private boolean forwarded;
 
-  /// @param place of the client, whose allowance counts
-  IpForwarder(IpDesk desk, IpFlow flow, TunnelLedger.Place place) {
+  IpForwarder(IpDesk desk, IpFlow flow, Session session) {
     this.desk = desk;
     this.flow = flow;
-    this.place = place;
+    this.session = session;
+    filter = new PeerFilter(session, CACHED_VERDICTS);
   }
 
   /// What holds from now on.
@@ -41,8 +53,7 @@ final class IpForwarder implements PacketQueue.Consumer {
   }
 
   /// From the client.
-  void fromClient(ByteBuf packet) {
-    long nowNs = System.nanoTime();
+  void fromClient(ByteBuf packet, long nowNs) {
     if (!header.read(packet)) {
       drop(IpDrop.MALFORMED);
     } else if (LinkEcho.isAsked(packet, header)) {
@@ -52,11 +63,11 @@ final class IpForwarder implements PacketQueue.Consumer {
         case BAD_SOURCE -> refuse(packet, IpDrop.BAD_SOURCE, IcmpError.BAD_SOURCE, nowNs);
         case NO_ROUTE -> refuse(packet, IpDrop.NO_ROUTE, IcmpError.NO_ROUTE, nowNs);
         case ALLOWED -> {
-          if (!isForUs()
-              && !targets.allows(desk.gate().settings().policy(), header, packet, nowNs)) {
+          if (!isForUs() && !isAllowed(packet, nowNs)) {
             refuse(packet, IpDrop.PROHIBITED, IcmpError.PROHIBITED, nowNs);
-          } else if (place.allowance().isLimited()
-              && !place.allowance().take(packet.readableBytes(), nowNs)) {
+          } else if (!filter.maySend(header.targetHigh(), header.targetLow())) {
+            drop(IpDrop.UNANSWERED);
+          } else if (!session.withinRate(packet.readableBytes())) {
             drop(IpDrop.RATE);
           } else {
             forward(packet, nowNs);
@@ -64,6 +75,36 @@ final class IpForwarder implements PacketQueue.Consumer {
         }
       }
     }
+  }
+
+  boolean hasForwarded() {
+    return forwarded;
+  }
+
+  private boolean isAllowed(ByteBuf packet, long nowNs) {
+    if (!isOffered() || header.hasTruncatedHeaders()) {
+      return false;
+    }
+    int port = 0;
+    if (header.isLaterFragment()) {
+      port = PeerFilter.FRAGMENT;
+    } else if (header.protocol() == TCP || header.protocol() == UDP) {
+      if (packet.readableBytes() < header.payloadOffset() + PORT_BYTES) {
+        return false; // a tiny fragment would hide its port (RFC 1858)
+      }
+      port = packet.getUnsignedShort(packet.readerIndex() + header.payloadOffset() + Short.BYTES);
+    }
+    return filter.allows(header.targetHigh(), header.targetLow(), port, nowNs);
+  }
+
+  /// A proxy that is restricted to one transport carries only that and ICMP.
+  private boolean isOffered() {
+    Set<Transport> offered = session.settings().transports();
+    return switch (header.protocol()) {
+      case TCP -> offered.contains(Transport.TCP);
+      case UDP -> offered.contains(Transport.UDP);
+      default -> header.isIcmp() || offered.size() > 1;
+    };
   }
 
   private void drop(IpDrop reason) {
@@ -78,6 +119,7 @@ final class IpForwarder implements PacketQueue.Consumer {
   }
 
   private void forward(ByteBuf packet, long nowNs) {
+    forwarded = true;
     desk.counters().fromClients.increment();
     desk.counters().fromClientsBytes.add(packet.readableBytes());
     if (desk.service().pool().number(header.targetHigh(), header.targetLow()) == 0) {
@@ -148,6 +190,17 @@ final class IpForwarder implements PacketQueue.Consumer {
       drop(IpDrop.NO_ROUTE);
       return;
     }
+    filter.received(header.sourceHigh(), header.sourceLow());
+    if (!isOffered()) {
+      drop(IpDrop.PROHIBITED);
+    } else if (!session.withinRate(packet.readableBytes())) {
+      drop(IpDrop.RATE);
+    } else if (!Ipv4Fragmenter.split(packet, header, flow.packets().maxPayloadBytes(), fragments)) {
+      toClient(packet);
+    }
+  }
+
+  private void toClient(ByteBuf packet) {
     int length = packet.readableBytes();
     UdpFlow.Sent sent = flow.packets().send(packet);
     if (sent == UdpFlow.Sent.QUEUED) {
@@ -156,6 +209,8 @@ final class IpForwarder implements PacketQueue.Consumer {
     } else if (sent == UdpFlow.Sent.TOO_LARGE) {
       packet.readerIndex(packet.writerIndex() - length);
       tellTooBig(packet);
+    } else {
+      drop(IpDrop.QUEUE_FULL);
     }
   }
 

@@ -22,6 +22,7 @@ public final class IpPool {
 
   private final List<Network> networks;
   private final int highest;
+  private final int perClient;
 
   /// Free ones, those given back last at the end.
   private final Deque<Place> free = new ArrayDeque<>();
@@ -46,22 +47,36 @@ public final class IpPool {
   /// @param networks each with room for the proxy and a client, at most one of each IP version
   /// @throws IllegalArgumentException when they are others
   public IpPool(List<Network> networks) {
+    this(networks, MOST);
+  }
+
+  /// A pool with a quota.
+  ///
+  /// @param perClient maximum number of leases of one client; 0 for a quarter of the pool, but at
+  ///   least two, which a roaming client needs
+  public IpPool(List<Network> networks, int perClient) {
+    if (perClient < 0) {
+      throw new IllegalArgumentException(
+          "the addresses per client must not be negative: " + perClient);
+    }
     this.networks = List.copyOf(networks);
     int least = Integer.MAX_VALUE;
     for (Network each : networks) {
       int hostBits = ADDRESS_BITS - each.prefixBits();
       if (hostBits < 2) {
-        throw new IllegalArgumentException("the pool " + each + " has no room for clients");
+        throw new IllegalArgumentException(
+            "the pool " + each + " is too small: it needs at least four addresses");
       }
       least = Math.min(least, 1 << Math.min(hostBits, 16));
     }
     long versions = networks.stream().map(each -> isIpv4(each)).distinct().count();
     if (networks.isEmpty() || versions != networks.size()) {
       throw new IllegalArgumentException(
-          "a pool has one network of IPv4, one of IPv6, or both: " + networks);
+          "expected at most one IPv4 and one IPv6 network: " + networks);
     }
     // The last address of an IPv4 network means all of it.
     highest = Math.min(least, MOST) - 2;
+    this.perClient = perClient > 0 ? perClient : Math.max(2, highest / 4);
   }
 
   private static boolean isIpv4(Network network) {
@@ -106,7 +121,11 @@ public final class IpPool {
     known.clear(lease.number());
   }
 
-  private Lease lease(int number) {
+  int perClient() {
+    return perClient;
+  }
+
+  Lease lease(int number) {
     return new Lease(number, at(number));
   }
 

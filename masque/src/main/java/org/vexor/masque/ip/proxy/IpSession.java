@@ -1,9 +1,11 @@
 package org.vexor.masque.ip.proxy;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.util.NetUtil;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.FlowCounters;
 import org.vexor.masque.http.FlowEnd;
@@ -20,20 +22,24 @@ import org.vexor.masque.ip.IpRules;
 import org.vexor.masque.ip.IpScope;
 import org.vexor.masque.ip.Ipv6Room;
 import org.vexor.masque.ip.port.PacketQueue;
-import org.vexor.masque.proxy.limit.TunnelLedger;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.masque.proxy.request.Refusal;
 import org.vexor.masque.proxy.request.RefusalReason;
 import org.vexor.masque.proxy.resolve.Resolution;
+import org.vexor.masque.proxy.tunnel.Session;
 import org.vexor.packet.Endpoint;
 
 /// One CONNECT-IP request (RFC 9484): what its client may have, and is told of it. On the stream's
 /// event loop, but for [#deliver].
 final class IpSession implements IpFlowHandler {
+  /// Idle time after which a new tunnel of the same client may take over the address.
+  private static final long SILENT_NS = 1_000_000_000;
+
   private final IpDesk desk;
   private final ServerStream stream;
-  private final String client;
-  private final TunnelLedger.Place place;
+  private final Session session;
+  private final String owner;
+  private final AtomicLong receivedNs = new AtomicLong(System.nanoTime());
   private final IpFlow flow;
   private final IpForwarder packets;
   private final PacketQueue inbound;
@@ -42,13 +48,13 @@ final class IpSession implements IpFlowHandler {
   private List<IpRange> routes = List.of();
   private boolean over;
 
-  IpSession(IpDesk desk, ServerStream stream, String client, TunnelLedger.Place place) {
+  IpSession(IpDesk desk, ServerStream stream, Session session) {
     this.desk = desk;
     this.stream = stream;
-    this.client = client;
-    this.place = place;
+    this.session = session;
+    owner = session.owner();
     flow = new IpFlow(stream, this, new FlowCounters());
-    packets = new IpForwarder(desk, flow, place);
+    packets = new IpForwarder(desk, flow, session);
     room = new Ipv6Room(flow.packets(), desk.service().pathKnown(), this::roomChanged);
     inbound =
         new PacketQueue(stream.eventLoop(), packets, desk.counters().drops(IpDrop.QUEUE_FULL));
@@ -77,23 +83,29 @@ final class IpSession implements IpFlowHandler {
     }
     routes = scope.of(desk.service().routes(), hosts);
     if (routes.isEmpty()) {
-      refuse(Refusal.of(RefusalReason.PROHIBITED, "the proxy leads to nothing of that"));
+      refuse(
+          Refusal.of(
+              RefusalReason.PROHIBITED, "the proxy has no route within the requested scope"));
       return;
     }
-    lease = desk.service().pool().lend(client);
+    lease = desk.assign(this);
     if (lease.isEmpty()) {
-      refuse(Refusal.of(RefusalReason.TOO_MANY_TUNNELS, "the proxy has no more addresses"));
+      refuse(
+          desk.isAtQuota(owner)
+              ? Refusal.of(
+                  RefusalReason.TOO_MANY_TUNNELS_OF_CLIENT, "per-client address limit reached")
+              : Refusal.of(RefusalReason.TOO_MANY_TUNNELS, "the proxy has no more addresses"));
       return;
     }
     desk.counters().opened.increment();
-    desk.add(lease.get(), this);
+    session.granted();
     stream.respond(ResponseHead.tunnel(FieldLines.EMPTY), false);
     offer();
     room.pathChanged();
   }
 
   private void refuse(Refusal refusal) {
-    stream.respond(refusal.response(desk.gate().proxy()), true);
+    session.refuse(refusal);
     flow.packets().close();
   }
 
@@ -132,7 +144,7 @@ final class IpSession implements IpFlowHandler {
   private void roomChanged() {
     if (rules().sources().isEmpty()) {
       flow.packets()
-          .abort(StreamError.CONNECT, "the way to the client carries no packets of 1280 bytes");
+          .abort(StreamError.CONNECT, "the tunnel MTU is below the 1280 bytes that IPv6 needs");
     } else if (!rules().equals(packets.rules())) {
       offer();
     }
@@ -143,9 +155,10 @@ final class IpSession implements IpFlowHandler {
     // What a client has behind it is of no use here: it is one host, or translates.
     if (capsule instanceof IpCapsule.AddressRequest request && lease.isPresent()) {
       List<AssignedAddress> wishes = request.addresses();
+      // An address that was used is never exchanged, so the access log accounts for all traffic.
       wishes.stream()
-          .filter(each -> !each.isNone())
-          .flatMap(each -> desk.move(lease.get(), client, each.network(), this).stream())
+          .filter(each -> !each.isNone() && !packets.hasForwarded())
+          .flatMap(each -> desk.move(lease.get(), each.network(), this).stream())
           .findFirst()
           .ifPresent(other -> lease = Optional.of(other));
       var answers = new ArrayList<AssignedAddress>();
@@ -166,7 +179,9 @@ final class IpSession implements IpFlowHandler {
 
   @Override
   public void payload(ByteBuf packet) {
-    packets.fromClient(packet);
+    long nowNs = System.nanoTime();
+    receivedNs.lazySet(nowNs);
+    packets.fromClient(packet, nowNs);
   }
 
   @Override
@@ -185,9 +200,31 @@ final class IpSession implements IpFlowHandler {
     inbound.close();
     lease.ifPresent(
         own -> {
-          desk.remove(own, client);
+          desk.release(own, this);
+          session.assigned(
+              own.addresses().stream()
+                  .map(each -> NetUtil.toAddressString(Endpoint.address(each.high(), each.low())))
+                  .toList());
           desk.counters().closed.increment();
         });
-    place.close();
+    FlowCounters counters = flow.packets().counters();
+    session.over(end.toString(), counters.receivedBytes(), counters.sentBytes());
+  }
+
+  /// Thread-safe.
+  String owner() {
+    return owner;
+  }
+
+  /// Thread-safe.
+  boolean isSilent() {
+    return System.nanoTime() - receivedNs.get() >= SILENT_NS;
+  }
+
+  /// Closes the tunnel because another one took over its address. Thread-safe.
+  void replaced() {
+    stream
+        .eventLoop()
+        .execute(() -> flow.packets().abort(StreamError.CANCELLED, "replaced by a new tunnel"));
   }
 }

@@ -78,7 +78,7 @@ public final class AccessList {
     if (open) {
       return new AccessDecision.Granted("");
     }
-    if (authorities && !peer.certificates().isEmpty()) {
+    if (authorities && !peer.untrustedIssuer() && !peer.certificates().isEmpty()) {
       return new AccessDecision.Granted(
           peer.certificates().getFirst().getSubjectX500Principal().getName());
     }

@@ -56,7 +56,7 @@ final class Credential {
     }
     if (OTHER_HASH.matcher(secret).matches()) {
       throw new IllegalArgumentException(
-          "'%s' has a hash of another kind; write the password, or sha256: and 64 hex digits"
+          "'%s' has an unsupported hash; use the password, or sha256: and 64 hex digits"
               .formatted(name));
     }
     byte[] digest =

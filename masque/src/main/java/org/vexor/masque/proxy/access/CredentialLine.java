@@ -46,7 +46,7 @@ public record CredentialLine(Kind kind, String name, String secret, String whole
     }
     String kind = words[0].toUpperCase(Locale.ROOT);
     if (Arrays.stream(Kind.values()).noneMatch(each -> each.name().equals(kind))) {
-      throw new IllegalArgumentException("it begins with none of the kinds basic, bearer and key");
+      throw new IllegalArgumentException("unknown credential type; expected basic, bearer or key");
     }
     if (words[1].indexOf(':') >= 0) {
       throw new IllegalArgumentException("the name '" + words[1] + "' has a colon");

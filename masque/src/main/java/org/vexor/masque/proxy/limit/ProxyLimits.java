@@ -68,9 +68,7 @@ public record ProxyLimits(
     positive("connect_time", connectTime.toNanos());
     if (silenceTime.compareTo(SHORTEST_SILENCE) < 0) {
       throw new IllegalArgumentException(
-          "silence_time "
-              + silenceTime.toMillis()
-              + " ms is too short to ask: give a second or more");
+          "silence_time " + silenceTime.toMillis() + " ms is too short: the minimum is one second");
     }
     if (datagramsPerSecond < 0 || bytesPerSecond < 0 || unanswered < 0 || earlyDatagrams < 0) {
       throw new IllegalArgumentException("rates and counts cannot be negative");

@@ -5,8 +5,11 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -18,6 +21,10 @@ public final class TunnelLedger {
 
   private final Map<String, Account> accounts = new HashMap<>();
   private final Set<Place> places = new HashSet<>();
+
+  /// Buckets of clients without tunnels, oldest first, so that reconnecting does not refill them.
+  private final SequencedMap<String, Allowance> refilling = new LinkedHashMap<>();
+
   private ProxyLimits limits;
   private int tunnels;
 
@@ -59,9 +66,14 @@ public final class TunnelLedger {
         : "address " + address.getHostAddress();
   }
 
-  /// New limits for those that come; tunnels that are there stay.
+  /// Applies new limits. Rate limits affect open tunnels too; quotas only new ones.
   public synchronized void limits(ProxyLimits changed) {
     limits = changed;
+    accounts
+        .values()
+        .forEach(
+            each ->
+                each.allowance.setRates(changed.datagramsPerSecond(), changed.bytesPerSecond()));
   }
 
   public synchronized Outcome open(String client) {
@@ -81,7 +93,7 @@ public final class TunnelLedger {
     }
     Account account = accounts.get(client);
     if (account == null) {
-      account = new Account(allowance());
+      account = new Account(allowance(client));
     } else if (account.tunnels >= limits.tunnelsPerClient()) {
       return new Outcome.ClientFull();
     }
@@ -106,15 +118,28 @@ public final class TunnelLedger {
       if (!place.proof.map(holds::test).orElse(true)) {
         revoked.merge(place.client, 1, Integer::sum);
         place.revoke();
+      } else {
+        place.onReload.run();
       }
     }
     return revoked;
   }
 
-  private Allowance allowance() {
-    return limits.datagramsPerSecond() == 0 && limits.bytesPerSecond() == 0
-        ? Allowance.UNLIMITED
-        : new Allowance(limits.datagramsPerSecond(), limits.bytesPerSecond());
+  private Allowance allowance(String client) {
+    Allowance allowance =
+        Objects.requireNonNullElseGet(refilling.remove(client), () -> new Allowance(0, 0));
+    allowance.setRates(limits.datagramsPerSecond(), limits.bytesPerSecond());
+    return allowance;
+  }
+
+  private void retain(String client, Allowance allowance) {
+    refilling.put(client, allowance);
+    long nowNs = System.nanoTime();
+    while (!refilling.isEmpty()
+        && (refilling.size() > limits.tunnels()
+            || refilling.firstEntry().getValue().isFull(nowNs))) {
+      var _ = refilling.pollFirstEntry();
+    }
   }
 
   /// Tunnels that are open or being opened.
@@ -135,6 +160,7 @@ public final class TunnelLedger {
     private Optional<Runnable> end = Optional.empty();
     private boolean revoked;
     private boolean given;
+    private volatile Runnable onReload = () -> {};
 
     private Place(String client, Account account, Optional<Proof> proof) {
       this.client = client;
@@ -152,6 +178,11 @@ public final class TunnelLedger {
         }
       }
       task.run();
+    }
+
+    /// Sets the task that runs, on any thread, after each reload that does not revoke the tunnel.
+    public void onReload(Runnable task) {
+      onReload = task;
     }
 
     /// Whether its client is no longer let in.
@@ -185,6 +216,7 @@ public final class TunnelLedger {
           account.tunnels--;
           if (account.tunnels == 0) {
             accounts.remove(client, account);
+            retain(client, account.allowance);
           }
         }
       }

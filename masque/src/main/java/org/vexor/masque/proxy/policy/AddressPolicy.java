@@ -51,6 +51,19 @@ public final class AddressPolicy {
     return denial.<Verdict>map(Verdict.Denied::new).orElse(ALLOWED);
   }
 
+  /// Whether a port is denied regardless of the address, so that a name need not be resolved.
+  public boolean deniesPort(int port) {
+    return deny.stream().anyMatch(rule -> rule.matchesEveryHost(port));
+  }
+
+  /// Whether a non-initial fragment, which carries no port, may go to an address: it may if the
+  /// address is allowed on some port. The first fragment is checked with its port.
+  public boolean allowsFragment(long high, long low) {
+    return denial(high, low, 0).isEmpty()
+        || (!matches(deny, high, low, 0)
+            && allow.stream().anyMatch(rule -> rule.hasAddress(high, low)));
+  }
+
   private Optional<String> denial(long high, long low, int port) {
     List<EmbeddedIpv4> embedded = EmbeddedIpv4.in(high, low);
     if (matches(deny, high, low, port)

@@ -32,7 +32,9 @@ public record Network(long high, long low, int prefixBits) {
             .orElseThrow(
                 () ->
                     new IllegalArgumentException(
-                        "'" + text + "' is no network; write 192.0.2.0/24 or 2001:db8::/32"));
+                        "'"
+                            + text
+                            + "' is not a valid network; use 192.0.2.0/24 or 2001:db8::/32"));
     int family = address.isIpv4() ? BITS - MAPPED_BITS : BITS;
     int bits = slash < 0 ? family : bits(text, slash, family);
     var network =

@@ -33,7 +33,7 @@ public record Rule(List<Network> networks, List<Ports> ports) {
         int first = Integer.parseInt(dash < 0 ? text : text.substring(0, dash));
         return new Ports(first, dash < 0 ? first : Integer.parseInt(text.substring(dash + 1)));
       } catch (NumberFormatException e) {
-        throw new IllegalArgumentException("'" + text + "' is no port and no range of ports", e);
+        throw new IllegalArgumentException("'" + text + "' is not a valid port or port range", e);
       }
     }
 
@@ -77,6 +77,11 @@ public record Rule(List<Network> networks, List<Ports> ports) {
     return (ports.isEmpty() || hasPort(port)) && hasAddress(high, low);
   }
 
+  /// Whether the rule matches this port on all IPv4 addresses, or on all addresses.
+  boolean matchesEveryHost(int port) {
+    return (ports.isEmpty() || hasPort(port)) && networks.stream().anyMatch(EVERYWHERE::contains);
+  }
+
   private boolean hasPort(int port) {
     for (Ports each : ports) {
       if (port >= each.first() && port <= each.last()) {
@@ -86,7 +91,7 @@ public record Rule(List<Network> networks, List<Ports> ports) {
     return false;
   }
 
-  private boolean hasAddress(long high, long low) {
+  boolean hasAddress(long high, long low) {
     for (Network each : networks) {
       if (each.contains(high, low)) {
         return true;

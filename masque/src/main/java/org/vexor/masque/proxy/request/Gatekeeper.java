@@ -28,9 +28,9 @@ public final class Gatekeeper {
       Set.of("content-length", "content-type", "transfer-encoding");
 
   private static final Refusal FULL =
-      Refusal.of(RefusalReason.TOO_MANY_TUNNELS, "the proxy has no more room for tunnels");
+      Refusal.of(RefusalReason.TOO_MANY_TUNNELS, "the proxy's tunnel limit is reached");
   private static final Refusal CLIENT_FULL =
-      Refusal.of(RefusalReason.TOO_MANY_TUNNELS_OF_CLIENT, "you have too many tunnels");
+      Refusal.of(RefusalReason.TOO_MANY_TUNNELS_OF_CLIENT, "per-client tunnel limit reached");
 
   private final String proxy;
 
@@ -141,12 +141,17 @@ public final class Gatekeeper {
         : judge(head, client, name(access), new Proof(fields, peer), now);
   }
 
-  /// The same for a request for a tunnel of IP packets, whose path somebody else reads.
+  /// As [#judge], for a request without a single target: CONNECT-IP or bound UDP.
   ///
   /// @param peer who the client proved to be in TLS
   public IpDecision judgeIp(RequestHead head, InetSocketAddress client, PeerIdentity peer) {
     AccessDecision access = settings.access().judge(head.fields(), peer);
     Optional<Refusal> refusal = refusal(head, access).or(() -> looped(head));
+    if (refusal.isEmpty()
+        && head.isConnectUdp()
+        && !settings.transports().contains(Wanted.Transport.UDP)) {
+      refusal = Optional.of(Refusal.of(RefusalReason.NOT_OFFERED, "UDP tunnels are not offered"));
+    }
     if (refusal.isEmpty()) {
       refusal = content(head).map(words -> Refusal.of(RefusalReason.BAD_REQUEST, words));
     }
@@ -165,20 +170,19 @@ public final class Gatekeeper {
   /// What speaks against any tunnel for this client.
   private Optional<Refusal> refusal(RequestHead head, AccessDecision access) {
     if (draining) {
-      return Optional.of(Refusal.of(RefusalReason.DRAINING, "the proxy is about to stop"));
+      return Optional.of(Refusal.of(RefusalReason.DRAINING, "the proxy is shutting down"));
     }
     if (!head.method().equals(RequestHead.CONNECT) && !head.isPage()) {
       return Optional.of(
-          Refusal.of(RefusalReason.METHOD, "only CONNECT and pages by http are served"));
+          Refusal.of(
+              RefusalReason.METHOD, "only CONNECT and forwarding of http:// URLs are supported"));
     }
     return switch (access) {
       case AccessDecision.Missing _ ->
-          Optional.of(Refusal.of(RefusalReason.CREDENTIALS_MISSING, "say who you are"));
+          Optional.of(Refusal.of(RefusalReason.CREDENTIALS_MISSING, "authentication required"));
       case AccessDecision.Wrong _ ->
           Optional.of(
-              Refusal.of(
-                  RefusalReason.CREDENTIALS_WRONG,
-                  "these credentials are not, or no longer, known here"));
+              Refusal.of(RefusalReason.CREDENTIALS_WRONG, "invalid or revoked credentials"));
       case AccessDecision.Granted _ -> Optional.empty();
     };
   }
@@ -189,14 +193,14 @@ public final class Gatekeeper {
 
   private Optional<Refusal> looped(RequestHead head) {
     return head.fields().values("via").stream().anyMatch(this::names)
-        ? Optional.of(Refusal.of(RefusalReason.LOOP, "the request was here before"))
+        ? Optional.of(Refusal.of(RefusalReason.LOOP, "proxy loop detected"))
         : Optional.empty();
   }
 
   private Decision judge(
       RequestHead head, InetSocketAddress client, String name, Proof proof, ProxySettings now) {
     if (head.protocol().isPresent() && !head.isConnectUdp()) {
-      return refused(RefusalReason.UNKNOWN_PROTOCOL, "only connect-udp is served");
+      return refused(RefusalReason.UNKNOWN_PROTOCOL, "this tunnel protocol is not enabled");
     }
     Optional<Refusal> loop = looped(head);
     if (loop.isPresent()) {
@@ -234,7 +238,7 @@ public final class Gatekeeper {
                 || head.fields().values("content-length").stream()
                     .anyMatch(length -> !length.equals("0"))
             : CONTENT_FIELDS.stream().anyMatch(head.fields()::contains);
-    return some ? Optional.of("a tunnel's request has no content") : Optional.empty();
+    return some ? Optional.of("a tunnel request must not have content") : Optional.empty();
   }
 
   /// Whether a line of `Via` has this proxy's name: `protocol name, protocol name (comment)`.
@@ -272,7 +276,8 @@ public final class Gatekeeper {
     String host = authority.substring(0, colon);
     boolean bracketed = host.startsWith("[") && host.endsWith("]");
     if (bracketed == (host.indexOf(':') < 0)) {
-      return new UdpTarget.Parsed.Invalid("an IPv6 address, and only that, is in brackets");
+      return new UdpTarget.Parsed.Invalid(
+          "brackets are required for IPv6 addresses, and only for those");
     }
     return UdpTarget.parse(
         bracketed ? host.substring(1, host.length() - 1) : host, authority.substring(colon + 1));

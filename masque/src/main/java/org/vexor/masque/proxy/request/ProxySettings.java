@@ -7,8 +7,8 @@ import org.vexor.masque.proxy.limit.ProxyLimits;
 import org.vexor.masque.proxy.policy.AddressPolicy;
 import org.vexor.masque.uri.UriTemplate;
 
-/// What can change while a proxy runs. Immutable; requests that come after the change see the new
-/// ones, tunnels that are there go on.
+/// What can change while a proxy runs. Immutable. Credentials, access control and rate limits also
+/// apply to open tunnels.
 ///
 /// @param templates whose paths ask for UDP tunnels; the host in them means nothing here
 /// @param transports offered

@@ -29,8 +29,8 @@ public record Refusal(RefusalReason reason, String details, Optional<String> rco
       }
     }
     return isAboutUs(upstream)
-        ? of(RefusalReason.INTERNAL, "the next proxy does not know this one")
-        : of(RefusalReason.UNROUTABLE, "the next proxy answered " + upstream.status());
+        ? of(RefusalReason.INTERNAL, "authentication with the upstream proxy failed")
+        : of(RefusalReason.UNROUTABLE, "the upstream proxy responded with " + upstream.status());
   }
 
   private static boolean isAboutUs(ResponseHead upstream) {

@@ -48,9 +48,12 @@ public final class TargetFinder {
     return resolver.resolve(target.host()).thenApply(answer -> judge(answer, target, policy));
   }
 
-  /// Judges a target that somebody else goes to: an address as if it were gone to from here, a name
-  /// not at all.
+  /// Checks a target that an upstream proxy connects to: an address fully, a name by its port.
   public Optional<Refusal> judgeUnresolved(UdpTarget target, AddressPolicy policy) {
+    if (policy.deniesPort(target.port())) {
+      return Optional.of(
+          Refusal.of(RefusalReason.PROHIBITED, "the target's port is denied by configuration"));
+    }
     return target
         .address()
         .flatMap(
@@ -69,9 +72,10 @@ public final class TargetFinder {
                   RefusalReason.DNS_ERROR,
                   "the target's name has no address",
                   Optional.of(missing.rcode())));
-      case Resolution.Failed _ -> refused(RefusalReason.DNS_ERROR, "DNS cannot be asked");
-      case Resolution.TimedOut _ -> refused(RefusalReason.DNS_TIMEOUT, "DNS does not answer");
-      case Resolution.Busy _ -> refused(RefusalReason.TOO_MANY_LOOK_UPS, "too many names at once");
+      case Resolution.Failed _ -> refused(RefusalReason.DNS_ERROR, "DNS resolution failed");
+      case Resolution.TimedOut _ -> refused(RefusalReason.DNS_TIMEOUT, "DNS timeout");
+      case Resolution.Busy _ ->
+          refused(RefusalReason.TOO_MANY_LOOK_UPS, "too many concurrent DNS lookups");
     };
   }
 

@@ -1,7 +1,6 @@
 package org.vexor.masque.proxy.tunnel;
 
 import io.netty.channel.EventLoop;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -9,7 +8,6 @@ import org.vexor.masque.http.RequestHandler;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamListener;
-import org.vexor.masque.http.Unheard;
 import org.vexor.masque.page.PageStream;
 import org.vexor.masque.proxy.outbound.TargetSockets;
 import org.vexor.masque.proxy.outbound.TcpDialer;
@@ -26,9 +24,8 @@ public final class FrontDesk {
   private final TargetFinder finder;
   private final TargetSockets sockets;
   private final TcpDialer dialer;
-  private final AccessLog log;
+  private final Admission admission;
   private final Optional<Upstream> upstream;
-  private final ProxyCounters counters = new ProxyCounters();
 
   public FrontDesk(
       Gatekeeper gate,
@@ -51,78 +48,52 @@ public final class FrontDesk {
     this.finder = finder;
     this.sockets = sockets;
     this.dialer = dialer;
-    this.log = log;
+    this.admission = new Admission(gate, log);
     this.upstream = upstream;
   }
 
   /// Answers the requests of one connection.
   public RequestHandler requests(Client client) {
-    return (stream, head) -> request(stream, head, client);
+    return requests(client, List.of());
   }
 
-  private StreamListener request(ServerStream stream, RequestHead head, Client client) {
-    counters.addRequest(stream.version());
-    InetSocketAddress address = client.address().get();
-    return switch (gate.judge(head, address, client.identity().get())) {
-      case Gatekeeper.Decision.Refused refused -> {
-        refuse(stream, address, refused.refusal());
-        yield Unheard.STREAM;
+  /// As [#requests(Client)], with services for further tunnel types.
+  public RequestHandler requests(Client client, List<TunnelService> services) {
+    return (stream, head) -> {
+      for (TunnelService service : services) {
+        if (service.takes(head)) {
+          return admission.admit(stream, head, client, service);
+        }
       }
-      case Gatekeeper.Decision.Admitted admitted -> {
-        var session =
-            new Session(
-                this,
-                stream.version(),
-                address,
-                admitted.wanted(),
-                upstream.isPresent() ? gate.via(head) : List.of());
-        // What listens is told of the stream once this returns; only then may it begin.
-        StreamListener listener =
-            switch (admitted.wanted().transport()) {
-              case UDP -> {
-                var tunnel = new UdpTunnel(this, stream, session);
-                stream.eventLoop().execute(tunnel::begin);
-                yield tunnel.listener();
-              }
-              case TCP -> {
-                stream.refuseDatagrams();
-                yield head.isPage() ? page(stream, head, session) : tcp(stream, session);
-              }
-            };
-        Gatekeeper.endWithCredentials(admitted.wanted().place(), stream, listener);
-        yield listener;
-      }
+      return admission.admitTarget(
+          stream, head, client, (wanted, session) -> open(stream, head, wanted, session));
     };
   }
 
-  private StreamListener page(ServerStream stream, RequestHead head, Session session) {
-    String via = gate.via(head).getLast();
-    var page = new PageStream(stream, head, gate.proxy(), via, session::answered);
-    return page.begin(tcp(page, session));
+  private StreamListener open(
+      ServerStream stream, RequestHead head, Wanted wanted, Session session) {
+    session.target(wanted.target().toString());
+    session.require(policy -> finder.judgeUnresolved(wanted.target(), policy).isEmpty());
+    List<String> via = upstream.isPresent() ? gate.via(head) : List.of();
+    if (wanted.transport() == Wanted.Transport.UDP) {
+      var tunnel = new UdpTunnel(this, stream, session, wanted, via);
+      // The listener is attached when this returns; the tunnel must not begin earlier.
+      stream.eventLoop().execute(tunnel::begin);
+      return tunnel.listener();
+    }
+    stream.refuseDatagrams();
+    if (!head.isPage()) {
+      return tcp(stream, session, wanted, via);
+    }
+    var page =
+        new PageStream(stream, head, gate.proxy(), gate.via(head).getLast(), session::answered);
+    return page.begin(tcp(page, session, wanted, via));
   }
 
-  private TcpTunnel tcp(ServerStream stream, Session session) {
-    var tunnel = new TcpTunnel(this, stream, session);
+  private TcpTunnel tcp(ServerStream stream, Session session, Wanted wanted, List<String> via) {
+    var tunnel = new TcpTunnel(this, stream, session, wanted, via);
     tunnel.begin();
     return tunnel;
-  }
-
-  private void refuse(ServerStream stream, InetSocketAddress client, Refusal refusal) {
-    counters.addRefused(refusal.reason());
-    stream.refuseDatagrams();
-    stream.respond(refusal.response(gate.proxy()), true);
-    log.ended(
-        new TunnelRecord(
-            stream.version(),
-            "",
-            client,
-            "",
-            Optional.empty(),
-            refusal.reason().status(),
-            refusal.reason().word(),
-            0,
-            0,
-            0));
   }
 
   /// Finds the target of an admitted request; `then` runs on `loop`.
@@ -161,11 +132,7 @@ public final class FrontDesk {
     return dialer;
   }
 
-  AccessLog log() {
-    return log;
-  }
-
   public ProxyCounters counters() {
-    return counters;
+    return admission.counters();
   }
 }

@@ -12,8 +12,8 @@ import org.vexor.masque.proxy.request.Wanted;
 /// requests = granted + refused + abandoned + those still being looked up
 public final class ProxyCounters {
   private final Map<HttpVersion, LongAdder> requests = adders(HttpVersion.class);
-  private final Map<Wanted.Transport, LongAdder> granted = adders(Wanted.Transport.class);
-  private final Map<Wanted.Transport, LongAdder> ended = adders(Wanted.Transport.class);
+  private final Map<TunnelKind, LongAdder> granted = adders(TunnelKind.class);
+  private final Map<TunnelKind, LongAdder> ended = adders(TunnelKind.class);
   private final Map<RefusalReason, LongAdder> refused = adders(RefusalReason.class);
   private final Map<TunnelDrop, LongAdder> drops = adders(TunnelDrop.class);
   private final LongAdder abandoned = new LongAdder();
@@ -39,12 +39,12 @@ public final class ProxyCounters {
     of(requests, version).increment();
   }
 
-  void addGranted(Wanted.Transport transport) {
-    of(granted, transport).increment();
+  void addGranted(TunnelKind kind) {
+    of(granted, kind).increment();
   }
 
-  void addEnded(Wanted.Transport transport) {
-    of(ended, transport).increment();
+  void addEnded(TunnelKind kind) {
+    of(ended, kind).increment();
   }
 
   void addRefused(RefusalReason reason) {
@@ -78,12 +78,22 @@ public final class ProxyCounters {
 
   /// Tunnels that came to be.
   public long granted(Wanted.Transport transport) {
-    return of(granted, transport).sum();
+    return granted(TunnelKind.of(transport));
+  }
+
+  /// Tunnels opened since the start.
+  public long granted(TunnelKind kind) {
+    return of(granted, kind).sum();
   }
 
   /// Tunnels that are there.
   public long open(Wanted.Transport transport) {
-    return granted(transport) - of(ended, transport).sum();
+    return open(TunnelKind.of(transport));
+  }
+
+  /// Tunnels open now.
+  public long open(TunnelKind kind) {
+    return granted(kind) - of(ended, kind).sum();
   }
 
   public long refused(RefusalReason reason) {

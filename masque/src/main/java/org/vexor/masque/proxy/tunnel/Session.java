@@ -1,92 +1,170 @@
 package org.vexor.masque.proxy.tunnel;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.vexor.masque.http.HttpVersion;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.vexor.masque.http.ServerStream;
+import org.vexor.masque.http.StreamError;
+import org.vexor.masque.http.StreamListener;
+import org.vexor.masque.http.Unheard;
+import org.vexor.masque.proxy.limit.TunnelLedger;
+import org.vexor.masque.proxy.policy.AddressPolicy;
+import org.vexor.masque.proxy.policy.Verdict;
+import org.vexor.masque.proxy.request.Gatekeeper;
+import org.vexor.masque.proxy.request.ProxySettings;
 import org.vexor.masque.proxy.request.Refusal;
 import org.vexor.masque.proxy.request.Wanted;
 
-/// One admitted request in the accounts. On the stream's event loop.
-final class Session {
-  private final FrontDesk desk;
-  private final HttpVersion version;
+/// An admitted request of any tunnel type: its quota, rate limit, revocation, metrics and access
+/// log record. Confined to the stream's event loop.
+public final class Session {
+  private static final int GRANTED = 200;
+
+  private final Admission admission;
+  private final ServerStream stream;
+  private final TunnelKind kind;
   private final InetSocketAddress client;
-  private final Wanted wanted;
-  private final List<String> via;
+  private final String user;
+  private final TunnelLedger.Place place;
   private final long beganNs = System.nanoTime();
+  private StreamListener listener = Unheard.STREAM;
+  private Predicate<AddressPolicy> permitted = _ -> true;
+  private Optional<String> target = Optional.empty();
+  private List<String> assigned = List.of();
   private int status;
-
-  /// What the client was told, where that is the origin's affair.
-  private int answered;
-
+  private int originStatus;
+  private boolean denied;
   private boolean over;
 
-  /// @param via by whom the request came, where it is sent on
   Session(
-      FrontDesk desk,
-      HttpVersion version,
+      Admission admission,
+      ServerStream stream,
+      TunnelKind kind,
       InetSocketAddress client,
-      Wanted wanted,
-      List<String> via) {
-    this.via = via;
-    this.desk = desk;
-    this.version = version;
+      String user,
+      TunnelLedger.Place place) {
+    this.admission = admission;
+    this.stream = stream;
+    this.kind = kind;
     this.client = client;
-    this.wanted = wanted;
+    this.user = user;
+    this.place = place;
   }
 
-  Wanted wanted() {
-    return wanted;
+  StreamListener start(Function<Session, StreamListener> open) {
+    listener = open.apply(this);
+    Gatekeeper.endWithCredentials(place, stream, listener);
+    place.onReload(() -> stream.eventLoop().execute(this::recheck));
+    return listener;
   }
 
-  List<String> via() {
-    return via;
+  private void recheck() {
+    ProxySettings now = settings();
+    boolean offered =
+        switch (kind) {
+          case UDP, BIND -> now.transports().contains(Wanted.Transport.UDP);
+          case TCP -> now.transports().contains(Wanted.Transport.TCP);
+          case IP -> true; // checked for each packet
+        };
+    if (!over && !(offered && permitted.test(now.policy()))) {
+      denied = true;
+      listener.aborted(StreamError.CANCELLED.http3());
+      stream.abort(StreamError.CANCELLED);
+    }
   }
 
-  /// The client got another answer than that there is a tunnel.
+  /// Closes the tunnel when a reloaded policy fails this check.
+  void require(Predicate<AddressPolicy> check) {
+    permitted = check;
+  }
+
+  /// Closes the tunnel when a reloaded policy denies this destination.
+  void connectedTo(InetAddress address, int port) {
+    require(policy -> policy.judge(address, port) instanceof Verdict.Allowed);
+  }
+
+  /// The current settings.
+  public ProxySettings settings() {
+    return admission.gate().settings();
+  }
+
+  /// The authenticated name, or the client's address on a proxy without authentication.
+  public String owner() {
+    return user.isEmpty() ? client.getHostString() : user;
+  }
+
+  /// Charges one datagram, in either direction, to the client's rate limit.
+  ///
+  /// @return false if it must be dropped
+  public boolean withinRate(int length) {
+    return !place.allowance().isLimited() || place.allowance().take(length, System.nanoTime());
+  }
+
+  /// Counts a dropped datagram.
+  public void dropped(TunnelDrop reason) {
+    admission.counters().addDropped(reason, 1);
+  }
+
+  /// Sets the target for the access log.
+  public void target(String requested) {
+    target = Optional.of(requested);
+  }
+
+  /// Sets the assigned addresses or public port for the access log.
+  public void assigned(List<String> addresses) {
+    assigned = List.copyOf(addresses);
+  }
+
+  /// Records the origin's status for a forwarded HTTP request.
   void answered(int newStatus) {
-    answered = newStatus;
+    originStatus = newStatus;
   }
 
-  void granted() {
-    status = 200;
-    desk.counters().addGranted(wanted.transport());
+  /// Counts the tunnel as open.
+  public void granted() {
+    status = GRANTED;
+    admission.counters().addGranted(kind);
   }
 
-  void refused(Refusal refusal) {
+  /// Sends the error response and ends the session.
+  public void refuse(Refusal refusal) {
     status = refusal.reason().status();
-    desk.counters().addRefused(refusal.reason());
+    admission.counters().addRefused(refusal.reason());
     over(refusal.reason().word(), 0, 0);
+    stream.respond(refusal.response(admission.gate().proxy()), true);
   }
 
-  /// It is over, one way or another; only the first call counts.
-  void over(String how, long toTargetBytes, long toClientBytes) {
+  /// Releases the quota and writes the access log record. Idempotent.
+  public void over(String how, long toTargetBytes, long toClientBytes) {
     if (over) {
       return;
     }
     over = true;
-    wanted.place().close();
-    if (status == 200) {
-      desk.counters().addEnded(wanted.transport());
+    place.close();
+    if (status == GRANTED) {
+      admission.counters().addEnded(kind);
     } else if (status == 0) {
-      desk.counters().addAbandoned();
+      admission.counters().addAbandoned();
     }
-    desk.log()
+    String end = denied ? "denied after reload" : how;
+    admission
+        .log()
         .ended(
             new TunnelRecord(
-                version,
-                wanted.transport().name().toLowerCase(Locale.ROOT),
+                stream.version(),
+                kind.name().toLowerCase(Locale.ROOT),
                 client,
-                wanted.client(),
-                desk.gate().settings().logTargets()
-                    ? Optional.of(wanted.target().toString())
-                    : Optional.empty(),
-                answered == 0 ? status : answered,
-                wanted.place().isRevoked() ? "credentials revoked" : how,
+                user,
+                settings().logTargets() ? target : Optional.empty(),
+                originStatus == 0 ? status : originStatus,
+                place.isRevoked() ? "credentials revoked" : end,
                 toTargetBytes,
                 toClientBytes,
-                System.nanoTime() - beganNs));
+                System.nanoTime() - beganNs,
+                assigned));
   }
 }

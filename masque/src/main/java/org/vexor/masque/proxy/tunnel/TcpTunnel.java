@@ -26,6 +26,7 @@ import org.vexor.masque.proxy.outbound.Upstream;
 import org.vexor.masque.proxy.request.Refusal;
 import org.vexor.masque.proxy.request.RefusalReason;
 import org.vexor.masque.proxy.request.TargetFinder;
+import org.vexor.masque.proxy.request.Wanted;
 import org.vexor.masque.relay.StreamRelay;
 import org.vexor.masque.relay.TcpRelay;
 import org.vexor.packet.Endpoint;
@@ -34,8 +35,10 @@ import org.vexor.packet.Endpoint;
 /// On the stream's event loop.
 final class TcpTunnel implements StreamListener {
   private final FrontDesk desk;
-  private final ServerStream stream;
+  private final ThrottledStream stream;
   private final Session session;
+  private final Wanted wanted;
+  private final List<String> via;
 
   /// What came with the request; nothing more is read before the answer.
   private final Queue<ByteBuf> early = new ArrayDeque<>(0);
@@ -46,24 +49,22 @@ final class TcpTunnel implements StreamListener {
   /// Hears of the stream once the tunnel is granted.
   private StreamListener relay = Unheard.STREAM;
 
-  TcpTunnel(FrontDesk desk, ServerStream stream, Session session) {
+  TcpTunnel(FrontDesk desk, ServerStream stream, Session session, Wanted wanted, List<String> via) {
+    this.wanted = wanted;
+    this.via = via;
     this.desk = desk;
-    this.stream = stream;
+    this.stream = new ThrottledStream(stream, wanted.place().allowance(), this::writable);
     this.session = session;
   }
 
   void begin() {
     stream.setReading(false);
     if (desk.upstream().isPresent()) {
-      desk.refusal(session.wanted())
+      desk.refusal(wanted)
           .ifPresentOrElse(
-              this::refuse,
-              () ->
-                  desk.upstream()
-                      .get()
-                      .connect(session.wanted().target(), session.via(), new Next()));
+              this::refuse, () -> desk.upstream().get().connect(wanted.target(), via, new Next()));
     } else {
-      desk.find(session.wanted(), stream.eventLoop(), this::found);
+      desk.find(wanted, stream.eventLoop(), this::found);
     }
   }
 
@@ -90,7 +91,7 @@ final class TcpTunnel implements StreamListener {
             if (over) {
               pair.near().closed();
             } else {
-              granted(session.wanted().target().host(), pair.near());
+              granted(wanted.target().host(), pair.near());
             }
           });
       return pair.far();
@@ -102,7 +103,8 @@ final class TcpTunnel implements StreamListener {
           () ->
               refuseIfOpen(
                   Refusal.of(
-                      RefusalReason.UNROUTABLE, "the next proxy does not answer: " + failure)));
+                      RefusalReason.UNROUTABLE,
+                      "no response from the upstream proxy: " + failure)));
     }
 
     private void refuseIfOpen(Refusal refusal) {
@@ -157,21 +159,21 @@ final class TcpTunnel implements StreamListener {
       case Upstream.RefusedException refused -> Refusal.of(refused.head());
       case Upstream.UnansweredException _ ->
           Refusal.of(
-              RefusalReason.UNROUTABLE, "the next proxy does not answer: " + failure.getMessage());
+              RefusalReason.UNROUTABLE,
+              "no response from the upstream proxy: " + failure.getMessage());
       case ConnectTimeoutException _ ->
-          Refusal.of(RefusalReason.CONNECTION_TIMEOUT, "the target does not answer");
+          Refusal.of(RefusalReason.CONNECTION_TIMEOUT, "connect timeout");
       case NoRouteToHostException _ ->
-          Refusal.of(RefusalReason.UNROUTABLE, "there is no way to the target");
+          Refusal.of(RefusalReason.UNROUTABLE, "no route to the target");
       case ConnectException _ ->
           Refusal.of(RefusalReason.CONNECTION_REFUSED, "the target refuses connections");
-      default -> Refusal.of(RefusalReason.UNROUTABLE, "there is no way to the target");
+      default -> Refusal.of(RefusalReason.UNROUTABLE, "no route to the target");
     };
   }
 
   private void refuse(Refusal refusal) {
     end();
-    session.refused(refusal);
-    stream.respond(refusal.response(desk.gate().proxy()), true);
+    session.refuse(refusal);
     stream.setReading(true);
   }
 
@@ -180,6 +182,9 @@ final class TcpTunnel implements StreamListener {
         channel.remoteAddress() instanceof InetSocketAddress at
             ? at.getAddress().getHostAddress()
             : "";
+    if (channel.remoteAddress() instanceof InetSocketAddress remote) {
+      session.connectedTo(remote.getAddress(), remote.getPort());
+    }
     var pair = new TcpRelay(stream, channel, StreamError.CONNECT, this::over);
     granted(next, pair);
     pair.begin();
@@ -222,6 +227,7 @@ final class TcpTunnel implements StreamListener {
 
   @Override
   public void data(ByteBuf bytes) {
+    stream.received(bytes.readableBytes());
     if (over) {
       relay.data(bytes);
     } else {
@@ -236,7 +242,9 @@ final class TcpTunnel implements StreamListener {
 
   @Override
   public void writable() {
-    relay.writable();
+    if (!stream.isWritePaused()) {
+      relay.writable();
+    }
   }
 
   @Override

@@ -13,7 +13,11 @@ public enum TunnelDrop {
   /// The target has never answered, and enough was sent to it.
   UNANSWERED,
   /// Larger than what the way to the target carries, as a router on it said.
-  TOO_LARGE;
+  TOO_LARGE,
+  /// Sent from a bound port to a destination that access control denies.
+  PROHIBITED,
+  /// Received on a bound port from a peer for which the client has no context.
+  NO_CONTEXT;
 
   /// For metrics.
   public String word() {

@@ -1,13 +1,14 @@
 package org.vexor.masque.proxy.tunnel;
 
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
 import org.vexor.masque.http.HttpVersion;
 
 /// One request in the access log, when it is over.
 ///
 /// @param version of HTTP
-/// @param kind `udp`, `tcp`, or empty when it did not get so far
+/// @param kind `udp`, `tcp`, `ip`, `bind`, or empty when it did not get so far
 /// @param client where it came from
 /// @param user who the client proved to be; empty when it did not have to
 /// @param target only where the configuration asks for it
@@ -16,6 +17,7 @@ import org.vexor.masque.http.HttpVersion;
 /// @param toTargetBytes payload
 /// @param toClientBytes payload
 /// @param durationNs from the request on
+/// @param assigned the addresses of an IP tunnel, or the public address and port of bound UDP
 public record TunnelRecord(
     HttpVersion version,
     String kind,
@@ -26,4 +28,35 @@ public record TunnelRecord(
     String end,
     long toTargetBytes,
     long toClientBytes,
-    long durationNs) {}
+    long durationNs,
+    List<String> assigned) {
+  public TunnelRecord {
+    assigned = List.copyOf(assigned);
+  }
+
+  /// A record without assigned addresses.
+  public TunnelRecord(
+      HttpVersion version,
+      String kind,
+      InetSocketAddress client,
+      String user,
+      Optional<String> target,
+      int status,
+      String end,
+      long toTargetBytes,
+      long toClientBytes,
+      long durationNs) {
+    this(
+        version,
+        kind,
+        client,
+        user,
+        target,
+        status,
+        end,
+        toTargetBytes,
+        toClientBytes,
+        durationNs,
+        List.of());
+  }
+}

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.Future;
 import java.util.ArrayDeque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +21,6 @@ import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http.UdpFlow;
 import org.vexor.masque.http.UdpFlowHandler;
-import org.vexor.masque.proxy.limit.Allowance;
 import org.vexor.masque.proxy.limit.ProxyLimits;
 import org.vexor.masque.proxy.outbound.TargetListener;
 import org.vexor.masque.proxy.outbound.TargetSocket;
@@ -28,6 +28,7 @@ import org.vexor.masque.proxy.outbound.Upstream;
 import org.vexor.masque.proxy.request.Refusal;
 import org.vexor.masque.proxy.request.RefusalReason;
 import org.vexor.masque.proxy.request.TargetFinder;
+import org.vexor.masque.proxy.request.Wanted;
 import org.vexor.packet.Endpoint;
 
 /// One CONNECT-UDP request (RFC 9298). On the stream's event loop.
@@ -35,8 +36,10 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
   private final FrontDesk desk;
   private final ServerStream stream;
   private final Session session;
+  private final Wanted wanted;
+  private final List<String> via;
   private final ProxyLimits limits;
-  private final Allowance allowance;
+
   private final UdpFlow flow;
   private final Queue<ByteBuf> early = new ArrayDeque<>(0);
   private @Nullable TargetSocket socket;
@@ -44,12 +47,14 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
   private long seen;
   private boolean over;
 
-  UdpTunnel(FrontDesk desk, ServerStream stream, Session session) {
+  UdpTunnel(FrontDesk desk, ServerStream stream, Session session, Wanted wanted, List<String> via) {
+    this.wanted = wanted;
+    this.via = via;
     this.desk = desk;
     this.stream = stream;
     this.session = session;
     this.limits = desk.gate().settings().limits();
-    this.allowance = session.wanted().place().allowance();
+
     this.flow =
         new UdpFlow(stream, this, new FlowCounters(desk.sockets().flows(stream.eventLoop())));
   }
@@ -64,22 +69,21 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
     }
     flow.open();
     if (desk.upstream().isPresent()) {
-      desk.refusal(session.wanted())
-          .ifPresentOrElse(this::refuse, () -> openAt(desk.upstream().get()));
+      desk.refusal(wanted).ifPresentOrElse(this::refuse, () -> openAt(desk.upstream().get()));
     } else {
-      desk.find(session.wanted(), stream.eventLoop(), this::found);
+      desk.find(wanted, stream.eventLoop(), this::found);
     }
   }
 
   private void openAt(Upstream next) {
     var _ =
-        next.open(stream.eventLoop(), session.wanted().target(), session.via(), this)
+        next.open(stream.eventLoop(), wanted.target(), via, this)
             .whenComplete(
                 (opened, failure) -> {
                   if (over) {
                     Optional.ofNullable(opened).ifPresent(TargetSocket::close);
                   } else if (opened != null) {
-                    granted(opened, session.wanted().target().host());
+                    granted(opened, wanted.target().host());
                   } else {
                     refuse(TcpTunnel.refusal(failure));
                   }
@@ -107,6 +111,7 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
                   if (over) {
                     Optional.ofNullable(opened).ifPresent(TargetSocket::close);
                   } else if (opened != null) {
+                    session.connectedTo(next.address(), next.port());
                     granted(opened, next.address().getHostAddress());
                   } else if (addresses.hasNext()) {
                     open(addresses);
@@ -121,12 +126,11 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
         failure.getCause() instanceof KernelException kernel && kernel.errno() == Errno.EMFILE;
     return descriptors
         ? Refusal.of(RefusalReason.NO_SOCKET, "the proxy has no more sockets")
-        : Refusal.of(RefusalReason.UNROUTABLE, "there is no way to the target");
+        : Refusal.of(RefusalReason.UNROUTABLE, "no route to the target");
   }
 
   private void refuse(Refusal refusal) {
-    session.refused(refusal);
-    stream.respond(refusal.response(desk.gate().proxy()), true);
+    session.refuse(refusal);
     flow.close();
   }
 
@@ -191,7 +195,7 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
   }
 
   private boolean within(ByteBuf payload) {
-    if (!allowance.isLimited() || allowance.take(payload.readableBytes(), System.nanoTime())) {
+    if (session.withinRate(payload.readableBytes())) {
       return true;
     }
     desk.counters().addDropped(TunnelDrop.RATE, 1);

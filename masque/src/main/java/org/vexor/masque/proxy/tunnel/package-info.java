@@ -1,8 +1,8 @@
 /// Requests that are granted, from the look-up of their target to their end.
 ///
 /// ```
-///              FrontDesk.request ─ Gatekeeper ─ TargetFinder
-///                 │ refused: RefusedRequest
+///              FrontDesk ─ Admission ─ Gatekeeper
+///                 │ a Session for each tunnel, also for those of a TunnelService
 ///   client ◀─ UdpFlow ─ UdpTunnel ─ TargetSocket ─▶ target       datagrams; those that come early are kept
 ///   client ◀─ stream ── TcpTunnel ─ TcpRelay     ─▶ target       bytes, as they came, with their end
 /// ```

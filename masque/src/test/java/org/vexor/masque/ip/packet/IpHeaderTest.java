@@ -8,6 +8,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.HexFormat;
+import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -71,12 +72,46 @@ final class IpHeaderTest {
     ByteBuf packet = Unpooled.wrappedBuffer(bytes);
     if (header.read(packet)) {
       assertTrue(header.payloadOffset() <= bytes.length);
+      boolean _ =
+          Ipv4Fragmenter.split(
+              packet,
+              header,
+              68,
+              fragment ->
+                  assertTrue(fragment.readableBytes() <= 68 && new IpHeader().read(fragment)));
       if (IcmpError.isAllowed(packet, header)) {
         ByteBuf told =
-            IcmpError.PROHIBITED.about(packet.alloc(), packet, header, 0, 0xffff_0a00_0001L, 0);
+            IcmpError.PROHIBITED.about(
+                packet.alloc(), packet, header, header.targetHigh(), header.targetLow(), 0);
         assertTrue(new IpHeader().read(told));
         assertTrue(told.release());
       }
     }
+  }
+
+  @Property
+  void fragmentsReassembleToThePacket(
+      @ForAll @IntRange(min = 68, max = 1_400) int mtu,
+      @ForAll @IntRange(min = 1, max = 3_000) int excess) {
+    var payload = new byte[mtu - 20 + excess];
+    new Random(excess).nextBytes(payload);
+    ByteBuf packet = IpPackets.ipv4("10.0.0.1", "192.0.2.7", 9, 17, payload);
+    assertTrue(header.read(packet));
+    assertFalse(Ipv4Fragmenter.split(packet, header, mtu, _ -> {}), "DF is set");
+    ByteBuf whole = Unpooled.buffer();
+    assertTrue(
+        Ipv4Fragmenter.split(
+            packet.setShort(6, 0),
+            header,
+            mtu,
+            fragment -> {
+              assertTrue(fragment.readableBytes() <= mtu);
+              assertEquals(0xffff, Checksum.sum(fragment, 0, 20));
+              assertEquals(whole.readableBytes(), (fragment.getShort(6) & 0x1fff) * 8);
+              whole.writeBytes(fragment.skipBytes(20));
+              assertEquals(
+                  whole.readableBytes() < payload.length, (fragment.getShort(6) & 0x2000) != 0);
+            }));
+    assertEquals(Unpooled.wrappedBuffer(payload), whole);
   }
 }

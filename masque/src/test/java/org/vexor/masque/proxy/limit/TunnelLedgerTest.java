@@ -82,4 +82,17 @@ final class TunnelLedgerTest {
     assertThrows(IllegalArgumentException.class, () -> FEW.withRates(-1, 0));
     assertTrue(FEW.idleTime().compareTo(Duration.ofMinutes(2)) >= 0);
   }
+
+  @Test
+  void reconnectingDoesNotRefillTheRateLimit() {
+    var limited = new TunnelLedger(ProxyLimits.DEFAULT.withRates(0, 100));
+    try (var first = ((TunnelLedger.Outcome.Admitted) limited.open("a")).place()) {
+      assertTrue(first.allowance().charge(1_000_000, System.nanoTime()) > 0);
+    }
+    assertFalse(
+        ((TunnelLedger.Outcome.Admitted) limited.open("a"))
+            .place()
+            .allowance()
+            .take(1, System.nanoTime()));
+  }
 }

@@ -1,6 +1,7 @@
 package org.vexor.masque.proxy.policy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -268,5 +269,14 @@ final class AddressPolicyTest {
       })
   void whatIsNoRuleIsRefused(String text) {
     assertThrows(IllegalArgumentException.class, () -> Rule.parse(text));
+  }
+
+  @Test
+  void onlyARuleForAllHostsDeniesAPortWithoutResolution() {
+    var rules =
+        new AddressPolicy(
+            List.of(), List.of(Rule.parse("*:25"), Rule.parse("8.8.0.0/16:53")), Set.of());
+    assertTrue(rules.deniesPort(25));
+    assertFalse(rules.deniesPort(53));
   }
 }

@@ -138,7 +138,7 @@ final class TunnelCheck {
     }
     Remedy remedy =
         switch (meaning) {
-          case ABOUT_US -> Remedy.advice("give credentials that the proxy knows: --auth FILE");
+          case ABOUT_US -> Remedy.advice("set valid proxy credentials: --auth FILE");
           case ABOUT_TARGET ->
               Remedy.advice("allow the target at the proxy, or name another one with --echo");
           case OTHER -> remedy(refusal.status());
@@ -171,7 +171,7 @@ final class TunnelCheck {
       tell(
           "echo",
           bad,
-          "no echo comes back from " + target,
+          "no echo response from " + target,
           "UDP is lost at the proxy or behind it, or nothing echoes there",
           Remedy.advice("try the echo without the proxy, then look at the proxy's counters"));
     }

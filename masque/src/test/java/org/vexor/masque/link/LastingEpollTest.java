@@ -1,4 +1,4 @@
-package org.vexor.masque.front;
+package org.vexor.masque.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,4 +1,4 @@
-package org.vexor.masque.front;
+package org.vexor.masque.link;
 
 import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandler;
@@ -14,14 +14,14 @@ import io.netty.channel.epoll.EpollIoOps;
 /// Netty (4.2.18 to 4.2.22) takes a connection that waits for nothing out of the kernel's set, and
 /// fails to put it back when its output has to wait: the program sees an orderly end in the midst
 /// of an answer. Here such a connection is registered anew.
-final class LastingEpoll implements IoHandler {
+public final class LastingEpoll implements IoHandler {
   private final IoHandler epoll;
 
   private LastingEpoll(IoHandler epoll) {
     this.epoll = epoll;
   }
 
-  static IoHandlerFactory newFactory() {
+  public static IoHandlerFactory newFactory() {
     IoHandlerFactory netty = EpollIoHandler.newFactory();
     return executor -> new LastingEpoll(netty.newHandler(executor));
   }

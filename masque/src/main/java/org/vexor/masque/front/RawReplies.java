@@ -1,0 +1,80 @@
+package org.vexor.masque.front;
+
+import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.vexor.linux.KernelException;
+import org.vexor.linux.socket.AddressFamily;
+import org.vexor.linux.socket.RawUdpSender;
+import org.vexor.masque.client.TunnelListener;
+import org.vexor.masque.client.TunnelState;
+import org.vexor.masque.client.UdpTunnel;
+import org.vexor.masque.uri.UdpTarget;
+import org.vexor.packet.Endpoint;
+
+/// Delivers replies to applications through one raw socket. Thread-safe.
+final class RawReplies implements AutoCloseable {
+  private final RawUdpSender socket;
+  private final FrontCounters counters;
+  private final FrontListener listener;
+  private boolean closed;
+
+  private RawReplies(RawUdpSender socket, FrontCounters counters, FrontListener listener) {
+    this.socket = socket;
+    this.counters = counters;
+    this.listener = listener;
+  }
+
+  /// Empty, with a warning, if raw sockets are not permitted.
+  static Optional<RawReplies> open(
+      AddressFamily family, FrontCounters counters, FrontListener listener) {
+    try {
+      return Optional.of(new RawReplies(new RawUdpSender(family), counters, listener));
+    } catch (KernelException e) {
+      System.getLogger(RawReplies.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "without CAP_NET_RAW, UDP replies from a port number that is in use on this host are lost: "
+                  + e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /// The listener for one tunnel.
+  TunnelListener listener(UdpTarget target, Endpoint from, Endpoint to) {
+    return new TunnelListener() {
+      @Override
+      public void payload(UdpTunnel tunnel, ByteBuf payload) {
+        (send(from, to, payload) ? counters.payloadsIn : counters.droppedIn).increment();
+      }
+
+      @Override
+      public void tooLarge(UdpTunnel tunnel, int bytes, int largestBytes) {
+        counters.tooLarge.increment();
+        listener.tooLarge(target, bytes, largestBytes);
+      }
+
+      @Override
+      public void state(UdpTunnel tunnel, TunnelState state) {
+        listener.state(target, state);
+      }
+    };
+  }
+
+  /// Contended only while tunnels move between the event loops of HTTP/3 and HTTP/2.
+  private synchronized boolean send(Endpoint from, Endpoint to, ByteBuf payload) {
+    ByteBuffer bytes =
+        payload.nioBufferCount() == 1
+            ? payload.internalNioBuffer(payload.readerIndex(), payload.readableBytes())
+            : payload.nioBuffer();
+    return !closed
+        && socket.send(from.high(), from.low(), from.port(), to.high(), to.low(), to.port(), bytes)
+            >= 0;
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    socket.close();
+  }
+}

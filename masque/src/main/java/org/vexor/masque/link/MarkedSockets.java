@@ -1,0 +1,78 @@
+package org.vexor.masque.link;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollDatagramChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.socket.DatagramChannel;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.unix.IntegerUnixChannelOption;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.concurrent.TimeUnit;
+import org.vexor.linux.Errno;
+import org.vexor.linux.socket.AddressFamily;
+import org.vexor.linux.socket.SocketOption;
+import org.vexor.linux.socket.UdpSocket;
+
+/// Creates sockets with a firewall mark (SO_MARK), by which policy routing keeps a tunnel's own
+/// traffic out of the tunnel. Owns one event loop. Needs Linux and CAP_NET_ADMIN. Thread-safe.
+public final class MarkedSockets implements AutoCloseable {
+  private static final ChannelOption<Integer> SO_MARK =
+      new IntegerUnixChannelOption(
+          "SO_MARK", SocketOption.SO_MARK.level(), SocketOption.SO_MARK.number());
+
+  private final int mark;
+  private final EventLoopGroup loops;
+
+  /// @throws IllegalStateException if sockets cannot be marked
+  public MarkedSockets(int mark) {
+    if (!Epoll.isAvailable()) {
+      throw new IllegalStateException(
+          "Netty's epoll transport is not available: " + Epoll.unavailabilityCause().getMessage());
+    }
+    try (UdpSocket probe = UdpSocket.open(AddressFamily.INET)) {
+      int result = probe.trySet(SocketOption.SO_MARK, mark);
+      if (result < 0) {
+        throw new IllegalStateException(
+            "cannot set SO_MARK on the tunnel's sockets: "
+                + Errno.name(-result)
+                + "; run as root or with CAP_NET_ADMIN");
+      }
+    }
+    this.mark = mark;
+    loops =
+        new MultiThreadIoEventLoopGroup(
+            1, new DefaultThreadFactory("masque-marked", true), LastingEpoll.newFactory());
+  }
+
+  public int mark() {
+    return mark;
+  }
+
+  /// The event loop with which the channels must be registered.
+  public EventLoop loop() {
+    return loops.next();
+  }
+
+  public SocketChannel newTcpChannel() {
+    return marked(new EpollSocketChannel());
+  }
+
+  public DatagramChannel newUdpChannel() {
+    return marked(new EpollDatagramChannel());
+  }
+
+  private <C extends Channel> C marked(C channel) {
+    boolean _ = channel.config().setOption(SO_MARK, mark);
+    return channel;
+  }
+
+  @Override
+  public void close() {
+    var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+  }
+}

@@ -1,0 +1,15 @@
+package org.vexor.masque.link;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+
+/// Resolves the proxy's host name before each connection attempt. May block; must be thread-safe.
+@FunctionalInterface
+public interface ProxyResolver {
+  /// The JDK's resolver.
+  ProxyResolver SYSTEM = host -> List.of(InetAddress.getAllByName(host));
+
+  /// Returns at least one address for a name or an address literal.
+  List<InetAddress> resolve(String host) throws UnknownHostException;
+}

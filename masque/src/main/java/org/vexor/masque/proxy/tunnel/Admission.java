@@ -1,0 +1,91 @@
+package org.vexor.masque.proxy.tunnel;
+
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import org.vexor.masque.http.RequestHead;
+import org.vexor.masque.http.ServerStream;
+import org.vexor.masque.http.StreamListener;
+import org.vexor.masque.http.Unheard;
+import org.vexor.masque.proxy.request.Gatekeeper;
+import org.vexor.masque.proxy.request.Refusal;
+import org.vexor.masque.proxy.request.Wanted;
+
+/// The path that every request takes: it is counted, checked by the [Gatekeeper], and then refused
+/// and logged, or given a [Session]. Thread-safe; each request runs on its stream's event loop.
+public final class Admission {
+  private final Gatekeeper gate;
+  private final AccessLog log;
+  private final ProxyCounters counters = new ProxyCounters();
+
+  public Admission(Gatekeeper gate, AccessLog log) {
+    this.gate = gate;
+    this.log = log;
+  }
+
+  /// Admits a request for a service.
+  public StreamListener admit(
+      ServerStream stream, RequestHead head, Client client, TunnelService service) {
+    counters.addRequest(stream.version());
+    InetSocketAddress address = client.address().get();
+    return switch (gate.judgeIp(head, address, client.identity().get())) {
+      case Gatekeeper.IpDecision.Refused(var refusal) -> refuse(stream, address, refusal);
+      case Gatekeeper.IpDecision.Admitted(var user, var place) ->
+          new Session(this, stream, service.kind(), address, user, place)
+              .start(session -> service.open(stream, head, session));
+    };
+  }
+
+  /// Admits a request for a single target.
+  StreamListener admitTarget(
+      ServerStream stream,
+      RequestHead head,
+      Client client,
+      BiFunction<Wanted, Session, StreamListener> open) {
+    counters.addRequest(stream.version());
+    InetSocketAddress address = client.address().get();
+    return switch (gate.judge(head, address, client.identity().get())) {
+      case Gatekeeper.Decision.Refused(var refusal) -> refuse(stream, address, refusal);
+      case Gatekeeper.Decision.Admitted(var wanted) ->
+          new Session(
+                  this,
+                  stream,
+                  TunnelKind.of(wanted.transport()),
+                  address,
+                  wanted.client(),
+                  wanted.place())
+              .start(session -> open.apply(wanted, session));
+    };
+  }
+
+  private StreamListener refuse(ServerStream stream, InetSocketAddress client, Refusal refusal) {
+    counters.addRefused(refusal.reason());
+    stream.refuseDatagrams();
+    stream.respond(refusal.response(gate.proxy()), true);
+    log.ended(
+        new TunnelRecord(
+            stream.version(),
+            "",
+            client,
+            "",
+            Optional.empty(),
+            refusal.reason().status(),
+            refusal.reason().word(),
+            0,
+            0,
+            0));
+    return Unheard.STREAM;
+  }
+
+  Gatekeeper gate() {
+    return gate;
+  }
+
+  AccessLog log() {
+    return log;
+  }
+
+  ProxyCounters counters() {
+    return counters;
+  }
+}

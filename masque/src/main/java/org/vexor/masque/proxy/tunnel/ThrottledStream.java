@@ -1,0 +1,147 @@
+package org.vexor.masque.proxy.tunnel;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.EventLoop;
+import java.util.concurrent.TimeUnit;
+import org.vexor.masque.http.HttpVersion;
+import org.vexor.masque.http.ResponseHead;
+import org.vexor.masque.http.ServerStream;
+import org.vexor.masque.http.StreamError;
+import org.vexor.masque.proxy.limit.Allowance;
+
+/// Applies a client's byte rate limit to a TCP tunnel by back-pressure, in both directions.
+/// Confined to the stream's event loop.
+final class ThrottledStream implements ServerStream {
+  private final ServerStream stream;
+  private final Allowance allowance;
+  private final Pause reads;
+  private final Pause writes;
+  private boolean reading = true;
+
+  /// @param writable called when writing may resume after a pause
+  ThrottledStream(ServerStream stream, Allowance allowance, Runnable writable) {
+    this.stream = stream;
+    this.allowance = allowance;
+    reads = new Pause(() -> stream.setReading(reading));
+    writes =
+        new Pause(
+            () -> {
+              if (stream.isWritable()) {
+                writable.run();
+              }
+            });
+  }
+
+  /// Charges bytes that the client sent.
+  void received(int length) {
+    reads.charge(length);
+    if (reads.active) {
+      stream.setReading(false);
+    }
+  }
+
+  boolean isWritePaused() {
+    return writes.active;
+  }
+
+  @Override
+  public void write(ByteBuf bytes) {
+    writes.charge(bytes.readableBytes());
+    stream.write(bytes);
+  }
+
+  @Override
+  public boolean isWritable() {
+    return !writes.active && stream.isWritable();
+  }
+
+  @Override
+  public void setReading(boolean wanted) {
+    reading = wanted;
+    stream.setReading(wanted && !reads.active);
+  }
+
+  @Override
+  public HttpVersion version() {
+    return stream.version();
+  }
+
+  @Override
+  public EventLoop eventLoop() {
+    return stream.eventLoop();
+  }
+
+  @Override
+  public ByteBufAllocator allocator() {
+    return stream.allocator();
+  }
+
+  @Override
+  public void respond(ResponseHead head, boolean last) {
+    stream.respond(head, last);
+  }
+
+  @Override
+  public void flush() {
+    stream.flush();
+  }
+
+  @Override
+  public void finish() {
+    stream.finish();
+  }
+
+  @Override
+  public void abort(StreamError error) {
+    stream.abort(error);
+  }
+
+  @Override
+  public void stopReceiving(StreamError error) {
+    stream.stopReceiving(error);
+  }
+
+  @Override
+  public boolean isOpen() {
+    return stream.isOpen();
+  }
+
+  /// The throttling state of one direction.
+  private final class Pause {
+    private final Runnable resume;
+    private boolean active;
+    private long untilNs;
+
+    private Pause(Runnable resume) {
+      this.resume = resume;
+    }
+
+    private void charge(int length) {
+      if (!allowance.isLimited()) {
+        return;
+      }
+      long nowNs = System.nanoTime();
+      long delayNs = allowance.charge(length, nowNs);
+      untilNs = nowNs + delayNs;
+      if (delayNs > 0 && !active) {
+        active = true;
+        schedule(delayNs);
+      }
+    }
+
+    private void schedule(long delayNs) {
+      var _ = stream.eventLoop().schedule(this::expire, delayNs, TimeUnit.NANOSECONDS);
+    }
+
+    private void expire() {
+      long leftNs = untilNs - System.nanoTime();
+      if (leftNs > 0) {
+        schedule(leftNs);
+      } else {
+        active = false;
+        resume.run();
+      }
+    }
+  }
+}

@@ -1,0 +1,19 @@
+package org.vexor.masque.proxy.tunnel;
+
+import org.vexor.masque.proxy.request.Wanted;
+
+/// The tunnel types, as metrics and the access log distinguish them.
+public enum TunnelKind {
+  /// CONNECT-UDP to one target.
+  UDP,
+  /// CONNECT, and HTTP forwarding.
+  TCP,
+  /// CONNECT-IP.
+  IP,
+  /// Bound UDP.
+  BIND;
+
+  static TunnelKind of(Wanted.Transport transport) {
+    return transport == Wanted.Transport.UDP ? UDP : TCP;
+  }
+}

@@ -1,0 +1,254 @@
+package org.vexor.masque.proxy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.masque.MasqueLab;
+import org.vexor.masque.bind.BoundRequest;
+import org.vexor.masque.http.FieldLines;
+import org.vexor.masque.http.HttpVersion;
+import org.vexor.masque.http.ResponseHead;
+import org.vexor.masque.ip.IpRange;
+import org.vexor.masque.ip.proxy.IpDrop;
+import org.vexor.masque.ip.proxy.IpPool;
+import org.vexor.masque.ip.proxy.IpService;
+import org.vexor.masque.proxy.access.AccessList;
+import org.vexor.masque.proxy.limit.ProxyLimits;
+import org.vexor.masque.proxy.policy.AddressPolicy;
+import org.vexor.masque.proxy.policy.Network;
+import org.vexor.masque.proxy.policy.Rule;
+import org.vexor.masque.proxy.request.ProxySettings;
+import org.vexor.masque.proxy.request.RefusalReason;
+import org.vexor.masque.proxy.request.Wanted.Transport;
+import org.vexor.masque.proxy.tunnel.TunnelDrop;
+import org.vexor.masque.proxy.tunnel.TunnelKind;
+import org.vexor.masque.proxy.tunnel.TunnelRecord;
+import org.vexor.masque.uri.UriTemplate;
+import org.vexor.packet.Endpoint;
+
+/// Every rule of the proxy, over every tunnel type and HTTP version.
+@ParameterizedClass
+@MethodSource("combinations")
+final class AdmissionPolicyTest {
+  private static final int RATE = 200_000;
+
+  private final AnyTunnel.Type type;
+  private final HttpVersion version;
+  private final ProxyLab lab = new ProxyLab();
+  private final AnyTarget target;
+  private final MasqueProxy proxy;
+  private List<String> credentials = List.of("bearer alice secret");
+  private List<Rule> deny = List.of();
+  private Set<Transport> transports = Set.of(Transport.values());
+  private ProxyLimits limits = ProxyLimits.DEFAULT;
+
+  static Stream<Arguments> combinations() {
+    return Stream.of(AnyTunnel.Type.values())
+        .flatMap(
+            type -> Stream.of(HttpVersion.values()).map(version -> Arguments.of(type, version)));
+  }
+
+  AdmissionPolicyTest(AnyTunnel.Type type, HttpVersion version) throws IOException {
+    this.type = type;
+    this.version = version;
+    target = new AnyTarget(type);
+    var ip =
+        new IpService(
+            List.of(UriTemplate.parseIp("https://localhost" + UriTemplate.DEFAULT_IP_PATH)),
+            new IpPool(List.of(Network.parse("10.9.0.0/24"))),
+            List.of(IpRange.of(Network.parse("0.0.0.0/0"), 0)),
+            target);
+    proxy = lab.startWith(settings(), MasqueLab.serverTls(), Optional.of(ip), "127.0.0.1");
+  }
+
+  @AfterEach
+  void close() {
+    lab.close();
+  }
+
+  private ProxySettings settings() {
+    return new ProxySettings(
+        List.of(ProxyLab.TEMPLATE),
+        transports,
+        AccessList.parse(credentials, false),
+        new AddressPolicy(List.of(ProxyLab.LOOPBACK), deny, Set.of()),
+        limits,
+        true);
+  }
+
+  private void reload() {
+    proxy.settings(settings());
+  }
+
+  private AnyTunnel request(String token, int expectedStatus) throws Exception {
+    var tunnel = new AnyTunnel(type, target.port);
+    FieldLines fields =
+        token.isEmpty()
+            ? FieldLines.EMPTY
+            : FieldLines.EMPTY.with("proxy-authorization", "Bearer " + token);
+    if (type == AnyTunnel.Type.HTTP && version == HttpVersion.HTTP_1_1) {
+      tunnel.forwardOver(lab.tcp(version, proxy.localAddress(), channel -> channel), fields);
+    } else {
+      lab.client(version, proxy).send(tunnel.request(fields), tunnel);
+    }
+    ResponseHead head = MasqueLab.await(tunnel.head);
+    assertEquals(expectedStatus, head.isSuccess() ? 200 : head.status());
+    return tunnel;
+  }
+
+  private static void repeat(Runnable action, BooleanSupplier until) {
+    MasqueLab.await(
+        "the expected traffic",
+        () -> {
+          action.run();
+          LockSupport.parkNanos(500_000);
+          return until.getAsBoolean();
+        });
+  }
+
+  private AnyTunnel open() throws Exception {
+    AnyTunnel tunnel = request("secret", 200);
+    repeat(tunnel::send, () -> target.received.get() > 0);
+    repeat(target::reply, () -> tunnel.received.get() > 0);
+    return tunnel;
+  }
+
+  private TunnelRecord nextRecord() {
+    MasqueLab.await("an access log record", () -> !lab.records.isEmpty());
+    return lab.records.remove();
+  }
+
+  private long dropped(TunnelDrop reason) {
+    return type == AnyTunnel.Type.IP
+        ? proxy.ip().orElseThrow().counters().dropped(IpDrop.valueOf(reason.name()))
+        : proxy.counters().dropped(reason);
+  }
+
+  @Test
+  void failedAuthenticationIsCountedAndLogged() throws Exception {
+    request("", 407);
+    assertEquals("credentials_missing", nextRecord().end());
+    request("wrong", 407);
+    assertEquals("credentials_wrong", nextRecord().end());
+    assertEquals(2, proxy.counters().requests(version));
+    assertEquals(1, proxy.counters().refused(RefusalReason.CREDENTIALS_WRONG));
+  }
+
+  @Test
+  void revocationClosesTheTunnelAndTheLogAccountsForIt() throws Exception {
+    TunnelKind kind = type.isStream() ? TunnelKind.TCP : TunnelKind.valueOf(type.name());
+    AnyTunnel tunnel = open();
+    assertEquals(1, proxy.counters().open(kind));
+    credentials = List.of();
+    reload();
+    TunnelRecord record = nextRecord();
+    assertEquals(List.of("alice", "credentials revoked"), List.of(record.user(), record.end()));
+    assertTrue(record.toTargetBytes() > 0 && record.toClientBytes() > 0, record::toString);
+    assertEquals(
+        type == AnyTunnel.Type.IP
+            ? List.of(AnyTarget.CLIENT)
+            : BoundRequest.publicAddresses(tunnel.head.join()).stream()
+                .map(Endpoint::toString)
+                .toList(),
+        record.assigned());
+    assertEquals(0, proxy.counters().open(kind));
+    MasqueLab.await("the end of the tunnel", () -> tunnel.over);
+  }
+
+  @Test
+  void theQuotaRefusesASecondTunnel() throws Exception {
+    limits = limits.withTunnels(10, 1);
+    reload();
+    open();
+    request("secret", 503);
+    assertEquals("too_many_tunnels_of_client", nextRecord().end());
+  }
+
+  private void assertDenied(AnyTunnel tunnel, boolean perPacket) throws Exception {
+    reload();
+    if (perPacket) {
+      repeat(tunnel::send, () -> dropped(TunnelDrop.PROHIBITED) > 0);
+    } else {
+      assertEquals("denied after reload", nextRecord().end());
+      request("secret", 403);
+    }
+  }
+
+  @Test
+  void reloadedAccessControlAppliesToOpenTunnels() throws Exception {
+    AnyTunnel tunnel = open();
+    deny = List.of(Rule.parse("127.0.0.1:" + target.port));
+    assertDenied(tunnel, type == AnyTunnel.Type.IP || type == AnyTunnel.Type.BIND);
+  }
+
+  @Test
+  void aDisabledTransportIsDenied() throws Exception {
+    AnyTunnel tunnel = open();
+    transports = Set.of(type.isStream() ? Transport.UDP : Transport.TCP);
+    assertDenied(tunnel, type == AnyTunnel.Type.IP);
+  }
+
+  /// A busy machine only makes the transfer slower, so the lower bound on its duration holds.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theRateLimitAppliesInBothDirections(boolean upload) throws Exception {
+    AnyTunnel tunnel = open();
+    Runnable send = upload ? tunnel::send : target::reply;
+    AtomicLong arrived = upload ? target.received : tunnel.received;
+    limits = limits.withRates(0, type.isStream() ? RATE : 2 * AnyTarget.CHUNK);
+    reload();
+    if (type.isStream()) {
+      long startNs = System.nanoTime();
+      for (int i = 0; i < 3 * RATE / 2 / AnyTarget.CHUNK; i++) {
+        send.run();
+      }
+      MasqueLab.await("all bytes", () -> arrived.get() >= 3 * RATE / 2);
+      assertTrue(System.nanoTime() - startNs > 400_000_000);
+    } else {
+      repeat(send, () -> dropped(TunnelDrop.RATE) > 0);
+    }
+  }
+
+  @Test
+  void onlyDatagramsToASilentTargetAreLimited() throws Exception {
+    limits =
+        new ProxyLimits(
+            10,
+            10,
+            10,
+            10,
+            10,
+            0,
+            0,
+            3,
+            32,
+            1,
+            limits.lookUpTime(),
+            limits.connectTime(),
+            limits.silenceTime(),
+            limits.idleTime());
+    reload();
+    AnyTunnel tunnel = request("secret", 200);
+    if (!type.isStream()) {
+      repeat(tunnel::send, () -> dropped(TunnelDrop.UNANSWERED) > 0);
+      MasqueLab.await("three datagrams", () -> target.received.get() == 3 * AnyTarget.CHUNK);
+      target.reply();
+    }
+    repeat(tunnel::send, () -> target.received.get() > 5 * AnyTarget.CHUNK);
+  }
+}

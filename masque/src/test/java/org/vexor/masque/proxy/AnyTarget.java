@@ -1,0 +1,128 @@
+package org.vexor.masque.proxy;
+
+import io.netty.buffer.ByteBuf;
+import java.io.Closeable;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import org.vexor.masque.ip.packet.IpPackets;
+import org.vexor.masque.ip.port.IpPort;
+import org.vexor.packet.EngineThread;
+
+/// The target of an [AnyTunnel]: counts the bytes that arrive, and sends to the first client on
+/// demand.
+final class AnyTarget implements IpPort {
+  static final int CHUNK = 1_000;
+  static final String CLIENT = "10.9.0.2";
+
+  final AtomicLong received = new AtomicLong();
+  final int port;
+  private final Queue<Closeable> sockets = new ConcurrentLinkedQueue<>();
+  private final CompletableFuture<IoTask> reply = new CompletableFuture<>();
+  private final AnyTunnel.Type type;
+
+  private interface IoTask {
+    void run() throws IOException;
+  }
+
+  AnyTarget(AnyTunnel.Type type) throws IOException {
+    this.type = type;
+    InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
+    if (type.isStream()) {
+      var server = new ServerSocket(0, 5, loopback);
+      port = server.getLocalPort();
+      repeat(server, () -> accept(server.accept()));
+    } else {
+      var socket = new DatagramSocket(0, loopback);
+      port = socket.getLocalPort();
+      repeat(
+          socket,
+          () -> {
+            var packet = new DatagramPacket(new byte[CHUNK], CHUNK);
+            socket.receive(packet);
+            reply.complete(() -> socket.send(packet));
+            received.addAndGet(CHUNK);
+          });
+    }
+  }
+
+  private void accept(Socket socket) throws IOException {
+    if (type == AnyTunnel.Type.HTTP) {
+      socket
+          .getOutputStream()
+          .write(
+              "HTTP/1.1 200 OK\r\nContent-Length: 99999999\r\n\r\n"
+                  .getBytes(StandardCharsets.US_ASCII));
+    }
+    reply.complete(() -> socket.getOutputStream().write(new byte[CHUNK]));
+    repeat(
+        socket,
+        () -> {
+          new DataInputStream(socket.getInputStream()).readFully(new byte[CHUNK]);
+          received.addAndGet(CHUNK);
+        });
+  }
+
+  private void repeat(Closeable socket, IoTask step) {
+    sockets.add(socket);
+    Thread.startVirtualThread(
+        () -> {
+          try {
+            while (true) {
+              step.run();
+            }
+          } catch (IOException _) {
+            // The socket was closed.
+          }
+        });
+  }
+
+  /// A UDP packet of one chunk.
+  static ByteBuf packet(String from, String to, int port) {
+    return IpPackets.ipv4(from, to, 64, 17, ByteBuffer.allocate(CHUNK - 20).putInt(port).array());
+  }
+
+  /// Sends one chunk to the client.
+  void reply() {
+    try {
+      reply.join().run();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void start(IpPort.Receiver receiver, Optional<EngineThread> tunnels) {
+    if (type == AnyTunnel.Type.IP) {
+      reply.complete(() -> receiver.packet(packet("127.0.0.1", CLIENT, port)));
+    }
+  }
+
+  @Override
+  public void send(ByteBuf packet) {
+    received.addAndGet(packet.readableBytes());
+  }
+
+  @Override
+  public void close() {
+    try {
+      for (Closeable each : sockets) {
+        each.close();
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

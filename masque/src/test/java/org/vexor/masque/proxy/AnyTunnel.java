@@ -1,0 +1,190 @@
+package org.vexor.masque.proxy;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.vexor.masque.bind.BoundRequest;
+import org.vexor.masque.bind.PeerHeader;
+import org.vexor.masque.http.FieldLines;
+import org.vexor.masque.http.FlowCounters;
+import org.vexor.masque.http.FlowEnd;
+import org.vexor.masque.http.RequestFailure;
+import org.vexor.masque.http.RequestHead;
+import org.vexor.masque.http.RequestStream;
+import org.vexor.masque.http.ResponseHandler;
+import org.vexor.masque.http.ResponseHead;
+import org.vexor.masque.http.StreamListener;
+import org.vexor.masque.http.UdpFlow;
+import org.vexor.masque.http.UdpFlowHandler;
+import org.vexor.masque.uri.UdpTarget;
+import org.vexor.packet.Endpoint;
+
+/// The client of a tunnel of any type, reduced to sending and counting bytes.
+final class AnyTunnel implements ResponseHandler, UdpFlowHandler, StreamListener {
+  enum Type {
+    UDP,
+    TCP,
+    HTTP,
+    IP,
+    BIND;
+
+    boolean isStream() {
+      return this == TCP || this == HTTP;
+    }
+  }
+
+  final CompletableFuture<ResponseHead> head = new CompletableFuture<>();
+  final AtomicLong received = new AtomicLong();
+  volatile boolean over;
+  private volatile Optional<Channel> raw = Optional.empty();
+  private final Type type;
+  private final int port;
+  private final CompletableFuture<RequestStream> stream = new CompletableFuture<>();
+  private Optional<UdpFlow> flow = Optional.empty();
+
+  /// @param port of the target on loopback
+  AnyTunnel(Type type, int port) {
+    this.type = type;
+    this.port = port;
+  }
+
+  RequestHead request(FieldLines fields) {
+    String target = "127.0.0.1:" + port;
+    return switch (type) {
+      case UDP ->
+          RequestHead.connectUdp("localhost", ProxyLab.TEMPLATE.path(UdpTarget.of(target)), fields);
+      case TCP -> RequestHead.connectTcp(target, fields);
+      case HTTP ->
+          new RequestHead(
+              "POST",
+              Optional.empty(),
+              "http",
+              target,
+              "/",
+              fields.with("content-length", "99999999"));
+      case IP -> RequestHead.connectIp("localhost", "/.well-known/masque/ip/*/*/", fields);
+      case BIND -> BoundRequest.head(ProxyLab.TEMPLATE, fields);
+    };
+  }
+
+  @Override
+  public StreamListener response(RequestStream opened, ResponseHead answer) {
+    if (answer.isSuccess() && !type.isStream()) {
+      flow = Optional.of(new UdpFlow(opened, this, new FlowCounters()));
+      flow.get().open();
+      if (type == Type.BIND) {
+        BoundRequest.begin(flow.get());
+      }
+    }
+    if (answer.isSuccess()) {
+      stream.complete(opened);
+    }
+    head.complete(answer);
+    return flow.isPresent() ? flow.get() : this;
+  }
+
+  /// Sends one chunk, if the tunnel was granted.
+  void send() {
+    if (raw.isPresent()) {
+      var _ = raw.get().writeAndFlush(Unpooled.wrappedBuffer(new byte[AnyTarget.CHUNK]));
+    }
+    var _ = stream.thenAccept(open -> open.eventLoop().execute(() -> write(open)));
+  }
+
+  private void write(RequestStream open) {
+    if (over) {
+      return;
+    }
+    ByteBuf payload = Unpooled.buffer();
+    if (type == Type.BIND) {
+      PeerHeader.write(payload, 0, Endpoint.loopback(port).low(), port);
+    }
+    payload.writeBytes(
+        type == Type.IP
+            ? AnyTarget.packet(AnyTarget.CLIENT, "127.0.0.1", port)
+            : Unpooled.wrappedBuffer(new byte[AnyTarget.CHUNK]));
+    flow.ifPresentOrElse(each -> each.send(payload), () -> open.write(payload));
+    open.flush();
+  }
+
+  /// HTTP forwarding over HTTP/1.1, which Vexor's own client does not speak.
+  void forwardOver(Channel channel, FieldLines fields) {
+    channel
+        .pipeline()
+        .addLast(
+            new SimpleChannelInboundHandler<ByteBuf>() {
+              @Override
+              protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
+                if (head.isDone()) {
+                  data(bytes);
+                } else {
+                  head.complete(
+                      new ResponseHead(
+                          Integer.parseInt(
+                              bytes.toString(
+                                  bytes.readerIndex() + 9, 3, StandardCharsets.US_ASCII)),
+                          FieldLines.EMPTY));
+                }
+              }
+
+              @Override
+              public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+                closed();
+              }
+            });
+    channel.closeFuture().addListener(_ -> closed());
+    var text =
+        new StringBuilder(
+            "POST http://127.0.0.1:%1$d/ HTTP/1.1\r\nHost: 127.0.0.1:%1$d\r\n".formatted(port));
+    request(fields)
+        .fields()
+        .lines()
+        .forEach(line -> text.append(line.getKey() + ": " + line.getValue() + "\r\n"));
+    var _ = channel.writeAndFlush(Unpooled.copiedBuffer(text + "\r\n", StandardCharsets.US_ASCII));
+    raw = Optional.of(channel);
+  }
+
+  @Override
+  public void failed(RequestFailure failure) {
+    head.completeExceptionally(new AssertionError(failure.toString()));
+  }
+
+  @Override
+  public void payload(ByteBuf payload) {
+    data(payload);
+  }
+
+  @Override
+  public void data(ByteBuf bytes) {
+    received.addAndGet(bytes.readableBytes());
+  }
+
+  @Override
+  public void writable() {}
+
+  @Override
+  public void ended(FlowEnd end) {
+    closed();
+  }
+
+  @Override
+  public void finished() {
+    closed();
+  }
+
+  @Override
+  public void aborted(long code) {
+    closed();
+  }
+
+  @Override
+  public void closed() {
+    over = true;
+  }
+}

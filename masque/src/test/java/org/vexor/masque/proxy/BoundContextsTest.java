@@ -1,0 +1,185 @@
+package org.vexor.masque.proxy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.vexor.masque.MasqueLab;
+import org.vexor.masque.bind.BindCapsule;
+import org.vexor.masque.bind.BoundRequest;
+import org.vexor.masque.bind.PeerHeader;
+import org.vexor.masque.http.FieldLines;
+import org.vexor.masque.http.FlowCounters;
+import org.vexor.masque.http.FlowEnd;
+import org.vexor.masque.http.HttpVersion;
+import org.vexor.masque.http.RequestFailure;
+import org.vexor.masque.http.RequestStream;
+import org.vexor.masque.http.ResponseHandler;
+import org.vexor.masque.http.ResponseHead;
+import org.vexor.masque.http.StreamListener;
+import org.vexor.masque.http.UdpFlow;
+import org.vexor.masque.http.UdpFlowHandler;
+import org.vexor.masque.proxy.access.AccessList;
+import org.vexor.masque.proxy.limit.ProxyLimits;
+import org.vexor.masque.proxy.policy.Rule;
+import org.vexor.packet.Endpoint;
+
+/// Compression contexts of bound UDP, on a proxy behind a one-to-one NAT.
+final class BoundContextsTest {
+  private final ProxyLab lab = new ProxyLab();
+  private final MasqueProxy proxy =
+      lab.startWith(
+          ProxyLab.settings(
+              AccessList.everybody(),
+              ProxyLimits.DEFAULT,
+              Rule.parse("127.0.0.9"),
+              Rule.parse("::1")),
+          MasqueLab.serverTls(),
+          Optional.empty(),
+          "127.0.0.1=127.0.0.7");
+
+  @AfterEach
+  void close() {
+    lab.close();
+  }
+
+  private final class Port implements ResponseHandler, UdpFlowHandler {
+    final CompletableFuture<UdpFlow> flow = new CompletableFuture<>();
+    final CompletableFuture<Endpoint> address = new CompletableFuture<>();
+    final CompletableFuture<Endpoint> sender = new CompletableFuture<>();
+    final CompletableFuture<FlowEnd> end = new CompletableFuture<>();
+    final Set<BindCapsule> responses = ConcurrentHashMap.newKeySet();
+
+    Port() throws Exception {
+      lab.client(HttpVersion.HTTP_2, proxy)
+          .send(BoundRequest.head(ProxyLab.TEMPLATE, FieldLines.EMPTY), this);
+      await(new BindCapsule.Ack(2));
+    }
+
+    void await(BindCapsule expected) {
+      MasqueLab.await(expected.toString(), () -> responses.contains(expected));
+    }
+
+    void run(Consumer<UdpFlow> task) {
+      UdpFlow open = flow.join();
+      CompletableFuture.runAsync(
+              () -> {
+                task.accept(open);
+                open.flush();
+              },
+              open.stream().eventLoop())
+          .join();
+    }
+
+    void send(BindCapsule capsule) {
+      run(open -> open.stream().write(capsule.encode(open.stream().allocator())));
+    }
+
+    @Override
+    public StreamListener response(RequestStream stream, ResponseHead head) {
+      var open = new UdpFlow(stream, this, new FlowCounters());
+      BoundRequest.begin(open);
+      address.complete(BoundRequest.publicAddresses(head).getFirst());
+      flow.complete(open);
+      return open;
+    }
+
+    @Override
+    public void failed(RequestFailure failure) {
+      flow.completeExceptionally(new AssertionError(failure.toString()));
+    }
+
+    @Override
+    public boolean wantsCapsule(long type) {
+      return BindCapsule.isOne(type);
+    }
+
+    @Override
+    public boolean capsule(long type, ByteBuf value) {
+      responses.add(BindCapsule.read(type, value).orElseThrow());
+      return true;
+    }
+
+    @Override
+    public void payload(ByteBuf payload) {
+      var header = new PeerHeader();
+      assertTrue(header.read(payload));
+      sender.complete(header.endpoint());
+    }
+
+    @Override
+    public void ended(FlowEnd how) {
+      end.complete(how);
+    }
+  }
+
+  private static BindCapsule assign(long context, String peer) {
+    return new BindCapsule.Assign(context, Optional.of(Endpoint.parse(peer)));
+  }
+
+  @Test
+  void theOtherIpVersionAndContextsBeyondTheLimitAreDeclined() throws Exception {
+    var port = new Port();
+    port.send(assign(4, "[::1]:9"));
+    port.await(new BindCapsule.Close(4));
+    for (int i = 1; i <= 1_025; i++) {
+      port.send(assign(4 + 2L * i, "127.0.0.9:" + i));
+    }
+    port.await(new BindCapsule.Ack(2_052));
+    port.await(new BindCapsule.Close(2_054));
+    assertFalse(port.end.isDone());
+  }
+
+  @Test
+  void closingContextZeroIsMalformed() throws Exception {
+    var port = new Port();
+    port.send(new BindCapsule.Close(0));
+    assertEquals(FlowEnd.Kind.ABORTED, MasqueLab.await(port.end).kind());
+  }
+
+  @Test
+  void unreadResponsesAreBounded() throws Exception {
+    var port = new Port();
+    port.run(open -> open.stream().setReading(false));
+    var context = new AtomicLong(1L << 40);
+    MasqueLab.await(
+        "the proxy closes the tunnel",
+        () -> {
+          port.run(
+              open -> {
+                if (open.stream().isWritable()) {
+                  ByteBuf batch = Unpooled.buffer();
+                  for (int i = 0; i < 1_000; i++) {
+                    ByteBuf one = assign(context.addAndGet(2), "127.0.0.8:9").encode(batch.alloc());
+                    batch.writeBytes(one);
+                    one.release();
+                  }
+                  open.stream().write(batch);
+                }
+              });
+          return !lab.records.isEmpty();
+        });
+    assertTrue(lab.records.remove().end().contains("unread responses"));
+  }
+
+  @Test
+  void clientsReachEachOtherByTheirPublicAddresses() throws Exception {
+    var one = new Port();
+    var other = new Port();
+    Endpoint to = other.address.join();
+    ByteBuf datagram = Unpooled.buffer();
+    PeerHeader.write(datagram, to.high(), to.low(), to.port());
+    one.run(open -> open.send(datagram.writeInt(7)));
+    assertEquals(one.address.join(), MasqueLab.await(other.sender));
+  }
+}

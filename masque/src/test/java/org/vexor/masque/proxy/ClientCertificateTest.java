@@ -1,0 +1,73 @@
+package org.vexor.masque.proxy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.vexor.masque.MasqueLab;
+import org.vexor.masque.ProxyClient;
+import org.vexor.masque.bind.BoundRequest;
+import org.vexor.masque.client.ClientOptions;
+import org.vexor.masque.http.FieldLines;
+import org.vexor.masque.http.HttpVersion;
+import org.vexor.masque.http.RecordedTunnel;
+import org.vexor.masque.http.ResponseHead;
+import org.vexor.masque.proxy.access.AccessList;
+import org.vexor.masque.proxy.limit.ProxyLimits;
+import org.vexor.masque.uri.UriTemplate;
+import org.vexor.quic.tls.ClientCertificate;
+import org.vexor.quic.tls.PeerTrust;
+import org.vexor.quic.tls.TlsIdentity;
+import org.vexor.quic.tls.TlsOptions;
+
+/// Client CAs and listed keys side by side.
+final class ClientCertificateTest {
+
+  /// A self-signed certificate, which can also serve as its own CA.
+  private static TlsIdentity identity() {
+    return TlsIdentity.solanaEphemeral(new SecureRandom());
+  }
+
+  @ParameterizedTest
+  @EnumSource(HttpVersion.class)
+  void anUnlistedKeyIsNotTakenForACertificateOfTheCa(HttpVersion version) throws Exception {
+    TlsIdentity certified = identity();
+    TlsIdentity listed = identity();
+    AccessList access =
+        AccessList.parse(
+            List.of("key node " + HexFormat.of().formatHex(listed.ed25519().orElseThrow().bytes())),
+            true);
+    TlsOptions tls =
+        MasqueLab.serverTls()
+            .withTrust(new PeerTrust.Authorities(certified.certificates(), true))
+            .withClientCertificate(ClientCertificate.REQUESTED);
+    try (var lab = new ProxyLab()) {
+      MasqueProxy proxy =
+          lab.startWith(
+              ProxyLab.settings(access, ProxyLimits.DEFAULT), tls, Optional.empty(), "127.0.0.1");
+      assertTrue(request(proxy, version, certified).isSuccess());
+      assertTrue(request(proxy, version, listed).isSuccess());
+      assertEquals(407, request(proxy, version, identity()).status());
+    }
+  }
+
+  private static ResponseHead request(MasqueProxy proxy, HttpVersion version, TlsIdentity identity)
+      throws Exception {
+    UriTemplate template =
+        UriTemplate.ofProxy("https://127.0.0.1:" + proxy.localAddress().getPort());
+    try (ProxyClient client =
+        ProxyClient.start(
+            ClientOptions.of(template, MasqueLab.clientTls().withIdentity(identity))
+                .withVersions(version))) {
+      MasqueLab.await("a connection", () -> client.client().status().version().isPresent());
+      var tunnel = new RecordedTunnel();
+      client.client().request(BoundRequest.head(template, FieldLines.EMPTY), tunnel);
+      return MasqueLab.await(tunnel.head);
+    }
+  }
+}
