@@ -29,6 +29,9 @@ import org.vexor.turbine.verify.SlotLeaders;
 
 /// Receives and verifies shreds, and assembles blocks.
 final class TvuService extends ReportingService {
+  /// Outlasts the JIT compilation at start. Without CAP_NET_ADMIN, net.core.rmem_max caps it.
+  private static final int RECEIVE_BUFFER_BYTES = 32 << 20;
+
   private static final SignatureVerifier ACCEPT_ALL = (_, _, _, _, _, _, _) -> true;
 
   private Supplier<Optional<String>> obstacle = Optional::empty;
@@ -123,7 +126,9 @@ final class TvuService extends ReportingService {
       return new TvuReceiver(
           new TvuReceiver.Wiring(
               PacketEngines.reportingFor(engines),
-              PortOptions.bind(node.bindAddress()).withSenders(config.tvuSenders),
+              PortOptions.bind(node.bindAddress())
+                  .withSenders(config.tvuSenders)
+                  .withReceiveBufferBytes(RECEIVE_BUFFER_BYTES),
               node.shredVersion(),
               node.leaders().orElse(SlotLeaders.always(Pubkey.ZERO)),
               node.leaders().isPresent() ? verifier : ACCEPT_ALL,

@@ -23,9 +23,8 @@ final class KernelFindings {
   /// Multishot recvmsg.
   private static final int[] MULTISHOT = {6, 0};
 
-  /// What lets a burst of a few milliseconds wait in a socket: packets of 1.2 KB, a million a
-  /// second.
-  private static final long RECEIVE_BUFFER_BYTES = 8L << 20;
+  /// What the TVU requests for its socket.
+  private static final long RECEIVE_BUFFER_BYTES = 32L << 20;
 
   private static final String SETTINGS_FILE = "/etc/sysctl.d/90-vexor.conf";
 

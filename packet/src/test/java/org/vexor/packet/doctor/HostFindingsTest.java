@@ -92,7 +92,7 @@ final class HostFindingsTest {
     assertEquals(State.WARN, kernel("bpf_jit_enable").state());
     assertEquals(State.WARN, kernel("rmem_max").state());
     assertEquals(
-        "sysctl -w net.core.rmem_max=8388608", kernel("rmem_max").remedies().getFirst().text());
+        "sysctl -w net.core.rmem_max=33554432", kernel("rmem_max").remedies().getFirst().text());
     write("proc/sys/kernel/io_uring_disabled", "1\n");
     assertTrue(kernel("io_uring_disabled").meaning().contains("CAP_SYS_ADMIN"));
   }
