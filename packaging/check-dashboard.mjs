@@ -2,7 +2,8 @@
 //
 //   node check-dashboard.mjs URL [SCREENSHOT.png]
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 
 const [url, screenshot] = process.argv.slice(2), profile = mkdtempSync(tmpdir() + '/vexor-chromium-');
@@ -14,8 +15,8 @@ const browser = spawn(process.env.CHROMIUM || 'chromium', [
 
 const replies = [], errors = [];
 let waitingFor = 'the browser', buffer = '', sessionId;
-browser.on('exit', () => {
-  rmSync(profile, { recursive: true, force: true, maxRetries: 10 });
+browser.on('exit', async () => {
+  await rm(profile, { recursive: true, force: true, maxRetries: 10 });
   if (waitingFor) errors.push('gave up waiting for ' + waitingFor);
   console.log(errors.join('\n') || 'dashboard: no console errors, and every chart has its colours');
   process.exit(errors.length ? 1 : 0);

@@ -13,8 +13,27 @@ public final class ComponentMetrics {
   /// Rows named `KIND NAME` share their metrics, and have a label `KIND`.
   private static final List<String> LABELLED = List.of("source", "output");
 
-  private static final Map<String, Double> PER_SECOND = Map.of("_ms", 1e3, "_us", 1e6, "_ns", 1e9);
+  private static final List<Unit> UNITS =
+      List.of(
+          new Unit("_ms", "_seconds", 1e3),
+          new Unit("_us", "_seconds", 1e6),
+          new Unit("_ns", "_seconds", 1e9),
+          new Unit("_bits_per_second", "_bytes_per_second", Byte.SIZE));
   private static final Pattern SEPARATORS = Pattern.compile("[^a-z0-9]+");
+
+  /// Converts to the base units that Prometheus expects.
+  private record Unit(String suffix, String base, double divisor) {
+    static Unit of(String name) {
+      return UNITS.stream()
+          .filter(unit -> name.endsWith(unit.suffix))
+          .findFirst()
+          .orElse(new Unit("", "", 1));
+    }
+
+    String rename(String name) {
+      return name.substring(0, name.length() - suffix.length()) + base;
+    }
+  }
 
   private ComponentMetrics() {}
 
@@ -47,13 +66,10 @@ public final class ComponentMetrics {
           .forEach(
               (figure, value) -> {
                 String name = "vexor_component_" + kind + "_" + identifier(figure);
-                int unit = name.lastIndexOf('_');
-                Double scale = PER_SECOND.get(name.substring(unit));
+                Unit unit = Unit.of(name);
                 families
-                    .computeIfAbsent(
-                        scale == null ? name : name.substring(0, unit) + "_seconds",
-                        _ -> new LinkedHashMap<>())
-                    .putIfAbsent(labels, value.doubleValue() / (scale == null ? 1 : scale));
+                    .computeIfAbsent(unit.rename(name), _ -> new LinkedHashMap<>())
+                    .putIfAbsent(labels, value.doubleValue() / unit.divisor());
               });
     }
     families.forEach(

@@ -11,7 +11,8 @@ import org.vexor.runtime.status.ComponentStatus.State;
 
 final class ComponentMetricsTest {
   private static ComponentStatus row(String name) {
-    return new ComponentStatus(name, State.READY, "", "", "", Map.of("age_ms", 500));
+    return new ComponentStatus(
+        name, State.READY, "", "", "", Map.of("age_ms", 500, "sent_bits_per_second", 16));
   }
 
   @Test
@@ -28,6 +29,7 @@ final class ComponentMetricsTest {
         lines.containsAll(
             List.of(
                 "vexor_ready 0",
+                "vexor_component_serve_repair_sent_bytes_per_second 2.0",
                 "vexor_component_serve_repair_age_seconds 0.5",
                 "vexor_component_source_age_seconds{source=\"b\"} 0.5")),
         lines.toString());
