@@ -32,7 +32,8 @@ final class FilterVerdict {
   /// The whole key in `allowed`: 32 bits of port, 128 of address.
   private static final int ALLOWED_BITS = 160;
 
-  // On the stack, below the keys of FilterProgram.
+  // On the stack, below the keys of FilterProgram. Write whole slots: without CAP_PERFMON, Linux
+  // 6.1 rejects a partial write to a slot that holds a spilled register.
   private static final int COUNT_KEY = -40;
   private static final int CHECKSUM = -48;
   private static final int ALLOWED_KEY = CHECKSUM - FilterMaps.ALLOWED_KEY_BYTES;
@@ -91,8 +92,9 @@ final class FilterVerdict {
     a.load64(R0, R10, OPENNESS)
         .and(R0, 0xff)
         .jumpIfEqual(R0, FilterMaps.OPEN, "allowed")
-        .store32(R10, ALLOWED_KEY, ALLOWED_BITS)
-        .store32(R10, ALLOWED_KEY + 4, R9); // the port; the queue is in the upper half
+        .shiftLeft(R9, 32) // keeps the port, drops the queue
+        .plus(R9, ALLOWED_BITS)
+        .store64(R10, ALLOWED_KEY, R9);
     lookup(a, maps.allowed(), ALLOWED_KEY);
     a.jumpIfEqual(R0, 0, "refused").label("allowed");
     checkShred(a);
@@ -125,7 +127,7 @@ final class FilterVerdict {
   }
 
   private static void takeCredit(Assembler a, BpfMap counts) {
-    a.load32(R1, R6, FilterProgram.MD_RX_QUEUE_INDEX).store32(R10, COUNT_KEY, R1);
+    a.load32(R1, R6, FilterProgram.MD_RX_QUEUE_INDEX).store64(R10, COUNT_KEY, R1);
     lookup(a, counts, COUNT_KEY);
     a.jumpIfEqual(R0, 0, "pass")
         .load64(R1, R0, FilterCounts.TAKEN)
@@ -143,7 +145,7 @@ final class FilterVerdict {
 
   private static void count(Assembler a, BpfMap counts, int field) {
     String done = "counted " + field;
-    a.load32(R1, R6, FilterProgram.MD_RX_QUEUE_INDEX).store32(R10, COUNT_KEY, R1);
+    a.load32(R1, R6, FilterProgram.MD_RX_QUEUE_INDEX).store64(R10, COUNT_KEY, R1);
     lookup(a, counts, COUNT_KEY);
     a.jumpIfEqual(R0, 0, done).load64(R1, R0, field).plus(R1, 1).store64(R0, field, R1).label(done);
   }
