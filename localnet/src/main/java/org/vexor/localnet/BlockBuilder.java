@@ -30,7 +30,7 @@ final class BlockBuilder {
   private final Intake intake;
   private final Optional<Banks> banks;
   private final RecentBlocks recent;
-  private final Consumer<MadeContent> made;
+
   private final List<BlockShredder> shredders;
   private BlockContent content = new BlockContent(Optional.empty());
   private EntryChain chain = new EntryChain(Hash.ZERO);
@@ -45,19 +45,17 @@ final class BlockBuilder {
   /// @param genesis the block that the first one builds on
   /// @param banks the accounts; empty where transactions cost nothing
   /// @param recent is told of each block
-  /// @param made is told what is in it
   BlockBuilder(
       Cluster cluster,
       LocalnetOptions options,
       Tip genesis,
       Intake intake,
       Optional<Banks> banks,
-      RecentBlocks recent,
-      Consumer<MadeContent> made) {
+      RecentBlocks recent) {
     this.intake = intake;
     this.banks = banks;
     this.recent = recent;
-    this.made = made;
+
     parent = genesis;
     supply = new Supply(cluster, options, intake);
     shredders =
@@ -106,8 +104,7 @@ final class BlockBuilder {
     recent.add(slot, parent.block().slot(), blockhash);
     intake.made();
     banks.ifPresent(all -> all.add(slot, content.bank().orElseThrow()));
-    made.accept(
-        new MadeContent(slot, parent.block().slot(), leader, blockhash, content.transactions()));
+
     Tip tip =
         new Tip(
             new BlockRef(slot, id),

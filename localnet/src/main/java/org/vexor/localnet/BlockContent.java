@@ -2,8 +2,6 @@ package org.vexor.localnet;
 
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import org.vexor.localnet.bank.Bank;
 import org.vexor.solana.Hash;
@@ -14,9 +12,10 @@ import org.vexor.solana.transaction.WellKnownPrograms;
 /// What one block holds while it is made, and what that does to the accounts. One thread.
 final class BlockContent {
   private final Optional<Bank> bank;
-  private final List<Transaction> transactions = new ArrayList<>();
+
   private final MessageDigest signatures = sha256();
   private final MessageDigest wire = sha256();
+  private int transactions;
   private int votes;
   private int entries;
 
@@ -38,7 +37,7 @@ final class BlockContent {
     if (bank.isPresent() && !bank.get().execute(transaction).isCharged()) {
       return false;
     }
-    transactions.add(transaction);
+    transactions++;
     signatures.update(transaction.signatures().getFirst().bytes());
     wire.update(transaction.toByteArray());
     votes += isVote(transaction) ? 1 : 0;
@@ -58,10 +57,6 @@ final class BlockContent {
     entries += count;
   }
 
-  List<Transaction> transactions() {
-    return transactions;
-  }
-
   /// The accounts behind it.
   Optional<Bank> bank() {
     return bank;
@@ -72,7 +67,7 @@ final class BlockContent {
     return new MadeBlock(
         shreds,
         entries,
-        transactions.size(),
+        transactions,
         votes,
         blockhash,
         Hash.of(signatures.digest()),

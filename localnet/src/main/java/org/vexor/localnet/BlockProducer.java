@@ -35,7 +35,7 @@ final class BlockProducer {
   private final Intake intake;
   private final Optional<Banks> banks;
   private final RecentBlocks recent;
-  private final Consumer<MadeContent> made;
+
   private final int hashesPerTick;
   private final List<Shredder> shredders;
   private final EntryChain chain;
@@ -52,18 +52,16 @@ final class BlockProducer {
   /// @param intake what clients sent
   /// @param banks the accounts; empty where transactions cost nothing
   /// @param recent is told of each block
-  /// @param made is told what is in it
   BlockProducer(
       Cluster cluster,
       LocalnetOptions options,
       Intake intake,
       Optional<Banks> banks,
-      RecentBlocks recent,
-      Consumer<MadeContent> made) {
+      RecentBlocks recent) {
     this.intake = intake;
     this.banks = banks;
     this.recent = recent;
-    this.made = made;
+
     supply = new Supply(cluster, options, intake);
     hashesPerTick = options.hashesPerTick();
     shredders =
@@ -131,7 +129,7 @@ final class BlockProducer {
     recent.add(slot, parentSlot, recentBlockhash);
     intake.made();
     banks.ifPresent(all -> all.add(slot, content.bank().orElseThrow()));
-    made.accept(new MadeContent(slot, parentSlot, leader, recentBlockhash, content.transactions()));
+
     parentSlot = slot;
     parentRoot = shredders.get(leader).lastRoot();
     return content.made(shreds, recentBlockhash);

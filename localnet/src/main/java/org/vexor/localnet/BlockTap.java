@@ -6,8 +6,6 @@ import org.vexor.localnet.chain.SeenBlock;
 import org.vexor.localnet.chain.SeenBlock.SeenVote;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
-import org.vexor.solana.transaction.Transaction;
-import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.solana.vote.VoteReading;
 import org.vexor.solana.vote.VoteTransactions;
@@ -15,7 +13,7 @@ import org.vexor.turbine.block.TransactionVisitor;
 
 /// Writes down the transactions of the block that passes. One thread.
 final class BlockTap implements TransactionVisitor {
-  private final TransactionView view = new TransactionView();
+
   private List<Signature> signatures = new ArrayList<>();
   private List<SeenVote> votes = new ArrayList<>();
 
@@ -24,13 +22,6 @@ final class BlockTap implements TransactionVisitor {
     signatures.add(Signature.of(transaction.bytes(), transaction.signatureOffset(0)));
     if (VoteTransactions.read(transaction) instanceof VoteReading.Vote vote) {
       votes.add(new SeenVote(vote.voteAccount(), vote.vote().tower()));
-    }
-  }
-
-  void add(Transaction transaction) {
-    byte[] bytes = transaction.toByteArray();
-    if (view.parseExact(bytes, 0, bytes.length) == TransactionRefusal.NONE) {
-      transaction(view);
     }
   }
 

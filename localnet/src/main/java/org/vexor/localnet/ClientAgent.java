@@ -61,7 +61,7 @@ final class ClientAgent implements Agent {
       Cluster cluster,
       LocalnetOptions options,
       TpuPorts ports,
-      Discovery discovery,
+      Validator first,
       ChainView view,
       LongSupplier clockNs,
       BooleanSupplier isLast) {
@@ -77,7 +77,7 @@ final class ClientAgent implements Agent {
         new LeaderTracker(
             clock,
             schedule,
-            identity -> cluster.numberOf(identity).flatMap(to -> contact(to, identity, discovery)),
+            identity -> cluster.numberOf(identity).flatMap(to -> contact(to, identity, first)),
             FanOut.DEFAULT);
     history =
         new TransactionHistory(
@@ -108,22 +108,23 @@ final class ClientAgent implements Agent {
             client::settled, signature -> client.dropped(signature, "its block was skipped"));
   }
 
-  private static Optional<LeaderContact> contact(int to, Pubkey identity, Discovery discovery) {
-    Optional<Endpoint> tpu =
-        to == 0
-            ? discovery.ownSocket(0, SocketKey.TPU_QUIC)
-            : discovery.bookOf(0).socket(to, SocketKey.TPU_QUIC);
-    return tpu.map(
-        endpoint ->
-            new LeaderContact(
-                identity,
-                Optional.of(endpoint.toSocketAddress()),
-                Optional.empty(),
-                Optional.empty()));
+  private static Optional<LeaderContact> contact(int to, Pubkey identity, Validator first) {
+    return first
+        .socket(to, SocketKey.TPU_QUIC)
+        .map(
+            endpoint ->
+                new LeaderContact(
+                    identity,
+                    Optional.of(endpoint.toSocketAddress()),
+                    Optional.empty(),
+                    Optional.empty()));
   }
 
   /// The first node has a block. Any thread.
   synchronized void seen(SeenBlock block) {
+    if (isClosed) {
+      return;
+    }
     unfinalized.add(block);
     long nowNs = clockNs.getAsLong();
     clock.observe(SlotSource.SHREDS, block.slot() + 1, nowNs);
@@ -192,7 +193,7 @@ final class ClientAgent implements Agent {
   }
 
   @Override
-  public void onClose() {
+  public synchronized void onClose() {
     isClosed = true;
     sender.close();
     paths.close();

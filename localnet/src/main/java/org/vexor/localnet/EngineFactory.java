@@ -4,7 +4,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.select.PacketEngines;
 
-/// What carries the datagrams: one engine for the leaders, one for each receiver.
+/// Creates the packet engines of all nodes.
 @FunctionalInterface
 public interface EngineFactory {
   /// A new engine, owned by the caller.

@@ -11,15 +11,15 @@ final class FinalityWatch {
   private static final long AFTER_NS = 2_000_000_000L;
 
   private final Cluster cluster;
-  private final Troubles troubles;
+  private final FaultSchedule faults;
   private final LongSupplier clockNs;
   private volatile long lastSlot;
   private volatile long lastNs;
   private volatile boolean isStarted;
 
-  FinalityWatch(Cluster cluster, Troubles troubles, LongSupplier clockNs) {
+  FinalityWatch(Cluster cluster, FaultSchedule faults, LongSupplier clockNs) {
     this.cluster = cluster;
-    this.troubles = troubles;
+    this.faults = faults;
     this.clockNs = clockNs;
   }
 
@@ -36,10 +36,10 @@ final class FinalityWatch {
     isStarted = true;
   }
 
-  Optional<Regime.Standstill> standstill() {
+  Optional<ConsensusDriver.Standstill> standstill() {
     long forNs = clockNs.getAsLong() - lastNs;
     return isStarted && forNs > AFTER_NS
-        ? Optional.of(new Regime.Standstill(forNs, why()))
+        ? Optional.of(new ConsensusDriver.Standstill(forNs, why()))
         : Optional.empty();
   }
 
@@ -50,20 +50,19 @@ final class FinalityWatch {
       total += member.lamports();
       long heard = 0;
       for (Cluster.Member other : cluster.members()) {
-        heard += troubles.hears(other.number(), member.number()) ? other.lamports() : 0;
+        heard += faults.hears(other.number(), member.number()) ? other.lamports() : 0;
       }
       most = Math.max(most, heard);
     }
-    if (troubles.isGone(cluster.leaderOf(lastSlot + 1))) {
-      return "the next slots are those of a leader that is gone";
+    if (faults.isGone(cluster.leaderOf(lastSlot + 1))) {
+      return "the next leader is down";
     }
     int needed = CertificateKind.FINALIZE.percent();
     return CertificateKind.isAtLeast(most, needed, total)
-        ? "too few nodes get blocks and votes in time; fewer nodes or longer slots need less of the"
-            + " machine"
+        ? "blocks or votes are late or lost; on a busy host, use fewer nodes or longer slots"
         : String.format(
             Locale.ROOT,
-            "the most stake that hears each other is %.0f %%, votes need %d %%",
+            "the largest partition has %.0f %% of the stake, finality needs %d %%",
             100.0 * most / total,
             needed);
   }

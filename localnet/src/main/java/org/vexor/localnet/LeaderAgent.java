@@ -26,7 +26,7 @@ final class LeaderAgent implements Leaders {
   private long slot = 1;
   private boolean isStarted;
   private boolean isMaking;
-  private boolean isSent = true;
+
   private int piece;
   private long firstSentNs;
   private long lastPieceNs;
@@ -75,23 +75,6 @@ final class LeaderAgent implements Leaders {
   }
 
   private int lead(long nowNs) {
-    if (!isSent && routes.isSent()) {
-      isSent = true;
-      long parent = producer.parentSlot();
-      events.accept(
-          new SlotEvent.Produced(
-              slot,
-              cluster.leaderOf(slot),
-              firstSentNs,
-              nowNs,
-              producer.finish(),
-              parent,
-              everybody));
-      slot++;
-    }
-    if (!isSent) {
-      return 0;
-    }
     if (isMaking) {
       return makePiece(nowNs);
     }
@@ -127,7 +110,11 @@ final class LeaderAgent implements Leaders {
     piece++;
     if (piece == BlockProducer.PIECES) {
       isMaking = false;
-      isSent = false;
+      long parent = producer.parentSlot();
+      events.accept(
+          new SlotEvent.Produced(
+              slot, leader, firstSentNs, nowNs, producer.finish(), parent, everybody));
+      slot++;
     }
     return 1;
   }

@@ -5,6 +5,9 @@ import org.agrona.concurrent.Agent;
 /// Makes the blocks of a run, in the name of whose turn it is, and sends them. One thread; the
 /// other methods are for any.
 interface Leaders extends Agent {
+  @Override
+  int doWork();
+
   /// Lets the first slot begin.
   void start();
 

@@ -1,19 +1,18 @@
 package org.vexor.localnet;
 
-import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.HashMap;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
-import org.agrona.concurrent.CompositeAgent;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.localnet.bank.Banks;
@@ -22,6 +21,10 @@ import org.vexor.localnet.chain.Intake;
 import org.vexor.localnet.chain.IntakeCount;
 import org.vexor.localnet.chain.RecentBlocks;
 import org.vexor.packet.Endpoint;
+import org.vexor.runtime.VexorNode;
+import org.vexor.runtime.supervisor.NodeFailure;
+import org.vexor.runtime.supervisor.Supervisor;
+import org.vexor.runtime.supervisor.Worker;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
@@ -30,181 +33,164 @@ import org.vexor.solana.transaction.Transaction;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.turbine.tvu.TvuReceiver;
 
-/// A cluster in one process: nodes find each other by gossip, leaders by schedule send shreds over
-/// real ports, every node is a receiver.
+/// A cluster in one process. Each validator is a [VexorNode] on loopback; the localnet adds block
+/// production, voting and faults.
 ///
-/// [#run] drives it by a few threads of its own and reports on the caller's; tests drive
-/// [#discovery], [#leader], [#receivers], [#voter] and [#ledger] step by step on one.
+/// [#begin] and [#run] belong to one thread, which also calls the listener. All other public
+/// methods are thread-safe.
 public final class Localnet {
-  /// After the last shred was sent, how long to wait for what is under way.
-  private static final long DRAIN_NS = 2_000_000_000L;
-
-  /// A cluster of the most nodes needs a few seconds on a busy machine.
-  private static final long DISCOVERY_NS = 60_000_000_000L;
-
-  /// Gossip has nothing that is due in less than 100 ms.
-  private static final long GOSSIP_IDLE_NS = 2_000_000;
-
-  /// Between two looks of an idle agent: a slot is long, and two cores are few.
-  private static final long IDLE_NS = 200_000;
-
-  /// A vote that is a millisecond late is in the same piece of the next block.
-  private static final long VOTER_IDLE_NS = 1_000_000;
-
-  private static final long REPORT_NS = 5_000_000;
+  private static final System.Logger LOG = System.getLogger(Localnet.class.getName());
+  private static final Duration DISCOVERY_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
+  private static final long AGENT_IDLE_NS = 2_000_000;
+  private static final long POLL_NS = 20_000_000;
 
   private final Cluster cluster;
   private final LongSupplier clockNs;
   private final LocalnetListener listener;
-  private final SlotLedger ledger;
-  private final Discovery discovery;
-  private final Routes routes;
-  private final List<TvuReceiver> receivers = new ArrayList<>();
-  private final ShredBooks books;
-  private final Regime regime;
-  private final Regime.Parts parts;
+  private final SlotTracker tracker;
+  private final FaultyNetwork network;
+  private final Validators validators;
+  private final ConsensusDriver consensus;
+  private final ConsensusDriver.Parts parts;
   private final RecentBlocks chain;
   private final Intake intake;
   private final Treasury treasury;
   private final Optional<Banks> banks;
   private final ChainView view;
-  private final Optional<TpuPorts> tpuPorts;
   private final Optional<ClientAgent> client;
-  private final Opening opening;
-  private Optional<ClientAccount> sent = Optional.empty();
-  private final Optional<Repairs> repairs;
-  private final Crew crew = new Crew();
-  private final Crew sending = crew.another();
+  private final StartGate startGate;
+  private final Supervisor supervisor;
+  private final CompletableFuture<NodeFailure> failure;
+  private final ArrayDeque<AutoCloseable> resources = new ArrayDeque<>();
   private OptionalLong begunNs = OptionalLong.empty();
-  private boolean standsStill;
+  private boolean isStalled;
 
-  /// Opens all ports, on loopback.
+  /// Starts the nodes. Only [#run] closes them.
   ///
   /// @param clockNs monotonic nanoseconds
-  /// @param clockMs unix milliseconds, for gossip
-  /// @throws org.vexor.packet.PortException when a port cannot be opened
+  /// @param clockMs Unix time in milliseconds
+  /// @throws org.vexor.packet.PortException if a port cannot be opened
+  /// @throws IllegalStateException if a node cannot start for another reason
   public Localnet(
       LocalnetOptions options,
       EngineFactory engines,
       LongSupplier clockNs,
       LongSupplier clockMs,
       LocalnetListener listener) {
+    this(options, engines, clockNs, clockMs, listener, VexorNode::start);
+  }
+
+  Localnet(
+      LocalnetOptions options,
+      EngineFactory engines,
+      LongSupplier clockNs,
+      LongSupplier clockMs,
+      LocalnetListener listener,
+      Validator.Launcher launcher) {
     this.clockNs = clockNs;
     this.listener = listener;
+    supervisor = new Supervisor(clockNs, LOG::log);
+    failure = supervisor.failure().toCompletableFuture();
     cluster = new Cluster(options.nodes(), options.seed());
-    Troubles troubles = new Troubles(options.nodes(), options.rules().faults());
-    ledger =
-        new SlotLedger(
+    var faults = new FaultSchedule(options.nodes(), options.rules().faults());
+    network = new FaultyNetwork(engines, faults, options);
+    tracker =
+        new SlotTracker(
             options.nodes(),
             options.rules().consensus() == Consensus.ALPENGLOW,
             clockNs,
             listener,
-            new Absence(cluster, troubles));
+            new SkipReasons(cluster, faults));
     chain = new RecentBlocks(cluster.genesis());
     intake = new Intake(options.nodes(), chain);
-    view = new ChainView(cluster.genesis(), stakes(cluster));
-    BlockFeed feed = new BlockFeed();
-    feed.add((node, block) -> view(node).ifPresent(chainView -> chainView.seen(block)));
-    Ground ground =
-        new Ground(
+    view =
+        new ChainView(
+            cluster.genesis(),
+            cluster.members().stream()
+                .collect(Collectors.toMap(Cluster.Member::voteAccount, Cluster.Member::lamports)));
+    var feed = new BlockFeed();
+    feed.add(
+        (node, block) -> {
+          if (node == 0) {
+            view.seen(block);
+          }
+        });
+    var context =
+        new LocalnetContext(
             cluster,
             options,
             engines,
-            troubles,
+            network,
+            faults,
             intake,
             chain,
             view,
             feed,
-            ledger::accept,
+            tracker::accept,
             clockNs,
             clockMs);
-    CompletableFuture<Doors> quic = Doors.open(ground);
+    CompletableFuture<ValidatorPorts> pendingPorts = ValidatorPorts.open(context);
     treasury = new Treasury(cluster, options.seed());
     banks =
         options.rules().keepsAccounts()
             ? Optional.of(new Banks(treasury.genesis()))
             : Optional.empty();
-    banks.ifPresent(all -> view.onBlock(block -> all.settle(view.rootedSlot())));
-    WarmUp.run(ground);
-    Doors doors = Doors.await(quic);
-    regime = doors.regime();
-    tpuPorts = doors.tpu();
-    repairs = options.rules().repairs() ? Optional.of(new Repairs(ground)) : Optional.empty();
-    List<Map<SocketKey, Endpoint>> served = new ArrayList<>();
-    for (int node = 0; node < options.nodes(); node++) {
-      int self = node;
-      receivers.add(
-          NodeReceiver.open(
-              ground,
-              node,
-              block -> regime.complete(self, block),
-              (shred, offset, length) ->
-                  repairs.ifPresent(all -> all.keep(self, shred, offset, length)),
-              (shred, offset, length) -> passOn(self, shred, offset, length),
-              repairs.map(all -> all.desk(self))));
-      Map<SocketKey, Endpoint> sockets = new EnumMap<>(SocketKey.class);
-      sockets.putAll(regime.sockets(node));
-      sockets.put(SocketKey.TVU, receivers.getLast().port().localEndpoint());
-      repairs.ifPresent(all -> sockets.put(SocketKey.SERVE_REPAIR, all.address(self)));
-      if (tpuPorts.isPresent()) {
-        sockets.put(SocketKey.TPU_QUIC, tpuPorts.get().address(node));
-      }
-      served.add(sockets);
+    banks.ifPresent(all -> view.onBlock(_ -> all.settle(view.rootedSlot())));
+    WarmUp.run(context);
+    ValidatorPorts ports = ValidatorPorts.await(pendingPorts);
+    consensus = ports.consensus();
+    ports.tpu().ifPresent(resources::push);
+    resources.push(consensus::close);
+    try {
+      validators = new Validators(context, ports, launcher, supervisor::fail);
+      resources.push(validators);
+      parts = consensus.start(validators, new BroadcastStage(context, validators), banks);
+      resources.push(parts.leaders()::onClose);
+      client =
+          ports
+              .tpu()
+              .map(
+                  tpu ->
+                      new ClientAgent(
+                          cluster,
+                          options,
+                          tpu,
+                          validators.get(0),
+                          view,
+                          clockNs,
+                          parts.leaders()::isEnding));
+    } catch (RuntimeException e) {
+      CloseHelper.closeAll(e::addSuppressed, resources);
+      throw e;
     }
-    discovery = new Discovery(cluster, served, engines, clockMs, options.seed());
-    repairs.ifPresent(all -> all.start(discovery));
-    routes = Routes.of(ground, discovery, repairs);
-    books = new ShredBooks(routes.senders(), receivers);
-    parts = regime.start(discovery, routes.leaders(), banks);
-    client =
-        tpuPorts.map(
-            tpu ->
-                new ClientAgent(
-                    cluster, options, tpu, discovery, view, clockNs, parts.leaders()::isEnding));
     client.ifPresent(agent -> view.onBlock(agent::seen));
-    opening = new Opening(discovery, regime, parts.leaders(), clockNs);
+    startGate = new StartGate(validators, consensus, parts.leaders(), clockNs);
   }
 
-  private static Map<Pubkey, Long> stakes(Cluster cluster) {
-    Map<Pubkey, Long> stakes = new HashMap<>();
-    cluster.members().forEach(member -> stakes.put(member.voteAccount(), member.lamports()));
-    return stakes;
-  }
-
-  /// One node's eyes are enough for those who ask: the first one's.
-  private Optional<ChainView> view(int node) {
-    return node == 0 ? Optional.of(view) : Optional.empty();
-  }
-
-  private void passOn(int node, byte[] shred, int offset, int length) {
-    if (routes.forwarders().isPresent()) {
-      routes.forwarders().get().passOn(node, shred, offset, length);
-    }
-  }
-
-  /// Who takes part.
+  /// The validators and their leader schedule.
   public Cluster cluster() {
     return cluster;
   }
 
-  /// What carries the shreds, in words for people.
+  /// The name of the packet backend.
   public String backend() {
-    return routes.senders().getFirst().engine().report().backend().name();
+    return receiver().engine().report().backend().name();
   }
 
-  /// Where the first node gossips; who asks there gets to know the cluster.
+  /// The gossip address of the first node.
   public Endpoint entrypoint() {
-    return discovery.entrypoint();
+    return validators.entrypoint();
   }
 
-  /// What receives shreds for the first node, to be looked at and not driven. Any thread.
+  /// The first node's TVU, for monitoring only.
   public TvuReceiver receiver() {
-    return receivers.getFirst();
+    return validators.get(0).receiver();
   }
 
-  /// Whom the first node knows by gossip. Any thread.
+  /// The first node's gossip peers.
   public List<KnownContact> contacts() {
-    return discovery.contacts();
+    return validators.get(0).gossip().contacts();
   }
 
   /// The chain as the first node sees it.
@@ -212,180 +198,166 @@ public final class Localnet {
     return view;
   }
 
-  /// What became of transactions that reached leaders. Any thread.
+  /// The outcomes of the transactions that reached leaders.
   public Map<IntakeCount, Long> intake() {
     return intake.counts();
   }
 
-  /// The history of what the first node sent by QUIC; empty where the options say that it does not.
-  /// Any thread.
+  /// The history of the transactions sent over QUIC; empty without [LocalnetOptions#byQuic].
   public Optional<TransactionHistory> transactions() {
     return client.map(ClientAgent::history);
   }
 
-  /// How long slots have passed; 0 before the first. Any thread.
+  /// The time since the first slot began; 0 before that.
   public long runningNs() {
-    OptionalLong atNs = opening.atNs();
+    OptionalLong atNs = startGate.atNs();
     return atNs.isPresent() ? clockNs.getAsLong() - atNs.getAsLong() : 0;
   }
 
-  /// Who votes, in the order of certificates; empty with Tower consensus.
+  /// The validator set; empty with Tower consensus.
   public Optional<RankMap> ranks() {
-    return regime.ranks();
+    return consensus.ranks();
   }
 
-  /// The accounts after each of the last blocks; empty where the options say that none are kept.
-  /// Any thread.
+  /// The account state after each recent block; empty without [LocalnetRules#keepsAccounts].
   public Optional<Banks> banks() {
     return banks;
   }
 
-  /// A transaction that gives lamports to whoever wants some, to be sent by [#submit]. Any thread.
+  /// An airdrop transaction, to be sent with [#submit].
   public Transaction gift(Pubkey to, long lamports) {
     return treasury.gift(to, lamports, chain.latest().blockhash());
   }
 
-  /// Sends a transaction to the leaders of the next slots: by QUIC where the options say so, else
-  /// without any network.
+  /// Sends a transaction to the upcoming leaders: over QUIC with [LocalnetOptions#byQuic],
+  /// otherwise in memory.
   ///
-  /// @return false when it is not taken: too much is under way, or the run has ended
+  /// @return false if too many are pending, or the run has ended
   public boolean submit(Signature signature, byte[] transaction) {
     if (client.isPresent()) {
       return client.get().submit(signature, transaction);
     }
     long next = chain.latest().slot() + 1;
-    boolean isTaken = false;
-    for (long slot = next;
-        slot <= next + Epochs.LEADER_WINDOW_SLOTS;
-        slot += Epochs.LEADER_WINDOW_SLOTS) {
-      isTaken |= intake.offer(cluster.leaderOf(slot), transaction.clone());
-    }
-    return isTaken;
+    boolean isAccepted = intake.offer(cluster.leaderOf(next), transaction.clone());
+    return intake.offer(cluster.leaderOf(next + Epochs.LEADER_WINDOW_SLOTS), transaction.clone())
+        || isAccepted;
   }
 
-  /// Where a node serves something, as the first node has heard by gossip; of itself it knows.
+  /// A node's socket, according to the first node's gossip.
   public Optional<Endpoint> socket(int node, SocketKey key) {
-    return node == 0 ? discovery.ownSocket(0, key) : discovery.bookOf(0).socket(node, key);
+    return validators.get(0).socket(node, key);
   }
 
-  Agent voter() {
-    return parts.voters();
+  Validators validators() {
+    return validators;
   }
 
-  Discovery discovery() {
-    return discovery;
+  ConsensusDriver.Parts parts() {
+    return parts;
   }
 
-  Leaders leader() {
-    return parts.leaders();
-  }
-
-  Agent receivers() {
-    List<Agent> all = new ArrayList<>(receivers);
-    routes.forwarders().ifPresent(all::add);
-    return new CompositeAgent(all);
-  }
-
-  Optional<Repairs> repairs() {
-    return repairs;
-  }
-
-  SlotLedger ledger() {
-    return ledger;
-  }
-
-  /// Ends the run after the slot that is being made. Any thread.
+  /// Ends the run after the current slot.
   public void stop() {
-    leader().stop();
+    parts.leaders().stop();
   }
 
-  /// Lets the nodes look for each other and the first slot begin; [#run] does it unless it was done
-  /// before. Once only.
+  /// Starts block production as soon as the nodes have discovered each other. Call at most once;
+  /// otherwise [#run] does.
   public void begin() {
     begunNs = OptionalLong.of(clockNs.getAsLong());
-    crew.start(discovery, GOSSIP_IDLE_NS);
-    crew.start(voter(), VOTER_IDLE_NS);
-    repairs.ifPresent(all -> crew.start(all, VOTER_IDLE_NS));
-    crew.start(receivers(), IDLE_NS);
-    crew.start(leader(), IDLE_NS);
-    client.ifPresent(agent -> sending.start(agent, VOTER_IDLE_NS));
-    crew.start(opening, REPORT_NS);
+    parts.voters().ifPresent(voters -> supervise(voters, AGENT_IDLE_NS));
+    supervise(Worker.agent("leader", parts.leaders()::doWork), AGENT_IDLE_NS);
+    client.ifPresent(agent -> supervise(Worker.agent("client", agent::doWork), POLL_NS));
+    supervise(startGate, POLL_NS);
+    supervisor.start();
   }
 
-  /// Runs until all slots are done or [#stop] is called, and closes everything. Once only.
+  private void supervise(Agent agent, long idleNs) {
+    supervisor.add(
+        Worker.parking(agent, () -> LockSupport.parkNanos(idleNs)).with(Worker.Policy.CRITICAL));
+  }
+
+  /// Runs until the last slot or [#stop], and closes everything. Call once.
   ///
-  /// @throws IllegalStateException when an agent failed, with its failure as the cause
+  /// @throws IllegalStateException if a node or another thread failed
   public LocalnetSummary run() {
-    if (begunNs.isEmpty()) {
-      begin();
-    }
+    Optional<ClientAccount> sent;
     try {
-      try (crew) {
-        discover(crew.failures());
-        drive(crew.failures());
+      if (begunNs.isEmpty()) {
+        begin();
       }
+      discover();
+      while (!parts.leaders().isFinished() && !failure.isDone()) {
+        poll();
+        LockSupport.parkNanos(POLL_NS);
+      }
+      await(() -> tracker.doWork() == 0 && tracker.isSettled(), DRAIN_TIMEOUT);
+      network.stopTurbine();
+      await(() -> shreds().closes(), DRAIN_TIMEOUT);
       sent = client.map(ClientAgent::account);
     } finally {
-      sending.close();
-      tpuPorts.ifPresent(TpuPorts::close);
+      close();
     }
-    for (Throwable cause : crew.failures()) {
-      throw new IllegalStateException("the localnet stopped: " + cause.getMessage(), cause);
-    }
-    return finish();
+    return finish(sent);
   }
 
-  private void drive(Queue<Throwable> failures) {
-    while (!leader().isFinished() && failures.isEmpty()) {
-      ledger.doWork();
-      follow();
-      LockSupport.parkNanos(REPORT_NS);
+  private void discover() {
+    BooleanSupplier isOver = () -> startGate.atNs().isPresent() || parts.leaders().isFinished();
+    await(isOver, DISCOVERY_TIMEOUT);
+    if (!isOver.getAsBoolean()) {
+      supervisor.fail(
+          new NodeFailure(
+              "discovery on loopback timed out after %d s: %s; try fewer nodes"
+                  .formatted(
+                      DISCOVERY_TIMEOUT.toSeconds(),
+                      validators.undiscovered().orElse("the voters are not connected")),
+              null));
     }
-    long drainedNs = clockNs.getAsLong() + DRAIN_NS;
-    while (!isDrained() && clockNs.getAsLong() - drainedNs < 0 && failures.isEmpty()) {
-      ledger.doWork();
-      LockSupport.parkNanos(REPORT_NS);
+    startGate.atNs().ifPresent(atNs -> listener.discovered(atNs - begunNs.orElseThrow()));
+  }
+
+  private void await(BooleanSupplier condition, Duration timeout) {
+    long deadlineNs = clockNs.getAsLong() + timeout.toNanos();
+    while (!condition.getAsBoolean() && clockNs.getAsLong() - deadlineNs < 0 && !failure.isDone()) {
+      LockSupport.parkNanos(POLL_NS);
     }
   }
 
-  /// Waits until all know all.
-  private void discover(Queue<Throwable> failures) {
-    long startNs = begunNs.orElseThrow();
-    while (opening.atNs().isEmpty() && !leader().isFinished() && failures.isEmpty()) {
-      if (clockNs.getAsLong() - startNs > DISCOVERY_NS) {
-        failures.add(
-            new IllegalStateException(
-                "no gossip on loopback in "
-                    + TimeUnit.NANOSECONDS.toSeconds(DISCOVERY_NS)
-                    + " s: "
-                    + discovery.missing()));
-        return;
-      }
-      LockSupport.parkNanos(REPORT_NS);
-    }
-    opening.atNs().ifPresent(atNs -> listener.discovered(atNs - startNs));
-  }
-
-  /// Follows faults, and says when nothing becomes final.
-  void follow() {
-    regime.follow();
-    Optional<Regime.Standstill> now = regime.standstill();
-    if (now.isPresent() != standsStill) {
-      standsStill = now.isPresent();
+  /// Reports slots and finality stalls, and updates the voters' peers.
+  void poll() {
+    tracker.doWork();
+    consensus.follow();
+    Optional<ConsensusDriver.Standstill> now = consensus.standstill();
+    if (now.isPresent() != isStalled) {
+      isStalled = now.isPresent();
       listener.standstill(
-          now.map(Regime.Standstill::forNs).orElse(0L), now.map(Regime.Standstill::why).orElse(""));
+          now.map(ConsensusDriver.Standstill::forNs).orElse(0L),
+          now.map(ConsensusDriver.Standstill::why).orElse(""));
     }
   }
 
-  /// Whether nothing is under way any more.
-  boolean isDrained() {
-    return leader().isFinished()
-        && books.account().unexplainedOnTheWay() == 0
-        && ledger.isSettled();
+  /// Whether the last block has been produced, and all are complete.
+  boolean isSettled() {
+    return parts.leaders().isFinished() && tracker.isSettled();
   }
 
-  /// Sums up, when all agents are closed.
-  LocalnetSummary finish() {
-    return ledger.finish(books.account(), sent);
+  private ShredAccount shreds() {
+    return network.account(validators.stream().map(Validator::receiver).toList());
+  }
+
+  void close() {
+    supervisor.close();
+    client.ifPresent(agent -> resources.push(agent::onClose));
+    CloseHelper.closeAll(resources);
+    resources.clear();
+  }
+
+  /// The summary, after [#close].
+  LocalnetSummary finish(Optional<ClientAccount> sent) {
+    if (failure.isDone()) {
+      throw new IllegalStateException(
+          "the localnet stopped: " + failure.join().getMessage(), failure.join());
+    }
+    return tracker.finish(shreds(), sent);
   }
 }

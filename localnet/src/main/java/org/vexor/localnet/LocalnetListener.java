@@ -15,7 +15,8 @@ public interface LocalnetListener {
   /// @param lateNs by how much, in nanoseconds after the slot's start
   void skipped(long slot, int leader, long lateNs);
 
-  /// The nodes voted to go on without a block of this slot.
+  /// The nodes voted to go on without a block of this slot. May follow a [#slot] report in which
+  /// the block was not finalized.
   ///
   /// @param why in words for people
   default void passedOver(long slot, int leader, String why) {}

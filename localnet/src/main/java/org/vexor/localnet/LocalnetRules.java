@@ -9,7 +9,8 @@ import java.util.List;
 ///   pays for it; else every transaction goes into a block
 /// @param byTree whether shreds go by turbine's tree, from node to node; else each leader sends to
 ///   all
-/// @param repairs whether nodes ask each other for shreds that the tree did not bring
+/// @param repairs whether nodes request missing shreds; with faults they always do. They always
+///   serve repair
 /// @param faults what goes wrong on purpose; with [Consensus#ALPENGLOW] only
 public record LocalnetRules(
     Consensus consensus,
@@ -28,7 +29,7 @@ public record LocalnetRules(
       throw new IllegalArgumentException("faults need " + Consensus.ALPENGLOW + ", got " + faults);
     }
     if (repairs && !byTree) {
-      throw new IllegalArgumentException("nodes repair what comes by the tree alone");
+      throw new IllegalArgumentException("repair requires the turbine tree");
     }
   }
 

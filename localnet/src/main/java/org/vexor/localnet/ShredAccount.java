@@ -4,7 +4,8 @@ import java.util.Map;
 
 /// Where all shreds went. A shred sent to four nodes counts four times.
 ///
-/// @param sent shreds that leaders had for receivers, and what came by repair
+/// @param sent broadcast, retransmitted and repaired shreds, and the data shreds that leaders gave
+///   their own nodes
 /// @param lostByInjection thrown away on purpose before the network
 /// @param lostOnTheWay dropped by the system or the ports, by reason
 /// @param received datagrams that receivers took

@@ -1,17 +1,14 @@
 package org.vexor.localnet;
 
-/// The way of shreds from nodes to all who are to get them. One thread.
+/// Sends the shreds that leaders produce. Not thread-safe.
 interface ShredRoutes extends AutoCloseable {
-  /// Takes a shred of a leader.
+  /// Queues a shred. Nothing is sent before [#doWork].
   void add(int leader, byte[] shred);
 
   int doWork();
 
-  /// Whether there is room for more.
+  /// Whether the queue is empty. Leaders wait for that before they produce more.
   boolean isDone();
-
-  /// Whether all has left for the members.
-  boolean isSent();
 
   @Override
   void close();

@@ -3,7 +3,7 @@ package org.vexor.localnet;
 import org.vexor.turbine.block.BlockListener.AbandonReason;
 import org.vexor.turbine.block.BlockSummary;
 
-/// What the leader and the receivers tell the ledger.
+/// What the leader and the receivers tell the tracker.
 sealed interface SlotEvent {
   long slot();
 

@@ -21,6 +21,7 @@ final class SlotRecord {
   private Optional<SlotEvent.Skipped> skipped = Optional.empty();
   private boolean isPassedOver;
   private boolean isFast = true;
+  private long excused;
   private int recovered;
   private long lastNs = Long.MIN_VALUE;
 
@@ -105,7 +106,7 @@ final class SlotRecord {
 
   private boolean isEverywhere() {
     for (int node = 0; node < blocks.size(); node++) {
-      boolean isThere = node == leader() || blocks.get(node).isPresent();
+      boolean isThere = blocks.get(node).isPresent();
       if (isMeant(node) && !(isThere && (!getsFinal || isFinalOn(node)))) {
         return false;
       }
@@ -113,9 +114,20 @@ final class SlotRecord {
     return true;
   }
 
-  /// Whether its leader could reach a node.
+  /// Stops waiting for these nodes, a bit each, unless the block reached no others.
+  void excuse(long nodes) {
+    if (isMade() && (audience() & ~nodes) != 0) {
+      excused |= nodes;
+    }
+  }
+
+  private long audience() {
+    return made().audience() & ~excused;
+  }
+
+  /// Whether a node is expected to receive and finalize the block.
   private boolean isMeant(int node) {
-    return (made().audience() >> node & 1) != 0;
+    return (audience() >> node & 1) != 0;
   }
 
   int transactions() {
@@ -126,9 +138,9 @@ final class SlotRecord {
     return made().block().votes();
   }
 
-  /// Whether a node has the block as it was made; its leader does.
+  /// Whether a node has the block as it was made.
   boolean hasOn(int node) {
-    return node == leader() || blocks.get(node).filter(made().block()::isSameAs).isPresent();
+    return blocks.get(node).filter(made().block()::isSameAs).isPresent();
   }
 
   private SlotEvent.Produced made() {
@@ -145,7 +157,7 @@ final class SlotRecord {
         (blocks.get(node).isPresent() ? different : missing).add(node);
       }
     }
-    int nodes = Long.bitCount(made.audience());
+    int nodes = Long.bitCount(audience());
     return new SlotReport(
         slot,
         made.leader(),

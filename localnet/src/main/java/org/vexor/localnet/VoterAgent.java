@@ -68,7 +68,7 @@ final class VoterAgent implements Agent {
       Cluster cluster,
       LocalnetOptions options,
       VotePorts ports,
-      Discovery discovery,
+      Validators validators,
       LongSupplier clockNs,
       LongSupplier clockMs) {
     this.ports = ports;
@@ -77,7 +77,7 @@ final class VoterAgent implements Agent {
     ScheduleBook schedule = new ScheduleBook(Epochs.PUBLIC_CLUSTERS);
     schedule.add(cluster.schedule());
     for (Cluster.Member member : cluster.members()) {
-      voters.add(voter(cluster, member, options, schedule, discovery));
+      voters.add(voter(cluster, member, options, schedule, validators));
     }
   }
 
@@ -86,15 +86,18 @@ final class VoterAgent implements Agent {
       Cluster.Member member,
       LocalnetOptions options,
       ScheduleBook schedule,
-      Discovery discovery) {
+      Validators validators) {
     int node = member.number();
     SlotClock clock = new SlotClock(options.slotNs());
-    AddressBook book = discovery.bookOf(node);
+
     LeaderTracker tracker =
         new LeaderTracker(
             clock,
             schedule,
-            identity -> cluster.numberOf(identity).flatMap(to -> contact(to, identity, node, book)),
+            identity ->
+                cluster
+                    .numberOf(identity)
+                    .flatMap(to -> contact(to, identity, validators.get(node))),
             FanOut.DEFAULT);
     TransactionSigner identity = TransactionSigner.of(member.identity());
     VoteSender sender =
@@ -103,31 +106,31 @@ final class VoterAgent implements Agent {
             VoteGate.inMemory(),
             tracker::plan,
             VoteWays.udp((vote, to) -> ports.send(node, vote, Endpoint.of(to)))
-                .withGossip(gossip(node, member.identity().publicKey(), discovery)));
+                .withGossip(gossip(node, member.identity().publicKey(), validators)));
     return new Voter(clock, sender);
   }
 
-  /// A node does not look itself up in gossip.
-  private Optional<LeaderContact> contact(int to, Pubkey identity, int from, AddressBook book) {
-    Optional<Endpoint> vote =
-        to == from ? Optional.of(ports.address(to)) : book.socket(to, SocketKey.TPU_VOTE);
-    return vote.map(
-        endpoint ->
-            new LeaderContact(
-                identity,
-                Optional.empty(),
-                Optional.of(endpoint.toSocketAddress()),
-                Optional.empty()));
+  private static Optional<LeaderContact> contact(int to, Pubkey identity, Validator from) {
+    return from.socket(to, SocketKey.TPU_VOTE)
+        .map(
+            endpoint ->
+                new LeaderContact(
+                    identity,
+                    Optional.empty(),
+                    Optional.of(endpoint.toSocketAddress()),
+                    Optional.empty()));
   }
 
-  private static VoteGossip gossip(int node, Pubkey identity, Discovery discovery) {
+  private static VoteGossip gossip(int node, Pubkey identity, Validators validators) {
     return (vote, slot) ->
-        discovery.publish(
-            node,
-            wallclockMs ->
-                List.of(
-                    new CrdsData.Vote(
-                        (int) (slot % GOSSIP_VOTES), identity, Octets.of(vote), wallclockMs)));
+        validators
+            .get(node)
+            .gossip()
+            .publish(
+                wallclockMs ->
+                    List.of(
+                        new CrdsData.Vote(
+                            (int) (slot % GOSSIP_VOTES), identity, Octets.of(vote), wallclockMs)));
   }
 
   /// A node has a block. Any thread.
@@ -175,11 +178,6 @@ final class VoterAgent implements Agent {
   /// Votes that did not: refused by the gate, or no leader known. Any thread.
   long unsent() {
     return unsent.sum();
-  }
-
-  @Override
-  public void onClose() {
-    ports.close();
   }
 
   @Override

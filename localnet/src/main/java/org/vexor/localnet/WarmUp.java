@@ -10,15 +10,15 @@ import org.vexor.solana.entry.BlockComponent.Footer;
 final class WarmUp {
   private WarmUp() {}
 
-  static void run(Ground ground) {
-    Cluster cluster = ground.cluster();
-    LocalnetOptions options = ground.options();
+  static void run(LocalnetContext context) {
+    Cluster cluster = context.cluster();
+    LocalnetOptions options = context.options();
     RecentBlocks nowhere = new RecentBlocks(cluster.genesis());
     Intake nothing = new Intake(1, nowhere);
     switch (options.rules().consensus()) {
       case TOWER -> {
         BlockProducer producer =
-            new BlockProducer(cluster, options, nothing, Optional.empty(), nowhere, made -> {});
+            new BlockProducer(cluster, options, nothing, Optional.empty(), nowhere);
         producer.begin(1, 0);
         for (int piece = 0; piece < BlockProducer.PIECES; piece++) {
           producer.nextPiece(shred -> {});
@@ -27,8 +27,7 @@ final class WarmUp {
       case ALPENGLOW -> {
         Tip genesis = WindowLeaders.genesis(cluster);
         BlockBuilder builder =
-            new BlockBuilder(
-                cluster, options, genesis, nothing, Optional.empty(), nowhere, made -> {});
+            new BlockBuilder(cluster, options, genesis, nothing, Optional.empty(), nowhere);
         builder.begin(1, 0, genesis, shred -> {});
         builder.addEntries(1, shred -> {});
         BlockBuilder.Finished _ =

@@ -47,7 +47,7 @@ final class Window {
       List<Verdicts> verdicts,
       long slotNs,
       LongSupplier clockMs,
-      Troubles troubles,
+      FaultSchedule faults,
       Pace pace,
       Hearer hearer) {}
 
@@ -100,7 +100,7 @@ final class Window {
       return 0;
     }
     lastPieceNs = nowNs;
-    audience &= with.troubles().audience(leader);
+    audience &= with.faults().audience(leader);
     with.builder().addEntries(PIECES, this::send);
     piece++;
     if (piece == PIECES) {
@@ -123,7 +123,7 @@ final class Window {
     piece = 0;
     firstSentNs = nowNs;
     lastPieceNs = nowNs;
-    audience = with.troubles().audience(leader);
+    audience = with.faults().audience(leader);
     with.builder().begin(slot, leader, parent, this::send);
     return 1;
   }

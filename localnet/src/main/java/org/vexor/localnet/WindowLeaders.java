@@ -9,7 +9,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.vexor.localnet.votes.Electors;
 import org.vexor.localnet.votes.Pace;
 import org.vexor.localnet.votes.Verdicts;
 import org.vexor.solana.Epochs;
@@ -29,8 +28,8 @@ final class WindowLeaders implements Leaders, Window.Hearer {
   private final ShredRoutes routes;
   private final Cluster cluster;
   private final LocalnetOptions options;
-  private final Troubles troubles;
-  private final Electors electors;
+  private final FaultSchedule faults;
+
   private final LongSupplier clockNs;
   private final Consumer<SlotEvent> events;
   private final Queue<Ready> ready;
@@ -51,25 +50,24 @@ final class WindowLeaders implements Leaders, Window.Hearer {
   /// @param verdicts by node
   /// @param ready gets what nodes learn, from any thread
   WindowLeaders(
-      Ground ground,
+      LocalnetContext context,
       BlockBuilder builder,
       ShredRoutes routes,
-      Electors electors,
       List<Verdicts> verdicts,
       Queue<Ready> ready,
       Tip genesis,
       Pace pace) {
     this.routes = routes;
-    this.electors = electors;
+
     this.ready = ready;
-    cluster = ground.cluster();
-    options = ground.options();
-    troubles = ground.troubles();
-    clockNs = ground.clockNs();
-    events = ground.events();
+    cluster = context.cluster();
+    options = context.options();
+    faults = context.faults();
+    clockNs = context.clockNs();
+    events = context.events();
     surroundings =
         new Window.Surroundings(
-            builder, routes, verdicts, options.slotNs(), ground.clockMs(), troubles, pace, this);
+            builder, routes, verdicts, options.slotNs(), context.clockMs(), faults, pace, this);
     tips.put(genesis.block(), genesis);
   }
 
@@ -96,7 +94,7 @@ final class WindowLeaders implements Leaders, Window.Hearer {
       finished = stopping;
       return work;
     }
-    troubles.tick(nowNs - startNs, window.map(Window::leader).orElse(-1));
+    faults.tick(nowNs - startNs, window.map(Window::leader).orElse(-1));
     return work + lead(nowNs);
   }
 
@@ -107,7 +105,7 @@ final class WindowLeaders implements Leaders, Window.Hearer {
       if (isEnd) {
         current.finish();
       }
-      if (troubles.isGone(current.leader()) || current.isOver()) {
+      if (faults.isGone(current.leader()) || current.isOver()) {
         window = Optional.empty();
       }
     }
@@ -119,7 +117,7 @@ final class WindowLeaders implements Leaders, Window.Hearer {
     if (next.isPresent()) {
       window = next;
       // A fork begins and ends with a window: before anything of it is sent.
-      troubles.tick(nowNs - startNs, next.get().leader());
+      faults.tick(nowNs - startNs, next.get().leader());
     }
     if (window.isEmpty()) {
       return 0;
@@ -144,7 +142,7 @@ final class WindowLeaders implements Leaders, Window.Hearer {
         continue;
       }
       Tip parent = tips.get(next.parent());
-      if (parent != null && parent.isHeldBy(next.node()) && !troubles.isGone(next.node())) {
+      if (parent != null && parent.isHeldBy(next.node()) && !faults.isGone(next.node())) {
         waiting.remove(next);
         newestWindow = next.slot();
         long end = next.slot() - next.slot() % Epochs.LEADER_WINDOW_SLOTS;
@@ -162,7 +160,6 @@ final class WindowLeaders implements Leaders, Window.Hearer {
       int leader, BlockBuilder.Finished block, Tip parent, long firstSentNs, long audience) {
     tips.put(block.tip().block(), block.tip());
     tips.keySet().removeIf(old -> old.slot() < block.tip().block().slot() - REMEMBERED_SLOTS);
-    electors.complete(leader, block.tip().block(), parent.block());
 
     events.accept(
         new SlotEvent.Produced(

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.vexor.turbine.tvu.TvuReceiver;
 
 final class AlpenglowTest {
   private static LocalnetOptions alpenglow(int nodes, int slots, Fault... faults) {
@@ -31,6 +32,40 @@ final class AlpenglowTest {
     assertEquals(12, summary.completeSlots());
   }
 
+  @Test
+  void theNextLeaderIsSentEveryShredDirectlyAndOthersOnlyThroughTheTree() throws Exception {
+    LocalnetOptions options = alpenglow(5, 3);
+    try (var simulation = new Simulation(options.withRules(options.rules().withTree()))) {
+      simulation.produce(0);
+      long shreds = simulation.finish().reports().stream().mapToLong(SlotReport::shreds).sum();
+      Cluster cluster = simulation.localnet.cluster();
+      for (int node = 0; node < 5; node++) {
+        long received =
+            simulation.localnet.validators().get(node).receiver().port().counters().received();
+        if (node == cluster.leaderOf(4)) {
+          assertTrue(received > shreds && received < 2 * shreds, received + " of " + shreds);
+        } else {
+          assertEquals(node == cluster.leaderOf(1) ? 0 : shreds, received);
+        }
+      }
+    }
+  }
+
+  @Test
+  void aPartitionedNodeStaysInTheTreeAndRepairsWhatItMissed() throws Exception {
+    LocalnetOptions options =
+        alpenglow(5, 24, new Fault.CutOff(Set.of(2), 1_000_000_000L, 3_000_000_000L));
+    try (var simulation = new Simulation(options.withRules(options.rules().withTree()))) {
+      simulation.produce(0);
+      LocalnetSummary summary = simulation.finish().summary();
+      TvuReceiver partitioned = simulation.localnet.validators().get(2).receiver();
+      assertTrue(summary.isGood(), summary.toString());
+      assertTrue(summary.shreds().lostByInjection() > 1_000, summary.toString());
+      assertTrue(partitioned.counters().repairedShreds() > 0);
+      assertEquals(summary.slots(), partitioned.finishedBlocks());
+    }
+  }
+
   /// More is lost than recovery makes up for.
   @Test
   void whatTheTreeLosesIsRepaired() throws Exception {
@@ -43,7 +78,7 @@ final class AlpenglowTest {
   }
 
   @Test
-  void theTreeDoesWithoutNodesThatAreGone() throws Exception {
+  void repairCoversTheSubtreeOfANodeThatIsDown() throws Exception {
     LocalnetOptions options = alpenglow(5, 32, new Fault.LeaderKilled(1_500_000_000L));
     Simulation.Outcome outcome =
         Simulation.run(options.withLoss(0.2).withRules(options.rules().withTree()), 0);
@@ -73,12 +108,7 @@ final class AlpenglowTest {
     assertTrue(outcome.summary().isGood(), outcome.toString());
     assertFalse(outcome.skipped().isEmpty());
     assertTrue(
-        outcome.why().stream()
-            .allMatch(
-                why ->
-                    why.isEmpty()
-                        || why.endsWith("leader is gone")
-                        || why.endsWith("leader that is gone")),
+        outcome.why().stream().allMatch(why -> why.isEmpty() || why.endsWith("leader is down")),
         outcome.why().toString());
     assertEquals(4, outcome.reports().getLast().nodes());
   }
@@ -90,7 +120,7 @@ final class AlpenglowTest {
     List<String> said =
         outcome.why().stream().filter(why -> !why.startsWith("its")).limit(2).toList();
     assertEquals(
-        List.of("the most stake that hears each other is 54 %, votes need 60 %", ""), said);
+        List.of("the largest partition has 54 % of the stake, finality needs 60 %", ""), said);
     SlotReport last = outcome.reports().getLast();
     assertEquals(4, last.finality().orElseThrow().finalOn(), outcome.toString());
   }

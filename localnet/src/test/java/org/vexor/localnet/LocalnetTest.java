@@ -20,7 +20,7 @@ final class LocalnetTest {
     assertEquals(6, summary.completeSlots());
     assertEquals(480, summary.transactionsSent());
     assertEquals(List.of(480L, 480L, 480L, 480L), summary.transactionsFound());
-    assertEquals(6 * 512 * 3, summary.shreds().sent());
+    assertEquals(6 * (512 * 3 + 256), summary.shreds().sent());
     assertEquals(
         summary.shreds().sent(), summary.shreds().received() + summary.shreds().lostByInjection());
     assertTrue(summary.shreds().lostByInjection() > 1_500, summary.toString());

@@ -4,12 +4,23 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
-import org.agrona.concurrent.Agent;
+import java.util.random.RandomGenerator;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.PacketEngine;
 import org.vexor.packet.memory.MemoryNetwork;
+import org.vexor.packet.select.Selection;
+import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.NodeEnvironment;
+import org.vexor.runtime.VexorNode;
+import org.vexor.runtime.cluster.Entrypoints;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.turbine.verify.SlotLeaders;
 
-/// A localnet on a network in memory, in time of its own.
-final class Simulation {
+/// A localnet of embedded nodes, on an in-memory network and a simulated clock.
+final class Simulation implements AutoCloseable {
   private static final long STEP_NS = 10_000_000;
   private static final long UNIX_MS = 1_700_000_000_000L;
   private static final long DISCOVERY_NS = 60_000_000_000L;
@@ -50,54 +61,126 @@ final class Simulation {
     }
   }
 
-  /// All find each other. Then time stands still but for one jump of `stallNs` in slot 2, and a
-  /// step for each round of work.
+  private final AtomicLong clock = new AtomicLong();
+  private final Reports reports = new Reports();
+  private final List<VexorNode> nodes = new ArrayList<>();
+  private final LocalnetOptions options;
+  private final MemoryNetwork network;
+  final Localnet localnet;
+
+  Simulation(LocalnetOptions options) {
+    this.options = options;
+    network = new MemoryNetwork(options.seed(), clock::get);
+    localnet =
+        new Localnet(options, network::engine, clock::get, this::unixMs, reports, this::launch);
+  }
+
+  private long unixMs() {
+    return UNIX_MS + clock.get() / 1_000_000;
+  }
+
+  private VexorNode launch(NodeConfig config) throws ConfigException, InterruptedException {
+    nodes.add(VexorNode.startEmbedded(config));
+    return nodes.getLast();
+  }
+
+  /// Starts an unstaked node that knows only the entrypoint.
+  VexorNode join(NodeConfig.Builder config) throws Exception {
+    var host =
+        new NodeEnvironment() {
+          @Override
+          public long nanoTime() {
+            return clock.get();
+          }
+
+          @Override
+          public long currentTimeMillis() {
+            return unixMs();
+          }
+
+          @Override
+          public RandomGenerator random() {
+            return new SplittableRandom(1);
+          }
+
+          @Override
+          public PacketEngine tvuEngine(Selection selection) {
+            return network.engine(EngineOptions.DEFAULT);
+          }
+
+          @Override
+          public PacketEngine engine(String role, EngineOptions engine) {
+            return network.engine(engine);
+          }
+
+          @Override
+          public Entrypoints.Survey query(Entrypoints entrypoints) {
+            return new Entrypoints.Survey(List.of(localnet.entrypoint()), List.of(), List.of());
+          }
+        };
+    localnet.ranks().ifPresent(config::rankMap);
+    return launch(
+        config
+            .environment(host)
+            .identity(Cluster.keypair(new SplittableRandom(-1)))
+            .entrypoint(localnet.entrypoint().toString())
+            .tvuBind("127.0.0.1:0")
+            .shredVersion(localnet.cluster().shredVersion())
+            .leaders(SlotLeaders.of(localnet.cluster().schedule()))
+            .build());
+  }
+
   static Outcome run(LocalnetOptions options, long stallNs) throws Exception {
-    AtomicLong clock = new AtomicLong();
-    var network = new MemoryNetwork(options.seed(), clock::get);
-    var reports = new Reports();
-    var localnet =
-        new Localnet(
-            options, network::engine, clock::get, () -> UNIX_MS + clock.get() / 1_000_000, reports);
-    Agent receivers = localnet.receivers();
-    while (!localnet.discovery().isComplete()) {
-      assertTrue(clock.get() < DISCOVERY_NS, () -> localnet.discovery().missing());
-      turn(localnet.ledger(), localnet.discovery());
-      clock.addAndGet(STEP_NS);
+    try (var simulation = new Simulation(options)) {
+      simulation.produce(stallNs);
+      return simulation.finish();
     }
-    localnet.leader().start();
+  }
+
+  /// Waits for discovery and runs all slots. The clock jumps by `stallNs` in slot 2.
+  void produce(long stallNs) throws Exception {
+    while (localnet.validators().stream()
+        .anyMatch(each -> each.gossip().contacts().size() < nodes.size() - 1)) {
+      assertTrue(clock.get() < DISCOVERY_NS, "discovery timed out");
+      step();
+    }
+    localnet.parts().leaders().start();
     long startNs = clock.get();
     long endNs = startNs + (options.slots() + 10) * options.slotNs();
-    while (!localnet.isDrained() && clock.get() < endNs) {
-      turn(localnet.ledger(), localnet.discovery(), localnet.leader(), receivers);
-      if (options.rules().consensus() == Consensus.ALPENGLOW) {
-        turn(localnet.ledger(), localnet.voter(), localnet.leader(), receivers);
+    while (!localnet.isSettled() && clock.get() < endNs) {
+      step();
+      if (clock.get() - startNs == options.slotNs() + 6 * STEP_NS) {
+        clock.addAndGet(stallNs);
       }
-      if (localnet.repairs().isPresent()) {
-        turn(localnet.ledger(), localnet.repairs().get(), receivers);
-      }
-      localnet.follow();
-      boolean isStalled = clock.get() - startNs == options.slotNs() + 5 * STEP_NS;
-      clock.addAndGet(isStalled ? STEP_NS + stallNs : STEP_NS);
     }
-    localnet.repairs().ifPresent(Repairs::onClose);
-    localnet.discovery().onClose();
-    receivers.onClose();
-    localnet.leader().onClose();
-    localnet.voter().onClose();
-    return new Outcome(localnet.finish(), reports.slots, reports.skipped, reports.why);
   }
 
-  /// Everything that is under way arrives and is acted upon.
-  private static void turn(SlotLedger ledger, Agent... agents) throws Exception {
-    int work;
-    do {
-      work = ledger.doWork();
-      for (Agent agent : agents) {
-        work += agent.doWork();
+  /// Runs until idle, then advances the clock. Tower votes are left out, so that transaction counts
+  /// are exact.
+  private void step() throws Exception {
+    for (int idle = 0; idle < 2; ) { // an agent may send without reporting work
+      int work = localnet.parts().leaders().doWork();
+      for (VexorNode node : nodes) {
+        work += node.doWork();
       }
-    } while (work > 0);
+      if (options.rules().consensus() == Consensus.ALPENGLOW) {
+        work += localnet.parts().voters().orElseThrow().doWork();
+      }
+      idle = work == 0 ? idle + 1 : 0;
+    }
+    localnet.poll();
+    clock.addAndGet(STEP_NS);
   }
 
-  private Simulation() {}
+  Outcome finish() {
+    close();
+    return new Outcome(
+        localnet.finish(Optional.empty()), reports.slots, reports.skipped, reports.why);
+  }
+
+  @Override
+  public void close() {
+    localnet.close();
+    nodes.forEach(VexorNode::close);
+  }
 }

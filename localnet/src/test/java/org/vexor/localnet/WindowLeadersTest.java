@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.vexor.localnet.chain.ChainView;
 import org.vexor.localnet.chain.Intake;
 import org.vexor.localnet.chain.RecentBlocks;
-import org.vexor.localnet.votes.DirectElectors;
 import org.vexor.localnet.votes.Pace;
 import org.vexor.localnet.votes.Verdicts;
 import org.vexor.packet.memory.MemoryNetwork;
@@ -44,11 +43,6 @@ final class WindowLeadersTest {
     }
 
     @Override
-    public boolean isSent() {
-      return true;
-    }
-
-    @Override
     public void close() {}
 
     @Override
@@ -68,12 +62,15 @@ final class WindowLeadersTest {
     LocalnetOptions options = LocalnetOptions.DEFAULT.withNodes(2).withTransactionsPerSecond(0);
     var chain = new RecentBlocks(cluster.genesis());
     var intake = new Intake(2, chain);
-    var ground =
-        new Ground(
+    EngineFactory engines = new MemoryNetwork(1)::engine;
+    var faults = new FaultSchedule(2, List.of());
+    var context =
+        new LocalnetContext(
             cluster,
             options,
-            new MemoryNetwork(1)::engine,
-            new Troubles(2, List.of()),
+            engines,
+            new FaultyNetwork(engines, faults, options),
+            faults,
             intake,
             chain,
             new ChainView(cluster.genesis(), Map.of()),
@@ -84,10 +81,9 @@ final class WindowLeadersTest {
     var pace = new Pace(options.slotNs());
     var verdicts = new Verdicts(new Discard());
     return new WindowLeaders(
-        ground,
-        new BlockBuilder(cluster, options, genesis, intake, Optional.empty(), chain, _ -> {}),
+        context,
+        new BlockBuilder(cluster, options, genesis, intake, Optional.empty(), chain),
         new Discard(),
-        new DirectElectors(cluster.electorate(genesis.block(), pace), _ -> verdicts, clock::get),
         List.of(verdicts, verdicts),
         ready,
         genesis,

@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import org.vexor.solana.certificate.BlockRef;
+import org.vexor.solana.certificate.Certificate;
 import org.vexor.votor.VotorAgent;
 import org.vexor.votor.VotorListener;
 
@@ -20,12 +21,10 @@ public final class DirectElectors implements Electors {
   private final LongSupplier clockNs;
   private final List<VotorAgent> voters = new ArrayList<>();
   private final Queue<Letter> letters = new ConcurrentLinkedQueue<>();
-  private final Queue<Completed> blocks = new ConcurrentLinkedQueue<>();
+  private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private volatile Optional<Links> links = Optional.empty();
 
   private record Letter(int from, int to, ByteBuffer datagram) {}
-
-  private record Completed(int node, BlockRef block, BlockRef parent) {}
 
   /// @param listeners of each node, called by [#doWork] and by this constructor
   public DirectElectors(
@@ -67,15 +66,23 @@ public final class DirectElectors implements Electors {
 
   @Override
   public void complete(int node, BlockRef block, BlockRef parent) {
-    blocks.add(new Completed(node, block, parent));
+    tasks.add(() -> voters.get(node).blockComplete(block, parent, clockNs.getAsLong()));
+  }
+
+  @Override
+  public void certificate(int node, Certificate certificate) {
+    tasks.add(
+        () -> {
+          var _ = voters.get(node).certificate(certificate, clockNs.getAsLong());
+        });
   }
 
   @Override
   public int doWork() {
     long nowNs = clockNs.getAsLong();
     int work = 0;
-    for (Completed next = blocks.poll(); next != null; next = blocks.poll()) {
-      voters.get(next.node()).blockComplete(next.block(), next.parent(), nowNs);
+    for (Runnable next = tasks.poll(); next != null; next = tasks.poll()) {
+      next.run();
       work++;
     }
     for (Letter next = letters.poll(); next != null; next = letters.poll()) {

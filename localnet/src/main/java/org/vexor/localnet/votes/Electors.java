@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.agrona.concurrent.Agent;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.BlockRef;
+import org.vexor.solana.certificate.Certificate;
 
 /// The voters of all nodes. [#complete] is for any thread.
 public interface Electors extends Agent {
@@ -26,6 +27,14 @@ public interface Electors extends Agent {
 
   /// Follows what has changed between the nodes.
   void follow(Links links);
+
+  /// Whether every voter has a connection to every other.
+  default boolean isConnected() {
+    return true;
+  }
+
+  /// Gives a node a certificate from a block footer. Thread-safe.
+  default void certificate(int node, Certificate certificate) {}
 
   /// A node has a block, and its parent's name.
   void complete(int node, BlockRef block, BlockRef parent);

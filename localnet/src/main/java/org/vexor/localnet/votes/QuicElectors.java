@@ -6,10 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import org.vexor.quic.PortLoops;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.BlockRef;
+import org.vexor.solana.certificate.Certificate;
 import org.vexor.votor.VotorListener;
 import org.vexor.votor.VotorNode;
 
@@ -30,9 +32,22 @@ public final class QuicElectors implements Electors {
       PortLoops loops,
       InetSocketAddress bind,
       IntFunction<VotorListener> listeners) {
+    this(electorate, loops, bind, listeners, _ -> {});
+  }
+
+  /// Opens the ports of each node.
+  ///
+  /// @param beforeBind called with a node's number before its ports are opened
+  public QuicElectors(
+      Electorate electorate,
+      PortLoops loops,
+      InetSocketAddress bind,
+      IntFunction<VotorListener> listeners,
+      IntConsumer beforeBind) {
     this.electorate = electorate;
     this.loops = loops;
     for (int node = 0; node < electorate.electors().size(); node++) {
+      beforeBind.accept(node);
       voters.add(
           Optional.of(
               VotorNode.start(
@@ -79,6 +94,18 @@ public final class QuicElectors implements Electors {
   @Override
   public void complete(int node, BlockRef block, BlockRef parent) {
     voters.get(node).ifPresent(voter -> voter.blockComplete(block, parent));
+  }
+
+  @Override
+  public boolean isConnected() {
+    return voters.stream()
+        .flatMap(Optional::stream)
+        .allMatch(voter -> voter.dialler().reachable() >= voters.size() - 1);
+  }
+
+  @Override
+  public void certificate(int node, Certificate certificate) {
+    voters.get(node).ifPresent(voter -> voter.certificate(certificate));
   }
 
   /// The voters run by themselves.

@@ -17,6 +17,8 @@ import org.vexor.node.localnet.LocalnetRpc;
 import org.vexor.node.page.Watched;
 import org.vexor.node.run.SystemSignal;
 import org.vexor.packet.PortException;
+import org.vexor.turbine.tvu.ThreadingMode;
+import org.vexor.turbine.tvu.WarmUp;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -27,17 +29,16 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "localnet",
     description = {
-      "Run a whole cluster in one process: nodes find each other by gossip, leaders take turns by a"
-          + " real leader schedule, make blocks of signed transfers, and send them as shreds by UDP"
-          + " on loopback; every node receives, verifies, recovers and rebuilds them, and votes.",
-      "Ends after --seconds, with Ctrl-C or by SIGTERM, with a summary that says where every shred"
-          + " went. The exit code is 0 when every slot is complete on all nodes and the accounts"
-          + " close, else 1.",
+      "Run a local cluster in one process, with JSON-RPC and fault injection.",
+      "Each validator is the node of 'vexor run' plus block production and voting. Stops after --seconds, Ctrl-C or SIGTERM and prints a summary. Exits with 0 if every block on the chain is complete on all reachable nodes and the shred counters reconcile, otherwise with 1.",
+      "Example: vexor localnet --seconds 20 --loss 0.2",
       ""
     },
     mixinStandardHelpOptions = true)
 final class LocalnetCommand implements Callable<Integer> {
   private static final long NS_PER_SECOND = 1_000_000_000L;
+
+  private static final long WARM_UP_NS = 2 * NS_PER_SECOND;
 
   /// Where SDKs and the Solana tools look for a cluster of one's own.
   private static final int USUAL_RPC_PORT = 8899;
@@ -46,27 +47,27 @@ final class LocalnetCommand implements Callable<Integer> {
       names = "--nodes",
       paramLabel = "N",
       defaultValue = "5",
-      description = "nodes, 2 to 50 (default ${DEFAULT-VALUE})")
+      description = "Number of validators, 2 to 50 (default ${DEFAULT-VALUE})")
   private int nodes;
 
   @Option(
       names = "--seconds",
       paramLabel = "S",
-      description = "how long to make blocks (default: until Ctrl-C)")
+      description = "Duration of block production in seconds (default: until Ctrl-C)")
   private long seconds;
 
   @Option(
       names = "--tps",
       paramLabel = "N",
       defaultValue = "200",
-      description = "transfers a second, 0 to 10000 (default ${DEFAULT-VALUE})")
+      description = "Generated transfers per second, 0 to 10000 (default ${DEFAULT-VALUE})")
   private int tps;
 
   @Option(
       names = "--loss",
       paramLabel = "P",
       defaultValue = "0",
-      description = "part of the shreds thrown away before each receiver, 0 to 1 (default 0)")
+      description = "Injected packet loss for turbine shreds, 0 to 1 (default 0)")
   private double loss;
 
   @Option(
@@ -74,22 +75,21 @@ final class LocalnetCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "1",
       description =
-          "draws identities, stakes, schedule, transfers and losses (default ${DEFAULT-VALUE})")
+          "Seed for identities, stakes, leader schedule, transfers and packet loss (default ${DEFAULT-VALUE})")
   private long seed;
 
   @Option(
       names = "--rpc",
       paramLabel = "PORT",
       description =
-          "answer JSON-RPC on this port of loopback, and its WebSocket subscriptions on the next; 0"
-              + " for none (default: 8899, where that is taken one above)")
+          "JSON-RPC port on loopback, with WebSocket on the next port; 0 disables both (default: 8899, or the next free pair)")
   private @Nullable Integer rpcPort;
 
   @Mixin private RulesOptions rulesOptions = new RulesOptions();
 
   @Mixin private HttpOptions httpOptions = new HttpOptions();
 
-  @Option(names = "--json", description = "one JSON line for each slot, then one for the summary")
+  @Option(names = "--json", description = "Print one JSON object per line instead of text")
   private boolean json;
 
   @Spec private CommandSpec spec;
@@ -130,11 +130,11 @@ final class LocalnetCommand implements Callable<Integer> {
       localnet =
           new Localnet(
               options, EngineFactory.best(), System::nanoTime, System::currentTimeMillis, cluster);
-    } catch (PortException e) {
+    } catch (PortException | IllegalStateException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
     onStop(localnet::stop);
-    localnet.begin();
+
     LocalnetSummary summary;
     Watched page = LocalnetPage.of(localnet, cluster);
     try (@Nullable IpEchoServer _ = echo(localnet);
@@ -146,9 +146,10 @@ final class LocalnetCommand implements Callable<Integer> {
         var _ = httpOptions.serve(page, spec.commandLine().getErr())) {
       output.start(options, localnet);
       rpc.address().ifPresent(output::rpc);
+      warmUp();
       summary = localnet.run();
     } catch (UserException e) {
-      // It has begun already, and only a run closes it.
+      // Only run() closes the nodes.
       localnet.stop();
       LocalnetSummary _ = localnet.run();
       throw e;
@@ -158,8 +159,14 @@ final class LocalnetCommand implements Callable<Integer> {
     return summary.isGood() ? 0 : 1;
   }
 
-  /// Tells those who want to join what cluster this is; without it they must know its shred
-  /// version.
+  /// Compiles the receive path while the nodes discover each other, so that the first slots do not
+  /// run in the interpreter.
+  private static void warmUp() {
+    long startNs = System.nanoTime();
+    long _ = WarmUp.run(ThreadingMode.SHARED, () -> System.nanoTime() - startNs > WARM_UP_NS);
+  }
+
+  /// The IP echo server, from which joining nodes learn the shred version.
   private @Nullable IpEchoServer echo(Localnet localnet) {
     try {
       return IpEchoServer.start(localnet.entrypoint(), localnet.cluster().shredVersion());

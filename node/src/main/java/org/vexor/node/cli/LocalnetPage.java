@@ -1,8 +1,6 @@
 package org.vexor.node.cli;
 
-import java.util.List;
 import java.util.Optional;
-import org.vexor.gossip.node.KnownContact;
 import org.vexor.localnet.Localnet;
 import org.vexor.node.localnet.ClusterRow;
 import org.vexor.node.metrics.TransactionMetrics;
@@ -21,23 +19,6 @@ import org.vexor.turbine.verify.SlotLeaders;
 final class LocalnetPage {
   private LocalnetPage() {}
 
-  /// Gossip tells no stakes; the cluster knows them.
-  private static List<KnownContact> contacts(Localnet localnet) {
-    var members = localnet.cluster().members();
-    return localnet.contacts().stream()
-        .map(
-            known ->
-                new KnownContact(
-                    known.info(),
-                    known.heardMs(),
-                    localnet
-                        .cluster()
-                        .numberOf(known.info().owner())
-                        .map(number -> members.get(number).lamports())
-                        .orElse(0L)))
-        .toList();
-  }
-
   static Watched of(Localnet localnet, ClusterRow cluster) throws UserException {
     var components = new Components();
     components.add(cluster);
@@ -55,7 +36,7 @@ final class LocalnetPage {
         "traffic",
         2,
         () -> TrafficJson.of(EngineStatus.of(receiver.engine(), rates), receiver.counters()));
-    feed.add("gossip", 4, () -> GossipJson.of(contacts(localnet)));
+    feed.add("gossip", 4, () -> GossipJson.of(localnet.contacts()));
     localnet
         .transactions()
         .ifPresent(history -> feed.add("transactions", 2, () -> TransactionsJson.of(history)));

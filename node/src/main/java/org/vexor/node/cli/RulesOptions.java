@@ -32,41 +32,39 @@ final class RulesOptions {
       names = "--consensus",
       paramLabel = "KIND",
       defaultValue = "alpenglow",
-      description =
-          "alpenglow, as public clusters have it, or tower, as they had it before (default"
-              + " ${DEFAULT-VALUE})")
+      description = "Consensus protocol: alpenglow or tower (default" + " ${DEFAULT-VALUE})")
   private String consensus = "alpenglow";
 
   @Option(
       names = "--slot-ms",
       paramLabel = "MS",
-      description = "how long a slot takes, 50 to 60000 (default 250; with tower 400)")
+      description = "Slot duration in milliseconds, 50 to 60000 (default 250; with tower 400)")
   private @Nullable Integer slotMs;
 
   @Option(
       names = "--repair",
-      description = "nodes ask each other for shreds that were lost, as validators do")
+      description =
+          "Validators request missing shreds from each other; implied by --kill-leader, --cut-off and --fork")
   private boolean repairs;
 
   @Option(
       names = "--kill-leader",
       paramLabel = "S",
-      description = "the node that leads S seconds after the first slot began is gone from then on")
+      description = "Permanently disconnect the validator that is leader at second S")
   private List<Double> killed = List.of();
 
   @Option(
       names = "--cut-off",
       paramLabel = "NODES[@FROM[-TO]]",
       description =
-          "these nodes and the others do not hear each other, from one second to another: 6,7@5-15")
+          "Partition NODES from the other validators between seconds FROM and TO, for example 6,7@5-15")
   private List<String> cutOff = List.of();
 
   @Option(
       names = "--fork",
       paramLabel = "NODE[@FROM]",
       description =
-          "the next blocks that this node leads from that second on reach nobody, and are dropped"
-              + " when others lead again; JSON-RPC is that of node 1")
+          "Isolate NODE during its first leader window after second FROM, so that its blocks form an abandoned fork; node 1 serves JSON-RPC")
   private List<String> forks = List.of();
 
   long slotNs() throws UserException {
@@ -130,7 +128,8 @@ final class RulesOptions {
             .map(number -> number.length() > 3 ? nodes : Integer.parseInt(number) - 1)
             .collect(Collectors.toSet());
     if (numbers.stream().anyMatch(number -> number < 0 || number >= nodes)) {
-      throw new UserException(option + " " + text + " names a node that is none of 1 to " + nodes);
+      throw new UserException(
+          option + " " + text + " is out of range: nodes are numbered 1 to " + nodes);
     }
     double from = parts.group(2) == null ? 0 : Double.parseDouble(parts.group(2));
     double until = parts.group(3) == null ? Double.MAX_VALUE : Double.parseDouble(parts.group(3));

@@ -176,7 +176,7 @@ final class AccountMethods {
       throw new RpcException("airdrop request failed: " + outcome.error().get(), INTERNAL);
     }
     if (!localnet.submit(gift.signatures().getFirst(), gift.toByteArray())) {
-      throw new RpcException("airdrop request failed: too many transactions wait", INTERNAL);
+      throw new RpcException("airdrop request failed: too many transactions are pending", INTERNAL);
     }
     return JsonNodeFactory.instance.textNode(gift.signatures().getFirst().toString());
   }

@@ -14,7 +14,7 @@ import org.vexor.runtime.status.ComponentStatus.State;
 /// output hears, and passes it on. One thread tells it, any asks.
 public final class ClusterRow implements LocalnetListener, ComponentSource {
   private final LocalnetListener output;
-  private volatile String trouble = "the nodes look for each other";
+  private volatile String trouble = "the nodes are discovering each other";
   private volatile String last = "";
   private final LongAdder slots = new LongAdder();
   private final LongAdder skipped = new LongAdder();
@@ -43,7 +43,9 @@ public final class ClusterRow implements LocalnetListener, ComponentSource {
                     .filter(is -> is.finalOn() > 0)
                     .map(
                         is ->
-                            ", final after " + TimeUnit.NANOSECONDS.toMillis(is.medianNs()) + " ms")
+                            ", finalized after "
+                                + TimeUnit.NANOSECONDS.toMillis(is.medianNs())
+                                + " ms")
                     .orElse(""));
     output.slot(report);
   }

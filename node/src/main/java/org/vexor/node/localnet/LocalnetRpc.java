@@ -78,7 +78,7 @@ public final class LocalnetRpc implements RpcSource {
   public Submitted submit(Signature signature, byte[] transaction) {
     return localnet.submit(signature, transaction)
         ? new Submitted.Accepted()
-        : new Submitted.Refused("too many transactions wait, or the localnet has ended");
+        : new Submitted.Refused("too many transactions are pending, or the localnet has ended");
   }
 
   @Override
@@ -179,7 +179,7 @@ public final class LocalnetRpc implements RpcSource {
   @Override
   public Optional<String> trouble() {
     return view.blocks().latest().slot() == 0
-        ? Optional.of("the first block is not there yet")
+        ? Optional.of("no block has been produced yet")
         : Optional.empty();
   }
 

@@ -16,7 +16,7 @@ import org.vexor.localnet.ShredAccount;
 import org.vexor.localnet.SlotFinality;
 import org.vexor.localnet.SlotReport;
 
-/// The words for people. Nodes are called node 1 to node N.
+/// The human-readable output. Nodes are numbered from 1.
 final class Text {
   private static final double NS_PER_MS = 1e6;
 
@@ -58,7 +58,7 @@ final class Text {
     return List.of(
         "  JSON-RPC " + url + ", WebSocket " + webSocket(address),
         "  dashboard " + url + "/",
-        "to try, in another shell:",
+        "try in another shell:",
         "  solana airdrop 5 ADDRESS --url " + url,
         "  ./vexor run --entrypoint " + entrypoint + " --rpc " + url);
   }
@@ -130,9 +130,8 @@ final class Text {
 
   static String standstill(long forNs, String why) {
     return forNs == 0
-        ? "        blocks become final again"
-        : String.format(
-            Locale.ROOT, "        nothing became final for %.1f s: %s", forNs / 1e9, why);
+        ? "        finality resumed"
+        : String.format(Locale.ROOT, "        no block finalized for %.1f s: %s", forNs / 1e9, why);
   }
 
   static String skipped(long slot, int leader, long lateNs) {
@@ -150,13 +149,13 @@ final class Text {
       parts.add("missing on " + nodes(report.missingOn()));
     }
     if (!report.differentOn().isEmpty()) {
-      parts.add("another block on " + nodes(report.differentOn()));
+      parts.add("a different block on " + nodes(report.differentOn()));
     }
     report
         .finality()
         .filter(finality -> finality.finalOn() < report.nodes())
         .ifPresent(
-            finality -> parts.add("final on " + finality.finalOn() + " of " + report.nodes()));
+            finality -> parts.add("finalized on " + finality.finalOn() + " of " + report.nodes()));
     return String.join(", ", parts);
   }
 
@@ -165,21 +164,22 @@ final class Text {
         + numbers.stream().map(n -> String.valueOf(n + 1)).collect(Collectors.joining(", "));
   }
 
-  static List<String> summary(LocalnetSummary summary) {
+  static List<String> summary(LocalnetSummary summary, long nominalSlots) {
     List<String> lines = new ArrayList<>();
     lines.add("");
     lines.add(
         String.format(
             Locale.ROOT,
-            "slots         %d made, %d complete on all %d nodes, %d skipped",
+            "slots         %d produced%s, %d complete on all %d nodes, %d skipped",
             summary.slots(),
+            nominalSlots == LocalnetOptions.MAX_SLOTS ? "" : " of " + nominalSlots + " nominal",
             summary.completeSlots(),
             summary.nodes(),
             summary.skipped()));
     lines.add(
         String.format(
             Locale.ROOT,
-            "  complete    %.0f ms from first shred to last node (median), %.0f at most",
+            "  complete    %.0f ms from first shred to last node (median), maximum %.0f ms",
             summary.medianCompleteNs() / NS_PER_MS,
             summary.longestCompleteNs() / NS_PER_MS));
     summary.finality().ifPresent(finality -> lines.add(finality(finality)));
@@ -194,7 +194,7 @@ final class Text {
     lines.add(
         String.format(
             Locale.ROOT,
-            "shreds        %d sent = %d received + %d lost by injection%s%s",
+            "shreds        %d sent = %d received + %d dropped by fault injection%s%s",
             shreds.sent(),
             shreds.received(),
             shreds.lostByInjection(),
@@ -203,7 +203,7 @@ final class Text {
     lines.add(
         String.format(
             Locale.ROOT,
-            "  received    %d = %d kept + %d duplicates + %d behind a whole slot%s%s",
+            "  received    %d = %d accepted + %d duplicate + %d late%s%s",
             shreds.received(),
             shreds.kept(),
             shreds.duplicates(),
@@ -218,7 +218,7 @@ final class Text {
   private static String finality(LocalnetSummary.Finality finality) {
     return String.format(
         Locale.ROOT,
-        "  final       %.0f ms until half of the nodes know (median), %.0f at most",
+        "  finalized   %.0f ms from first shred to half of the nodes (median), maximum %.0f ms",
         finality.medianNs() / NS_PER_MS,
         finality.longestNs() / NS_PER_MS);
   }
@@ -227,15 +227,15 @@ final class Text {
     return List.of(
         String.format(
             Locale.ROOT,
-            "  by QUIC     %d sent = %d landed + %d expired%s%s",
+            "  over QUIC   %d sent = %d landed + %d expired%s%s",
             client.sent(),
             client.landed(),
             client.expired(),
-            client.ended() == 0 ? "" : " + " + client.ended() + " given up",
-            client.open() == 0 ? "" : " + " + client.open() + " on their way"),
+            client.ended() == 0 ? "" : " + " + client.ended() + " abandoned",
+            client.open() == 0 ? "" : " + " + client.open() + " pending"),
         String.format(
             Locale.ROOT,
-            "              %.0f ms until in a block (median of the slowest leader)",
+            "              %.0f ms to land (median of the slowest leader)",
             client.landP50Ns() / NS_PER_MS));
   }
 

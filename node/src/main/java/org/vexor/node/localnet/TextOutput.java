@@ -12,6 +12,7 @@ import org.vexor.localnet.LocalnetSummary;
 abstract class TextOutput implements LocalnetOutput {
   private final PrintWriter out;
   private int nodes;
+  private long nominalSlots;
   private String entrypoint = "";
   private Consensus consensus = Consensus.TOWER;
 
@@ -32,6 +33,7 @@ abstract class TextOutput implements LocalnetOutput {
   @Override
   public void start(LocalnetOptions options, Localnet localnet) {
     nodes = options.nodes();
+    nominalSlots = options.slots();
     consensus = options.rules().consensus();
     entrypoint = localnet.entrypoint().toString();
     Text.start(options, localnet).forEach(out::println);
@@ -53,7 +55,7 @@ abstract class TextOutput implements LocalnetOutput {
 
   @Override
   public void end(LocalnetSummary summary) {
-    Text.summary(summary).forEach(out::println);
+    Text.summary(summary, nominalSlots).forEach(out::println);
     out.flush();
   }
 }

@@ -26,7 +26,8 @@ final class TextTest {
                 0,
                 0,
                 shreds,
-                Optional.empty()))
+                Optional.empty()),
+            16)
         .getLast();
   }
 

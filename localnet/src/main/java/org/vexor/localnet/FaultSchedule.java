@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// Which nodes are gone and which hear each other, as the faults of a run say. The leaders' thread
-/// changes it, any thread reads. Nodes are bits.
-final class Troubles {
+/// Which nodes are down or partitioned at present, a bit each. The leader thread updates it; reads
+/// are thread-safe.
+final class FaultSchedule {
   private static final long LONGEST_FORK_NS = 10_000_000_000L;
 
   private final int nodes;
@@ -27,7 +27,7 @@ final class Troubles {
   /// @param apart bits of nodes that are cut off from the others
   record State(long gone, long apart) {}
 
-  Troubles(int nodes, List<Fault> faults) {
+  FaultSchedule(int nodes, List<Fault> faults) {
     this.nodes = nodes;
     this.faults = List.copyOf(faults);
     for (Fault fault : faults) {

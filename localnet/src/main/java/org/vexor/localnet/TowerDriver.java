@@ -9,13 +9,13 @@ import org.vexor.solana.certificate.RankMap;
 import org.vexor.turbine.block.BlockSummary;
 
 /// Blocks by the clock, votes as transactions by UDP and gossip.
-final class TowerRegime implements Regime {
-  private final Ground ground;
+final class TowerDriver implements ConsensusDriver {
+  private final LocalnetContext context;
   private final VotePorts ports;
 
-  TowerRegime(Ground ground) {
-    this.ground = ground;
-    ports = new VotePorts(ground.options().nodes(), ground.engines(), ground.intake());
+  TowerDriver(LocalnetContext context) {
+    this.context = context;
+    ports = new VotePorts(context.options().nodes(), context.engines(), context.intake());
   }
 
   @Override
@@ -24,33 +24,33 @@ final class TowerRegime implements Regime {
   }
 
   @Override
-  public Parts start(Discovery discovery, ShredRoutes routes, Optional<Banks> banks) {
+  public Parts start(Validators validators, ShredRoutes routes, Optional<Banks> banks) {
     VoterAgent voters =
         new VoterAgent(
-            ground.cluster(),
-            ground.options(),
+            context.cluster(),
+            context.options(),
             ports,
-            discovery,
-            ground.clockNs(),
-            ground.clockMs());
-    ground.feed().add(voters::seen);
+            validators,
+            context.clockNs(),
+            context.clockMs());
+    context.feed().add(voters::seen);
     BlockProducer producer =
         new BlockProducer(
-            ground.cluster(),
-            ground.options(),
-            ground.intake(),
-            banks,
-            ground.chain(),
-            ground::made);
+            context.cluster(), context.options(), context.intake(), banks, context.chain());
     return new Parts(
         new LeaderAgent(
             routes,
             producer,
-            ground.cluster(),
-            ground.options(),
-            ground.clockNs(),
-            ground.events()),
-        voters);
+            context.cluster(),
+            context.options(),
+            context.clockNs(),
+            context.events()),
+        Optional.of(voters));
+  }
+
+  @Override
+  public void close() {
+    ports.close();
   }
 
   @Override

@@ -11,17 +11,27 @@ import org.vexor.turbine.block.BlockSummary;
 
 /// How the nodes agree: who makes the blocks and who votes. Opens the ports of votes when it is
 /// made.
-interface Regime {
+interface ConsensusDriver {
   /// Where a node takes votes, for gossip to tell.
   Map<SocketKey, Endpoint> sockets(int node);
 
   /// Begins to lead and to vote; once.
   ///
   /// @param banks the accounts; empty where transactions cost nothing
-  Parts start(Discovery discovery, ShredRoutes routes, Optional<Banks> banks);
+  Parts start(Validators validators, ShredRoutes routes, Optional<Banks> banks);
 
-  /// What has to be driven, each by a thread of its own.
-  record Parts(Leaders leaders, Agent voters) {}
+  /// The agents to drive. The caller closes the leaders.
+  ///
+  /// @param voters empty if they have their own threads
+  record Parts(Leaders leaders, Optional<Agent> voters) {}
+
+  /// Whether votes can be delivered between all validators.
+  default boolean isConnected() {
+    return true;
+  }
+
+  /// Closes the voters and their ports.
+  void close();
 
   /// A node has a whole block. Any thread.
   void complete(int node, BlockSummary block);
@@ -42,10 +52,10 @@ interface Regime {
   record Standstill(long forNs, String why) {}
 
   /// By the rules of the options.
-  static Regime of(Ground ground) {
-    return switch (ground.options().rules().consensus()) {
-      case TOWER -> new TowerRegime(ground);
-      case ALPENGLOW -> new AlpenglowRegime(ground);
+  static ConsensusDriver of(LocalnetContext context) {
+    return switch (context.options().rules().consensus()) {
+      case TOWER -> new TowerDriver(context);
+      case ALPENGLOW -> new AlpenglowDriver(context);
     };
   }
 }

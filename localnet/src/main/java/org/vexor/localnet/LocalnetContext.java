@@ -6,28 +6,24 @@ import org.vexor.localnet.chain.ChainView;
 import org.vexor.localnet.chain.Intake;
 import org.vexor.localnet.chain.RecentBlocks;
 
-/// What both kinds of consensus stand on.
+/// The state that the parts of a localnet share.
 ///
 /// @param chain of blocks as their leaders make them
 /// @param view the chain as the first node sees it
 /// @param feed tells which node has which block
-/// @param events of slots, for the ledger
+/// @param events of slots, for the tracker
 /// @param clockNs monotonic nanoseconds
 /// @param clockMs unix milliseconds
-record Ground(
+record LocalnetContext(
     Cluster cluster,
     LocalnetOptions options,
     EngineFactory engines,
-    Troubles troubles,
+    FaultyNetwork network,
+    FaultSchedule faults,
     Intake intake,
     RecentBlocks chain,
     ChainView view,
     BlockFeed feed,
     Consumer<SlotEvent> events,
     LongSupplier clockNs,
-    LongSupplier clockMs) {
-  /// A leader's own block, which it does not receive.
-  void made(MadeContent content) {
-    feed.seen(content.leader(), content.seen());
-  }
-}
+    LongSupplier clockMs) {}

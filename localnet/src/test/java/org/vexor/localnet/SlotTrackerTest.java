@@ -15,10 +15,10 @@ import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.block.PohResult;
 
 /// Two nodes of which the first makes every block that there is.
-final class SlotLedgerTest {
+final class SlotTrackerTest {
   private final List<String> told = new ArrayList<>();
   private long nowNs;
-  private final SlotLedger ledger = new SlotLedger(2, true, () -> nowNs, listener(), absence());
+  private final SlotTracker tracker = new SlotTracker(2, true, () -> nowNs, listener(), absence());
 
   private LocalnetListener listener() {
     return new LocalnetListener() {
@@ -40,8 +40,8 @@ final class SlotLedgerTest {
     };
   }
 
-  private static SlotLedger.PassedOver absence() {
-    return new SlotLedger.PassedOver() {
+  private static SlotTracker.PassedOver absence() {
+    return new SlotTracker.PassedOver() {
       @Override
       public int leaderOf(long slot) {
         return 1;
@@ -56,11 +56,12 @@ final class SlotLedgerTest {
 
   private void made(long slot, long parent) {
     var block = new MadeBlock(64, 1, 0, 0, Hash.ZERO, Hash.ZERO, Hash.ZERO);
-    ledger.accept(new SlotEvent.Produced(slot, 0, 0, 0, block, parent, 0b11));
-    ledger.accept(new SlotEvent.Completed(slot, 1, 0, summary(slot)));
-    ledger.accept(new SlotEvent.Finalized(slot, 0, 1, true));
-    ledger.accept(new SlotEvent.Finalized(slot, 1, 1, true));
-    int _ = ledger.doWork();
+    tracker.accept(new SlotEvent.Produced(slot, 0, 0, 0, block, parent, 0b11));
+    tracker.accept(new SlotEvent.Completed(slot, 0, 0, summary(slot)));
+    tracker.accept(new SlotEvent.Completed(slot, 1, 0, summary(slot)));
+    tracker.accept(new SlotEvent.Finalized(slot, 0, 1, true));
+    tracker.accept(new SlotEvent.Finalized(slot, 1, 1, true));
+    int _ = tracker.doWork();
   }
 
   private static BlockSummary summary(long slot) {
@@ -100,9 +101,9 @@ final class SlotLedgerTest {
 
   private void overdue(long slot, int transactions) {
     var block = new MadeBlock(64, 1, transactions, 0, Hash.ZERO, Hash.ZERO, Hash.ZERO);
-    ledger.accept(new SlotEvent.Produced(slot, 0, 0, 0, block, slot - 1, 0b11));
+    tracker.accept(new SlotEvent.Produced(slot, 0, 0, 0, block, slot - 1, 0b11));
     nowNs += 10_000_000_000L;
-    int _ = ledger.doWork();
+    int _ = tracker.doWork();
   }
 
   @Test
@@ -112,7 +113,7 @@ final class SlotLedgerTest {
     overdue(2, 77); // a second block for the slot must not distort the totals
     made(3, 1);
     LocalnetSummary summary =
-        ledger.finish(new ShredAccount(0, 0, Map.of(), 0, 0, 0, 0, Map.of()), Optional.empty());
+        tracker.finish(new ShredAccount(0, 0, Map.of(), 0, 0, 0, 0, Map.of()), Optional.empty());
     assertEquals(0, summary.transactionsSent());
     assertEquals(List.of(0L, 0L), summary.transactionsFound());
     assertEquals(1, summary.skipped());
@@ -125,7 +126,7 @@ final class SlotLedgerTest {
     made(3, 1);
     assertEquals(List.of("1 made", "2 passed over", "3 made"), told);
     // A receiver gives up what a dead leader had begun.
-    ledger.accept(new SlotEvent.Abandoned(2, 1, AbandonReason.TOO_OLD, summary(2)));
+    tracker.accept(new SlotEvent.Abandoned(2, 1, AbandonReason.TOO_OLD, summary(2)));
     made(4, 3);
     assertEquals("4 made", told.getLast());
   }

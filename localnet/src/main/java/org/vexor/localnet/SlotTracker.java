@@ -16,7 +16,7 @@ import org.vexor.solana.Epochs;
 
 /// Puts together what the leader and the receivers tell, and reports slot by slot. Events come from
 /// any thread through [#accept]; one thread does the rest.
-final class SlotLedger {
+final class SlotTracker {
   /// How long a slot may hold up the reports of those behind it.
   private static final long PATIENCE_NS = 2_000_000_000L;
 
@@ -54,10 +54,15 @@ final class SlotLedger {
     int leaderOf(long slot);
 
     String why(long slot, boolean isMade);
+
+    /// The nodes that are down or in the minority of a partition, a bit each.
+    default long unavailable() {
+      return 0;
+    }
   }
 
   /// @param getsFinal whether votes make slots final, one by one
-  SlotLedger(
+  SlotTracker(
       int nodes,
       boolean getsFinal,
       LongSupplier clockNs,
@@ -90,6 +95,8 @@ final class SlotLedger {
       early.clear();
       again.forEach(this::becameFinal);
     }
+    long unavailable = passedOver.unavailable();
+    open.values().forEach(slot -> slot.excuse(unavailable));
     long nowNs = clockNs.getAsLong();
     while (!open.isEmpty() && open.firstEntry().getValue().isDecided(nowNs, PATIENCE_NS)) {
       report(open.pollFirstEntry().getValue());

@@ -6,9 +6,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.vexor.gossip.crds.SocketKey;
+import org.vexor.gossip.node.KnownContact;
 import org.vexor.localnet.bank.Banks;
 import org.vexor.localnet.votes.DirectElectors;
 import org.vexor.localnet.votes.Electorate;
@@ -29,8 +32,8 @@ import org.vexor.turbine.block.PohResult;
 import org.vexor.votor.VotorListener;
 
 /// Windows that begin when votes allow it, votes between the nodes, finality in every footer.
-final class AlpenglowRegime implements Regime {
-  private final Ground ground;
+final class AlpenglowDriver implements ConsensusDriver {
+  private final LocalnetContext context;
   private final Tip genesis;
   private final Electorate electorate;
   private final List<Verdicts> verdicts;
@@ -38,53 +41,62 @@ final class AlpenglowRegime implements Regime {
   private final FinalityWatch watch;
   private final Pace pace;
   private final Queue<WindowLeaders.Ready> ready = new ConcurrentLinkedQueue<>();
-  private Optional<Discovery> discovery = Optional.empty();
+  private volatile Optional<Validators> validators = Optional.empty();
   private Optional<Followed> followed = Optional.empty();
   private volatile Optional<WindowLeaders> leaders = Optional.empty();
 
   /// What decides who sends votes to whom.
-  private record Followed(Troubles.State state, List<Map<Pubkey, InetSocketAddress>> listeners) {}
+  private record Followed(long down, List<List<KnownContact>> contacts) {}
 
-  AlpenglowRegime(Ground ground) {
-    this.ground = ground;
-    Cluster cluster = ground.cluster();
+  AlpenglowDriver(LocalnetContext context) {
+    this.context = context;
+    Cluster cluster = context.cluster();
     genesis = WindowLeaders.genesis(cluster);
-    pace = new Pace(ground.options().slotNs());
+    pace = new Pace(context.options().slotNs());
     electorate = cluster.electorate(genesis.block(), pace);
-    watch = new FinalityWatch(cluster, ground.troubles(), ground.clockNs());
+    watch = new FinalityWatch(cluster, context.faults(), context.clockNs());
     verdicts =
-        IntStream.range(0, ground.options().nodes())
-            .mapToObj(node -> new Verdicts(new Ear(node)))
+        IntStream.range(0, context.options().nodes())
+            .mapToObj(node -> new Verdicts(new VoteEvents(node)))
             .toList();
     IntFunction<VotorListener> listeners = verdicts::get;
+    var binding = new AtomicInteger();
     electors =
-        ground.options().byQuic()
+        context.options().byQuic()
             ? new QuicElectors(
                 electorate,
                 PortLoops.start(
-                    "localnet-votes", 1, () -> ground.engines().open(EngineOptions.DEFAULT)),
+                    "localnet-votes",
+                    1,
+                    () ->
+                        context
+                            .network()
+                            .engine(
+                                binding::get, FaultyNetwork.Traffic.OTHER, EngineOptions.DEFAULT)),
                 Endpoint.loopback(0).toSocketAddress(),
-                listeners)
-            : new DirectElectors(electorate, listeners, ground.clockNs());
+                listeners,
+                binding::set)
+            : new DirectElectors(electorate, listeners, context.clockNs());
   }
 
   /// Passes on what one node learned.
-  private final class Ear implements Verdicts.Hearer {
+  private final class VoteEvents implements Verdicts.Hearer {
     private final int node;
 
-    Ear(int node) {
+    VoteEvents(int node) {
       this.node = node;
     }
 
     @Override
     public void finalized(Finality finality) {
       long slot = finality.block().slot();
-      long nowNs = ground.clockNs().getAsLong();
+      long nowNs = context.clockNs().getAsLong();
       watch.finalized(slot, nowNs);
-      ground.events().accept(new SlotEvent.Finalized(slot, node, nowNs, finality.isFast()));
+      context.events().accept(new SlotEvent.Finalized(slot, node, nowNs, finality.isFast()));
+      validators.ifPresent(all -> all.get(node).node().context().finality().finalized(finality));
       if (node == 0) {
         pace.inTime();
-        ground.view().finalized(slot);
+        context.view().finalized(slot);
       }
     }
 
@@ -95,7 +107,7 @@ final class AlpenglowRegime implements Regime {
 
     @Override
     public void skipped(long slot) {
-      if (node == 0 && ground.troubles().hears(node, ground.cluster().leaderOf(slot))) {
+      if (node == 0 && context.faults().hears(node, context.cluster().leaderOf(slot))) {
         pace.late();
       }
     }
@@ -106,7 +118,7 @@ final class AlpenglowRegime implements Regime {
         certificate.signers().votes().stream()
             .forEach(
                 rank ->
-                    ground
+                    context
                         .view()
                         .voted(
                             electorate.ranks().validators().get(rank).voteAccount(),
@@ -124,21 +136,38 @@ final class AlpenglowRegime implements Regime {
   }
 
   @Override
-  public Parts start(Discovery found, ShredRoutes routes, Optional<Banks> banks) {
-    discovery = Optional.of(found);
+  public Parts start(Validators all, ShredRoutes routes, Optional<Banks> banks) {
+    validators = Optional.of(all);
+    for (Cluster.Member member : context.cluster().members()) {
+      int node = member.number();
+      all.get(node)
+          .node()
+          .context()
+          .finality()
+          .onVerified(footer -> footer.proof().forEach(each -> electors.certificate(node, each)));
+    }
     BlockBuilder builder =
         new BlockBuilder(
-            ground.cluster(),
-            ground.options(),
+            context.cluster(),
+            context.options(),
             genesis,
-            ground.intake(),
+            context.intake(),
             banks,
-            ground.chain(),
-            ground::made);
+            context.chain());
     WindowLeaders made =
-        new WindowLeaders(ground, builder, routes, electors, verdicts, ready, genesis, pace);
+        new WindowLeaders(context, builder, routes, verdicts, ready, genesis, pace);
     leaders = Optional.of(made);
-    return new Parts(made, electors);
+    return new Parts(made, context.options().byQuic() ? Optional.empty() : Optional.of(electors));
+  }
+
+  @Override
+  public boolean isConnected() {
+    return electors.isConnected();
+  }
+
+  @Override
+  public void close() {
+    electors.onClose();
   }
 
   @Override
@@ -148,7 +177,7 @@ final class AlpenglowRegime implements Regime {
         || block.content().poh() == PohResult.INVALID) {
       return;
     }
-    watch.begin(ground.clockNs().getAsLong());
+    watch.begin(context.clockNs().getAsLong());
     BlockRef made = new BlockRef(block.slot(), block.blockId().get());
     leaders.ifPresent(all -> all.complete(node, made));
     electors.complete(
@@ -157,36 +186,33 @@ final class AlpenglowRegime implements Regime {
 
   @Override
   public void follow() {
-    if (discovery.isEmpty()) {
-      return;
-    }
-    Discovery found = discovery.get();
+    Validators all = validators.orElseThrow();
     var now =
         new Followed(
-            ground.troubles().state(),
-            IntStream.range(0, ground.options().nodes())
-                .mapToObj(node -> found.bookOf(node).listeners())
-                .toList());
+            context.faults().state().gone(),
+            all.stream().map(each -> each.gossip().contacts()).toList());
     if (followed.equals(Optional.of(now))) {
       return;
     }
-    // While nodes still look for each other, there is more to follow each time.
-    followed = found.isComplete() ? Optional.of(now) : Optional.empty();
+    followed = Optional.of(now);
     electors.follow(
         new Electors.Links() {
           @Override
           public boolean hears(int to, int from) {
-            return ground.troubles().hears(to, from);
+            // Over QUIC the network drops the packets, and voters keep trying to connect.
+            return (context.options().byQuic() && to != from) || context.faults().hears(to, from);
           }
 
           @Override
           public Optional<InetSocketAddress> address(int of, int by) {
-            return found.bookOf(by).socket(of, SocketKey.ALPENGLOW).map(Endpoint::toSocketAddress);
+            return all.get(by).socket(of, SocketKey.ALPENGLOW).map(Endpoint::toSocketAddress);
           }
 
           @Override
           public Map<Pubkey, InetSocketAddress> listeners(int by) {
-            return now.listeners().get(by);
+            return all.get(by).externalSockets(SocketKey.ALPENGLOW).entrySet().stream()
+                .collect(
+                    Collectors.toMap(Map.Entry::getKey, each -> each.getValue().toSocketAddress()));
           }
         });
   }

@@ -1,0 +1,35 @@
+package org.vexor.localnet;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/// The ports at which nodes take votes and transactions.
+record ValidatorPorts(ConsensusDriver consensus, Optional<TpuPorts> tpu) {
+  /// Opens them; where that means QUIC on a thread of its own, as its libraries take longest to
+  /// load.
+  static CompletableFuture<ValidatorPorts> open(LocalnetContext context) {
+    return context.options().byQuic()
+        ? CompletableFuture.supplyAsync(() -> all(context))
+        : CompletableFuture.completedFuture(all(context));
+  }
+
+  private static ValidatorPorts all(LocalnetContext context) {
+    return new ValidatorPorts(
+        ConsensusDriver.of(context),
+        context.options().byQuic()
+            ? Optional.of(new TpuPorts(context.cluster(), context.engines(), context.intake()))
+            : Optional.empty());
+  }
+
+  /// Waits for them.
+  ///
+  /// @throws org.vexor.packet.PortException when a port could not be opened
+  static ValidatorPorts await(CompletableFuture<ValidatorPorts> pending) {
+    try {
+      return pending.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+}
