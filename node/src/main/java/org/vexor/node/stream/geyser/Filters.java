@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,11 @@ final class Filters {
 
   /// Of each kind that costs time or bytes on every update.
   private static final int MAX_UNINDEXED = 32;
+
+  /// Added by the TypeScript client 7 and the Rust client 13. They hold back the replay of an
+  /// interrupted block until its meta arrives, but first drop updates that have only this name, and
+  /// so lose the block. An update without names gets through.
+  private static final String RECONNECT_FILTER = "__autoreconnect";
 
   private static final int MAX_NAME_LENGTH = 128;
 
@@ -68,6 +74,9 @@ final class Filters {
     filters.select(
         Topic.UPDATE_PARENT, request.getEntryMap(), filter -> filter.getIncludeUpdateParent());
     filters.select(Topic.BLOCK_META, request.getBlocksMetaMap(), _ -> true);
+    if (request.getBlocksMetaMap().keySet().equals(Set.of(RECONNECT_FILTER))) {
+      filters.names.put(Topic.BLOCK_META, new byte[0]);
+    }
     filters.select(
         Topic.FOOTER, request.getBlockFooterMap(), filter -> !filter.getIncludeCertificates());
     filters.select(

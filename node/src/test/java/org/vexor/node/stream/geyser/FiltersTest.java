@@ -1,5 +1,6 @@
 package org.vexor.node.stream.geyser;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -208,5 +209,11 @@ final class FiltersTest {
         assertTrue(String.valueOf(e.getMessage()).length() < 1_000, "must fit in a trailer");
       }
     }
+  }
+
+  @Test
+  void blockMetasReachTheDeduplicationOfReconnectingClients() throws IOException {
+    Filters filters = parse("blocks_meta {key: '__autoreconnect'}");
+    assertArrayEquals(new byte[0], filters.names(Filters.Topic.BLOCK_META));
   }
 }
