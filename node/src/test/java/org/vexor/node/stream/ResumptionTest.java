@@ -258,4 +258,14 @@ final class ResumptionTest {
       await(() -> rig.figure("filter_accounts") == 0);
     }
   }
+
+  @Test
+  void aClusterResetEndsCallsThatWaitOnTheOldChain() throws Exception {
+    store(TestBlock.of(500, 499));
+    try (var rig = new StreamRig(directory)) {
+      var call = rig.subscribe(all().setCommitment(CommitmentLevel.FINALIZED));
+      rig.advance(TestBlock.of(10, 9));
+      call.assertEnds(Status.Code.UNAVAILABLE, "restarted");
+    }
+  }
 }

@@ -78,11 +78,12 @@ public final class Ledger implements ComponentSource, AutoCloseable {
     if (available >= maxBytes || disk.getTotalSpace() == 0) {
       return maxBytes;
     }
+    long limit = Math.min(maxBytes, Math.max(available, MIN_BYTES));
     LOG.log(
         Level.WARNING,
         "the disk of %s is too small for --ledger-size (%,d MiB): limiting the ledger to %,d MiB"
-            .formatted(directory, maxBytes >> 20, available >> 20));
-    return Math.min(maxBytes, Math.max(available, MIN_BYTES));
+            .formatted(directory, maxBytes >> 20, limit >> 20));
+    return limit;
   }
 
   /// Logs new write failures, drops and early purges, at most once a minute. Call once a second.

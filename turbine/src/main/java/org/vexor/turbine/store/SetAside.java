@@ -42,13 +42,21 @@ final class SetAside {
     return sizes;
   }
 
-  /// Moves a store here if it has shreds of another version, and returns whether it did.
-  boolean takeIfForeign(StoreContent content, int shredVersion) throws IOException {
+  /// Moves a store here if it has shreds of another version.
+  void takeIfForeign(StoreContent content, int shredVersion) throws IOException {
     Set<Integer> versions = versions(content);
     versions.remove(shredVersion);
-    if (versions.isEmpty()) {
-      return false;
+    if (!versions.isEmpty()) {
+      take(
+          content,
+          content.segments(),
+          "has shred version %d, but the cluster has %d"
+              .formatted(versions.iterator().next(), shredVersion));
     }
+  }
+
+  /// Moves segments and the finality log here, in place of what is here.
+  void take(StoreContent content, List<Segment> segments, String reason) throws IOException {
     while (purgeOldest()) {}
     Files.createDirectories(directory);
     // The log goes first: after a crash, the remaining segments cause another attempt.
@@ -56,15 +64,13 @@ final class SetAside {
     if (Files.exists(log)) {
       Files.move(log, directory.resolve(FinalityLog.FILE), StandardCopyOption.REPLACE_EXISTING);
     }
-    for (Segment segment : content.segments()) {
+    content.finality().truncate(0);
+    for (Segment segment : segments) {
+      content.remove(segment);
       segmentSizes.put(
           Files.move(segment.path, directory.resolve(segment.path.getFileName())), segment.length);
     }
-    LOG.log(
-        Level.WARNING,
-        "the ledger has shred version %d but the cluster has %d: moved it to %s"
-            .formatted(versions.iterator().next(), shredVersion, directory));
-    return true;
+    LOG.log(Level.WARNING, "the ledger " + reason + ": moved it to " + directory);
   }
 
   /// Samples the lowest and the highest slot, since earlier releases could mix clusters.

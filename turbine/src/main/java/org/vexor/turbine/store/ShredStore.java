@@ -40,6 +40,7 @@ public final class ShredStore implements Closeable {
   private FileChannel file;
   private long committed;
   private final SetAside setAside;
+  private final long firstSequence;
   private final AtomicLong purgedForSpace = new AtomicLong();
 
   private ShredStore(Path folder, StoreOptions options, FileChannel lock, OptionalInt shredVersion)
@@ -48,11 +49,10 @@ public final class ShredStore implements Closeable {
     this.options = options;
     this.lock = lock;
     setAside = new SetAside(folder);
-    StoreContent found = StoreContent.open(folder);
-    content =
-        shredVersion.isPresent() && setAside.takeIfForeign(found, shredVersion.getAsInt())
-            ? StoreContent.open(folder)
-            : found;
+    content = StoreContent.open(folder);
+    if (shredVersion.isPresent()) {
+      setAside.takeIfForeign(content, shredVersion.getAsInt());
+    }
     List<Segment> segments = content.segments();
     if (segments.isEmpty()) {
       segment = new Segment(folder, 1);
@@ -63,6 +63,30 @@ public final class ShredStore implements Closeable {
     }
     dropUnstoredFinality();
     file = openSegment();
+    if (shredVersion.isPresent()
+        && segment.shreds > 0
+        && Files.getFileStore(folder).getUsableSpace() >= BUFFER_BYTES) {
+      seal(); // so that no segment mixes two runs
+    }
+    firstSequence = segment.sequence;
+  }
+
+  /// Sets earlier runs aside if a finalized block contradicts their chain: the cluster was reset
+  /// and kept its shred version, as a localnet does.
+  void setAsideIfContradicted(ChainEntry entry) throws IOException {
+    if (entry instanceof ChainEntry.Block
+        && content
+            .finality()
+            .from(entry.lastSlot())
+            .filter(known -> !known.equals(entry))
+            .isPresent()) {
+      List<Segment> earlier =
+          content.segments().stream().filter(each -> each.sequence < firstSequence).toList();
+      if (!earlier.isEmpty()) {
+        setAside.take(
+            content, earlier, "has another chain than the cluster at slot " + entry.lastSlot());
+      }
+    }
   }
 
   /// After a power failure the log may name blocks whose shreds never reached the disk.

@@ -141,6 +141,7 @@ public final class StoreRecorder implements ShredSink, Agent {
     try {
       for (int i = 0; i < count; i++) {
         ChainEntry entry = chain.remove();
+        store.setAsideIfContradicted(entry);
         long slot = entry.lastSlot();
         boolean isLost =
             entry instanceof ChainEntry.Block

@@ -20,6 +20,8 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.vexor.solana.Hash;
+import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.shred.ShredLayout;
 
 /// Another cluster's ledger, and damaged files.
@@ -94,5 +96,23 @@ final class StoreRecoveryTest {
       assertTrue(content.standing(slot).size() <= shreds);
     }
     Files.delete(path);
+  }
+
+  @Test
+  void aContradictedChainIsSetAside() throws IOException {
+    var known = new ChainEntry.Block(new BlockRef(100, Hash.ZERO), 99);
+    write(1, 100, 2);
+    try (var store = ShredStore.open(directory, SMALL, OptionalInt.of(1))) {
+      store.content().finality().append(List.of(known));
+      byte[] shred = EndlessWriter.shred(50, 0);
+      store.append(0, shred, 0, shred.length);
+      store.commit();
+      store.setAsideIfContradicted(known);
+      store.setAsideIfContradicted(new ChainEntry.Block(new BlockRef(101, Hash.ZERO), 100));
+      assertEquals(Set.of(50L, 100L, 101L), store.content().slots().keySet());
+      store.setAsideIfContradicted(new ChainEntry.Block(new BlockRef(50, Hash.ZERO), 49));
+      assertEquals(Set.of(50L), store.content().slots().keySet());
+      assertEquals(Optional.empty(), store.content().finality().last());
+    }
   }
 }

@@ -33,6 +33,7 @@ final class Cursor<S> {
   final boolean isFinalizedOnly;
   private final LiveBlocks live;
   private final StoredBlocks stored;
+  private final int resets;
 
   /// Blockhashes of the blocks that were delivered and are not finalized yet.
   final NavigableMap<Long, Hash> delivered = new TreeMap<>();
@@ -62,6 +63,12 @@ final class Cursor<S> {
     this.live = live;
     this.stored = stored;
     nextSlot = firstSlot;
+    resets = stored.resets();
+  }
+
+  /// Whether the position belongs to a chain that has been replaced.
+  boolean isStale() {
+    return resets != stored.resets();
   }
 
   /// @throws CompletionException if the ledger cannot be read

@@ -95,6 +95,10 @@ public final class Replays<S> implements BlockEvents {
     Map<StreamBlock, Boolean> resolved = new HashMap<>();
     LinkedHashMap<Cursor.Step.Deliver, List<Cursor<S>>> due = new LinkedHashMap<>();
     for (Cursor<S> cursor : List.copyOf(cursors.values())) {
+      if (cursor.isStale()) {
+        fail(cursor, "the cluster restarted at a lower slot; subscribe again without from_slot");
+        continue;
+      }
       if (!output.hasRoom(cursor.subscriber)) {
         continue;
       }

@@ -12,15 +12,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 
 /// Reads blocks from the ledger off the stream thread, once for subscribers at the same position.
 public final class StoredBlocks implements AutoCloseable {
   /// A slot's contents at one time: the number of shreds changes with every write.
-  record Version(long slot, int shreds) {}
+  record Version(long slot, int shreds, int resets) {}
 
   record Load(Version version, CompletableFuture<Optional<StreamBlock>> result) {}
 
@@ -28,7 +30,9 @@ public final class StoredBlocks implements AutoCloseable {
   private static final int MAX_INCOMPLETE = 4_096;
 
   private final StoreContent ledger;
-  private final long lastSlotAtStart;
+  private volatile long lastSlotAtStart;
+  private final AtomicLong chainEnd = new AtomicLong(-1);
+  private final AtomicInteger resets = new AtomicInteger();
   private final LinkedHashMap<Version, Load> loads = new LinkedHashMap<>();
   private final Set<Version> incomplete = ConcurrentHashMap.newKeySet();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -43,7 +47,22 @@ public final class StoredBlocks implements AutoCloseable {
     this.ledger = ledger;
     NavigableMap<Long, Integer> slots = ledger.slots();
     lastSlotAtStart = slots.isEmpty() ? -1 : slots.lastKey();
-    ledger.finality().onAppend(this::changed);
+    appended();
+    ledger.finality().onAppend(this::appended);
+  }
+
+  private void appended() {
+    long end = ledger.finality().last().map(ChainEntry::lastSlot).orElse(-1L);
+    if (end < chainEnd.getAndSet(end)) {
+      lastSlotAtStart = -1;
+      resets.incrementAndGet();
+    }
+    changed();
+  }
+
+  /// How often the chain has restarted at a lower slot, which invalidates all positions.
+  int resets() {
+    return resets.get();
   }
 
   /// The listener runs on another thread when a load has finished or the chain has grown.
@@ -57,7 +76,7 @@ public final class StoredBlocks implements AutoCloseable {
 
   /// Starts to read a slot, unless `previous` or a recent load is still current.
   Load load(long slot, @Nullable Load previous) {
-    var version = new Version(slot, ledger.shreds(slot));
+    var version = new Version(slot, ledger.shreds(slot), resets());
     if (version.shreds() == 0 || incomplete.contains(version)) {
       return new Load(version, CompletableFuture.completedFuture(Optional.empty()));
     }
@@ -95,7 +114,7 @@ public final class StoredBlocks implements AutoCloseable {
     return CompletableFuture.runAsync(
         () -> {
           for (long slot = first; slot <= last; slot++) {
-            read(new Version(slot, ledger.shreds(slot))).ifPresent(visitor);
+            read(new Version(slot, ledger.shreds(slot), resets())).ifPresent(visitor);
           }
         },
         reader);
