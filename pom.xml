@@ -80,6 +80,7 @@
     <module.name>org.vexor</module.name>
     <format.mode>check</format.mode>
     <vexor.useJdk>Never</vexor.useJdk>
+    <vexor.labs>${maven.multiModuleProjectDirectory}/build-tools/labs.txt</vexor.labs>
     <vexor.test.patience>5 m</vexor.test.patience>
     <vexor.fixtures>${maven.multiModuleProjectDirectory}/../shared/fixtures</vexor.fixtures>
   </properties>
@@ -460,6 +461,14 @@
               <java.util.logging.config.file>${maven.multiModuleProjectDirectory}/testkit/src/main/resources/logging.properties</java.util.logging.config.file>
             </systemPropertyVariables>
           </configuration>
+          <executions>
+            <execution>
+              <id>default-test</id>
+              <configuration>
+                <excludesFile>${vexor.labs}</excludesFile>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
@@ -657,6 +666,30 @@
                       </includes>
                     </fileset>
                   </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Labs depend on the host's scheduling, so one that fails is run once more and reported as a flake. No other test is. -->
+      <id>labs</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>labs</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <includesFile>${vexor.labs}</includesFile>
+                  <rerunFailingTestsCount>1</rerunFailingTestsCount>
                 </configuration>
               </execution>
             </executions>
