@@ -275,6 +275,11 @@ public final class MasqueProxy implements AutoCloseable {
     return sockets;
   }
 
+  /// The event loops of TCP connections, for monitoring.
+  public EventLoopGroup tcpLoops() {
+    return tcpLoops;
+  }
+
   /// Tunnels that are open or being opened, and whose.
   public Gatekeeper gate() {
     return gate;

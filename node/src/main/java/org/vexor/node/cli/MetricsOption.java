@@ -1,5 +1,6 @@
 package org.vexor.node.cli;
 
+import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
@@ -41,7 +42,21 @@ class MetricsOption implements Validated {
 
   /// Monitors a program under a new supervisor, whose failure ends the process.
   final StatusOptions.Served serve(Watched program, PrintWriter messages) throws UserException {
+    return serve(program, messages, new Components(), Map.of());
+  }
+
+  /// The same for a program with event loops: it is not ready while one of them is stalled.
+  ///
+  /// @param components receives the status row of the threads
+  final StatusOptions.Served serve(
+      Watched program,
+      PrintWriter messages,
+      Components components,
+      Map<String, EventLoopGroup> loops)
+      throws UserException {
     var supervisor = new Supervisor(System::nanoTime, ProcessLog.of(messages));
+    loops.forEach((name, group) -> group.forEach(loop -> supervisor.watch(name, loop)));
+    components.add(supervisor);
     var _ =
         supervisor
             .failure()
@@ -50,7 +65,14 @@ class MetricsOption implements Validated {
                     Thread.currentThread()
                         .getThreadGroup()
                         .uncaughtException(Thread.currentThread(), failure));
-    StatusOptions.Served served = serve(program, messages, supervisor);
+    StatusOptions.Served served =
+        serve(
+            new Watched(
+                program.feed(),
+                program.metrics(),
+                () -> supervisor.obstacle().or(program.obstacle())),
+            messages,
+            supervisor);
     supervisor.start();
     return () -> {
       supervisor.close();

@@ -192,7 +192,12 @@ final class ProxyCommand implements Callable<Integer>, Validated {
         });
     PrintWriter messages = proxyOptions.json() ? spec.commandLine().getErr() : out;
     try (var _ = statusOptions.serve(components, () -> EngineStatus.of(engine, rates), messages);
-        var _ = httpOptions.serve(watched(components, proxy), messages)) {
+        var _ =
+            httpOptions.serve(
+                watched(components, proxy),
+                messages,
+                components,
+                Map.of("proxy-packets", proxy.sockets().loops(), "proxy-tcp", proxy.tcpLoops()))) {
       checkFirewall(config, messages);
       announce(proxy, config, certificate, out);
       long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(proxyOptions.seconds());

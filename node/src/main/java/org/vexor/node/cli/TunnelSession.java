@@ -151,7 +151,12 @@ final class TunnelSession {
                 .toList());
     Supplier<Map<String, Number>> figures = fronts::figures;
     try (var _ = statusOptions.serve(components, run::engine, messages);
-        var _ = metricsOption.serve(watched(components, figures), messages)) {
+        var _ =
+            metricsOption.serve(
+                watched(components, figures),
+                messages,
+                components,
+                Map.of("masque-packets", run.transport().loops(), "masque-tcp", run.tcpLoops()))) {
       long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
       for (int look = 1;
           !stop.isRequested() && (seconds == 0 || System.nanoTime() < endNs);

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.vexor.node.route.WayOut;
@@ -108,6 +109,10 @@ public final class NodeFront implements AutoCloseable, ComponentSource {
   /// Where it answers.
   public InetSocketAddress address() {
     return server.address();
+  }
+
+  Executor executor() {
+    return server.executor();
   }
 
   /// What became of the transactions.

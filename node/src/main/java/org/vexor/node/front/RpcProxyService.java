@@ -71,6 +71,7 @@ public final class RpcProxyService implements Service {
     } catch (IOException | IllegalStateException e) {
       throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
+    node.supervisor().watch("rpc", front.get().executor());
     Endpoint at = Endpoint.of(front.get().address());
     node.log()
         .info(

@@ -2,7 +2,6 @@ package org.vexor.node.front;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,6 +9,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import org.vexor.base.BoundedMaps;
 import org.vexor.node.rpc.Commitment;
 import org.vexor.node.rpc.SeenTransaction;
 import org.vexor.solana.Signature;
@@ -27,13 +27,7 @@ final class StatusBook {
   private final Upstream upstream;
   private final LongSupplier slotNs;
   private final LongSupplier clockNs;
-  private final Map<Signature, Answer> entries =
-      new LinkedHashMap<>(16, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Signature, Answer> eldest) {
-          return size() > MOST_KEPT;
-        }
-      };
+  private final Map<Signature, Answer> entries = BoundedMaps.lru(MOST_KEPT);
 
   /// What the node behind said.
   private record Answer(Optional<SeenTransaction> told, long askedNs, long wantedNs) {

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
+import org.vexor.base.BoundedMaps;
 
 /// Whom TCP reaches without a proxy: tried when somebody asks, and remembered for a minute. Any
 /// thread.
@@ -14,13 +14,7 @@ final class StraightWay {
   private static final long MEMORY_NS = Duration.ofMinutes(1).toNanos();
   private static final int REMEMBERED = 256;
 
-  private final Map<String, Judgement> judgements =
-      new LinkedHashMap<>() {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Judgement> eldest) {
-          return size() > REMEMBERED;
-        }
-      };
+  private final Map<String, Judgement> judgements = BoundedMaps.fifo(REMEMBERED);
 
   /// @param trouble of the way; empty when there is none
   /// @param isNews whether it is other than the last one

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.vexor.base.BoundedMaps;
 import org.vexor.packet.Endpoint;
 import org.vexor.quic.path.RouteAttempt;
 import org.vexor.quic.path.RouteDecision;
@@ -25,13 +26,7 @@ public final class RouteBook implements RouteListener, ComponentSource {
   public static final String DIRECT = "direct";
 
   private final Consumer<String> lines;
-  private final Map<InetSocketAddress, Optional<String>> peers =
-      new LinkedHashMap<>(16, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<InetSocketAddress, Optional<String>> eldest) {
-          return size() > PEERS;
-        }
-      };
+  private final Map<InetSocketAddress, Optional<String>> peers = BoundedMaps.lru(PEERS);
 
   /// Of roles that send datagrams, by name.
   private final Map<String, String> roles = new TreeMap<>();

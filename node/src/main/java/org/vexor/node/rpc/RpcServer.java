@@ -3,6 +3,7 @@ package org.vexor.node.rpc;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.vexor.node.http.HttpAnswer;
 import org.vexor.node.http.HttpCall;
@@ -111,6 +112,11 @@ public final class RpcServer implements AutoCloseable {
   /// Where it serves.
   public InetSocketAddress address() {
     return port.address();
+  }
+
+  /// The event loop, for monitoring.
+  public Executor executor() {
+    return port.executor();
   }
 
   /// Ends all connections.
