@@ -1,11 +1,12 @@
 package org.vexor.runtime;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.agrona.concurrent.Agent;
-import org.agrona.concurrent.IdleStrategy;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
@@ -43,15 +44,22 @@ final class TvuService extends ReportingService {
     TvuReceiver receiver = open(node, engines);
     node.receiver = receiver;
     List<Agent> stages = receiver.stages();
-    for (int i = stages.size() - 1;
-        i >= 0;
-        i--) { // so that they stop in the order in which packets pass
+    List<StageIdle> later = new ArrayList<>();
+    // In reverse, so that they stop in the order in which packets pass.
+    for (int i = stages.size() - 1; i >= 0; i--) {
       boolean receives = i < engines.size();
-      IdleStrategy idle = receives ? config.idle.forEngine(engines.get(i)) : config.idle.forQueue();
+      var onQueue = new StageIdle(config.idle);
+      IntConsumer idle = receives ? config.idle.forEngine(engines.get(i))::idle : onQueue;
+      for (StageIdle next : later) {
+        idle = next.wokenBy(idle);
+      }
+      if (!receives) {
+        later.add(onQueue);
+      }
       Runnable wakeup = receives ? engines.get(i)::wakeup : () -> {};
       Agent stage =
           i == 0 ? node.senders.host(stages.get(i), node.environment()::nanoTime) : stages.get(i);
-      node.supervisor().add(new Worker(stage, idle::idle, wakeup, Worker.Policy.CRITICAL));
+      node.supervisor().add(new Worker(stage, idle, wakeup, Worker.Policy.CRITICAL));
     }
     node.advertise(SocketKey.TVU, receiver.port()::localEndpoint);
 
