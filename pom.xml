@@ -32,6 +32,8 @@
     <module>runtime</module>
     <module>localnet</module>
     <module>proto</module>
+    <module>serve</module>
+    <module>gateway</module>
     <module>node</module>
     <module>examples</module>
     <module>bench</module>
@@ -204,6 +206,16 @@
       <dependency>
         <groupId>org.vexor</groupId>
         <artifactId>vexor-localnet</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.vexor</groupId>
+        <artifactId>vexor-serve</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.vexor</groupId>
+        <artifactId>vexor-gateway</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -489,7 +501,7 @@
             <doclint>none</doclint>
             <quiet>true</quiet>
             <source>25</source>
-            <skippedModules>vexor-testkit,vexor-proto,vexor-node,vexor-examples,vexor-bench</skippedModules>
+            <skippedModules>vexor-testkit,vexor-proto,vexor-serve,vexor-gateway,vexor-node,vexor-examples,vexor-bench</skippedModules>
             <additionalOptions>--add-modules=jdk.incubator.vector</additionalOptions>
           </configuration>
         </plugin>

@@ -19,6 +19,14 @@
   <dependencies>
     <dependency>
       <groupId>org.vexor</groupId>
+      <artifactId>vexor-gateway</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.vexor</groupId>
+      <artifactId>vexor-serve</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.vexor</groupId>
       <artifactId>vexor-localnet</artifactId>
     </dependency>
     <dependency>
@@ -34,59 +42,12 @@
       <artifactId>agrona</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.nats</groupId>
-      <artifactId>jnats</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.vexor</groupId>
-      <artifactId>vexor-proto</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-util</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-services</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>com.google.api.grpc</groupId>
-          <artifactId>proto-google-common-protos</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.google.protobuf</groupId>
-          <artifactId>protobuf-java-util</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>com.github.luben</groupId>
-      <artifactId>zstd-jni</artifactId>
-      <classifier>${zstd.classifier}</classifier>
-    </dependency>
-    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-resolver-dns</artifactId>
-    </dependency>
-    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.dataformat</groupId>
-      <artifactId>jackson-dataformat-toml</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.vexor</groupId>
-      <artifactId>vexor-masque</artifactId>
     </dependency>
     <dependency>
       <groupId>org.vexor</groupId>
@@ -117,13 +78,6 @@
         <includes>
           <include>**/version.properties</include>
         </includes>
-      </resource>
-      <resource>
-        <!-- Not filtered: JavaScript template literals look like Maven properties. -->
-        <directory>src/main/resources</directory>
-        <excludes>
-          <exclude>**/version.properties</exclude>
-        </excludes>
       </resource>
     </resources>
     <plugins>

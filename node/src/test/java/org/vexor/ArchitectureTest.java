@@ -55,8 +55,17 @@ final class ArchitectureTest {
               "localnet",
               Set.of("runtime", "solana", "packet", "quic", "gossip", "turbine", "tpu", "votor")),
           Map.entry(
+              "serve",
+              Set.of(
+                  "linux", "packet", "netty", "quic", "solana", "gossip", "turbine", "tpu",
+                  "runtime", "proto")),
+          Map.entry(
+              "gateway", Set.of("linux", "packet", "netty", "quic", "masque", "solana", "runtime")),
+          Map.entry(
               "node",
               Set.of(
+                  "serve",
+                  "gateway",
                   "linux",
                   "packet",
                   "netty",
@@ -172,6 +181,8 @@ final class ArchitectureTest {
                     "org.vexor.netty..",
                     "org.vexor.quic..",
                     "org.vexor.masque..",
+                    "org.vexor.serve..",
+                    "org.vexor.gateway..",
                     "org.vexor.node..",
                     "org.vexor.examples..")))
         .should()

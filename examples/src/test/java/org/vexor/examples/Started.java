@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /// A program on a JVM of its own without any option, as who copies an example starts it.
 record Started(Process process, BufferedReader out) implements AutoCloseable {
@@ -63,6 +64,8 @@ record Started(Process process, BufferedReader out) implements AutoCloseable {
 
   @Override
   public void close() {
+    process.destroy(); // lets a localnet delete its ledgers
+    var _ = process.onExit().completeOnTimeout(process, 5, TimeUnit.SECONDS).join();
     process.destroyForcibly();
   }
 }

@@ -7,8 +7,8 @@ import java.util.HexFormat;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import org.vexor.gateway.outbound.HttpWays;
 import org.vexor.node.cli.VexorCommand;
-import org.vexor.node.outbound.HttpWays;
 import org.vexor.node.run.SystemTrust;
 
 /// Entry point of the program. Everything it can do is listed by `vexor --help`.

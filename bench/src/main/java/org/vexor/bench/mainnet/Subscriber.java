@@ -7,12 +7,12 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.stream.grpc.GrpcClient;
 import org.vexor.proto.CommitmentLevel;
 import org.vexor.proto.GeyserGrpc;
 import org.vexor.proto.SubscribeRequest;
 import org.vexor.proto.SubscribeRequestFilterTransactions;
 import org.vexor.proto.SubscribeUpdate;
+import org.vexor.serve.stream.grpc.GrpcClient;
 
 /// A Yellowstone `Subscribe` client for all transactions at `FINALIZED`, which subscribes again
 /// when its call ends. Not thread-safe.

@@ -3,7 +3,7 @@ package org.vexor.node.cli;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.config.Choice;
+import org.vexor.gateway.config.Choice;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.QueueChoice;

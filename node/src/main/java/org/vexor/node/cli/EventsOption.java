@@ -3,11 +3,11 @@ package org.vexor.node.cli;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.config.FileFailure;
 import org.vexor.node.log.LineOutput;
 import org.vexor.node.run.BlockEvents;
 import org.vexor.node.run.FinalityEvents;
 import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.io.FileFailure;
 import picocli.CommandLine.Option;
 
 /// The output of block and finality events.

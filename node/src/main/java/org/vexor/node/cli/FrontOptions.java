@@ -3,7 +3,7 @@ package org.vexor.node.cli;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.front.RpcProxyService;
+import org.vexor.serve.front.RpcProxyService;
 import picocli.CommandLine.Option;
 
 /// Where a node answers JSON-RPC, if at all.

@@ -4,8 +4,8 @@ import java.io.PrintWriter;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.page.Watched;
 import org.vexor.runtime.supervisor.Supervisor;
+import org.vexor.serve.page.Watched;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 

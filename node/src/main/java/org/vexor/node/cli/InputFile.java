@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.AccessMode;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
-import org.vexor.node.config.FileFailure;
+import org.vexor.runtime.io.FileFailure;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 

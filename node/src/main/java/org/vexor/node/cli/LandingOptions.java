@@ -13,11 +13,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.landing.Broadcast;
-import org.vexor.node.landing.ClusterLink;
-import org.vexor.node.route.WayOut;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
+import org.vexor.runtime.route.Egress;
+import org.vexor.serve.landing.Broadcast;
+import org.vexor.serve.landing.ClusterLink;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcClient;
@@ -180,7 +180,7 @@ final class LandingOptions {
   /// @param who leads, where somebody said so
   Broadcast broadcast(
       Optional<SlotLeaders> who,
-      WayOut way,
+      Egress way,
       Keypair identity,
       HistoryListener listener,
       PrintWriter messages)
@@ -237,7 +237,7 @@ final class LandingOptions {
   Landing landing(
       ClusterRpc rpc,
       Optional<ClusterLink> link,
-      WayOut way,
+      Egress way,
       Keypair identity,
       HistoryListener listener,
       Consumer<String> troubleLines)
@@ -283,7 +283,7 @@ final class LandingOptions {
   private Landing open(
       ClusterRpc rpc,
       Optional<ClusterLink> link,
-      WayOut way,
+      Egress way,
       Keypair identity,
       HistoryListener listener,
       Consumer<String> troubleLines)

@@ -3,7 +3,7 @@ package org.vexor.node.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.vexor.node.config.FileFailure;
+import org.vexor.runtime.io.FileFailure;
 import org.vexor.turbine.store.StoreContent;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

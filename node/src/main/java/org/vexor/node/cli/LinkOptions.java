@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import org.vexor.gossip.bootstrap.Bootstrap;
-import org.vexor.node.landing.ClusterLink;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.cluster.JoinPlan;
+import org.vexor.serve.landing.ClusterLink;
 import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.Option;
 

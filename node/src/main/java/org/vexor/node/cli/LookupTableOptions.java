@@ -1,6 +1,6 @@
 package org.vexor.node.cli;
 
-import org.vexor.node.stream.table.KnownTables;
+import org.vexor.serve.stream.table.KnownTables;
 import picocli.CommandLine.Option;
 
 /// The cache of address lookup tables.

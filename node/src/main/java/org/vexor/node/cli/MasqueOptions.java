@@ -8,12 +8,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.masque.MasqueConfig;
-import org.vexor.node.masque.MasqueNode;
-import org.vexor.node.masque.ProxyUse;
-import org.vexor.node.masque.ProxyVerdict;
-import org.vexor.node.route.WayOut;
+import org.vexor.gateway.masque.MasqueConfig;
+import org.vexor.gateway.masque.MasqueNode;
+import org.vexor.gateway.masque.ProxyUse;
+import org.vexor.gateway.masque.ProxyVerdict;
 import org.vexor.packet.PortException;
+import org.vexor.runtime.route.Egress;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.Option;
@@ -106,7 +106,7 @@ final class MasqueOptions {
   }
 
   /// The ways out of a command, and the proxy that belongs to them.
-  record Outward(WayOut way, Optional<ProxyUse> proxy) implements AutoCloseable {
+  record Outward(Egress way, Optional<ProxyUse> proxy) implements AutoCloseable {
     @Override
     public void close() {
       proxy.ifPresent(ProxyUse::close);
@@ -123,7 +123,7 @@ final class MasqueOptions {
         use -> {
           ProxyVerdict _ = use.node().awaitVerdict(PATIENCE);
         });
-    return new Outward(proxy.map(ProxyUse::way).orElse(WayOut.DIRECT), proxy);
+    return new Outward(proxy.map(ProxyUse::way).orElse(Egress.DIRECT), proxy);
   }
 
   /// Starts it, if asked to; then it says each change in one line.

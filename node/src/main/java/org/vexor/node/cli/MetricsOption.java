@@ -8,15 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.http.HttpPort;
 import org.vexor.node.log.LineOutput;
 import org.vexor.node.log.ProcessLog;
-import org.vexor.node.page.PageFeed;
-import org.vexor.node.page.Watched;
 import org.vexor.node.run.HealthMonitor;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.status.Components;
 import org.vexor.runtime.supervisor.Supervisor;
+import org.vexor.serve.http.HttpPort;
+import org.vexor.serve.page.PageFeed;
+import org.vexor.serve.page.Watched;
 import picocli.CommandLine.Option;
 
 /// Where one can look at a running program, if at all.

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.masque.ProxyAccess;
+import org.vexor.gateway.masque.ProxyAccess;
 import picocli.CommandLine.Option;
 
 /// How a proxy is reached: the same options wherever one is used.

@@ -1,12 +1,12 @@
 package org.vexor.node.cli;
 
 import java.util.Optional;
-import org.vexor.node.masque.ProxyUse;
-import org.vexor.node.route.WayOut;
+import org.vexor.gateway.masque.ProxyUse;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.select.Selection;
 import org.vexor.runtime.NodeEnvironment;
+import org.vexor.runtime.route.Egress;
 import org.vexor.runtime.status.ConfigException;
 
 /// Routes a node's ports through its MASQUE proxy, if it has one.
@@ -20,8 +20,8 @@ record ProxyEnvironment(ProxyStart proxy) implements NodeEnvironment {
     }
   }
 
-  WayOut routes() throws ConfigException {
-    return use().map(ProxyUse::way).orElse(WayOut.DIRECT);
+  Egress routes() throws ConfigException {
+    return use().map(ProxyUse::way).orElse(Egress.DIRECT);
   }
 
   @Override

@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import org.vexor.node.masque.MasqueConfig;
-import org.vexor.node.masque.ProxyUse;
-import org.vexor.node.outbound.HttpWays;
+import org.vexor.gateway.masque.MasqueConfig;
+import org.vexor.gateway.masque.ProxyUse;
+import org.vexor.gateway.outbound.HttpWays;
 import org.vexor.solana.crypto.Keypair;
 
 /// A proxy that is started and connected to while the rest of a program starts: in a young JVM most

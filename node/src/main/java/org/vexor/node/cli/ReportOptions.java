@@ -9,11 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.vexor.node.aggregate.Uplink;
-import org.vexor.node.config.TextFile;
 import org.vexor.node.log.ProcessLog;
-import org.vexor.node.page.Watched;
+import org.vexor.runtime.io.TextFile;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.serve.aggregate.Uplink;
+import org.vexor.serve.page.Watched;
 import picocli.CommandLine.Option;
 
 /// To whom a program reports, if to anybody.

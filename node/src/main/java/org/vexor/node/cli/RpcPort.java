@@ -6,9 +6,9 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.vexor.node.page.Watched;
-import org.vexor.node.rpc.RpcServer;
-import org.vexor.node.rpc.RpcSource;
+import org.vexor.serve.page.Watched;
+import org.vexor.serve.rpc.RpcServer;
+import org.vexor.serve.rpc.RpcSource;
 
 /// JSON-RPC where the user asked for it, else nothing.
 final class RpcPort implements AutoCloseable {

@@ -9,10 +9,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.vexor.gateway.config.Choice;
 import org.vexor.localnet.Consensus;
 import org.vexor.localnet.Fault;
 import org.vexor.localnet.LocalnetRules;
-import org.vexor.node.config.Choice;
 import picocli.CommandLine.Option;
 
 /// How a localnet agrees, how fast, and what goes wrong on purpose.

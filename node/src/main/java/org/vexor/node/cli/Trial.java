@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.vexor.node.rpc.TransactionErrorText;
+import org.vexor.serve.rpc.TransactionErrorText;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcException;
 

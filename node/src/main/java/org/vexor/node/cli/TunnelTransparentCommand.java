@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.vexor.gateway.ip.NameServers;
+import org.vexor.gateway.transparent.RedirectRules;
+import org.vexor.gateway.transparent.TransparentRules;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.front.FrontLimits;
 import org.vexor.masque.front.TransparentFront;
 import org.vexor.masque.proxy.policy.Network;
-import org.vexor.node.ip.NameServers;
-import org.vexor.node.transparent.LedTraffic;
-import org.vexor.node.transparent.TransparentRules;
 import org.vexor.packet.Endpoint;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -99,7 +99,7 @@ final class TunnelTransparentCommand implements Callable<Integer> {
             .toList();
     TransparentFront front = TransparentFront.start(run.client(), limits, told::tunnel);
     try {
-      var traffic = new LedTraffic(only, outside);
+      var traffic = new RedirectRules(only, outside);
       TransparentRules rules = TransparentRules.open(traffic, front);
       if (!noContainers) {
         rules

@@ -4,8 +4,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.vexor.gateway.masque.ProxyAccess;
 import org.vexor.masque.ProxyClient;
-import org.vexor.node.masque.ProxyAccess;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Option;
 

@@ -3,11 +3,11 @@ package org.vexor.node.doctor;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.vexor.gateway.masque.doctor.ProxyDiagnosis;
 import org.vexor.masque.http.HttpVersion;
-import org.vexor.node.json.FindingJson;
-import org.vexor.node.masque.doctor.ProxyDiagnosis;
 import org.vexor.packet.doctor.Finding;
 import org.vexor.packet.probe.AsRoot;
+import org.vexor.serve.json.FindingJson;
 
 /// What `vexor doctor --proxy URL --json` prints: one object. Topics, states and field names are
 /// stable; facts, meanings and remedies are for people and may change.

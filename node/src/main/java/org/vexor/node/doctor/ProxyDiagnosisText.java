@@ -1,8 +1,8 @@
 package org.vexor.node.doctor;
 
 import java.io.PrintWriter;
+import org.vexor.gateway.masque.doctor.ProxyDiagnosis;
 import org.vexor.masque.http.HttpVersion;
-import org.vexor.node.masque.doctor.ProxyDiagnosis;
 import org.vexor.packet.doctor.Finding;
 import org.vexor.packet.probe.AsRoot;
 

@@ -17,7 +17,7 @@ import org.vexor.localnet.bank.Account;
 import org.vexor.localnet.bank.Bank;
 import org.vexor.localnet.bank.Banks;
 import org.vexor.localnet.bank.Outcome;
-import org.vexor.node.rpc.Commitment;
+import org.vexor.serve.rpc.Commitment;
 import org.vexor.solana.Base58;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.rpc.RpcException;

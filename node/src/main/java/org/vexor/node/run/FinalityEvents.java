@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
 import java.util.Locale;
-import org.vexor.node.json.GapJson;
 import org.vexor.runtime.NodeListener;
 import org.vexor.runtime.finality.FinalBlock;
 import org.vexor.runtime.finality.FinalBlock.How;
+import org.vexor.serve.json.GapJson;
 import org.vexor.turbine.store.ChainEntry;
 
 /// Prints the finalized chain, one line for each block or gap, as JSON or text.

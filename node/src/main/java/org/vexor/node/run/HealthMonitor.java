@@ -7,12 +7,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.vexor.linux.process.NotifySocket;
-import org.vexor.node.metrics.ComponentMetrics;
-import org.vexor.node.page.PartsJson;
-import org.vexor.node.page.Watched;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.runtime.supervisor.Supervisor;
+import org.vexor.serve.metrics.ComponentMetrics;
+import org.vexor.serve.page.PartsJson;
+import org.vexor.serve.page.Watched;
 
 /// Logs lasting changes of component state, and feeds systemd's watchdog while no thread is
 /// stalled. A node that is merely not ready keeps feeding it, since a restart would not help. Not

@@ -3,7 +3,7 @@ package org.vexor.node.settings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import org.vexor.node.config.VexorToml;
+import org.vexor.gateway.config.VexorToml;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// A `vexor.toml` in which every key of every table stands, explained and not in force.

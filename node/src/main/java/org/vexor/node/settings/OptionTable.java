@@ -5,8 +5,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.vexor.gateway.proxy.ProxyConfig;
 import org.vexor.node.manual.CommandTree;
-import org.vexor.node.proxy.ProxyConfig;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 

@@ -6,11 +6,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Supplier;
-import org.vexor.node.json.StatusJson;
-import org.vexor.node.page.PartsJson;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.Components;
+import org.vexor.serve.json.StatusJson;
+import org.vexor.serve.page.PartsJson;
 
 /// What a node answers: who it is, a row for each component, and its engine in full.
 public final class StatusDocument implements Supplier<String> {

@@ -3,7 +3,7 @@ package org.vexor.node.tpu;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
-import org.vexor.node.config.TextFile;
+import org.vexor.runtime.io.TextFile;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.StakesJson;

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.vexor.node.config.VexorToml;
-import org.vexor.node.proxy.ProxyConfig;
+import org.vexor.gateway.config.VexorToml;
+import org.vexor.gateway.proxy.ProxyConfig;
 import org.vexor.node.settings.OptionTable;
 import org.vexor.node.settings.StartupKeys;
 

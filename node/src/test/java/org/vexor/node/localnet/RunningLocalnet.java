@@ -13,7 +13,7 @@ import org.vexor.localnet.LocalnetListener;
 import org.vexor.localnet.LocalnetOptions;
 import org.vexor.localnet.LocalnetRules;
 import org.vexor.localnet.SlotReport;
-import org.vexor.node.rpc.RpcServer;
+import org.vexor.serve.rpc.RpcServer;
 import org.vexor.solana.Signature;
 
 /// A localnet of three nodes with QUIC ports, its JSON-RPC and WebSocket on one port; runs until it

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.vexor.node.page.PageFeed;
-import org.vexor.node.page.Watched;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.Components;
 import org.vexor.runtime.supervisor.Supervisor;
+import org.vexor.serve.page.PageFeed;
+import org.vexor.serve.page.Watched;
 
 final class HealthMonitorTest {
   private long nowNs;

@@ -1,0 +1,210 @@
+package org.vexor.gateway.config;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.toml.TomlMapper;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.vexor.runtime.io.TextFile;
+import org.vexor.runtime.status.ConfigException;
+
+/// A table of a TOML file, and the keys that it may have.
+public final class TomlTable {
+  private static final int MILLIS = 1_000;
+
+  /// A space that is none to TOML (group 1), or what may hold such: texts of all kinds, a remark.
+  private static final Pattern SPACE_OR_TEXT =
+      Pattern.compile(
+          "([\\h&&[^ \t]])"
+              + "|\"\"\"(?:[^\"\\\\]++|\\\\.|\"(?!\"\"))*+\"\"\"|\"(?:[^\"\\\\\n]++|\\\\.)*+\""
+              + "|'''(?:[^']++|'(?!''))*+'''|'[^'\n]*+'|#[^\n]*+",
+          Pattern.DOTALL);
+
+  private final Path file;
+  private final String name;
+  private final JsonNode values;
+
+  private TomlTable(Path file, String name, JsonNode values) {
+    this.file = file;
+    this.name = name;
+    this.values = values;
+  }
+
+  /// The whole file.
+  ///
+  /// @throws ConfigException when it cannot be read, or is no TOML
+  public static TomlTable read(Path file) throws ConfigException {
+    String text = plainSpaces(TextFile.read(file));
+    try {
+      return new TomlTable(file, "", underscored(file, new TomlMapper().readTree(text)));
+    } catch (JsonProcessingException e) {
+      throw new ConfigException(
+          file + ", line " + e.getLocation().getLineNr() + ": " + e.getOriginalMessage(), e);
+    }
+  }
+
+  /// Keys may be spelt with `-`, as the options are.
+  private static JsonNode underscored(Path file, JsonNode value) throws ConfigException {
+    if (!value.isObject()) {
+      return value;
+    }
+    ObjectNode table = JsonNodeFactory.instance.objectNode();
+    for (Map.Entry<String, JsonNode> entry : value.properties()) {
+      String key = entry.getKey().replace('-', '_');
+      if (table.replace(key, underscored(file, entry.getValue())) != null) {
+        throw new ConfigException(
+            file + ": " + key + " is set twice, with '-' and with '_'; remove one");
+      }
+    }
+    return table;
+  }
+
+  /// TOML knows two spaces; the others are copied from pages, and count as one outside quotes.
+  private static String plainSpaces(String text) {
+    return SPACE_OR_TEXT
+        .matcher(text)
+        .replaceAll(
+            found -> found.group(1) == null ? Matcher.quoteReplacement(found.group()) : " ");
+  }
+
+  /// A table within; an empty one where there is none.
+  ///
+  /// @throws ConfigException when the key is something else
+  public TomlTable table(String key) throws ConfigException {
+    JsonNode inner = values.path(key);
+    String path = name.isEmpty() ? key : name + "." + key;
+    if (!inner.isMissingNode() && !inner.isObject()) {
+      throw new ConfigException(file + ": " + path + " is not a table; write [" + path + "]");
+    }
+    return new TomlTable(
+        file, path, inner.isObject() ? inner : JsonNodeFactory.instance.objectNode());
+  }
+
+  /// What stands in it, in the file's order.
+  List<String> keys() {
+    var keys = new ArrayList<String>();
+    values.fieldNames().forEachRemaining(keys::add);
+    return keys;
+  }
+
+  boolean isTable(String key) {
+    return values.path(key).isObject();
+  }
+
+  /// Checks that there are no other keys.
+  ///
+  /// @throws ConfigException when there is one; it names the nearest known key
+  public TomlTable onlyKnown(Set<String> known) throws ConfigException {
+    for (String key : (Iterable<String>) values::fieldNames) {
+      if (!known.contains(key)) {
+        throw new ConfigException(place(key) + " is not known" + Nearest.of(key, known));
+      }
+    }
+    return this;
+  }
+
+  private String place(String key) {
+    return file + ": " + (name.isEmpty() ? "" : name + ".") + key;
+  }
+
+  private Optional<JsonNode> get(String key) {
+    JsonNode value = values.path(key);
+    return value.isMissingNode() ? Optional.empty() : Optional.of(value);
+  }
+
+  private ConfigException notA(String key, String kind) {
+    return new ConfigException(place(key) + " is not " + kind);
+  }
+
+  public Optional<String> text(String key) throws ConfigException {
+    Optional<JsonNode> value = get(key);
+    if (value.isPresent() && !value.get().isTextual()) {
+      throw notA(key, "a text in quotes");
+    }
+    return value.map(JsonNode::asText);
+  }
+
+  /// A path. A relative one is looked up in the working directory, then next to this file. A new
+  /// one is placed next to this file unless that directory is read-only, as `/etc` is for a
+  /// service.
+  public Optional<Path> path(String key) throws ConfigException {
+    return text(key).map(Path::of).map(this::resolve);
+  }
+
+  private Path resolve(Path path) {
+    Path sibling = file.toAbsolutePath().resolveSibling(path);
+    boolean isUsable =
+        Files.exists(sibling) || Files.isWritable(file.toAbsolutePath().resolveSibling("."));
+    return Files.exists(path) || !isUsable ? path : sibling;
+  }
+
+  public Optional<Boolean> flag(String key) throws ConfigException {
+    Optional<JsonNode> value = get(key);
+    if (value.isPresent() && !value.get().isBoolean()) {
+      throw notA(key, "true or false");
+    }
+    return value.map(JsonNode::asBoolean);
+  }
+
+  /// A whole number, not below zero.
+  public Optional<Long> number(String key) throws ConfigException {
+    Optional<JsonNode> value = get(key);
+    if (value.isPresent() && !(value.get().canConvertToLong() && value.get().asLong() >= 0)) {
+      throw notA(key, "a whole number");
+    }
+    return value.map(JsonNode::asLong);
+  }
+
+  /// Seconds, with fractions where wanted.
+  public Optional<Duration> seconds(String key) throws ConfigException {
+    Optional<JsonNode> value = get(key);
+    if (value.isPresent() && !(value.get().isNumber() && value.get().asDouble() >= 0)) {
+      throw notA(key, "a number of seconds");
+    }
+    return value.map(each -> Duration.ofMillis(Math.round(each.asDouble() * MILLIS)));
+  }
+
+  /// Any plain value, or a list of such, as it would be typed on a command line.
+  public Optional<List<String>> typed(String key) throws ConfigException {
+    Optional<JsonNode> value = get(key);
+    if (value.isEmpty()) {
+      return Optional.empty();
+    }
+    var typed = new ArrayList<String>();
+    for (JsonNode each : value.get().isArray() ? value.get() : List.of(value.get())) {
+      if (!each.isValueNode()) {
+        throw notA(key, "a string, number, boolean or array of these");
+      }
+      typed.add(each.asText());
+    }
+    return Optional.of(typed);
+  }
+
+  public Optional<List<String>> texts(String key) throws ConfigException {
+    Optional<JsonNode> value = get(key);
+    if (value.isEmpty()) {
+      return Optional.empty();
+    }
+    var texts = new ArrayList<String>();
+    for (JsonNode each : value.get()) {
+      if (!each.isTextual()) {
+        throw notA(key, "a list of texts in quotes");
+      }
+      texts.add(each.asText());
+    }
+    if (!value.get().isArray()) {
+      throw notA(key, "a list of texts in quotes");
+    }
+    return Optional.of(texts);
+  }
+}

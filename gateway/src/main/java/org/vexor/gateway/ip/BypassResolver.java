@@ -1,0 +1,93 @@
+package org.vexor.gateway.ip;
+
+import io.netty.resolver.DefaultHostsFileEntriesResolver;
+import io.netty.resolver.ResolvedAddressTypes;
+import io.netty.resolver.dns.DnsNameResolver;
+import io.netty.resolver.dns.DnsNameResolverBuilder;
+import io.netty.resolver.dns.SequentialDnsServerAddressStreamProvider;
+import io.netty.util.NetUtil;
+import io.netty.util.concurrent.Future;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.vexor.masque.link.MarkedSockets;
+import org.vexor.masque.link.ProxyResolver;
+
+/// Resolves the proxy's name outside the tunnel, so that a proxy that moved is found while all
+/// other DNS traffic stays inside. Thread-safe.
+///
+/// The first lookup precedes the tunnel's routes and uses the system resolver. Later ones use
+/// `/etc/hosts` and the host's current name servers, over marked sockets. If that fails, the last
+/// known addresses are used while the system resolver is tried in the background.
+public final class BypassResolver implements ProxyResolver {
+  /// The firewall mark of traffic that bypasses Vexor's tunnels.
+  public static final int MARK = 0x7678_0001;
+
+  private static final System.Logger LOG = System.getLogger(BypassResolver.class.getName());
+  private static final int DNS_PORT = 53;
+  private static final long QUERY_TIMEOUT_MS = 1_000;
+  private static final long TIMEOUT_MS = 3_000;
+  private static final long CACHE_NS = TimeUnit.SECONDS.toNanos(2);
+
+  private final MarkedSockets sockets;
+  private final AtomicBoolean refreshing = new AtomicBoolean();
+  private volatile List<InetAddress> known = List.of();
+  private long resolvedNs;
+
+  public BypassResolver(MarkedSockets sockets) {
+    this.sockets = sockets;
+  }
+
+  @Override
+  public synchronized List<InetAddress> resolve(String host) throws UnknownHostException {
+    if (known.isEmpty() || NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host)) {
+      known = SYSTEM.resolve(host);
+    } else if (System.nanoTime() - resolvedNs < CACHE_NS) {
+      return known;
+    } else if (!query(host) && refreshing.compareAndSet(false, true)) {
+      Thread.ofPlatform().daemon().name("resolve-proxy").start(() -> refresh(host));
+    }
+    resolvedNs = System.nanoTime();
+    return known;
+  }
+
+  private boolean query(String host) {
+    List<InetSocketAddress> servers =
+        NameServers.ofHost().stream().map(each -> new InetSocketAddress(each, DNS_PORT)).toList();
+    if (servers.isEmpty()) {
+      return false;
+    }
+    try (DnsNameResolver resolver =
+        new DnsNameResolverBuilder(sockets.loop())
+            .datagramChannelFactory(sockets::newUdpChannel)
+            .socketChannelFactory(sockets::newTcpChannel)
+            .nameServerProvider(new SequentialDnsServerAddressStreamProvider(servers))
+            .hostsFileEntriesResolver(new DefaultHostsFileEntriesResolver())
+            .resolvedAddressTypes(ResolvedAddressTypes.IPV4_PREFERRED)
+            .queryTimeoutMillis(QUERY_TIMEOUT_MS)
+            .build()) {
+      Future<List<InetAddress>> result = resolver.resolveAll(host);
+      if (result.awaitUninterruptibly(TIMEOUT_MS) && result.isSuccess()) {
+        known = List.copyOf(result.getNow());
+        return true;
+      }
+      LOG.log(System.Logger.Level.DEBUG, "cannot resolve " + host, result.cause());
+    } catch (RuntimeException e) {
+      LOG.log(System.Logger.Level.DEBUG, "cannot open a DNS socket", e);
+    }
+    return false;
+  }
+
+  private void refresh(String host) {
+    try {
+      known = SYSTEM.resolve(host);
+    } catch (UnknownHostException e) {
+      LOG.log(System.Logger.Level.DEBUG, "keeping the last addresses of " + host, e);
+    } finally {
+      refreshing.set(false);
+    }
+  }
+}

@@ -1,0 +1,151 @@
+package org.vexor.gateway.ip;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.vexor.gateway.nft.NftTable;
+import org.vexor.linux.KernelException;
+import org.vexor.masque.ip.client.IpConfiguration;
+import org.vexor.masque.ip.client.IpTunnelListener;
+import org.vexor.packet.Endpoint;
+
+/// Keeps a TUN interface configured as the proxy specifies, on a thread of its own. Routes and DNS
+/// settings stay while the tunnel is down, so that nothing leaks. Thread-safe.
+public final class IpInterface implements IpTunnelListener, AutoCloseable {
+  private static final long REFRESH_SECONDS = 1;
+
+  private final String name;
+  private final RouteOptions options;
+  private final TunnelRoutes routes;
+  private final Consumer<String> lines;
+  private final AtomicReference<@Nullable IpConfiguration> pending = new AtomicReference<>();
+  private final ScheduledExecutorService worker =
+      new ScheduledThreadPoolExecutor(
+          1,
+          Thread.ofPlatform().daemon().name("ip-interface").factory(),
+          new ThreadPoolExecutor.DiscardPolicy());
+  private Optional<NftTable> publishedPorts = Optional.empty();
+  private boolean forwardingSeen;
+  private boolean configured;
+  private String reported = "";
+  private volatile Optional<String> outage = Optional.of("waiting for the proxy");
+  private volatile Optional<String> failure = Optional.empty();
+
+  /// @param name of an existing interface
+  /// @param lines receives state changes and warnings
+  /// @throws KernelException if policy routing cannot be set up
+  public IpInterface(String name, RouteOptions options, Consumer<String> lines) {
+    this.name = name;
+    this.options = options;
+    this.lines = lines;
+    routes = new TunnelRoutes(name, options);
+    var _ =
+        worker.scheduleWithFixedDelay(
+            this::update, REFRESH_SECONDS, REFRESH_SECONDS, TimeUnit.SECONDS);
+  }
+
+  @Override
+  public void configured(IpConfiguration now) {
+    outage = Optional.empty();
+    if (pending.getAndSet(now) == null) {
+      worker.execute(this::update);
+    }
+  }
+
+  @Override
+  public void lost(String why) {
+    outage = Optional.of(why);
+    worker.execute(() -> report("lost: " + why));
+  }
+
+  /// Why the interface carries no traffic; empty while it does.
+  public Optional<String> problem() {
+    return failure.or(() -> outage);
+  }
+
+  private void report(String line) {
+    if (!line.equals(reported)) {
+      reported = line;
+      lines.accept(line);
+    }
+  }
+
+  private void update() {
+    IpConfiguration next = pending.getAndSet(null);
+    try {
+      exemptPublishedPorts();
+      if (next == null) {
+        routes.refresh();
+      } else {
+        apply(next);
+      }
+      failure = Optional.empty();
+    } catch (KernelException | IllegalStateException e) {
+      pending.compareAndSet(null, next);
+      failure = Optional.of("cannot be configured, retrying: " + e.getMessage());
+      failure.ifPresent(this::report);
+    }
+  }
+
+  private void apply(IpConfiguration now) {
+    String summary = routes.apply(now);
+    if (!configured && !options.dns().isEmpty()) {
+      NameServers.use(name, options.dns()).ifPresent(lines);
+    }
+    configured = true;
+    boolean ipv6 =
+        now.addresses().stream().anyMatch(each -> !Endpoint.isIpv4(each.high(), each.low()));
+    report(
+        summary
+            + (!routes.capturesIpv6()
+                ? "; IPv6 is not tunneled"
+                : ipv6 ? "" : "; IPv6 is blocked (withdrawn by the proxy, or MTU below 1280)"));
+  }
+
+  /// Replies from a container's published port have the container's source address when they are
+  /// routed, so only connection tracking can identify them.
+  private void exemptPublishedPorts() {
+    if (forwardingSeen || !HostForwarding.isRouter()) {
+      return;
+    }
+    forwardingSeen = true;
+    String table = "inet vexor_tunnel_" + name.replaceAll("\\W", "_");
+    String reason;
+    try {
+      boolean _ = NftTable.removeRemains(table);
+      int inside = BypassResolver.MARK + 1;
+      switch (NftTable.open(
+          table,
+          List.of(
+              "add chain %s replies { type filter hook prerouting priority mangle; }",
+              "add rule %s replies iifname \""
+                  + name
+                  + "\" ct direction original ct mark 0 ct mark set "
+                  + inside,
+              "add rule %s replies ct direction reply ct status dnat ct mark 0 meta mark 0 meta mark set "
+                  + BypassResolver.MARK))) {
+        case NftTable.Attempt.Done done -> {
+          publishedPorts = Optional.of(done.table());
+          return;
+        }
+        case NftTable.Attempt.Refused refused -> reason = refused.reason();
+      }
+    } catch (IllegalStateException e) {
+      reason = e.getMessage();
+    }
+    lines.accept("published container ports are reachable only from the LAN: " + reason);
+  }
+
+  @Override
+  public void close() {
+    worker.close();
+    publishedPorts.ifPresent(NftTable::close);
+    routes.close();
+  }
+}

@@ -1,0 +1,79 @@
+package org.vexor.gateway.masque;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.vexor.masque.client.ClientStatus;
+import org.vexor.masque.client.MasqueClient;
+import org.vexor.runtime.status.ComponentSource;
+import org.vexor.runtime.status.ComponentStatus;
+
+/// The row of a client of a proxy in the table of components.
+public final class ClientRow implements ComponentSource {
+  private final MasqueClient client;
+  private final RefusedTunnel refused;
+
+  public ClientRow(MasqueClient client) {
+    this(client, new RefusedTunnel());
+  }
+
+  /// @param refused is told of the client's tunnels
+  public ClientRow(MasqueClient client, RefusedTunnel refused) {
+    this.client = client;
+    this.refused = refused;
+  }
+
+  @Override
+  public List<ComponentStatus> status() {
+    ClientStatus now = client.status();
+    if (now.phase() == ClientStatus.Phase.READY && refused.last().isPresent()) {
+      return List.of(refusing(now, refused.last().get()));
+    }
+    return List.of(
+        new ComponentStatus(
+            "MASQUE client",
+            state(now),
+            now.toString(),
+            "for " + Duration.between(now.since(), Instant.now()).toSeconds() + " s",
+            action(client, now),
+            figures(now)));
+  }
+
+  /// A connection is no use where the proxy takes no tunnels.
+  private static ComponentStatus refusing(ClientStatus now, RefusedTunnel.Refusal refusal) {
+    return new ComponentStatus(
+        "MASQUE client",
+        refusal.aboutUs() ? ComponentStatus.State.OFF : ComponentStatus.State.DEGRADED,
+        "no tunnel to " + refusal.target() + ": " + refusal.reason(),
+        now.toString(),
+        refusal.aboutUs()
+            ? "set valid proxy credentials: --auth FILE"
+            : "check the target and the proxy's --allow and --deny rules",
+        figures(now));
+  }
+
+  static ComponentStatus.State state(ClientStatus now) {
+    return switch (now.phase()) {
+      case READY -> ComponentStatus.State.READY;
+      case DEGRADED -> ComponentStatus.State.DEGRADED;
+      case CONNECTING, UNREACHABLE, CLOSED -> ComponentStatus.State.OFF;
+    };
+  }
+
+  static String action(MasqueClient client, ClientStatus now) {
+    return switch (now.phase()) {
+      case DEGRADED, UNREACHABLE ->
+          "run vexor doctor --proxy " + client.options().template().authority();
+      case READY, CONNECTING, CLOSED -> "";
+    };
+  }
+
+  private static Map<String, Number> figures(ClientStatus now) {
+    var figures = new LinkedHashMap<String, Number>();
+    figures.put("connected_now", now.version().isPresent() ? 1 : 0);
+    figures.put("http_version_now", now.version().map(used -> 3 - used.ordinal()).orElse(0));
+    return figures;
+  }
+}

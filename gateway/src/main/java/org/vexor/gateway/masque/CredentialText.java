@@ -1,0 +1,90 @@
+package org.vexor.gateway.masque;
+
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.vexor.masque.client.Credentials;
+import org.vexor.masque.proxy.access.CredentialLine;
+import org.vexor.runtime.io.TextFile;
+import org.vexor.runtime.status.ConfigException;
+
+/// What a user says about credentials: a file, or the credentials themselves. No message of it has
+/// a secret in it.
+public final class CredentialText {
+  private static final String BEARER = "bearer:";
+
+  private CredentialText() {}
+
+  /// `NAME:PASSWORD`, `bearer:TOKEN`, or a file whose first line is one that a proxy's own file may
+  /// have: `basic NAME PASSWORD`, `bearer NAME TOKEN`.
+  ///
+  /// @throws ConfigException when it is none of them
+  public static Credentials parse(String text) throws ConfigException {
+    try {
+      Optional<Path> file = file(text);
+      if (file.isPresent()) {
+        return read(file.get());
+      }
+      if (text.startsWith(BEARER)) {
+        return new Credentials.Bearer(text.substring(BEARER.length()));
+      }
+      int colon = text.indexOf(':');
+      if (colon > 0) {
+        return new Credentials.Basic(text.substring(0, colon), text.substring(colon + 1));
+      }
+      throw new ConfigException(
+          "credentials: expected an existing file, NAME:PASSWORD or bearer:TOKEN");
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException("credentials: " + e.getMessage(), e);
+    }
+  }
+
+  /// Of what stands before the host in a URL, percent-encoded (RFC 3986 §3.2.1).
+  ///
+  /// @throws ConfigException when it cannot be decoded
+  static Credentials ofUrl(String user) throws ConfigException {
+    try {
+      String[] parts = user.replace("+", "%2B").split(":", 2);
+      return new Credentials.Basic(
+          URLDecoder.decode(parts[0], StandardCharsets.UTF_8),
+          parts.length < 2 ? "" : URLDecoder.decode(parts[1], StandardCharsets.UTF_8));
+    } catch (IllegalArgumentException _) {
+      // Its message would have a part of them in it.
+      throw new ConfigException(
+          "credentials: the user information in the proxy URL is not percent-encoded");
+    }
+  }
+
+  /// Empty when no file can have this name, or none has.
+  private static Optional<Path> file(String text) {
+    try {
+      return Optional.of(Path.of(text))
+          .filter(each -> Files.exists(each) && !Files.isDirectory(each));
+    } catch (InvalidPathException _) {
+      return Optional.empty(); // its message would have the text in it
+    }
+  }
+
+  /// The first that a client can show: a proxy's own file may have others, and digests.
+  private static Credentials read(Path file) throws ConfigException {
+    String refused = " has neither 'basic NAME PASSWORD' nor 'bearer NAME TOKEN'";
+    for (String text : TextFile.lines(file)) {
+      Optional<CredentialLine> line = CredentialLine.parse(text);
+      if (line.isPresent() && line.get().kind() != CredentialLine.Kind.KEY) {
+        String secret = line.get().secret();
+        if (!secret.startsWith("sha256:")) {
+          return line.get().kind() == CredentialLine.Kind.BASIC
+              ? new Credentials.Basic(line.get().name(), secret)
+              : new Credentials.Bearer(secret);
+        }
+        refused =
+            " has the digest of the secret of '%s', but a client needs the secret itself"
+                .formatted(line.get().name());
+      }
+    }
+    throw new ConfigException("credentials: " + file + refused);
+  }
+}

@@ -1,0 +1,197 @@
+package org.vexor.gateway.masque;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
+import org.vexor.gateway.masque.ProxyVerdict.Kind;
+import org.vexor.masque.ProxyClient;
+import org.vexor.masque.client.ClientOptions;
+import org.vexor.masque.tunnel.BoundEngine;
+import org.vexor.masque.tunnel.TunnelEngine;
+import org.vexor.masque.tunnel.TunnelOptions;
+import org.vexor.masque.uri.UdpTarget;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.PacketEngine;
+import org.vexor.quic.path.RoutePolicy;
+import org.vexor.quic.tls.Ed25519Key;
+import org.vexor.quic.tls.TlsIdentity;
+import org.vexor.runtime.route.ProxyPath;
+import org.vexor.runtime.status.ComponentSource;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.solana.crypto.Keypair;
+
+/// The proxy of a node: connected to at start, verified, watched, and offered to who sends. Any
+/// thread, but [#close] from none of its event loops.
+public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPath {
+  private static final long LOOK_NS = 20_000_000;
+  private static final double NS_A_MS = 1e6;
+
+  /// For a handshake that fails by its own patience, and a second one: a node that does not start
+  /// is the costlier mistake.
+  private static final Duration PORT_PATIENCE = Duration.ofSeconds(25);
+
+  private final MasqueConfig config;
+  private final String proxy;
+  private final ProxyClient run;
+  private final ProxyWatch watch;
+
+  private MasqueNode(
+      MasqueConfig config,
+      ClientOptions options,
+      Optional<UdpTarget> echo,
+      BiConsumer<ProxyVerdict, String> lines) {
+    this.config = config;
+    this.proxy = options.template().authority();
+    run = ProxyClient.start(options);
+    watch =
+        new ProxyWatch(
+            run.client(), echo, run.tcpLoops(), verdict -> lines.accept(verdict, line(verdict)));
+  }
+
+  /// Begins to connect and to verify.
+  ///
+  /// @param lines told each change in one line, on a thread of its own making
+  /// @throws ConfigException when something of the configuration is wrong
+  /// @throws org.vexor.packet.PortException when no engine opens
+  public static MasqueNode start(MasqueConfig config, BiConsumer<ProxyVerdict, String> lines)
+      throws ConfigException {
+    return start(config, Optional.empty(), lines);
+  }
+
+  /// The same for a node that shows the proxy who it is, if that asks.
+  ///
+  /// @throws ConfigException when something of the configuration is wrong
+  /// @throws org.vexor.packet.PortException when no engine opens
+  public static MasqueNode start(
+      MasqueConfig config, Optional<Keypair> identity, BiConsumer<ProxyVerdict, String> lines)
+      throws ConfigException {
+    ClientOptions options = config.access().options();
+    if (identity.isPresent() && options.tls().identity().isEmpty()) {
+      Ed25519Key key = Ed25519Key.of(identity.get().publicKey().bytes());
+      options =
+          options.withTls(
+              options.tls().withIdentity(TlsIdentity.solana(identity.get().privateKey(), key)));
+    }
+    return new MasqueNode(config, options, config.echoTarget(), lines);
+  }
+
+  private String line(ProxyVerdict verdict) {
+    String otherwise =
+        verdict.isUsable()
+            ? ""
+            : switch (config.policy()) {
+              case REQUIRE -> "; traffic is blocked";
+              case BIND -> "; this node is unreachable until the proxy recovers";
+              case DIRECT, RACE -> "; continuing without the proxy";
+            };
+    return "MASQUE proxy " + proxy + " " + verdict + echo(verdict) + otherwise;
+  }
+
+  private String echo(ProxyVerdict verdict) {
+    boolean answers = verdict.kind() == Kind.READY || verdict.kind() == Kind.DEGRADED;
+    return answers && config.echo().isPresent() && watch.roundTripNs().isPresent()
+        ? ", echo of %s in %.1f ms"
+            .formatted(config.echo().get(), watch.roundTripNs().getAsLong() / NS_A_MS)
+        : "";
+  }
+
+  /// Waits until something is known of the proxy.
+  ///
+  /// @return the verdict then; of kind [Kind#TRYING] when the time was too short
+  public ProxyVerdict awaitVerdict(Duration patience) {
+    long endNs = System.nanoTime() + patience.toNanos();
+    while (watch.verdict().kind() == Kind.TRYING && System.nanoTime() < endNs) {
+      LockSupport.parkNanos(LOOK_NS);
+    }
+    return watch.verdict();
+  }
+
+  /// What is known of the proxy now.
+  public ProxyVerdict verdict() {
+    return watch.verdict();
+  }
+
+  @Override
+  public String name() {
+    return "tunnel by " + proxy;
+  }
+
+  @Override
+  public boolean isUsable() {
+    return watch.verdict().isUsable();
+  }
+
+  @Override
+  public RoutePolicy policy() {
+    return config.policy().routes();
+  }
+
+  /// A way for what knows proxies of HTTP; the caller's.
+  OwnFront front() {
+    return new OwnFront(run);
+  }
+
+  @Override
+  public PacketEngine engine(EngineOptions options) {
+    return new TunnelEngine(run.client(), options, TunnelOptions.DEFAULT);
+  }
+
+  @Override
+  public Optional<PacketEngine> publicPorts(EngineOptions options) {
+    return config.policy() == MasqueConfig.Policy.BIND
+        ? Optional.of(new BoundEngine(run.client(), options, TunnelOptions.DEFAULT, PORT_PATIENCE))
+        : Optional.empty();
+  }
+
+  @Override
+  public List<ComponentStatus> status() {
+    ProxyVerdict now = watch.verdict();
+    return List.of(
+        new ComponentStatus(
+            "MASQUE",
+            state(now.kind()),
+            now.toString(),
+            watch.roundTripNs().isPresent()
+                ? "echo in %.1f ms".formatted(watch.roundTripNs().getAsLong() / NS_A_MS)
+                : "",
+            action(now.kind()),
+            figures(now)));
+  }
+
+  private static ComponentStatus.State state(Kind kind) {
+    return switch (kind) {
+      case READY -> ComponentStatus.State.READY;
+      case DEGRADED, SILENT -> ComponentStatus.State.DEGRADED;
+      case TRYING, REFUSED, UNREACHABLE -> ComponentStatus.State.OFF;
+    };
+  }
+
+  private String action(Kind kind) {
+    return switch (kind) {
+      case READY, TRYING -> "";
+      case REFUSED -> "set valid proxy credentials: --masque-auth";
+      case DEGRADED, SILENT, UNREACHABLE -> "run vexor doctor --proxy " + proxy;
+    };
+  }
+
+  private Map<String, Number> figures(ProxyVerdict now) {
+    var figures = new LinkedHashMap<String, Number>();
+    figures.put("http_version", now.version().map(used -> 3 - used.ordinal()).orElse(0));
+    figures.put("echoes", watch.answers());
+    watch.roundTripNs().ifPresent(ns -> figures.put("echo_us", TimeUnit.NANOSECONDS.toMicros(ns)));
+    figures.put("connections", run.client().status().version().isPresent() ? 1 : 0);
+    return figures;
+  }
+
+  @Override
+  public void close() {
+    watch.close();
+    run.close();
+  }
+}

@@ -1,0 +1,48 @@
+package org.vexor.gateway.masque;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.PasswordAuthentication;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.Optional;
+import org.vexor.gateway.outbound.NamedProxy;
+import org.vexor.masque.ProxyClient;
+import org.vexor.masque.front.FrontLimits;
+import org.vexor.masque.front.FrontListener;
+import org.vexor.masque.front.SocksFront;
+import org.vexor.masque.front.SocksLogin;
+
+/// A port on this host that leads this process, and nobody else, through its proxy: the JDK's HTTP
+/// and its sockets know no other way to go by one.
+final class OwnFront implements AutoCloseable {
+  private static final int SECRET_BYTES = 16;
+
+  private final SocksFront front;
+  private final String secret;
+
+  OwnFront(ProxyClient run) {
+    byte[] random = new byte[SECRET_BYTES];
+    new SecureRandom().nextBytes(random);
+    secret = HexFormat.of().formatHex(random);
+    front =
+        SocksFront.start(
+            run.tcpLoops(),
+            run.transport(),
+            run.client(),
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+            FrontLimits.DEFAULT,
+            Optional.of(new SocksLogin(secret, secret)),
+            FrontListener.NONE);
+  }
+
+  NamedProxy proxy() {
+    return new NamedProxy(
+        front.address(), Optional.of(new PasswordAuthentication(secret, secret.toCharArray())));
+  }
+
+  @Override
+  public void close() {
+    front.close();
+  }
+}

@@ -1,0 +1,93 @@
+package org.vexor.gateway.proxy;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.vexor.masque.proxy.access.AccessList;
+import org.vexor.runtime.io.TextFile;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.solana.Pubkey;
+
+/// Who may come, as the file of credentials says. A pipe gives them once, and they hold as long as
+/// the proxy runs. One thread.
+public final class ClientList {
+  private static final Pattern IDENTITY =
+      Pattern.compile("(?i)(\\s*key\\s+\\S+\\s+)((?-i)[1-9A-HJ-NP-Za-km-z]{32,44})(\\s.*)?");
+
+  private final Optional<StakedNodes> staked;
+  private Optional<Piped> piped = Optional.empty();
+
+  /// An empty file is a mistake at start-up; on a reload it revokes the last credential.
+  private boolean loaded;
+
+  /// Of files alone.
+  public ClientList() {
+    this(Optional.empty());
+  }
+
+  /// @param staked who may come besides
+  public ClientList(Optional<StakedNodes> staked) {
+    this.staked = staked;
+  }
+
+  private record Piped(Path file, List<String> lines) {}
+
+  /// Reads them.
+  ///
+  /// @throws ConfigException when the file cannot be used, or lets nobody in
+  AccessList read(ProxyConfig config) throws ConfigException {
+    boolean authorities = config.clientCa().isPresent();
+    if (config.auth().isEmpty() && staked.isPresent()) {
+      return AccessList.parse(staked.get().lines(), authorities);
+    }
+    if (config.auth().isEmpty()) {
+      return authorities ? AccessList.parse(List.of(), true) : AccessList.everybody();
+    }
+    Path file = config.auth().get();
+    try {
+      List<String> all = new ArrayList<>(lines(file).stream().map(ClientList::withKey).toList());
+      staked.ifPresent(nodes -> all.addAll(nodes.lines()));
+      AccessList access = AccessList.parse(all, authorities);
+      if (access.size() == 0 && !authorities && !loaded) {
+        throw new ConfigException(
+            file + " has no credentials: add a line such as 'basic NAME PASSWORD'");
+      }
+      loaded = true;
+      return access;
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException(file + ", " + e.getMessage(), e);
+    }
+  }
+
+  /// Keys may be written as Solana writes them.
+  private static String withKey(String line) {
+    Matcher matcher = IDENTITY.matcher(line);
+    if (!matcher.matches()) {
+      return line;
+    }
+    try {
+      byte[] key = Pubkey.fromBase58(matcher.group(2)).bytes();
+      String rest = matcher.group(3) == null ? "" : matcher.group(3);
+      return matcher.group(1) + HexFormat.of().formatHex(key) + rest;
+    } catch (IllegalArgumentException _) {
+      return line; // what is wrong with it is said where lines are read
+    }
+  }
+
+  private List<String> lines(Path file) throws ConfigException {
+    if (piped.isPresent() && piped.get().file().equals(file)) {
+      return piped.get().lines();
+    }
+    boolean regular = Files.isRegularFile(file);
+    List<String> lines = TextFile.lines(file);
+    if (!regular) {
+      piped = Optional.of(new Piped(file, lines));
+    }
+    return lines;
+  }
+}

@@ -1,0 +1,188 @@
+package org.vexor.gateway.proxy;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.IDN;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.vexor.masque.proxy.policy.AddressPolicy;
+import org.vexor.quic.tls.LocalAuthority;
+import org.vexor.quic.tls.TlsIdentity;
+import org.vexor.runtime.status.ConfigException;
+
+/// What a proxy shows in TLS. It is read again when its files change, and renewed where the proxy
+/// signs it itself; connections that are there go on. One thread calls [#look] and [#ask].
+public final class ProxyCertificate {
+  /// Also without a change: certificates end, and addresses come and go.
+  private static final Duration READING = Duration.ofDays(1);
+
+  private final ProxyConfig config;
+  private final FileTimes files;
+  private volatile TlsIdentity current;
+  private volatile boolean asked;
+  private Instant nextReading = Instant.now().plus(READING);
+
+  private ProxyCertificate(ProxyConfig config) throws ConfigException {
+    this.config = config;
+    current = read();
+    files = new FileTimes(files(config));
+  }
+
+  /// Reads it, or makes one where the configuration says so.
+  ///
+  /// @throws ConfigException when there is none, or it cannot be used
+  public static ProxyCertificate open(ProxyConfig config) throws ConfigException {
+    return new ProxyCertificate(config);
+  }
+
+  private static List<Path> files(ProxyConfig config) {
+    return config
+        .cert()
+        .map(cert -> List.of(cert, config.key().orElse(cert)))
+        .or(() -> config.selfSigned().map(folder -> List.of(folder.resolve("cert.pem"))))
+        .orElse(List.of());
+  }
+
+  private TlsIdentity read() throws ConfigException {
+    try {
+      if (config.cert().isPresent()) {
+        Path cert = config.cert().get();
+        return TlsIdentity.fromPem(cert, config.key().orElse(cert));
+      }
+      if (config.selfSigned().isEmpty()) {
+        throw new ConfigException(
+            "TLS needs a certificate: --cert FILE --key FILE, or --self-signed FOLDER");
+      }
+      return own(config.selfSigned().get());
+    } catch (IllegalArgumentException | UncheckedIOException | IOException e) {
+      throw new ConfigException("certificate: " + e.getMessage(), e);
+    }
+  }
+
+  /// By an authority that stays, so that clients keep their `ca.pem`.
+  private TlsIdentity own(Path folder) throws ConfigException, IOException {
+    Set<String> names = names();
+    Set<InetAddress> addresses = addresses();
+    Instant now = Instant.now();
+    var random = new SecureRandom();
+    Optional<LocalAuthority> known = LocalAuthority.load(folder);
+    if (known.isEmpty()) {
+      LocalAuthority made = LocalAuthority.create(names, addresses, now, random);
+      made.save(folder);
+      return made.server();
+    }
+    Optional<LocalAuthority> renewed =
+        known.get().isGoodFor(names, addresses, now)
+            ? Optional.empty()
+            : known.get().renewed(names, addresses, now, random);
+    if (renewed.isPresent()) {
+      renewed.get().save(folder);
+    }
+    return renewed.orElse(known.get()).server();
+  }
+
+  private Set<String> names() {
+    var all = new LinkedHashSet<>(List.of("localhost"));
+    config.names().stream()
+        .filter(each -> literal(each).isEmpty())
+        .map(IDN::toASCII)
+        .forEach(all::add);
+    return all;
+  }
+
+  /// Those that a client may know the proxy by.
+  Set<InetAddress> addresses() throws ConfigException {
+    var all = new LinkedHashSet<InetAddress>();
+    config.names().forEach(each -> literal(each).ifPresent(all::add));
+    InetAddress listen = ProxySetup.listen(config).address();
+    if (listen.isAnyLocalAddress()) {
+      AddressPolicy.ownAddresses().stream()
+          .filter(each -> !each.isLinkLocalAddress())
+          .forEach(all::add);
+    } else {
+      all.add(listen);
+    }
+    return all;
+  }
+
+  private static Optional<InetAddress> literal(String text) {
+    try {
+      return Optional.of(InetAddress.ofLiteral(text));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+
+  /// For the handshakes of a proxy, each of which gets what is current then.
+  public TlsIdentity identity() {
+    return TlsIdentity.following(() -> current);
+  }
+
+  /// Reads again at the next look.
+  public void ask() {
+    asked = true;
+  }
+
+  /// Reads again if there is reason to.
+  ///
+  /// @return what came of it, for people; empty when nothing changed. One that cannot be used
+  ///   leaves the old one in place
+  public Optional<String> look() {
+    boolean changed = files.settled();
+    if (!asked && !changed && Instant.now().isBefore(nextReading)) {
+      return Optional.empty();
+    }
+    asked = false;
+    nextReading = Instant.now().plus(READING);
+    try {
+      TlsIdentity now = read();
+      if (now.certificates().equals(current.certificates())) {
+        return Optional.empty();
+      }
+      current = now;
+      return Optional.of("certificate reloaded: " + this);
+    } catch (ConfigException e) {
+      return Optional.of("certificate not reloaded, keeping the previous one: " + e.getMessage());
+    }
+  }
+
+  /// Why clients may refuse it, and what mends that; empty when nothing speaks against it.
+  ///
+  /// @throws ConfigException when the configuration says no address
+  public Optional<String> trouble() throws ConfigException {
+    TlsIdentity now = current;
+    if (now.validUntil().isBefore(Instant.now())) {
+      return Optional.of("the certificate has expired and clients will reject it: renew it");
+    }
+    if (now.names().toString().isEmpty()) {
+      return Optional.of("the certificate has no subjectAltName, so most clients will reject it");
+    }
+    Set<InetAddress> missing = addresses();
+    missing.removeAll(now.names().addresses());
+    return config.cert().isPresent() || missing.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "the certificate does not cover %s, and its directory has no CA key to issue"
+                    .formatted(missing.iterator().next().getHostAddress())
+                + " another: use a new --self-signed directory");
+  }
+
+  /// What it is for, and until when.
+  @Override
+  public String toString() {
+    TlsIdentity now = current;
+    String names = now.names().toString();
+    return "for %s until %s"
+        .formatted(
+            names.isEmpty() ? "nobody" : names,
+            now.validUntil().atZone(ZoneOffset.UTC).toLocalDate());
+  }
+}

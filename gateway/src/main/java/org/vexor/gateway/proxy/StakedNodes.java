@@ -1,0 +1,125 @@
+package org.vexor.gateway.proxy;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.vexor.runtime.io.TextFile;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.cluster.StakesJson;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.solana.rpc.RpcClient;
+import org.vexor.solana.rpc.RpcUrl;
+
+/// Nodes of a cluster that may come for their stake. One thread calls [#look]; the nodes are for
+/// any.
+public final class StakedNodes {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /// Stakes change with epochs, of two days or of hours.
+  private static final long PERIOD_NS = Duration.ofMinutes(10).toNanos();
+
+  private final String source;
+  private final long leastLamports;
+  private final AtomicBoolean asking = new AtomicBoolean();
+  private volatile List<String> lines;
+  private volatile boolean changed;
+  private volatile long askedNs;
+
+  private StakedNodes(String source, long leastLamports) throws ConfigException {
+    this.source = source;
+    this.leastLamports = leastLamports;
+    this.lines = read();
+    this.askedNs = System.nanoTime();
+  }
+
+  /// Asks who has stake.
+  ///
+  /// @param source a file of stakes, or the URL of an RPC node
+  /// @throws ConfigException when it does not say
+  public static StakedNodes of(String source, long leastLamports) throws ConfigException {
+    return new StakedNodes(source, leastLamports);
+  }
+
+  private List<String> read() throws ConfigException {
+    List<String> rich;
+    try {
+      rich =
+          stakes().entrySet().stream()
+              .filter(each -> each.getValue() >= leastLamports)
+              .map(Map.Entry::getKey)
+              .sorted()
+              .map(StakedNodes::line)
+              .toList();
+    } catch (ConfigException | IOException | IllegalArgumentException | ArithmeticException e) {
+      throw new ConfigException("--stakes " + redactedSource() + ": " + e.getMessage(), e);
+    }
+    if (rich.isEmpty()) {
+      throw new ConfigException(
+          "--stakes " + redactedSource() + ": no node has the minimum stake; lower --least-stake");
+    }
+    return rich;
+  }
+
+  private String redactedSource() {
+    try {
+      return source.contains("://") ? RpcUrl.parse(source).toString() : source;
+    } catch (IllegalArgumentException _) {
+      return "URL";
+    }
+  }
+
+  private Map<Pubkey, Long> stakes() throws IOException, ConfigException {
+    if (!source.contains("://")) {
+      return StakesJson.parse(TextFile.read(Path.of(source)));
+    }
+    try (var client = new RpcClient(List.of(RpcUrl.parse(source)), TIMEOUT)) {
+      return new ClusterRpc(client).stakes();
+    }
+  }
+
+  /// As files of credentials have them.
+  private static String line(Pubkey node) {
+    return "key " + node + " " + HexFormat.of().formatHex(node.bytes());
+  }
+
+  /// A line of credentials for each.
+  List<String> lines() {
+    return lines;
+  }
+
+  /// Asks again when it is time to, without waiting for the answer.
+  ///
+  /// @return whether others may come since the last look
+  public boolean look() {
+    boolean isDue = System.nanoTime() - askedNs > PERIOD_NS;
+    if (isDue && asking.compareAndSet(false, true)) {
+      var _ = Thread.startVirtualThread(this::ask);
+    }
+    boolean was = changed;
+    changed = false;
+    return was;
+  }
+
+  private void ask() {
+    try {
+      List<String> now = read();
+      boolean isNew = !now.equals(lines);
+      lines = now;
+      changed |= isNew;
+    } catch (ConfigException e) {
+      System.getLogger(StakedNodes.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "cannot refresh the staked nodes; keeping the previous list and retrying in ten minutes: "
+                  + e.getMessage());
+    } finally {
+      askedNs = System.nanoTime();
+      asking.set(false);
+    }
+  }
+}

@@ -1,0 +1,155 @@
+package org.vexor.gateway.transparent;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.vexor.masque.proxy.policy.Network;
+import org.vexor.packet.Endpoint;
+
+/// Which connections of local programs are led, as rules of nftables.
+///
+/// @param only to these networks; empty for all
+/// @param outside networks that stay as they are
+public record RedirectRules(List<Network> only, List<Network> outside) {
+  /// Of packets and of what conntrack remembers of them.
+  static final int MARK = 0x76786f72;
+
+  public RedirectRules {
+    only = List.copyOf(only);
+    outside = List.copyOf(outside);
+  }
+
+  /// Marks packets, for the routes to lead to the loopback, and hands them over there.
+  List<String> tproxy(List<Endpoint> tcp, List<Endpoint> udp) {
+    var rules = new ArrayList<String>();
+    rules.add("add chain %s leave { type route hook output priority mangle; }");
+    rules.add("add rule %s leave fib daddr type != unicast return");
+    rules.add("add rule %s leave ct direction reply return");
+    // Our replies to applications, whose source is the original destination.
+    rules.add("add rule %s leave fib saddr type != local return");
+    rules.add("add rule %s leave ct mark " + MARK + " meta mark set " + MARK + " return");
+    // Who marks packets has plans of its own for them.
+    rules.add("add rule %s leave meta mark != 0 return");
+    rules.add("add rule %s leave ct mark != 0 return");
+    rules.addAll(choice());
+    rules.add(
+        "add rule %s leave meta l4proto { tcp, udp } ct mark set "
+            + MARK
+            + " meta mark set "
+            + MARK);
+    rules.add("add chain %s arrive { type filter hook prerouting priority mangle; }");
+    tcp.forEach(each -> rules.add(handOver("tcp", each)));
+    udp.forEach(each -> rules.add(handOver("udp", each)));
+    return rules;
+  }
+
+  /// Captures packets that are forwarded from a bridge, after the host's firewall has accepted
+  /// them. They are re-injected through the loopback, because TPROXY on the bridge itself loses the
+  /// socket when br_netfilter is active. For a table of one address family.
+  List<String> bridges(boolean ipv4, List<Network> connected) {
+    String family = ipv4 ? "ip" : "ip6";
+    String rule = "add rule %s capture ";
+    var rules = new ArrayList<String>();
+    rules.add("add chain %s capture");
+    rules.add(rule + "meta l4proto != { tcp, udp } return");
+    rules.add(rule + "meta mark != 0 return");
+    // Inbound and older connections. Captured ones are never confirmed.
+    rules.add(rule + "ct status confirmed,dnat return");
+    // Frames that are only bridged, and a bridge that is the uplink. nftables cannot compare
+    // two variables, so a set holds each input interface paired with itself.
+    rules.add("add set %s same { type ifname . ifname; flags dynamic; timeout 1m; }");
+    rules.add(rule + "update @same { iifname . iifname }");
+    rules.add(rule + "iifname . oifname @same return");
+    rules.add(rule + "fib daddr type != unicast return");
+    outside.stream()
+        .filter(each -> family(each).equals(family))
+        .forEach(each -> rules.add(rule + family + " daddr " + each + " return"));
+    String mark = "meta mark set " + MARK;
+    String divert = mark + " dup to " + (ipv4 ? "127.0.0.1" : "::1") + " device lo drop";
+    if (only.isEmpty()) {
+      if (ipv4) {
+        // With the mark, only destinations with a specific route have an output interface.
+        rules.add(rule + mark + " fib daddr . mark oif exists meta mark set 0 return");
+      } else {
+        // That lookup also finds the default route in IPv6, so list the local networks.
+        rules.add(rule + "ip6 daddr fc00::/7 return");
+        connected.stream()
+            .filter(each -> family(each).equals(family))
+            .forEach(each -> rules.add(rule + "ip6 daddr " + each + " return"));
+      }
+      rules.add(rule + divert);
+    }
+    only.stream()
+        .filter(each -> family(each).equals(family))
+        .forEach(each -> rules.add(rule + family + " daddr " + each + " " + divert));
+
+    rules.add("add chain %s accepted { type filter hook forward priority 200; }");
+    rules.add("add rule %s accepted meta iifkind \"bridge\" jump capture");
+    // The kernel does not forward segments that belong to a local socket.
+    rules.add("add chain %s open { type filter hook prerouting priority mangle; }");
+    rules.add(
+        "add rule %s open meta iifkind \"bridge\" meta l4proto tcp fib daddr type unicast socket transparent 1 "
+            + divert);
+    rules.add("add chain %s replies { type filter hook output priority raw; }");
+    rules.add("add rule %s replies meta oifkind \"bridge\" fib saddr type != local notrack");
+    return rules;
+  }
+
+  private static String handOver(String protocol, Endpoint to) {
+    return "add rule %s arrive iifname lo meta mark "
+        + MARK
+        + " meta nfproto "
+        + (to.isIpv4() ? "ipv4" : "ipv6")
+        + " meta l4proto "
+        + protocol
+        + (to.isIpv4() ? " tproxy ip to " : " tproxy ip6 to ")
+        + to
+        + " accept";
+  }
+
+  /// Changes where TCP connections go.
+  List<String> redirect(List<Endpoint> tcp) {
+    var rules = new ArrayList<String>();
+    rules.add("add chain %s leave { type nat hook output priority -100; }");
+    rules.add("add rule %s leave fib daddr type != unicast return");
+    rules.add("add rule %s leave meta mark != 0 return");
+    rules.addAll(choice());
+    for (Endpoint each : tcp) {
+      rules.add(
+          "add rule %s leave meta nfproto "
+              + (each.isIpv4() ? "ipv4" : "ipv6")
+              + " meta l4proto tcp redirect to :"
+              + each.port());
+    }
+    return rules;
+  }
+
+  private List<String> choice() {
+    var rules = new ArrayList<String>();
+    outside.forEach(
+        each -> rules.add("add rule %s leave " + family(each) + " daddr " + each + " return"));
+    if (!only.isEmpty()) {
+      rules.add(others(true));
+      rules.add(others(false));
+    }
+    // One that was open before cannot be taken over.
+    rules.add("add rule %s leave tcp flags & (syn | ack) != syn return");
+    return rules;
+  }
+
+  private String others(boolean ipv4) {
+    String wanted =
+        only.stream()
+            .filter(each -> Endpoint.isIpv4(each.high(), each.low()) == ipv4)
+            .map(Network::toString)
+            .collect(Collectors.joining(", "));
+    String version = ipv4 ? "ip" : "ip6";
+    return wanted.isEmpty()
+        ? "add rule %s leave meta nfproto " + (ipv4 ? "ipv4" : "ipv6") + " return"
+        : "add rule %s leave " + version + " daddr != { " + wanted + " } return";
+  }
+
+  private static String family(Network network) {
+    return Endpoint.isIpv4(network.high(), network.low()) ? "ip" : "ip6";
+  }
+}

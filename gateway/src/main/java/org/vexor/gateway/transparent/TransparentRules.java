@@ -1,0 +1,143 @@
+package org.vexor.gateway.transparent;
+
+import java.net.InterfaceAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.vexor.gateway.nft.NftTable;
+import org.vexor.linux.KernelException;
+import org.vexor.linux.netlink.MarkedRoutes;
+import org.vexor.masque.front.TransparentFront;
+import org.vexor.masque.proxy.policy.Network;
+import org.vexor.packet.Endpoint;
+
+/// Leads traffic of this network namespace into a front until it is closed. Needs CAP_NET_ADMIN.
+public final class TransparentRules implements AutoCloseable {
+  /// Of the routing table and the rules; nobody else's that we know of.
+  private static final int ROUTES = 0x7678;
+
+  private static final int IPV4_PREFIX_BITS = 96;
+
+  private static final String TABLE = "inet vexor_transparent";
+
+  private final NftTable table;
+  private final Optional<MarkedRoutes> routes;
+  private final List<NftTable> bridges = new ArrayList<>();
+  private volatile boolean closed;
+  private volatile boolean lost;
+
+  private TransparentRules(NftTable table, Optional<MarkedRoutes> routes) {
+    this.table = table;
+    this.routes = routes;
+  }
+
+  /// Sets them up, by TPROXY or else by REDIRECT.
+  ///
+  /// @throws IllegalStateException when the kernel can do neither, and without `nft`
+  public static TransparentRules open(RedirectRules traffic, TransparentFront front) {
+    if (!NftTable.removeRemains(TABLE)) {
+      throw new IllegalStateException(
+          "another `vexor tunnel transparent` is running in this network namespace; stop it "
+              + "first");
+    }
+    boolean ownRoutes = traffic.only().isEmpty();
+    MarkedRoutes routes;
+    try {
+      routes = MarkedRoutes.open(RedirectRules.MARK, ROUTES, ownRoutes, front.udp().size() > 1);
+    } catch (KernelException e) {
+      throw new IllegalStateException(e.getMessage(), e);
+    }
+    NftTable.Attempt first = NftTable.open(TABLE, traffic.tproxy(front.tcp(), front.udp()));
+    if (first instanceof NftTable.Attempt.Done done) {
+      return new TransparentRules(done.table(), Optional.of(routes));
+    }
+    routes.close();
+    var outside = new ArrayList<>(traffic.outside());
+    if (ownRoutes) {
+      outside.addAll(neighbours());
+    }
+    return switch (NftTable.open(
+        TABLE, new RedirectRules(traffic.only(), outside).redirect(front.tcp()))) {
+      case NftTable.Attempt.Done done -> new TransparentRules(done.table(), Optional.empty());
+      case NftTable.Attempt.Refused refused ->
+          throw new IllegalStateException(
+              "this kernel has neither TPROXY nor REDIRECT for nftables (modules nft_tproxy, nft_redir): "
+                  + refused.reason());
+    };
+  }
+
+  /// Networks that this host is on.
+  private static List<Network> neighbours() {
+    try {
+      return NetworkInterface.networkInterfaces()
+          .flatMap(each -> each.getInterfaceAddresses().stream())
+          .map(TransparentRules::network)
+          .distinct()
+          .toList();
+    } catch (SocketException e) {
+      throw new IllegalStateException("the host's addresses cannot be read", e);
+    }
+  }
+
+  private static Network network(InterfaceAddress address) {
+    Endpoint own = Endpoint.of(address.getAddress(), 0);
+    int bits = address.getNetworkPrefixLength() + (own.isIpv4() ? IPV4_PREFIX_BITS : 0);
+    return new Network(own.high(), own.low(), bits);
+  }
+
+  /// Also captures what this host forwards from bridges.
+  ///
+  /// @param listeners one for each address family
+  /// @return the reason if the kernel cannot
+  public Optional<String> captureBridges(RedirectRules traffic, List<Endpoint> listeners) {
+    if (routes.isEmpty()) {
+      return Optional.of("this kernel has no TPROXY");
+    }
+    for (Endpoint listener : listeners) {
+      String name = (listener.isIpv4() ? "ip" : "ip6") + " vexor_bridges";
+      boolean _ = NftTable.removeRemains(name);
+      switch (NftTable.open(name, traffic.bridges(listener.isIpv4(), neighbours()))) {
+        case NftTable.Attempt.Done done -> bridges.add(done.table());
+        case NftTable.Attempt.Refused refused -> {
+          return Optional.of(
+              "the kernel needs nft_dup, nft_socket, and nft_fib in the forward hook: "
+                  + refused.reason());
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Whether the rules disappeared while this was open.
+  public boolean isLost() {
+    return lost;
+  }
+
+  /// Whether UDP is led too.
+  public boolean leadsUdp() {
+    return routes.isPresent();
+  }
+
+  /// Is told when the rules are gone though nobody closed them: traffic goes past the proxy.
+  public void onLoss(Runnable task) {
+    Runnable report =
+        () -> {
+          if (!closed) {
+            lost = true;
+            task.run();
+          }
+        };
+    table.onLoss(report);
+    bridges.forEach(each -> each.onLoss(report));
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    bridges.forEach(NftTable::close);
+    table.close();
+    routes.ifPresent(MarkedRoutes::close);
+  }
+}

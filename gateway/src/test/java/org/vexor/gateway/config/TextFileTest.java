@@ -1,0 +1,109 @@
+package org.vexor.gateway.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.runtime.io.TextFile;
+import org.vexor.runtime.status.ConfigException;
+
+final class TextFileTest {
+  private static final String MARK = "\uFEFF";
+
+  @TempDir private Path folder;
+
+  private Path file(String text, Charset charset) throws Exception {
+    return Files.write(folder.resolve("bücher.txt"), text.getBytes(charset));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\n", "\r\n", "\r"})
+  void everyWayToSaveATextIsRead(String end) throws Exception {
+    String text = "über = 1" + end + "name = \"Zoë\"" + end;
+    List<String> lines = List.of("über = 1", "name = \"Zoë\"");
+    assertEquals(lines, TextFile.lines(file(text, StandardCharsets.UTF_8)));
+    assertEquals(lines, TextFile.lines(file(MARK + text, StandardCharsets.UTF_8)));
+    assertEquals(lines, TextFile.lines(file(MARK + text, StandardCharsets.UTF_16LE)));
+    assertEquals(lines, TextFile.lines(file(MARK + text, StandardCharsets.UTF_16BE)));
+  }
+
+  @Test
+  void whatIsNoTextIsNamedWithItsLineAndTheFix() throws Exception {
+    assertRefused(
+        "line 2: byte 0xfc is no UTF-8; save the file as UTF-8",
+        file("a = 1\nb = \"ü\"", StandardCharsets.ISO_8859_1));
+    assertRefused("line 1: no text", file("a = 1", StandardCharsets.UTF_16LE));
+  }
+
+  @Test
+  void aFileThatIsNotThereIsSaidToBeSo() {
+    assertRefused("none.toml cannot be read: no such file", folder.resolve("none.toml"));
+    assertRefused("cannot be read: Is a directory", folder);
+  }
+
+  private static void assertRefused(String told, Path file) {
+    String message =
+        String.valueOf(assertThrows(ConfigException.class, () -> TextFile.read(file)).getMessage());
+    assertTrue(message.contains(told) && message.startsWith(file.toString()), message);
+  }
+
+  @Test
+  void wordsArePartedByAnySpaceAndTheLastKeepsItsOwn() {
+    assertEquals(
+        List.of("basic", "alice", "correct\u00a0horse  staple"),
+        TextFile.words("\u00a0basic\u00a0 alice\tcorrect\u00a0horse  staple \u202f", 3));
+    assertEquals(List.of(), TextFile.words(" \u00a0\t", 3));
+  }
+
+  @Test
+  void spacesCopiedFromAPageCountInTomlAsSpacesAndInTextsAsThemselves() throws Exception {
+    String text =
+        """
+        # a~remark, it's fine
+        [proxy]~
+        name~=~"a~\\"b~"
+        listen = 'c~'~# "
+        auth = \"""
+        d"~\"""
+        """
+            .replace('~', '\u00a0');
+    TomlTable table = TomlTable.read(file(text, StandardCharsets.UTF_8)).table("proxy");
+    assertEquals("a\u00a0\"b\u00a0", table.text("name").orElseThrow());
+    assertEquals("c\u00a0", table.text("listen").orElseThrow());
+    assertEquals("d\"\u00a0", table.text("auth").orElseThrow());
+  }
+
+  @Property(tries = 200)
+  void anyTextComesBackFromEachEncoding(@ForAll String text) throws Exception {
+    boolean sound = StandardCharsets.UTF_8.newEncoder().canEncode(text) && text.indexOf(0) < 0;
+    if (sound && !text.startsWith(MARK)) {
+      String lines = text.replace("\r\n", "\n").replace('\r', '\n');
+      for (Charset charset :
+          List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
+        assertEquals(lines, TextFile.decode("file", (MARK + text).getBytes(charset)));
+      }
+    }
+  }
+
+  @FuzzTest(maxDuration = "5s")
+  void anyBytesAreTextOrRefused(byte[] bytes) {
+    try {
+      assertFalse(TextFile.decode("file", bytes).contains("\r"));
+    } catch (ConfigException refused) {
+      assertTrue(String.valueOf(refused.getMessage()).contains("save the file as UTF-8"));
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package org.vexor.gateway.proxy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.masque.http.FieldLines;
+import org.vexor.masque.proxy.access.AccessDecision;
+import org.vexor.masque.proxy.access.AccessList;
+import org.vexor.quic.tls.Ed25519Key;
+import org.vexor.quic.tls.PeerIdentity;
+import org.vexor.quic.tls.TlsIdentity;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.solana.crypto.Keypair;
+
+final class ClientListTest {
+  @TempDir private Path folder;
+
+  private static AccessDecision judge(AccessList access, Keypair node) {
+    Ed25519Key key = Ed25519Key.of(node.publicKey().bytes());
+    TlsIdentity shown = TlsIdentity.solana(node.privateKey(), key);
+    return access.judge(FieldLines.EMPTY, new PeerIdentity(shown.certificates()));
+  }
+
+  @Test
+  void nodesComeByTheirIdentityOrTheirStake() throws Exception {
+    Keypair listed = Keypair.generate();
+    Keypair rich = Keypair.generate();
+    Keypair poor = Keypair.generate();
+    Path auth = folder.resolve("clients");
+    Files.writeString(auth, "key  friend\t" + listed.publicKey() + "  # a remark\nbasic a b\n");
+    Path stakes = folder.resolve("stakes");
+    Files.writeString(
+        stakes, rich.publicKey() + " 5000000000\n" + poor.publicKey() + " 4999999999\n");
+    Path toml = folder.resolve("vexor.toml");
+    Files.writeString(toml, "[proxy]\nauth = \"clients\"\n");
+    StakedNodes staked = StakedNodes.of(stakes.toString(), 5_000_000_000L);
+    AccessList access = new ClientList(Optional.of(staked)).read(ProxyConfig.read(toml));
+    assertEquals(new AccessDecision.Granted("friend"), judge(access, listed));
+    assertEquals(new AccessDecision.Granted(rich.publicKey().toString()), judge(access, rich));
+    assertEquals(new AccessDecision.Missing(), judge(access, poor));
+    AccessList alone = new ClientList(Optional.of(staked)).read(ProxyConfig.DEFAULT);
+    assertEquals(new AccessDecision.Missing(), judge(alone, listed));
+  }
+
+  @Test
+  void anEmptyFileIsAnErrorOnlyAtStartUp() throws Exception {
+    Path auth = Files.writeString(folder.resolve("clients"), "basic a b");
+    ProxyConfig config =
+        ProxyConfig.read(
+            Files.writeString(folder.resolve("vexor.toml"), "[proxy]\nauth = 'clients'"));
+    var clients = new ClientList();
+    assertEquals(1, clients.read(config).size());
+    Files.writeString(auth, "");
+    assertEquals(0, clients.read(config).size());
+    assertFalse(clients.read(config).isOpen());
+    assertThrows(ConfigException.class, () -> new ClientList().read(config));
+  }
+
+  @Test
+  void aFailedStakeQueryHidesTheApiKey() throws Exception {
+    try (var refusing = new Socket()) {
+      refusing.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      String url = "http://127.0.0.1:" + refusing.getLocalPort() + "/?api-key=hunter2";
+      assertFalse(
+          assertThrows(ConfigException.class, () -> StakedNodes.of(url, 1))
+              .toString()
+              .contains("hunter2"));
+    }
+  }
+}

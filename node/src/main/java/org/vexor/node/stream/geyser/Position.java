@@ -1,6 +1,0 @@
-package org.vexor.node.stream.geyser;
-
-/// Where a batch lies.
-///
-/// @param bankId 0 in `SubscribeDeshred`
-record Position(long slot, long bankId, int firstShred, int lastShred) {}

@@ -1,6 +1,0 @@
-/// The gRPC transport, on grpc-java: TLS, authentication, compression, health, reflection, and a
-/// bounded queue for each subscription.
-@NullMarked
-package org.vexor.node.stream.grpc;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Publishes entries and slot statuses to NATS JetStream.
-@NullMarked
-package org.vexor.node.stream.nats;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/// Server-sent events at `/entries`. The port runs on the stream thread, whose replays need each
-/// connection's flow control.
-@NullMarked
-package org.vexor.node.stream.sse;
-
-import org.jspecify.annotations.NullMarked;

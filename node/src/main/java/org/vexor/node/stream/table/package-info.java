@@ -1,6 +1,0 @@
-/// Address lookup tables: fetched over RPC or learned from blocks, cached, and saved with the
-/// ledger.
-@NullMarked
-package org.vexor.node.stream.table;
-
-import org.jspecify.annotations.NullMarked;

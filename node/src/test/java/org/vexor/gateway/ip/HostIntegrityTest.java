@@ -1,0 +1,254 @@
+package org.vexor.gateway.ip;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.vexor.gateway.ip.NetworkLab.DNS;
+import static org.vexor.gateway.ip.NetworkLab.PORT;
+import static org.vexor.gateway.ip.NetworkLab.SITE;
+import static org.vexor.gateway.ip.NetworkLab.SITE6;
+import static org.vexor.gateway.ip.NetworkLab.ask;
+import static org.vexor.gateway.ip.NetworkLab.await;
+import static org.vexor.gateway.ip.NetworkLab.hasAdvertisedRoute;
+import static org.vexor.gateway.ip.NetworkLab.kill;
+import static org.vexor.gateway.ip.NetworkLab.on;
+import static org.vexor.gateway.ip.NetworkLab.sh;
+import static org.vexor.gateway.ip.NetworkLab.state;
+import static org.vexor.gateway.ip.NetworkLab.udp;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.masque.proxy.policy.Network;
+import org.vexor.node.VexorProcess;
+import org.vexor.testkit.net.RequiresRoot;
+import org.vexor.testkit.net.VirtualHosts.Host;
+
+/// Tunnels must neither break their host nor leak its traffic.
+@RequiresRoot
+final class HostIntegrityTest {
+  private static final String GATE = "198.51.100.";
+  private static final String GATE6 = "2001:db8:2:";
+
+  @TempDir private Path directory;
+  private NetworkLab lab;
+
+  @BeforeEach
+  void open() throws IOException {
+    lab = new NetworkLab(directory);
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    if (lab != null) {
+      lab.close();
+    }
+  }
+
+  private void awaitTunneled() {
+    for (Host host : List.of(lab.laptop, lab.container)) {
+      await("TCP from " + host, () -> lab.tcp(host, SITE, PORT).startsWith(GATE));
+      await("TCP/IPv6 from " + host, () -> lab.tcp(host, SITE6, PORT).startsWith(GATE6));
+      await("UDP from " + host, () -> udp(host, SITE, 64).startsWith(GATE));
+      await("UDP/IPv6 from " + host, () -> udp(host, SITE6, 64).startsWith(GATE6));
+    }
+  }
+
+  private void assertHostWorks(List<Socket> sessions) throws IOException {
+    for (Socket session : sessions) {
+      assertEquals(session.getLocalAddress().getHostAddress(), ask(session));
+    }
+    assertEquals(SITE, lab.tcp(lab.router, "192.0.2.2", 22), "a new login");
+    assertEquals(SITE, lab.tcp(lab.router, "192.0.2.2", 8080), "a published port");
+    assertEquals("192.0.2.2", lab.tcp(lab.laptop, "192.0.2.50", 631), "the LAN");
+    assertEquals(
+        "192.0.2.2", lab.tcp(lab.container, "192.0.2.50", 631), "the LAN from a container");
+    assertEquals("172.17.0.1", lab.tcp(lab.laptop, "172.17.0.2", 80), "the bridge");
+    assertTrue(hasAdvertisedRoute(lab.laptop) && hasAdvertisedRoute(lab.gate));
+  }
+
+  private String capture() {
+    try {
+      return Files.readString(directory.resolve("capture"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Test
+  void anIpTunnelLeavesTheHostIntact() throws Exception {
+    throughStartRoamingProxyMoveAndExit("ip --dns " + DNS);
+  }
+
+  @Test
+  void transparentModeLeavesTheHostIntact() throws Exception {
+    throughStartRoamingProxyMoveAndExit("transparent");
+  }
+
+  private void throughStartRoamingProxyMoveAndExit(String mode) throws Exception {
+    boolean ip = mode.startsWith("ip");
+    lab.serve(lab.laptop, "::", 22);
+    lab.serve(lab.container, "172.17.0.2", 80);
+    lab.serve(lab.router, "192.0.2.50", 631);
+    List<Socket> sessions =
+        List.of(
+            lab.connect(lab.router, "192.0.2.2", 22),
+            lab.connect(lab.router, udp(lab.laptop, SITE6, 64), 22));
+    String before = state(lab.laptop) + state(lab.gate);
+    VexorProcess proxy = lab.proxy("198.51.100.2", 99);
+    kill(lab.tunnel(mode));
+    await("direct after a kill", () -> udp(lab.laptop, SITE, 64).equals("192.0.2.2"));
+    VexorProcess tunnel = lab.tunnel(mode);
+    var _ =
+        lab.spawn(
+            lab.router, "capture", "tcpdump -i lan -nlA --immediate-mode port 8001 or port 53");
+    await("tcpdump", () -> capture().contains("listening on"));
+    for (Host host : List.of(lab.laptop, lab.container)) {
+      lab.probe(host, SITE, PORT);
+      lab.probe(host, SITE6, PORT);
+      if (ip) {
+        lab.probe(host, DNS, 53);
+      }
+    }
+    awaitTunneled();
+    assertHostWorks(sessions);
+
+    // Roam to a new source address, on a network that blocks QUIC.
+    Socket inside = lab.connect(lab.laptop, SITE, PORT);
+    sh(
+        lab.router,
+        """
+        nft 'add table ip hotel; add chain ip hotel f { type filter hook forward priority 0; }
+          add rule ip hotel f udp dport 443 drop; add rule ip hotel f ip saddr 192.0.2.2 drop'
+        """);
+    sh(
+        lab.laptop,
+        "ip addr add 192.0.2.9/24 dev eth0; ip route replace default via 192.0.2.1 src 192.0.2.9");
+    awaitTunneled();
+    assertHostWorks(sessions);
+    assertTrue(!ip || ask(inside).startsWith(GATE), "connections survive in an IP tunnel");
+
+    kill(proxy);
+    assertHostWorks(sessions);
+    proxy = lab.proxy("198.51.100.3", 99);
+    awaitTunneled();
+    assertHostWorks(sessions);
+    assertFalse(capture().contains("secret") || capture().contains(".8001:"), this::capture);
+    assertTrue(capture().contains("proxy.test"), "only the proxy's name is resolved outside");
+
+    assertEquals(0, tunnel.terminate());
+    assertEquals(0, proxy.terminate());
+    await("the capture shows direct traffic", () -> capture().contains("secret"));
+    sh(lab.laptop, "ip route replace default via 192.0.2.1; ip addr del 192.0.2.9/24 dev eth0");
+    assertHostWorks(sessions);
+    assertEquals(before, state(lab.laptop) + state(lab.gate));
+  }
+
+  @Test
+  void aSecondTunnelTakesOverUnderStrictReversePathFiltering() throws Exception {
+    sh(lab.laptop, "sysctl -qw net.ipv4.conf.all.rp_filter=1 net.ipv4.conf.default.rp_filter=1");
+    var _ = lab.proxy("198.51.100.2", 99);
+    VexorProcess first = lab.tunnel("ip");
+    var _ = lab.tunnel("ip");
+    awaitTunneled();
+    assertEquals(0, first.terminate());
+    assertNotEquals("192.0.2.2", udp(lab.laptop, SITE, 64));
+    awaitTunneled();
+    await("fragments", () -> udp(lab.laptop, SITE, 3_000).startsWith(GATE));
+    await("IPv6 fragments", () -> udp(lab.laptop, SITE6, 3_000).startsWith(GATE6));
+  }
+
+  /// Connects the container to the gate's private side, and routes the router there.
+  private void addPrivateNetwork() {
+    sh(lab.gate, "ip link add private type veth peer name back netns " + lab.container.namespace());
+    sh(
+        lab.gate,
+        "for a in 10.5.0.1/24 fd05::1/64; do ip addr add $a dev private; done; ip link set private up");
+    sh(
+        lab.container,
+        """
+        ip link del eth0; for a in 10.5.0.2/24 fd05::2/64; do ip addr add $a dev back; done
+        ip link set back up; ip route add default via 10.5.0.1; ip route add default via fd05::1
+        """);
+    sh(
+        lab.router,
+        "ip route add 10.5.0.0/24 via 198.51.100.2; ip route add fd05::/64 via "
+            + udp(lab.gate, SITE6, 64));
+    lab.serve(lab.container, "::", 80);
+    await("the private network", () -> lab.tcp(lab.gate, "fd05::2", 80).startsWith("fd05"));
+  }
+
+  private boolean gateRoutes(String address) {
+    return !lab.tcp(lab.router, address, 80).contains("Exception");
+  }
+
+  @Test
+  void natForwardsOnlyThePoolAndYieldsToOtherUsersOfForwarding() throws Exception {
+    addPrivateNetwork();
+    kill(lab.proxy("198.51.100.2", 99));
+    assertFalse(gateRoutes("10.5.0.2") || gateRoutes("fd05::2"));
+    VexorProcess first = lab.proxy("198.51.100.2", 99);
+    VexorProcess second = lab.proxy("198.51.100.3", 98);
+    assertEquals(0, first.terminate());
+    assertEquals("1", sh(lab.gate, "sysctl -n net.ipv4.conf.eth0.forwarding").strip());
+    sh(lab.gate, "nft flush ruleset");
+    await("the guard is restored", () -> state(lab.gate).contains("vexor_forwarding"));
+    assertFalse(gateRoutes("10.5.0.2") || gateRoutes("fd05::2"));
+    sh(lab.gate, "sysctl -qw net.ipv4.ip_forward=1"); // as Docker does
+    await("forwarding for others", () -> gateRoutes("10.5.0.2"));
+    assertEquals(0, second.terminate());
+    assertTrue(gateRoutes("10.5.0.2"));
+    assertEquals("", sh(lab.gate, "nft list ruleset"));
+  }
+
+  @Test
+  void globalIpv6ForwardingKeepsTheAdvertisedRoute() {
+    addPrivateNetwork();
+    String before = state(lab.gate);
+    on(
+            lab.gate,
+            () -> {
+              new HostForwarding(false).enable(false, true);
+              return true;
+            })
+        .join();
+    assertTrue(hasAdvertisedRoute(lab.gate));
+    assertEquals("1", sh(lab.gate, "sysctl -n net.ipv6.conf.all.forwarding").strip());
+    assertFalse(gateRoutes("fd05::2"));
+    on(
+            lab.gate,
+            () -> {
+              new HostForwarding(false).restore();
+              return true;
+            })
+        .join();
+    assertEquals(before, state(lab.gate));
+  }
+
+  @Test
+  void aBlockingFirewallIsNamedWithAFixThatWorks() throws Exception {
+    sh(
+        lab.gate,
+        "nft 'add table inet wall; add chain inet wall f { type filter hook forward priority 0; policy drop; }'");
+    String warning =
+        lab.proxy("198.51.100.2", 99).out().stream()
+            .filter(line -> line.contains("chain inet wall f"))
+            .findFirst()
+            .orElseThrow();
+    sh(lab.gate, warning.substring(warning.indexOf("nft '")));
+    var _ = lab.tunnel("ip --http 1.1");
+    awaitTunneled();
+    assertEquals(
+        List.of(),
+        on(lab.gate, () -> ForwardFirewall.warnings(List.of(Network.parse("10.99.0.0/24"))))
+            .join());
+  }
+}

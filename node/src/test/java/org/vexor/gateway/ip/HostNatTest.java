@@ -1,0 +1,105 @@
+package org.vexor.gateway.ip;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.node.VexorProcess;
+import org.vexor.testkit.net.RequiresRoot;
+import org.vexor.testkit.net.VirtualHosts;
+
+/// ```
+/// client ──10.77.0.0/24── proxy ──192.0.2.0/24── world, which knows no way to the pool
+/// ```
+@RequiresRoot
+final class HostNatTest {
+  private static final String WORLD = "192.0.2.9";
+  private static final int PORT = 22_543;
+
+  @TempDir private Path folder;
+
+  @BeforeEach
+  void needsNft() {
+    Assumptions.assumeTrue(Files.isExecutable(Path.of("/usr/sbin/nft")), "nft is not installed");
+  }
+
+  private static VexorProcess at(VirtualHosts.Host host, String... arguments) throws Exception {
+    return VexorProcess.startBehind(List.of("ip", "netns", "exec", host.namespace()), arguments);
+  }
+
+  private static void connect(VirtualHosts.Host proxy, VirtualHosts.Host world) {
+    proxy.run("ip", "link", "add", "out", "type", "veth", "peer", "in", "netns", world.namespace());
+    proxy.run("ip", "addr", "add", "192.0.2.1/24", "dev", "out");
+    proxy.run("ip", "link", "set", "out", "up");
+    world.run("ip", "addr", "add", WORLD + "/24", "dev", "in");
+    world.run("ip", "link", "set", "in", "up");
+  }
+
+  private VexorProcess proxy(VirtualHosts.Host host) throws Exception {
+    VexorProcess proxy =
+        at(
+            host,
+            "proxy",
+            "--listen",
+            host.ipv4() + ":" + PORT,
+            "--self-signed",
+            folder.toString(),
+            "--auth",
+            Files.writeString(folder.resolve("auth"), "basic alice secret\n").toString(),
+            "--allow",
+            "192.0.2.0/24",
+            "--ip-pool",
+            "198.18.0.0/24",
+            "--ip-egress",
+            "nat");
+    proxy.await(() -> proxy.out().stream().anyMatch(line -> line.startsWith("  IP tunnels")));
+    return proxy;
+  }
+
+  private VexorProcess client(VirtualHosts.Host host, VirtualHosts.Host proxy) throws Exception {
+    return at(
+        host,
+        "tunnel",
+        "ip",
+        "--proxy",
+        "https://alice:secret@" + proxy.ipv4() + ":" + PORT,
+        "--ca",
+        folder.resolve("ca.pem").toString(),
+        "--target",
+        WORLD);
+  }
+
+  @Test
+  void clientsReachTheWorldAndNothingStaysBehind() throws Exception {
+    try (VirtualHosts hosts = VirtualHosts.create("vxnat");
+        VirtualHosts world = VirtualHosts.create("vxout")) {
+      connect(hosts.right(), world.left());
+      for (boolean killed : new boolean[] {true, false}) {
+        try (VexorProcess proxy = proxy(hosts.right());
+            VexorProcess client = client(hosts.left(), hosts.right())) {
+          client.await(
+              () -> hosts.left().run("ip", "-4", "route", "show", "table", "all").contains(WORLD));
+          assertTrue(
+              hosts.left().run("ping", "-c", "3", "-i", "0.2", WORLD).contains(" 0% packet loss"));
+          if (killed) {
+            assertTrue(ProcessHandle.of(proxy.pid()).orElseThrow().destroyForcibly());
+          } else {
+            assertEquals(0, proxy.terminate());
+          }
+          proxy.await(
+              () ->
+                  !hosts
+                      .right()
+                      .run("nft", "list", "tables")
+                      .contains(killed ? "vexor_nat" : "vexor"));
+        }
+      }
+    }
+  }
+}

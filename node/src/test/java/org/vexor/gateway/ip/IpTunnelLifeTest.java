@@ -1,0 +1,161 @@
+package org.vexor.gateway.ip;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.node.VexorProcess;
+import org.vexor.testkit.net.RequiresRoot;
+import org.vexor.testkit.net.VirtualHosts;
+
+/// What becomes of a tunnel when something goes wrong around it, and of its host when it ends.
+///
+/// ```
+/// clients ──10.77.0.0/24── proxy, whose pool has one address for a client
+/// ```
+@RequiresRoot
+final class IpTunnelLifeTest {
+  private static final String PORT = ":22544";
+  private static final Pattern MTU = Pattern.compile("mtu (\\d+)");
+
+  @TempDir private Path folder;
+  private final VirtualHosts hosts = VirtualHosts.create("vxlife");
+  private String before = "";
+
+  @BeforeEach
+  void lookAround() {
+    before = state();
+  }
+
+  @AfterEach
+  void removeHosts() {
+    hosts.close();
+  }
+
+  /// All that a tunnel could leave behind on its host.
+  private String state() {
+    return hosts
+        .left()
+        .run(
+            "sh",
+            "-c",
+            "(ip -br addr; ip route show table all; ip -6 route show table all) | grep -v v0;"
+                + " ip rule; ip -6 rule");
+  }
+
+  private VexorProcess start(VirtualHosts.Host host, String... arguments) throws IOException {
+    return VexorProcess.startBehind(List.of("ip", "netns", "exec", host.namespace()), arguments);
+  }
+
+  private VexorProcess proxy() throws IOException {
+    VexorProcess proxy =
+        start(
+            hosts.right(),
+            "proxy",
+            "--listen",
+            hosts.right().ipv4() + PORT,
+            "--self-signed",
+            folder.toString(),
+            "--auth",
+            Files.writeString(folder.resolve("auth"), "basic alice secret\nbasic bob secret\n")
+                .toString(),
+            "--ip-pool",
+            "198.18.0.0/30",
+            "--status-socket",
+            "none");
+    proxy.await(() -> proxy.out().stream().anyMatch(line -> line.startsWith("  IP tunnels")));
+    return proxy;
+  }
+
+  private VexorProcess client(String name) throws IOException {
+    return start(
+        hosts.left(),
+        "tunnel",
+        "ip",
+        "--tun",
+        name,
+        "--proxy",
+        "https://" + name + ":secret@" + hosts.right().ipv4() + PORT,
+        "--ca",
+        folder.resolve("ca.pem").toString(),
+        "--status-socket",
+        "none");
+  }
+
+  private static void awaitLine(VexorProcess process, String words) {
+    process.await(() -> process.out().stream().anyMatch(line -> line.contains(words)));
+  }
+
+  private static boolean kill(VexorProcess process) {
+    return ProcessHandle.of(process.pid()).orElseThrow().destroyForcibly();
+  }
+
+  private boolean has(String device) {
+    return hosts
+        .left()
+        .run("ip", "-br", "addr")
+        .lines()
+        .anyMatch(line -> line.startsWith(device) && line.contains("198.18.0.2/32"));
+  }
+
+  /// Whether packets of a size get through now.
+  private boolean pings(int bytes) {
+    String ping = "ping -c 1 -W 1 -M do -s " + (bytes - 28) + " 198.18.0.1 || true";
+    return hosts.left().run("sh", "-c", ping).contains(" 0% packet loss");
+  }
+
+  private int mtu(String device) {
+    var found = MTU.matcher(hosts.left().run("ip", "route", "get", "198.18.0.1", "oif", device));
+    assertTrue(found.find());
+    return Integer.parseInt(found.group(1));
+  }
+
+  @Test
+  void aTunnelOutlivesItsProxyItsCableAndItsWidth() throws Exception {
+    try (VexorProcess first = proxy();
+        VexorProcess client = client("alice")) {
+      client.await(() -> has("alice") && pings(1_400));
+      assertTrue(kill(first));
+      awaitLine(client, "lost");
+      assertTrue(has("alice"), "nothing goes past a tunnel that is lost");
+      try (VexorProcess _ = proxy()) {
+        client.await(() -> pings(100));
+        hosts.cut();
+        assertTrue(!pings(100));
+        hosts.join();
+        client.await(() -> pings(100));
+        for (VirtualHosts.Host host : List.of(hosts.left(), hosts.right())) {
+          host.ip("link", "set", "v0", "mtu", "1300");
+        }
+        // Until large packets are lost nobody can know.
+        client.await(() -> pings(mtu("alice")) && mtu("alice") < 1_300);
+        assertEquals(0, client.terminate());
+      }
+    }
+    hosts.left().ip("link", "set", "v0", "mtu", "1500");
+    assertEquals(before, state());
+  }
+
+  @Test
+  void aKilledClientsAddressIsReassignedAndItsRulesAreRemoved() throws Exception {
+    try (VexorProcess _ = proxy();
+        VexorProcess alice = client("alice")) {
+      alice.await(() -> has("alice"));
+      try (VexorProcess bob = client("bob")) {
+        awaitLine(bob, "no more addresses");
+        assertTrue(kill(alice));
+        bob.await(() -> has("bob") && pings(1_400));
+        assertEquals(0, bob.terminate());
+      }
+    }
+    assertEquals(before, state());
+  }
+}

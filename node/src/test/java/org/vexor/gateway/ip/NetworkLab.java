@@ -1,0 +1,367 @@
+package org.vexor.gateway.ip;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.Closeable;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
+import org.vexor.linux.process.NetworkNamespace;
+import org.vexor.node.VexorProcess;
+import org.vexor.testkit.net.VirtualHosts;
+import org.vexor.testkit.net.VirtualHosts.Host;
+
+/// Four network namespaces. The router also hosts the site, a LAN printer, DNS and router
+/// advertisements.
+///
+/// ```
+/// container ─172.17.0.0/24─ laptop ─192.0.2.0/24─ router ─198.51.100.0/24─ gate
+/// ```
+final class NetworkLab implements AutoCloseable {
+  static final String SITE = "203.0.113.80";
+  static final String SITE6 = "2001:db8:80::80";
+  static final String DNS = "203.0.113.53";
+  static final int PORT = 8001;
+
+  final Host laptop;
+  final Host router;
+  final Host gate;
+  final Host container;
+  private final Path directory;
+  private final Deque<Closeable> resources = new ConcurrentLinkedDeque<>();
+  private final Process dnsmasq;
+
+  NetworkLab(Path directory) throws IOException {
+    for (String program : List.of("/usr/sbin/nft", "/usr/sbin/dnsmasq", "/usr/bin/tcpdump")) {
+      Assumptions.assumeTrue(Files.isExecutable(Path.of(program)), program + " is not installed");
+    }
+    this.directory = directory;
+    VirtualHosts near = hosts();
+    VirtualHosts far = hosts();
+    laptop = near.left();
+    container = near.right();
+    router = far.left();
+    gate = far.right();
+    sh(
+        router,
+        """
+        ip link add lan type veth peer name eth0 netns %s
+        ip link add wan type veth peer name eth0 netns %s
+        sysctl -qw net.ipv4.ip_forward=1 net.ipv6.conf.all.forwarding=1
+        for a in 192.0.2.1/24 192.0.2.50/24 2001:db8:1::1/64; do ip addr add $a dev lan; done
+        for a in 198.51.100.1/24 2001:db8:2::1/64; do ip addr add $a dev wan; done
+        for a in 203.0.113.80 203.0.113.53 2001:db8:80::80; do ip addr add $a dev lo; done
+        ip link set lan up; ip link set wan up
+        """
+            .formatted(laptop.namespace(), gate.namespace()));
+    sh(
+        gate,
+        """
+        for a in 198.51.100.2/24 198.51.100.3/24; do ip addr add $a dev eth0; done
+        ip link set eth0 up; ip route add default via 198.51.100.1
+        """);
+    sh(
+        laptop,
+        """
+        sysctl -qw net.ipv4.ip_forward=1 net.ipv6.conf.eth0.accept_ra=2 net.ipv6.conf.all.forwarding=1
+        ip addr add 192.0.2.2/24 dev eth0; ip link set eth0 up; ip route add default via 192.0.2.1
+        ip link add docker0 type bridge; ip link add c0 type veth peer name eth0 netns %s
+        for a in 172.17.0.1/24 fd17::1/64; do ip addr add $a dev docker0; done
+        ip link set c0 master docker0 up; ip link set docker0 up
+        nft 'add table inet docker
+          add chain inet docker out { type nat hook postrouting priority 100; }
+          add rule inet docker out iifname docker0 oifname != docker0 masquerade
+          add chain inet docker in { type nat hook prerouting priority -100; }
+          add rule inet docker in tcp dport 8080 dnat ip to 172.17.0.2:80'
+        """
+            .formatted(container.namespace()));
+    sh(
+        container,
+        """
+        for a in 172.17.0.2/24 fd17::2/64; do ip addr add $a dev eth0; done
+        ip link set eth0 up; ip route add default via 172.17.0.1; ip route add default via fd17::1
+        """);
+    Files.writeString(directory.resolve("auth"), "basic alice secret\n");
+    Files.writeString(
+        Files.createDirectories(directory.resolve("etc")).resolve("resolv.conf"),
+        "nameserver " + DNS + "\n");
+    Path names = Files.writeString(directory.resolve("names"), "198.51.100.2 proxy.test\n");
+    dnsmasq =
+        spawn(
+            router,
+            "dnsmasq",
+            "dnsmasq -d -C /dev/null -R -h -z --local=/test/ --leasefile-ro -H "
+                + names
+                + " --ra-param=*,4,1800 -F 2001:db8:1::,ra-only -F 2001:db8:2::,ra-only");
+    await(
+        "router advertisements",
+        () -> Stream.of(laptop, gate).allMatch(NetworkLab::hasAdvertisedRoute));
+    serve(router, SITE, PORT);
+    serve(router, SITE6, PORT);
+  }
+
+  private VirtualHosts hosts() {
+    VirtualHosts hosts = VirtualHosts.create("vxlab");
+    resources.push(hosts::close);
+    hosts.cut();
+    for (Host host : List.of(hosts.left(), hosts.right())) {
+      sh(
+          host,
+          "sysctl -qw net.ipv4.ip_forward=0 net.ipv6.conf.default.accept_dad=0 net.ipv4.conf.all.rp_filter=2");
+    }
+    return hosts;
+  }
+
+  static boolean hasAdvertisedRoute(Host host) {
+    return host.ip("-6", "route", "show", "default").contains("proto ra");
+  }
+
+  static String sh(Host host, String script) {
+    return host.run("sh", "-ec", script);
+  }
+
+  /// Starts a program whose output goes to a file of this name.
+  Process spawn(Host host, String name, String command) throws IOException {
+    Process process =
+        new ProcessBuilder("ip", "netns", "exec", host.namespace(), "sh", "-fc", "exec " + command)
+            .redirectErrorStream(true)
+            .redirectOutput(directory.resolve(name).toFile())
+            .start();
+    resources.push(process::destroyForcibly);
+    return process;
+  }
+
+  /// Runs Vexor with the lab's name server, in a private mount namespace.
+  private VexorProcess vexor(Host host, String arguments, String ready) throws IOException {
+    String mounts =
+        "mount -t tmpfs run /run && mount -t overlay -o lowerdir=%s:/etc etc /etc && exec \"$@\""
+            .formatted(directory.resolve("etc"));
+    VexorProcess process =
+        VexorProcess.startBehind(
+            List.of(
+                "ip",
+                "netns",
+                "exec",
+                host.namespace(),
+                "env",
+                "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC",
+                "unshare",
+                "-m",
+                "sh",
+                "-c",
+                mounts,
+                "-"),
+            (arguments.strip() + " --status-socket none").split(" ", -1));
+    resources.push(process::close);
+    process.await(
+        () ->
+            process.out().toString().contains(ready) || ProcessHandle.of(process.pid()).isEmpty());
+    assertTrue(process.out().toString().contains(ready), () -> process.out() + " " + process.err());
+    return process;
+  }
+
+  /// Starts a proxy with NAT egress, and points `proxy.test` at it.
+  VexorProcess proxy(String address, int pool) throws IOException {
+    Files.writeString(directory.resolve("names"), address + " proxy.test\n");
+    sh(router, "kill -HUP " + dnsmasq.pid());
+    return vexor(
+        gate,
+        ("proxy --listen %1$s:443 --name proxy.test --self-signed %2$s/pki --auth %2$s/auth"
+                + " --allow 203.0.113.0/24 --allow 2001:db8:80::/64"
+                + " --ip-pool 10.%3$d.0.0/24 --ip-pool fd%3$d::/64 --ip-egress nat")
+            .formatted(address, directory, pool),
+        "IP tunnels");
+  }
+
+  VexorProcess tunnel(String arguments) throws IOException {
+    return vexor(
+        laptop,
+        "tunnel %s --proxy proxy.test:443 --ca %s/pki/ca.pem --auth alice:secret"
+            .formatted(arguments, directory),
+        arguments.startsWith("ip") ? ": addresses" : "goes through");
+  }
+
+  /// Routes, rules, firewall and sysctls.
+  static String state(Host host) {
+    return sh(
+        host,
+        """
+        ip -4 route show table all; ip -6 route show table all | sed 's/expires [0-9]*sec//' | sort
+        ip rule; ip -6 rule; nft list ruleset
+        sysctl -a -r 'forward|accept_ra$|rp_filter|src_valid_mark'
+        """);
+  }
+
+  static void kill(VexorProcess process) throws InterruptedException {
+    process.close();
+    int _ = process.awaitEnd();
+  }
+
+  static void await(String what, BooleanSupplier condition) {
+    long startNs = System.nanoTime();
+    while (!condition.getAsBoolean()) {
+      assertTrue(System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(60), "timeout: " + what);
+      LockSupport.parkNanos(100_000_000);
+    }
+  }
+
+  /// Runs a task in a host, on a thread of its own.
+  static <T> CompletableFuture<T> on(Host host, Callable<T> task) {
+    var result = new CompletableFuture<T>();
+    Thread.ofPlatform()
+        .daemon()
+        .start(
+            () -> {
+              try (var _ = NetworkNamespace.enter(host.path())) {
+                result.complete(task.call());
+              } catch (Exception e) {
+                result.completeExceptionally(e);
+              }
+            });
+    return result;
+  }
+
+  /// Serves TCP and UDP: each byte or datagram is answered with the sender's address.
+  void serve(Host host, String address, int port) {
+    ServerSocket tcp =
+        on(host, () -> new ServerSocket(port, 50, InetAddress.ofLiteral(address))).join();
+    DatagramSocket udp =
+        on(host, () -> new DatagramSocket(port, InetAddress.ofLiteral(address))).join();
+    resources.push(tcp);
+    resources.push(udp);
+    var _ =
+        on(
+            host,
+            () -> {
+              while (true) {
+                Socket accepted = tcp.accept();
+                resources.push(accepted);
+                var _ = on(host, () -> answer(accepted));
+              }
+            });
+    var _ =
+        on(
+            host,
+            () -> {
+              while (true) {
+                var packet = new DatagramPacket(new byte[4_096], 4_096);
+                udp.receive(packet);
+                packet.setData(
+                    Arrays.copyOf(
+                        packet.getAddress().getHostAddress().getBytes(StandardCharsets.UTF_8),
+                        packet.getLength()));
+                udp.send(packet);
+              }
+            });
+  }
+
+  private static boolean answer(Socket socket) throws IOException {
+    try (socket) {
+      while (socket.getInputStream().read() >= 0) {
+        new DataOutputStream(socket.getOutputStream())
+            .writeUTF(socket.getInetAddress().getHostAddress());
+      }
+      return true;
+    }
+  }
+
+  /// Opens a connection; the router connects from the site's address.
+  Socket connect(Host host, String address, int port) {
+    return on(
+            host,
+            () -> {
+              var socket = new Socket();
+              resources.push(socket);
+              if (host.equals(router)) {
+                socket.bind(new InetSocketAddress(address.contains(":") ? SITE6 : SITE, 0));
+              }
+              socket.setSoTimeout(60_000);
+              socket.connect(new InetSocketAddress(address, port), 2_000);
+              return socket;
+            })
+        .join();
+  }
+
+  /// The address that the server sees on an open connection.
+  static String ask(Socket socket) throws IOException {
+    socket.getOutputStream().write(0);
+    return new DataInputStream(socket.getInputStream()).readUTF();
+  }
+
+  /// The address that a TCP server sees, provided that the connection also closes cleanly;
+  /// otherwise the error.
+  String tcp(Host host, String address, int port) {
+    try (Socket socket = connect(host, address, port)) {
+      socket.setSoTimeout(3_000);
+      String seen = ask(socket);
+      socket.shutdownOutput();
+      return socket.getInputStream().read() < 0 ? seen : "extra bytes";
+    } catch (IOException | CompletionException e) {
+      return e.toString();
+    }
+  }
+
+  /// The address that the site sees for a datagram from its own port number, or the error.
+  static String udp(Host host, String address, int bytes) {
+    return on(
+            host,
+            () -> {
+              try (var socket = new DatagramSocket(PORT)) {
+                socket.setSoTimeout(1_000);
+                socket.connect(InetAddress.ofLiteral(address), PORT);
+                var packet = new DatagramPacket(new byte[bytes], bytes);
+                socket.send(packet);
+                socket.receive(packet);
+                return new String(packet.getData(), StandardCharsets.UTF_8).trim();
+              }
+            })
+        .exceptionally(Throwable::toString)
+        .join();
+  }
+
+  /// Sends the text `secret` every 20 ms until the lab closes.
+  void probe(Host host, String address, int port) {
+    DatagramSocket socket = on(host, () -> new DatagramSocket()).join();
+    resources.push(socket);
+    var packet =
+        new DatagramPacket(
+            "secret".getBytes(StandardCharsets.UTF_8), 6, InetAddress.ofLiteral(address), port);
+    var _ =
+        on(
+            host,
+            () -> {
+              while (true) {
+                socket.send(packet);
+                Thread.sleep(20);
+              }
+            });
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (Closeable each : resources) {
+      each.close();
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package org.vexor.gateway.ip;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.InetAddress;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.vexor.linux.tun.TunDevice;
+import org.vexor.masque.ip.IpRange;
+import org.vexor.masque.ip.client.IpConfiguration;
+import org.vexor.masque.proxy.policy.Network;
+import org.vexor.testkit.net.RequiresRoot;
+import org.vexor.testkit.net.VirtualHosts;
+
+@RequiresRoot
+final class TunnelRoutesTest {
+  private final VirtualHosts hosts = VirtualHosts.create("vxroutes");
+  private final VirtualHosts.Host host = hosts.left();
+  private final TunDevice device = NetworkLab.on(host, () -> TunDevice.open("tun0")).join();
+  private final TunnelRoutes routes =
+      NetworkLab.on(
+              host,
+              () ->
+                  new TunnelRoutes(
+                      "tun0",
+                      new RouteOptions(
+                          List.of(), List.of(InetAddress.ofLiteral("10.77.0.2")), 1_400)))
+          .join();
+
+  @BeforeEach
+  void addHostRoutes() {
+    NetworkLab.sh(
+        host,
+        "for to in default 10.0.0.0/8; do ip route add $to via 10.77.0.2; done; ip route add default via fd77::2");
+  }
+
+  @AfterEach
+  void close() {
+    routes.close();
+    device.close();
+    hosts.close();
+  }
+
+  private void apply(int mtu, List<String> addresses, String... networks) {
+    var _ =
+        routes.apply(
+            new IpConfiguration(
+                addresses.stream().map(Network::parse).toList(),
+                Stream.of(networks).map(each -> IpRange.of(Network.parse(each), 0)).toList(),
+                mtu));
+  }
+
+  private void assertRoute(String query, String expected) {
+    String found = NetworkLab.sh(host, "ip route get " + query);
+    assertTrue(found.contains(expected), found);
+  }
+
+  @Test
+  void theLongestPrefixWinsInASplitTunnel() {
+    apply(1_500, List.of("198.18.0.2"), "10.77.0.0/16");
+    assertRoute("10.77.5.1", "tun0");
+    assertRoute("10.77.5.1", "mtu 1400");
+    assertRoute("10.77.0.2", "v0");
+    assertRoute("10.1.1.1", "v0");
+    assertRoute("10.77.0.2 ipproto udp dport 53", "tun0");
+    assertRoute("10.77.5.1 mark " + BypassResolver.MARK, "v0");
+  }
+
+  @Test
+  void withdrawnRoutesAndFormerAddressesStayInTheTunnel() {
+    apply(1_500, List.of("198.18.0.2", "fd99::2"), "0.0.0.0/0", "::/0");
+    apply(1_500, List.of("198.18.0.3", "fd99::3"), "0.0.0.0/0", "::/0");
+    apply(1_200, List.of("198.18.0.3"), "192.0.2.0/24");
+    assertRoute("203.0.113.1", "src 198.18.0.3");
+    assertRoute("2001:db8::1", "src fd99::3");
+    assertRoute("2001:db8::1 from fd99::2", "tun0");
+  }
+
+  @Test
+  void deletedRulesAreRestored() {
+    apply(1_500, List.of("198.18.0.2"), "0.0.0.0/0");
+    NetworkLab.sh(host, "ip rule flush protocol 118");
+    assertRoute("203.0.113.1", "v0");
+    routes.refresh();
+    assertRoute("203.0.113.1", "tun0");
+  }
+}

@@ -1,0 +1,135 @@
+package org.vexor.gateway.outbound;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/// A company's proxy: HTTP/1.1 only, with Basic authentication, and alone in knowing any names;
+/// each is this host to it.
+final class OfficeProxy implements AutoCloseable {
+  private static final String LOGIN =
+      "Basic " + Base64.getEncoder().encodeToString("me:p@ss".getBytes(StandardCharsets.UTF_8));
+
+  private final ServerSocket door;
+  private final List<String> served = new CopyOnWriteArrayList<>();
+
+  OfficeProxy() throws IOException {
+    door = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    Thread.startVirtualThread(this::accept);
+  }
+
+  String url(String login) {
+    return "http://" + login + "@127.0.0.1:" + door.getLocalPort();
+  }
+
+  /// Request lines of those who were let through.
+  List<String> served() {
+    return served;
+  }
+
+  private void accept() {
+    try {
+      while (true) {
+        Socket client = door.accept();
+        Thread.startVirtualThread(() -> serve(client));
+      }
+    } catch (IOException _) {
+      // closed
+    }
+  }
+
+  private void serve(Socket client) {
+    try (client) {
+      List<String> head = head(client.getInputStream());
+      if (!head.contains("proxy-authorization: " + LOGIN)) {
+        answer(
+            client, "407 Proxy Authentication Required\r\nProxy-Authenticate: Basic realm=\"a\"");
+        return;
+      }
+      String request = head.getFirst();
+      served.add(request);
+      boolean isTunnel = request.startsWith("CONNECT ");
+      String place = request.replaceAll("^[A-Z]+ (http://)?([^/ ]+).*", "$2");
+      int port = Integer.parseInt(place.substring(place.indexOf(':') + 1));
+      try (var node = new Socket(InetAddress.getLoopbackAddress(), port)) {
+        if (isTunnel) {
+          client
+              .getOutputStream()
+              .write("HTTP/1.1 200 OK\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+        } else {
+          send(node, head);
+        }
+        Thread up = Thread.startVirtualThread(() -> pass(client, node));
+        pass(node, client);
+        up.join();
+      }
+    } catch (IOException | UncheckedIOException _) {
+      // one of them went
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static void answer(Socket client, String status) throws IOException {
+    String text = "HTTP/1.1 " + status + "\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
+    client.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /// As the node wants it, and one request for each connection.
+  private static void send(Socket node, List<String> head) throws IOException {
+    var text = new StringBuilder(head.getFirst().replaceFirst("http://[^/ ]+/?", "/"));
+    head.stream()
+        .skip(1)
+        .filter(line -> !line.startsWith("proxy-") && !line.startsWith("connection:"))
+        .forEach(line -> text.append("\r\n").append(line));
+    text.append("\r\nconnection: close\r\n\r\n");
+    node.getOutputStream().write(text.toString().getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static void pass(Socket from, Socket to) {
+    try {
+      from.getInputStream().transferTo(to.getOutputStream());
+      to.shutdownOutput();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Its lines, the names of fields in small letters.
+  private static List<String> head(InputStream in) throws IOException {
+    var bytes = new ByteArrayOutputStream();
+    while (!bytes.toString(StandardCharsets.UTF_8).endsWith("\r\n\r\n")) {
+      int next = in.read();
+      if (next < 0) {
+        throw new IOException("ended within its head");
+      }
+      bytes.write(next);
+    }
+    return bytes
+        .toString(StandardCharsets.UTF_8)
+        .lines()
+        .filter(line -> !line.isEmpty())
+        .map(
+            line -> {
+              int colon = line.indexOf(": ");
+              return colon < 0
+                  ? line
+                  : line.substring(0, colon).toLowerCase(Locale.ROOT) + line.substring(colon);
+            })
+        .toList();
+  }
+
+  @Override
+  public void close() throws IOException {
+    door.close();
+  }
+}

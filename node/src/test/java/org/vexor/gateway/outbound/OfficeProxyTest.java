@@ -1,0 +1,114 @@
+package org.vexor.gateway.outbound;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.WebSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.node.VexorProcess;
+import org.vexor.serve.http.HttpAnswer;
+import org.vexor.serve.http.HttpCall;
+import org.vexor.serve.http.HttpPort;
+import org.vexor.serve.http.HttpSite;
+import org.vexor.serve.http.SocketClient;
+import org.vexor.serve.http.SocketListener;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.crypto.KeypairFile;
+import org.vexor.solana.rpc.RpcClient;
+import org.vexor.solana.rpc.WebSockets;
+
+/// A node that has a name which only the company's proxy can look up. The proxies of a process are
+/// read once in its life, hence one for each question.
+final class OfficeProxyTest {
+  private static final String RESULT = "{\"jsonrpc\":\"2.0\",\"id\":1,\"result\":40}";
+
+  @TempDir private Path folder;
+
+  /// Asks a node, and connects its WebSocket.
+  static final class Asker {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private Asker() {}
+
+    public static void main(String[] arguments) throws Exception {
+      HttpWays.install(System.getenv());
+      try (var client = new RpcClient(URI.create("http://" + arguments[0]), TIMEOUT);
+          HttpClient http = HttpClient.newHttpClient()) {
+        System.out.println("slot " + client.call("getSlot"));
+        WebSocket socket =
+            WebSockets.open(
+                    http,
+                    URI.create("ws://" + arguments[0]),
+                    TIMEOUT,
+                    Optional.empty(),
+                    new WebSocket.Listener() {})
+                .join();
+        System.out.println("connected");
+        socket.abort();
+      }
+    }
+  }
+
+  private static final class Silent implements SocketListener {
+    @Override
+    public void joined(HttpCall call, SocketClient client) {}
+
+    @Override
+    public void received(SocketClient client, String text) {}
+
+    @Override
+    public void left(SocketClient client) {}
+  }
+
+  @Test
+  void questionsAndWebSocketsGoByIt() throws Exception {
+    HttpSite site =
+        new HttpSite()
+            .on("POST", "/", _ -> HttpAnswer.of("application/json", RESULT))
+            .socket("/", new Silent());
+    try (var office = new OfficeProxy();
+        HttpPort node =
+            HttpPort.start(site, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
+      String name = "rpc.example:" + node.address().getPort();
+      try (VexorProcess asker =
+          VexorProcess.startClass(
+              Asker.class, Map.of("HTTP_PROXY", office.url("me:p%40ss")), name)) {
+        assertEquals(0, asker.awaitEnd(), () -> asker.out() + " " + asker.err());
+        assertEquals(List.of("slot 40", "connected"), asker.out());
+      }
+      assertEquals(
+          List.of("POST http://" + name + " HTTP/1.1", "CONNECT " + name + " HTTP/1.1"),
+          office.served());
+    }
+  }
+
+  @Test
+  void commandsTellWhenItWantsOtherCredentials() throws Exception {
+    Path payer = folder.resolve("payer.json");
+    Keypair key = KeypairFile.generate(payer, false);
+    try (var office = new OfficeProxy();
+        VexorProcess sender =
+            VexorProcess.startWith(
+                Map.of("ALL_PROXY", office.url("me:wrong")),
+                "transfer",
+                "--rpc=http://rpc.example:8899",
+                "--identity=" + payer,
+                "--to=" + key.publicKey(),
+                "--lamports=5")) {
+      assertEquals(2, sender.awaitEnd(), () -> sender.out() + " " + sender.err());
+      String said = sender.err().getLast();
+      assertTrue(said.contains("the proxy on the way wants other credentials"), said);
+      assertEquals(List.of(), office.served());
+    }
+  }
+}

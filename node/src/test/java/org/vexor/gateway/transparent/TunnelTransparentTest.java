@@ -1,0 +1,198 @@
+package org.vexor.gateway.transparent;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.gateway.proxy.LocalProxy;
+import org.vexor.linux.process.NetworkNamespace;
+import org.vexor.masque.proxy.MasqueProxy;
+import org.vexor.node.VexorProcess;
+import org.vexor.testkit.net.RequiresRoot;
+import org.vexor.testkit.net.VirtualHosts;
+
+/// Programs on one host, a proxy and the servers behind it on another: with addresses that only the
+/// proxy is asked for. A server says whom it sees.
+@EnabledOnOs(OS.LINUX)
+@RequiresRoot
+final class TunnelTransparentTest {
+  private static final List<String> FAR = List.of("192.0.2.10", "2001:db8:1::10");
+  private static final int PORT = 77;
+  private static final int LONG_ANSWER = 3_000_000;
+  private static final int TRIES = 100;
+
+  @TempDir private Path folder;
+
+  private static <T> T on(VirtualHosts.Host host, Callable<T> work) throws Exception {
+    var task =
+        new FutureTask<>(
+            () -> {
+              try (var _ = NetworkNamespace.enter(host.path())) {
+                return work.call();
+              }
+            });
+    Thread.ofPlatform().daemon().start(task);
+    return task.get();
+  }
+
+  private static DatagramSocket udpServer(String address) throws IOException {
+    var socket = new DatagramSocket(new InetSocketAddress(address, PORT));
+    Thread.ofPlatform()
+        .daemon()
+        .start(
+            () -> {
+              var packet = new DatagramPacket(new byte[2_048], 2_048);
+              try {
+                while (!socket.isClosed()) {
+                  socket.receive(packet);
+                  byte[] seen = packet.getAddress().getAddress();
+                  socket.send(new DatagramPacket(seen, seen.length, packet.getSocketAddress()));
+                }
+              } catch (IOException _) {
+                // Closed, as the test is over.
+              }
+            });
+    return socket;
+  }
+
+  /// Answers when the program has ended its direction: whom it sees, and much besides.
+  private static ServerSocket tcpServer(String address) throws IOException {
+    var server = new ServerSocket(PORT, 5, InetAddress.getByName(address));
+    Thread.ofPlatform()
+        .daemon()
+        .start(
+            () -> {
+              while (!server.isClosed()) {
+                try (Socket socket = server.accept()) {
+                  int asked = socket.getInputStream().readAllBytes().length;
+                  socket.getOutputStream().write(socket.getInetAddress().getAddress());
+                  socket.getOutputStream().write(new byte[LONG_ANSWER + asked]);
+                } catch (IOException _) {
+                  // A connection that broke, or the test is over.
+                }
+              }
+            });
+    return server;
+  }
+
+  private static InetAddress askUdp(String address) throws IOException {
+    try (var socket = new DatagramSocket()) {
+      socket.connect(new InetSocketAddress(address, PORT));
+      socket.setSoTimeout(300);
+      var packet = new DatagramPacket(new byte[16], 16);
+      for (int i = 0; i < TRIES; i++) {
+        try {
+          socket.send(new DatagramPacket(new byte[9], 9));
+          socket.receive(packet);
+          return InetAddress.getByAddress(Arrays.copyOf(packet.getData(), packet.getLength()));
+        } catch (SocketTimeoutException _) {
+          // Lost, or the tunnel is not open yet.
+        }
+      }
+    }
+    throw new AssertionError("no answer from " + address);
+  }
+
+  private static InetAddress askTcp(String address) throws IOException {
+    try (var socket = new Socket(address, PORT)) {
+      socket.getOutputStream().write(new byte[100_000]);
+      socket.shutdownOutput();
+      byte[] seen = socket.getInputStream().readNBytes(address.contains(":") ? 16 : 4);
+      assertEquals(LONG_ANSWER + 100_000, socket.getInputStream().readAllBytes().length);
+      return InetAddress.getByAddress(seen);
+    }
+  }
+
+  private VexorProcess tunnel(VirtualHosts hosts, int proxyPort) throws IOException {
+    VexorProcess tunnel =
+        VexorProcess.startBehind(
+            List.of("ip", "netns", "exec", hosts.right().namespace()),
+            "tunnel",
+            "transparent",
+            "--proxy",
+            hosts.left().ipv4() + ":" + proxyPort,
+            "--ca",
+            LocalProxy.authority(folder).toString(),
+            "--auth",
+            "tester:secret",
+            "--status-socket",
+            "none");
+    tunnel.await(
+        () ->
+            ProcessHandle.of(tunnel.pid()).filter(ProcessHandle::isAlive).isEmpty()
+                || (says(tunnel, "proxy ready") && says(tunnel, " goes through ")));
+    tunnel.err().stream()
+        .filter(line -> line.contains("this kernel has neither") || line.contains("program nft"))
+        .findFirst()
+        .ifPresent(Assumptions::abort);
+    return tunnel;
+  }
+
+  private static boolean says(VexorProcess process, String text) {
+    return process.out().stream().anyMatch(line -> line.contains(text));
+  }
+
+  @Test
+  void programsGoThroughTheProxyUntilItEndsHoweverItDoes() throws Exception {
+    try (VirtualHosts hosts = VirtualHosts.create("transparent")) {
+      VirtualHosts.Host world = hosts.left();
+      VirtualHosts.Host programs = hosts.right();
+      world.ip("addr", "add", FAR.get(0) + "/32", "dev", "lo");
+      world.ip("addr", "add", FAR.get(1) + "/128", "dev", "lo");
+      programs.ip("route", "add", "default", "via", world.ipv4());
+      programs.ip("-6", "route", "add", "default", "via", world.ipv6());
+      try (MasqueProxy proxy =
+          on(
+              world,
+              () ->
+                  LocalProxy.startOpen(
+                      folder, world.ipv4(), "[\"192.0.2.0/24\", \"2001:db8::/32\"]"))) {
+        for (String address : FAR) {
+          var _ = on(world, () -> udpServer(address));
+          var _ = on(world, () -> tcpServer(address));
+        }
+        InetAddress own = InetAddress.getByName(programs.ipv4());
+        assertEquals(own, on(programs, () -> askUdp(FAR.getFirst())));
+        int port = proxy.localAddress().getPort();
+
+        try (VexorProcess tunnel = tunnel(hosts, port)) {
+          for (String address : FAR) {
+            // The proxy's host talks to itself.
+            InetAddress far = InetAddress.getByName(address);
+            assertEquals(far, on(programs, () -> askTcp(address)));
+            assertEquals(far, on(programs, () -> askUdp(address)));
+          }
+          assertTrue(ProcessHandle.of(tunnel.pid()).orElseThrow().destroyForcibly());
+          int _ = tunnel.awaitEnd();
+        }
+        assertEquals(own, on(programs, () -> askUdp(FAR.getFirst())));
+
+        try (VexorProcess tunnel = tunnel(hosts, port)) {
+          assertFalse(own.equals(on(programs, () -> askTcp(FAR.getFirst()))));
+          assertEquals(0, tunnel.terminate(), () -> tunnel.err().toString());
+        }
+        assertEquals("", programs.run("nft", "list", "ruleset"));
+        assertFalse(programs.ip("rule").contains("fwmark"));
+        assertEquals(own, on(programs, () -> askTcp(FAR.getFirst())));
+      }
+    }
+  }
+}

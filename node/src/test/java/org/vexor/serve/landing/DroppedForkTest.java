@@ -1,0 +1,152 @@
+package org.vexor.serve.landing;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.vexor.localnet.Consensus;
+import org.vexor.localnet.Fault;
+import org.vexor.localnet.LocalnetOptions;
+import org.vexor.localnet.LocalnetRules;
+import org.vexor.localnet.chain.SeenBlock;
+import org.vexor.node.localnet.RunningLocalnet;
+import org.vexor.solana.Signature;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.solana.rpc.RpcClient;
+import org.vexor.solana.transaction.MessageBuilder;
+import org.vexor.solana.transaction.SystemProgram;
+import org.vexor.solana.transaction.Transaction;
+import org.vexor.solana.transaction.TransactionSigner;
+import org.vexor.tpu.history.HistoryListener;
+import org.vexor.tpu.history.Stage;
+import org.vexor.tpu.history.TransactionStory;
+import org.vexor.tpu.landing.Landing;
+import org.vexor.tpu.landing.LandingRules;
+import org.vexor.tpu.send.LeaderPaths;
+import org.vexor.tpu.send.Submission;
+
+/// The node that is asked leads on a fork of its own every two seconds; the cluster drops those
+/// blocks.
+final class DroppedForkTest {
+  private static final int LEAST_TRANSFERS = Integer.getInteger("vexor.fork.transfers", 300);
+  private static final int AT_ONCE = 20;
+  private static final InetSocketAddress ANY_PORT =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+  private static final long PAUSE_NS = 100_000_000;
+  private static final long PATIENCE_NS = 400_000_000_000L;
+
+  /// With this seed the first node has a fifth of the stake.
+  private static final LocalnetOptions OPTIONS =
+      LocalnetOptions.DEFAULT
+          .withSeed(3)
+          .withNodes(4)
+          .withSlotNs(250_000_000)
+          .withRules(
+              LocalnetRules.DEFAULT
+                  .withConsensus(Consensus.ALPENGLOW)
+                  .withFaults(
+                      LongStream.range(0, 30)
+                          .<Fault>mapToObj(i -> new Fault.Forked(0, i * 2_000_000_000L))
+                          .toList()));
+
+  /// All that anybody made, also those that are dropped.
+  private final Map<Long, SeenBlock> blocks = new ConcurrentHashMap<>();
+
+  @Test
+  void eachTransferLandsOnceOrIsExpired() throws Exception {
+    try (RunningLocalnet cluster = new RunningLocalnet(OPTIONS);
+        RpcClient client = new RpcClient(cluster.url(), Duration.ofSeconds(10))) {
+      cluster.localnet().view().onBlock(block -> blocks.put(block.slot(), block));
+      cluster.awaitBlock();
+      ClusterRpc rpc = new ClusterRpc(client);
+      try (Landing landing =
+          new Landing(
+              rpc,
+              Optional.empty(),
+              loops -> LeaderPaths.direct(loops, ANY_PORT, 1, Keypair.generate()),
+              LandingRules.DEFAULT,
+              HistoryListener.NONE,
+              line -> {})) {
+        landing.start();
+        long startNs = System.nanoTime();
+        while (landing.plan().targets().isEmpty()) {
+          LockSupport.parkNanos(1_000_000);
+        }
+        List<Signature> signatures = send(landing, rpc);
+        while (landing.open() > 0 && System.nanoTime() - startNs < PATIENCE_NS) {
+          LockSupport.parkNanos(10_000_000);
+        }
+        judge(
+            signatures.stream().map(each -> landing.history().find(each).orElseThrow()).toList(),
+            chain(rpc.slot("finalized")));
+      }
+    }
+  }
+
+  /// From a final block back to the first one.
+  private List<SeenBlock> chain(long last) {
+    List<SeenBlock> chain = new ArrayList<>();
+    for (SeenBlock block = blocks.get(last); block != null; block = blocks.get(block.parent())) {
+      chain.add(block);
+    }
+    return chain;
+  }
+
+  /// Every other one with the blockhash of the newest block, which may be one that is dropped.
+  private static List<Signature> send(Landing landing, ClusterRpc rpc) throws Exception {
+    TransactionSigner payer = TransactionSigner.of(Keypair.generate());
+    List<Signature> signatures = new ArrayList<>();
+    long startNs = System.nanoTime();
+    while (signatures.size() < LEAST_TRANSFERS
+        || (landing.history().counts().of(HistoryListener.Step.DROPPED) == 0
+            && System.nanoTime() - startNs < PATIENCE_NS)) {
+      var agreed = rpc.latestBlockhash("confirmed");
+      var newest = rpc.latestBlockhash("processed");
+      for (int i = 0; i < AT_ONCE; i++) {
+        Transaction transfer =
+            Transaction.sign(
+                new MessageBuilder(payer.pubkey())
+                    .add(SystemProgram.transfer(payer.pubkey(), payer.pubkey(), signatures.size()))
+                    .buildLegacy((i % 2 == 0 ? agreed : newest).blockhash()),
+                List.of(payer));
+        signatures.add(transfer.signatures().getFirst());
+        assertEquals(
+            Submission.ACCEPTED,
+            landing.submit(signatures.getLast(), transfer.toByteArray(), agreed.slot() + 150));
+      }
+      LockSupport.parkNanos(PAUSE_NS);
+    }
+    return signatures;
+  }
+
+  private static void judge(List<TransactionStory> stories, List<SeenBlock> chain) {
+    int dropped = 0;
+    for (TransactionStory story : stories) {
+      List<Long> slots =
+          chain.stream()
+              .filter(block -> block.transactions().contains(story.signature()))
+              .map(SeenBlock::slot)
+              .toList();
+      if (story.stage() == Stage.SEEN) {
+        assertEquals(List.of(story.seen().orElseThrow().slot()), slots, story.toString());
+      } else {
+        assertEquals(Stage.EXPIRED, story.stage(), story.toString());
+        assertTrue(story.reason().contains("its blockhash is too old"), story.reason());
+        assertEquals(List.of(), slots, story.toString());
+      }
+      dropped += story.dropped().isEmpty() ? 0 : 1;
+    }
+    assertTrue(dropped > 0, "some were in a block that was dropped");
+  }
+}

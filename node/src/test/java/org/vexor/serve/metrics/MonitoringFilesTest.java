@@ -1,0 +1,81 @@
+package org.vexor.serve.metrics;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.masque.proxy.request.Wanted.Transport;
+
+/// The dashboard and the alert rules that come with the program ask for metrics that it has.
+final class MonitoringFilesTest {
+  private static final Path FOLDER = Path.of("..", "packaging", "monitoring");
+  private static final Path PROMTOOL = Path.of("/usr/bin/promtool");
+  private static final Pattern OURS = Pattern.compile("\\b(?:vexor|process|jvm)_[a-z_]+");
+  private static final Pattern LITERAL = Pattern.compile("\"((?:vexor|process|jvm)_[a-z_]+)\"");
+
+  private static Set<String> names(Pattern pattern, String text) {
+    return pattern
+        .matcher(text)
+        .results()
+        .map(found -> found.group(found.groupCount()))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private static String sources() throws IOException {
+    try (Stream<Path> files = Files.walk(Path.of("..", "serve", "src", "main"))) {
+      var text = new StringBuilder();
+      for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
+        text.append(Files.readString(file));
+      }
+      return text.toString();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"alerts.yml", "alerts.test.yml", "grafana.json"})
+  void everyMetricIsOneOfOurs(String file) throws IOException {
+    Set<String> asked = names(OURS, Files.readString(FOLDER.resolve(file)));
+    for (String name : names(LITERAL, sources())) {
+      asked.remove(name);
+      asked.remove(name + "_total");
+    }
+    Arrays.stream(Transport.values())
+        .map(each -> "vexor_proxy_tunnels_" + each.name().toLowerCase(Locale.ROOT))
+        .forEach(asked::remove);
+    asked.remove("vexor_component_finality_behind_slots"); // a figure of FinalityRow
+    assertEquals(Set.of(), asked);
+  }
+
+  @Test
+  void theDashboardIsJson() throws IOException {
+    assertEquals(
+        "Vexor",
+        new JsonMapper().readTree(FOLDER.resolve("grafana.json").toFile()).path("title").asText());
+  }
+
+  @Test
+  void theAlertsFireWhenTheyAreMeantTo() throws Exception {
+    Assumptions.assumeTrue(Files.isExecutable(PROMTOOL), "Debian's prometheus is not installed");
+    Process check =
+        new ProcessBuilder(PROMTOOL.toString(), "test", "rules", "alerts.test.yml")
+            .directory(FOLDER.toFile())
+            .redirectErrorStream(true)
+            .start();
+    String said = new String(check.getInputStream().readAllBytes(), UTF_8);
+    assertEquals(0, check.waitFor(), said);
+  }
+}

@@ -1,0 +1,63 @@
+package org.vexor.serve.source;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.node.VexorProcess;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.crypto.KeypairFile;
+
+/// `--source shredstream://…` against a block engine of our own.
+final class ShredstreamTest {
+  @Test
+  void logsInAndIsSentShredsAsLongAsItAsks(@TempDir Path folder) throws Exception {
+    Path file = folder.resolve("key.json");
+    Keypair key = KeypairFile.generate(file, false);
+    try (var engine = new MadeEngine(key.publicKey());
+        VexorProcess node =
+            VexorProcess.start(
+                "run",
+                "--shred-version=1",
+                "--tvu-bind=127.0.0.1:0",
+                "--backend=udp",
+                "--source=shredstream://127.0.0.1:" + engine.address().getPort() + "/ny,tokyo",
+                "--shredstream-key=" + file,
+                "--shredstream-bind=127.0.0.1:0");
+        var sender = new DatagramSocket()) {
+      node.await(() -> engine.heartbeats.size() > 2);
+      assertEquals(List.of(), engine.refused);
+      String wanted = engine.heartbeats.getFirst();
+      assertTrue(wanted.matches("127\\.0\\.0\\.1:\\d+ \\[ny, tokyo]"), wanted);
+      int port = Integer.parseInt(wanted.replaceAll(".*:(\\d+) .*", "$1"));
+      sender.send(new DatagramPacket(new byte[9], 9, InetAddress.getLoopbackAddress(), port));
+      assertEquals(0, node.terminate());
+      assertTrue(
+          node.err().stream().anyMatch(line -> line.startsWith("source shredstream://")),
+          node.err().toString());
+    }
+  }
+
+  @Test
+  void whoIsNotKnownHearsWhy() throws Exception {
+    try (var engine = new MadeEngine(Keypair.generate().publicKey());
+        var session =
+            new ShredstreamSession(
+                engine.address(), new org.vexor.solana.crypto.Ed25519Signer(Keypair.generate()))) {
+      IOException refused =
+          assertThrows(
+              IOException.class,
+              () ->
+                  session.heartbeat(org.vexor.packet.Endpoint.parse("127.0.0.1:9"), List.of("ny")));
+      assertTrue(String.valueOf(refused.getMessage()).contains("who are you"));
+    }
+  }
+}

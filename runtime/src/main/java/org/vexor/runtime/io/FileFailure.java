@@ -1,0 +1,49 @@
+package org.vexor.runtime.io;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+
+/// Why a file cannot be used, in words: the JDK's own message is mostly the file's name alone.
+public final class FileFailure {
+  private FileFailure() {}
+
+  /// The cause without the file's name, such as "no such file".
+  public static String why(IOException failure) {
+    return switch (failure) {
+      case NoSuchFileException _ -> "no such file";
+      case AccessDeniedException _ -> "no permission";
+      case FileAlreadyExistsException _ -> "it is there already";
+      case FileSystemException system when system.getReason() != null ->
+          String.valueOf(system.getReason());
+      default -> String.valueOf(failure.getMessage());
+    };
+  }
+
+  /// A message for people about a failure that has one of the JDK's in its causes: where it ends
+  /// with that exception's text, the cause in words stands there instead.
+  public static String explain(Throwable failure) {
+    String message = withCause(failure);
+    return message.contains("Read-only file system")
+        ? message + "; under systemd, add the directory to ReadWritePaths= with 'systemctl edit'"
+        : message;
+  }
+
+  private static String withCause(Throwable failure) {
+    String message = String.valueOf(failure.getMessage());
+    Throwable cause = failure;
+    for (int depth = 0; cause != null && depth < 10; depth++) {
+      if (cause instanceof FileSystemException system && system.getMessage() != null) {
+        String told = system.getMessage();
+        boolean isNameAlone = told.equals(system.getFile());
+        return isNameAlone && message.endsWith(told)
+            ? message.substring(0, message.length() - told.length()) + why(system)
+            : message;
+      }
+      cause = cause.getCause();
+    }
+    return message;
+  }
+}

@@ -1,0 +1,5 @@
+/// Reads the text files that operators write, and explains file errors. Internal to the node.
+@NullMarked
+package org.vexor.runtime.io;
+
+import org.jspecify.annotations.NullMarked;

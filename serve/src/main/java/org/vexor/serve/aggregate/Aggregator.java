@@ -1,0 +1,175 @@
+package org.vexor.serve.aggregate;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.vexor.serve.http.EventSource;
+import org.vexor.serve.http.HttpCall;
+import org.vexor.serve.http.HttpSite;
+import org.vexor.serve.http.SocketClient;
+import org.vexor.serve.http.SocketListener;
+import org.vexor.serve.metrics.MetricsSite;
+import org.vexor.serve.page.PageFeed;
+import org.vexor.serve.page.PageSite;
+import org.vexor.serve.page.Watched;
+
+/// Takes the reports of nodes and shows all of them, or one. Any thread.
+public final class Aggregator {
+
+  /// The table of the nodes of a large cluster.
+  private static final int MOST_MESSAGE_BYTES = 2 << 20;
+
+  private final JsonMapper mapper = new JsonMapper();
+  private final Map<String, NodeView> nodes;
+  private final NodeRegistry registry;
+  private final Optional<TokenAuthenticator> authenticator;
+  private final PageFeed overview;
+
+  /// @param authenticator empty for no authentication
+  /// @param overview the feed of the page of all nodes, closed by its owner
+  public Aggregator(
+      Optional<TokenAuthenticator> authenticator, NodeRegistry registry, PageFeed overview) {
+    this.authenticator = authenticator;
+    this.registry = registry;
+    nodes = registry.nodes;
+    this.overview = overview.add("nodes", 2, this::rows);
+  }
+
+  /// A site with its page, its metrics, and the place where nodes report.
+  ///
+  /// @throws IOException when the build left something out
+  public HttpSite site() throws IOException {
+    HttpSite site =
+        PageSite.on(MetricsSite.on(new HttpSite(), this::metrics, Optional::empty), new Readers())
+            .socket(Uplink.PATH, new Reporters());
+    return authenticator.map(site::guard).orElse(site);
+  }
+
+  /// The aggregator itself as a monitored program.
+  public Watched self() {
+    return new Watched(overview, () -> "", Optional::empty);
+  }
+
+  private ArrayNode rows() {
+    ArrayNode rows = JsonNodeFactory.instance.arrayNode();
+    nodes.values().forEach(node -> rows.add(node.row()));
+    return rows;
+  }
+
+  private String metrics() {
+    // An empty label is none: these are the aggregator's own.
+    MergedMetrics all = new MergedMetrics().add("", self().exposition());
+    for (NodeView node : nodes.values()) {
+      String up = "vexor_node_up";
+      all.add(
+          node.name(),
+          "# HELP %s whether the node is connected\n# TYPE %s gauge\n%s %d\n"
+              .formatted(up, up, up, node.isLive() ? 1 : 0));
+      if (node.isLive()) {
+        all.add(node.name(), node.metrics());
+      }
+    }
+    return all.text();
+  }
+
+  private static Optional<String> parameter(HttpCall call, String name) {
+    List<String> values =
+        new QueryStringDecoder(call.query(), false).parameters().getOrDefault(name, List.of());
+    return values.stream().findFirst().filter(value -> !value.isEmpty());
+  }
+
+  /// Browsers: of one node, or of all.
+  private final class Readers implements EventSource {
+    private final Map<SocketClient, NodeView> looking = new ConcurrentHashMap<>();
+
+    @Override
+    public void joined(HttpCall call, SocketClient reader) {
+      Optional<NodeView> node = parameter(call, "node").map(nodes::get);
+      node.ifPresent(chosen -> looking.put(reader, chosen));
+      node.ifPresentOrElse(chosen -> chosen.join(reader), () -> overview.join(reader));
+    }
+
+    @Override
+    public void left(SocketClient reader) {
+      Optional.ofNullable(looking.remove(reader))
+          .ifPresentOrElse(node -> node.leave(reader), () -> overview.left(reader));
+    }
+  }
+
+  /// Nodes.
+  private final class Reporters implements SocketListener {
+    private final Map<SocketClient, NodeView> reporting = new ConcurrentHashMap<>();
+
+    @Override
+    public int mostBytes() {
+      return MOST_MESSAGE_BYTES;
+    }
+
+    @Override
+    public void joined(HttpCall call, SocketClient client) {
+      String name = parameter(call, "name").orElse("");
+      Optional<String> obstacle = obstacle(call, name);
+      if (obstacle.isPresent()) {
+        client.send(Uplink.REFUSED + obstacle.get());
+        client.close();
+        return;
+      }
+      NodeView node = registry.register(name);
+      reporting.put(client, node);
+      node.connected(client, parameter(call, "run").orElse(""));
+    }
+
+    private Optional<String> obstacle(HttpCall call, String name) {
+      if (call.header("Origin").isPresent()) {
+        return Optional.of("reports from browsers are not accepted");
+      }
+      if (!NodeRegistry.NAME.matcher(name).matches()) {
+        return Optional.of("--report-as takes 1 to 64 letters, digits, blanks or .:@_-");
+      }
+      NodeView known = nodes.get(name);
+      if (known != null && known.isTaken(parameter(call, "run").orElse(""))) {
+        return Optional.of("another node reports as " + name + "; give one --report-as NAME");
+      }
+      if (nodes.size() >= NodeRegistry.MAX_NODES && !nodes.containsKey(name)) {
+        nodes.values().removeIf(node -> !node.isLive());
+        if (nodes.size() >= NodeRegistry.MAX_NODES) {
+          return Optional.of("the limit of " + NodeRegistry.MAX_NODES + " nodes is reached");
+        }
+      }
+      return Optional.empty();
+    }
+
+    /// An event as pages get it: its topic, and a line of JSON.
+    @Override
+    public void received(SocketClient client, String event) {
+      NodeView node = reporting.get(client);
+      String[] lines = event.split("\n", -1);
+      if (node == null || lines.length < 2 || !lines[0].matches("event: [a-z]{1,20}")) {
+        client.close();
+        return;
+      }
+      try {
+        String text = lines[1].substring(Math.min(lines[1].length(), "data: ".length()));
+        JsonNode state = mapper.readTree(text);
+        if (state.isMissingNode() || node.told(lines[0].substring("event: ".length()), state)) {
+          client.close();
+        }
+      } catch (JacksonException e) {
+        client.close(); // whoever talks like this is no node
+      }
+    }
+
+    @Override
+    public void left(SocketClient client) {
+      Optional.ofNullable(reporting.remove(client)).ifPresent(node -> node.lost(client));
+    }
+  }
+}

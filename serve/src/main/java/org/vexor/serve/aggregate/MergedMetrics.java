@@ -1,0 +1,79 @@
+package org.vexor.serve.aggregate;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The metrics of many nodes as one text for Prometheus: a metric is described once, and each
+/// sample says of which node it is. What is no metric is left out. One thread.
+final class MergedMetrics {
+  private static final String NAME = "[a-zA-Z_:][a-zA-Z0-9_:]*";
+  private static final Pattern ABOUT = Pattern.compile("# (HELP|TYPE) (" + NAME + ") .*");
+  private static final String LABEL =
+      "[a-zA-Z_][a-zA-Z0-9_]*=\"[^\"\\\\]*+(?:\\\\[\\\\\"n][^\"\\\\]*+)*+\"";
+  private static final Pattern SAMPLE =
+      Pattern.compile(
+          "(%s)(?:\\{((?:%s,?)*+)\\})? ([-+]?(?:[0-9]+(?:[.][0-9]*)?(?:[eE][-+]?[0-9]+)?|Inf|NaN))"
+              .formatted(NAME, LABEL));
+
+  /// Those of a histogram have names of their own.
+  private static final Pattern PART = Pattern.compile("(?:_bucket|_sum|_count)?");
+
+  private static final Pattern TAKEN = Pattern.compile("(^|,)node=");
+  private static final int LONGEST_LINE = 2_000;
+
+  private final Map<String, Metric> metrics = new LinkedHashMap<>();
+
+  private record Metric(StringBuilder about, StringBuilder samples) {}
+
+  /// Adds those of a node.
+  MergedMetrics add(String node, String text) {
+    String label = "node=\"" + node.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
+    String described = "";
+    boolean isNew = false;
+    for (String line : text.lines().filter(each -> each.length() <= LONGEST_LINE).toList()) {
+      Matcher about = ABOUT.matcher(line);
+      if (about.matches()) {
+        isNew = about.group(2).equals(described) ? isNew : !metrics.containsKey(about.group(2));
+        described = about.group(2);
+        if (isNew) {
+          metric(described).about().append(line).append('\n');
+        }
+        continue;
+      }
+      Matcher sample = SAMPLE.matcher(line);
+      if (sample.matches() && !described.isEmpty() && isOf(described, sample.group(1))) {
+        String labels =
+            sample.group(2) == null || sample.group(2).isEmpty()
+                ? ""
+                : "," + TAKEN.matcher(sample.group(2)).replaceAll("$1exported_node=");
+        metric(described)
+            .samples()
+            .append(sample.group(1))
+            .append('{')
+            .append(label)
+            .append(labels)
+            .append("} ")
+            .append(sample.group(3))
+            .append('\n');
+      }
+    }
+    return this;
+  }
+
+  private static boolean isOf(String metric, String sample) {
+    return sample.startsWith(metric) && PART.matcher(sample.substring(metric.length())).matches();
+  }
+
+  private Metric metric(String name) {
+    return metrics.computeIfAbsent(name, _ -> new Metric(new StringBuilder(), new StringBuilder()));
+  }
+
+  /// All of it.
+  String text() {
+    var text = new StringBuilder();
+    metrics.values().forEach(metric -> text.append(metric.about()).append(metric.samples()));
+    return text.toString();
+  }
+}

@@ -1,0 +1,109 @@
+package org.vexor.serve.aggregate;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+import org.vexor.runtime.io.FileFailure;
+import org.vexor.runtime.io.TextFile;
+import org.vexor.runtime.status.ComponentSource;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.status.NodeLog;
+
+/// The nodes that an aggregator expects reports from. Thread-safe; one thread calls [#tick].
+public final class NodeRegistry implements ComponentSource {
+  static final int MAX_NODES = 1_000;
+  static final Pattern NAME = Pattern.compile("[\\w .:@-]{1,64}");
+
+  /// Nodes report every 5 s.
+  private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(12);
+
+  final Map<String, NodeView> nodes = new ConcurrentSkipListMap<>();
+  private final Optional<Path> file;
+  private final NodeLog log;
+  private final LongSupplier clockNs;
+  private final Set<String> live = new HashSet<>();
+  private List<String> saved = List.of();
+  private volatile String saveError = "";
+
+  /// @param file keeps the node names across restarts, one on each line
+  public NodeRegistry(Optional<Path> file, NodeLog log, LongSupplier clockNs)
+      throws ConfigException {
+    this.file = file;
+    this.log = log;
+    this.clockNs = clockNs;
+    if (file.isPresent() && !Files.notExists(file.get())) {
+      saved = TextFile.read(file.get()).lines().filter(line -> !line.isEmpty()).toList();
+      if (saved.size() > MAX_NODES || !saved.stream().allMatch(NAME.asMatchPredicate())) {
+        throw new ConfigException(
+            file.get() + ": expected up to " + MAX_NODES + " node names, one on each line");
+      }
+      saved.forEach(this::register);
+    }
+  }
+
+  NodeView register(String name) {
+    return nodes.computeIfAbsent(name, _ -> new NodeView(name, clockNs));
+  }
+
+  /// Disconnects silent nodes, logs changes and saves new names. Call it once a second.
+  public void tick() {
+    for (NodeView node : nodes.values()) {
+      node.disconnectIfSilent(SILENCE_NS);
+      if (node.isLive() && live.add(node.name())) {
+        log.info("node " + node.name() + " connected");
+      } else if (!node.isLive() && live.remove(node.name())) {
+        log.warn("node " + node.name() + " stopped reporting");
+      }
+    }
+    live.retainAll(nodes.keySet());
+    List<String> names = List.copyOf(nodes.keySet());
+    if (file.isPresent() && !names.equals(saved)) {
+      save(file.get(), names);
+    }
+  }
+
+  private void save(Path path, List<String> names) {
+    try {
+      Files.move(Files.write(Path.of(path + ".tmp"), names), path, StandardCopyOption.ATOMIC_MOVE);
+      saved = names;
+      saveError = "";
+    } catch (IOException e) {
+      saveError = "cannot write " + path + ": " + FileFailure.why(e);
+    }
+  }
+
+  @Override
+  public List<ComponentStatus> status() {
+    List<String> down =
+        nodes.values().stream().filter(node -> !node.isLive()).map(NodeView::name).toList();
+    String why = saveError;
+    String action = why.isEmpty() ? "" : "check the directory of --state";
+    if (nodes.isEmpty()) {
+      why = "no node has reported yet";
+      action = "start nodes with --report-to URL";
+    } else if (!down.isEmpty() && why.isEmpty()) {
+      why = "not reporting: " + String.join(", ", down);
+      action = "check these nodes and their connection to the aggregator";
+    }
+    return List.of(
+        new ComponentStatus(
+            "nodes",
+            why.isEmpty() ? State.READY : State.DEGRADED,
+            why,
+            "%d known, %d down".formatted(nodes.size(), down.size()),
+            action,
+            Map.of("known", nodes.size(), "down", down.size())));
+  }
+}

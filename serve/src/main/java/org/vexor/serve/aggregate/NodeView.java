@@ -1,0 +1,135 @@
+package org.vexor.serve.aggregate;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.vexor.serve.http.SocketClient;
+import org.vexor.serve.page.Broadcast;
+
+/// A node as it told of itself last. Any thread.
+final class NodeView {
+  private static final int MOST_TOPICS = 32;
+
+  /// All topics of a node in a large cluster have room twice.
+  private static final int MOST_CHARACTERS = 4 << 20;
+
+  private final String name;
+  private final Broadcast broadcast = new Broadcast();
+  private final NodeRow row = new NodeRow();
+  private final Map<String, Integer> lengths = new HashMap<>();
+  private volatile String metrics = "";
+  private volatile Optional<SocketClient> client = Optional.empty();
+  private volatile String run = "";
+  private volatile long sinceMs;
+
+  private final LongSupplier clockNs;
+  private long reportedNs;
+
+  NodeView(String name, LongSupplier clockNs) {
+    this.name = name;
+    this.clockNs = clockNs;
+    changed();
+  }
+
+  synchronized void disconnectIfSilent(long timeoutNs) {
+    if (clockNs.getAsLong() - reportedNs > timeoutNs) {
+      client.ifPresent(
+          silent -> {
+            lost(silent);
+            silent.close();
+          });
+    }
+  }
+
+  /// A connection of the node; the one before it, if any, is over.
+  ///
+  /// @param which of the processes that had this name
+  synchronized void connected(SocketClient now, String which) {
+    reportedNs = clockNs.getAsLong();
+    client.ifPresent(SocketClient::close);
+    client = Optional.of(now);
+    run = which;
+    changed();
+    pace();
+  }
+
+  synchronized void lost(SocketClient gone) {
+    if (client.filter(gone::equals).isPresent()) {
+      client = Optional.empty();
+      changed();
+    }
+  }
+
+  private void changed() {
+    sinceMs = System.currentTimeMillis();
+    broadcast.tell(
+        "node",
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("name", name)
+            .put("live", isLive())
+            .put("sinceMs", sinceMs)
+            .toString());
+  }
+
+  /// Whether another process has this name now.
+  boolean isTaken(String by) {
+    return isLive() && !run.equals(by);
+  }
+
+  /// The node says something.
+  ///
+  /// @return whether it has said too much
+  synchronized boolean told(String topic, JsonNode state) {
+    reportedNs = clockNs.getAsLong();
+    String text = state.toString();
+    lengths.put(topic, text.length());
+    if (lengths.size() > MOST_TOPICS
+        || lengths.values().stream().mapToLong(Integer::longValue).sum() > MOST_CHARACTERS) {
+      return true;
+    }
+    if (topic.equals(Uplink.METRICS)) {
+      metrics = state.asText();
+    } else {
+      row.told(topic, state);
+      broadcast.tell(topic, text);
+    }
+    return false;
+  }
+
+  void join(SocketClient reader) {
+    broadcast.join(reader);
+    pace();
+  }
+
+  void leave(SocketClient reader) {
+    broadcast.leave(reader);
+    pace();
+  }
+
+  /// Who is looked at tells more often.
+  private void pace() {
+    client.ifPresent(node -> node.send(broadcast.isRead() ? Uplink.LIVELY : Uplink.CALM));
+  }
+
+  String name() {
+    return name;
+  }
+
+  boolean isLive() {
+    return client.isPresent();
+  }
+
+  String metrics() {
+    return metrics;
+  }
+
+  /// The node in a line.
+  synchronized ObjectNode row() {
+    return row.json().put("name", name).put("live", isLive()).put("sinceMs", sinceMs);
+  }
+}

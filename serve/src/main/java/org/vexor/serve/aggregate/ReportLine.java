@@ -1,0 +1,145 @@
+package org.vexor.serve.aggregate;
+
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.WebSocket;
+import java.net.http.WebSocketHandshakeException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// A connection to an aggregator, from the first try to its end. One thread looks after it.
+final class ReportLine implements WebSocket.Listener {
+  private static final Duration CONNECT = Duration.ofSeconds(20);
+  private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(60);
+  private static final int UNAUTHORIZED = 401;
+
+  private final CompletableFuture<WebSocket> socket = new CompletableFuture<>();
+  private CompletableFuture<?> sending = CompletableFuture.completedFuture(null);
+
+  /// What it said; the last of these comes from the client's threads.
+  private volatile Optional<String> end = Optional.empty();
+
+  private volatile boolean isLively;
+  private volatile boolean isWelcome;
+  private volatile long heardNs = System.nanoTime();
+
+  private ReportLine() {}
+
+  /// Begins to connect.
+  static ReportLine open(HttpClient http, URI address, Optional<String> token) {
+    var line = new ReportLine();
+    WebSocket.Builder builder = http.newWebSocketBuilder().connectTimeout(CONNECT);
+    token.ifPresent(secret -> builder.header("Authorization", "Bearer " + secret));
+    var _ =
+        builder
+            .buildAsync(address, line)
+            .whenComplete(
+                (open, failure) -> {
+                  if (failure == null) {
+                    line.socket.complete(open);
+                  } else {
+                    line.socket.completeExceptionally(failure);
+                  }
+                });
+    return line;
+  }
+
+  /// Why it is over; empty while it is not.
+  Optional<String> end() {
+    if (end.isPresent()) {
+      return end;
+    }
+    if (socket.isCompletedExceptionally()) {
+      return Optional.of(reason(socket.exceptionNow()));
+    }
+    if (sending.isCompletedExceptionally()) {
+      return Optional.of(reason(sending.exceptionNow()));
+    }
+    return System.nanoTime() - heardNs > SILENCE_NS
+        ? Optional.of("no response for 60 s")
+        : Optional.empty();
+  }
+
+  private static String reason(Throwable failure) {
+    Throwable cause =
+        failure instanceof CompletionException && failure.getCause() != null
+            ? failure.getCause()
+            : failure;
+    if (cause instanceof WebSocketHandshakeException refused) {
+      int status = refused.getResponse().statusCode();
+      return status == UNAUTHORIZED
+          ? "authentication failed (HTTP 401); check --report-token"
+          : "WebSocket upgrade failed: HTTP "
+              + status
+              + ". Check the URL; a reverse proxy must pass the Upgrade header";
+    }
+    return cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
+  }
+
+  /// Whether it takes reports, and said so.
+  boolean isWelcome() {
+    return isWelcome;
+  }
+
+  /// Whether somebody looks at this node there.
+  boolean isLively() {
+    return isLively;
+  }
+
+  /// Whether all is on its way that was to be sent.
+  boolean isIdle() {
+    return sending.isDone();
+  }
+
+  /// Sends, and asks for a sign of life.
+  void send(List<String> events) {
+    CompletableFuture<WebSocket> sent = socket;
+    for (String event : events) {
+      sent = sent.thenCompose(to -> to.sendText(event, true));
+    }
+    sending = sent.thenCompose(to -> to.sendPing(ByteBuffer.allocate(0)));
+  }
+
+  void abort() {
+    var _ = socket.thenAccept(WebSocket::abort);
+  }
+
+  @Override
+  public @Nullable CompletionStage<?> onText(WebSocket from, CharSequence text, boolean last) {
+    String word = text.toString();
+    heardNs = System.nanoTime();
+    if (word.startsWith(Uplink.REFUSED)) {
+      end = Optional.of(word.substring(Uplink.REFUSED.length()));
+    } else {
+      isLively = word.equals(Uplink.LIVELY);
+      isWelcome = true;
+    }
+    from.request(1);
+    return null;
+  }
+
+  @Override
+  public @Nullable CompletionStage<?> onPong(WebSocket from, ByteBuffer message) {
+    heardNs = System.nanoTime();
+    from.request(1);
+    return null;
+  }
+
+  @Override
+  public @Nullable CompletionStage<?> onClose(WebSocket from, int status, String reason) {
+    end = end.or(() -> Optional.of("the aggregator closed the connection"));
+    return null;
+  }
+
+  @Override
+  public void onError(WebSocket from, Throwable error) {
+    end = end.or(() -> Optional.of(reason(error)));
+  }
+}

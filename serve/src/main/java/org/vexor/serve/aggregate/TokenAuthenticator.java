@@ -1,0 +1,58 @@
+package org.vexor.serve.aggregate;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.Base64;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import org.vexor.serve.http.HttpAnswer;
+import org.vexor.serve.http.HttpCall;
+
+/// Accepts a token as a bearer token (RFC 6750) or, from browsers, as the password of any user name
+/// (RFC 7617).
+///
+/// @param reportToken required to report; never printed
+/// @param readToken required for everything else except `/livez`; never printed
+public record TokenAuthenticator(String reportToken, String readToken)
+    implements Function<HttpCall, Optional<HttpAnswer>> {
+  private static final HttpAnswer UNAUTHORIZED =
+      HttpAnswer.of(
+              "text/plain; charset=utf-8",
+              "authentication required: use the token as a bearer token or as the password\n")
+          .withStatus(401)
+          .with("WWW-Authenticate", "Basic realm=\"vexor aggregate\", charset=\"UTF-8\"");
+
+  @Override
+  public Optional<HttpAnswer> apply(HttpCall call) {
+    String[] words = call.header("Authorization").orElse("").split(" ", 2);
+    String token = call.path().equals(Uplink.PATH) ? reportToken : readToken;
+    boolean isKnown =
+        words.length == 2
+            && switch (words[0].toLowerCase(Locale.ROOT)) {
+              case "bearer" -> matches(words[1], token);
+              case "basic" -> matches(password(words[1]), token);
+              default -> false;
+            };
+    return isKnown || call.path().equals("/livez") ? Optional.empty() : Optional.of(UNAUTHORIZED);
+  }
+
+  private static boolean matches(String word, String token) {
+    return MessageDigest.isEqual(
+        word.getBytes(StandardCharsets.UTF_8), token.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static String password(String credentials) {
+    try {
+      String text = new String(Base64.getDecoder().decode(credentials), StandardCharsets.UTF_8);
+      return text.substring(text.indexOf(':') + 1);
+    } catch (IllegalArgumentException e) {
+      return ""; // no token is empty
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "TokenAuthenticator";
+  }
+}

@@ -1,0 +1,180 @@
+package org.vexor.serve.aggregate;
+
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.vexor.runtime.status.NodeLog;
+import org.vexor.serve.page.Watched;
+
+/// Reports to an aggregator what the program's own page shows, by one connection outwards, which is
+/// made again when it is lost. The program never waits for it. While nobody looks at this node
+/// there, it tells every five seconds what the page of all nodes needs.
+public final class Uplink implements AutoCloseable {
+  static final String PATH = "/nodes";
+  static final String METRICS = "metrics";
+
+  /// What an aggregator says.
+  static final String LIVELY = "lively";
+
+  static final String CALM = "calm";
+  static final String REFUSED = "refused: ";
+
+  /// Of which the page of all nodes makes a row.
+  static final Set<String> SUMMARY = Set.of("about", "parts", "slots", "traffic");
+
+  private static final System.Logger LOG = System.getLogger(Uplink.class.getName());
+  private static final int TICK_MS = 500;
+  private static final int CALM_TICKS = 10;
+  private static final int METRICS_TICKS = 20;
+  private static final int SHORTEST_PAUSE = 2;
+  private static final int LONGEST_PAUSE = 60;
+  private static final Duration CONNECT = Duration.ofSeconds(20);
+
+  private final To to;
+  private final URI address;
+  private final Watched program;
+  private final NodeLog log;
+  private final HttpClient http;
+  private final Outbox outbox = new Outbox();
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().daemon().name("vexor-report").factory());
+
+  /// Of the thread, as all that follows: since the line began or ended.
+  private long ticks;
+
+  private int pause;
+  private Optional<ReportLine> line = Optional.empty();
+  private boolean isReading;
+  private String said = "";
+
+  /// To whom, and as whom.
+  ///
+  /// @param aggregator its address, `http` or `https`
+  /// @param name by which the node is known there
+  /// @param token that the aggregator wants, if it does
+  /// @param proxy an HTTP proxy on the way, if one is needed
+  public record To(
+      URI aggregator, String name, Optional<String> token, Optional<InetSocketAddress> proxy) {
+    /// Without the token.
+    @Override
+    public String toString() {
+      return name + " to " + aggregator;
+    }
+
+    private URI address() {
+      String base = aggregator.toString().replaceFirst("^http", "ws").replaceFirst("/+$", "");
+      // Two nodes of one name would otherwise push each other out for ever.
+      return URI.create(
+          "%s%s?name=%s&run=%s"
+              .formatted(
+                  base, PATH, URLEncoder.encode(name, StandardCharsets.UTF_8), UUID.randomUUID()));
+    }
+  }
+
+  private Uplink(To to, Watched program, NodeLog log) {
+    this.to = to;
+    this.address = to.address();
+    this.program = program;
+    this.log = log;
+    HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(CONNECT);
+    to.proxy().map(ProxySelector::of).ifPresent(builder::proxy);
+    http = builder.build();
+  }
+
+  /// Begins to report.
+  ///
+  /// @param log receives a line for each change of the connection
+  public static Uplink start(To to, Watched program, NodeLog log) {
+    var uplink = new Uplink(to, program, log);
+    program.feed().recordHistory();
+    var _ = uplink.thread.scheduleWithFixedDelay(uplink::turn, 0, TICK_MS, TimeUnit.MILLISECONDS);
+    return uplink;
+  }
+
+  private void turn() {
+    try {
+      if (line.isEmpty()) {
+        connect();
+      } else {
+        look(line.get());
+      }
+    } catch (RuntimeException e) {
+      LOG.log(System.Logger.Level.WARNING, "cannot report", e);
+    }
+  }
+
+  private void connect() {
+    if (ticks++ >= pause) {
+      ticks = 0;
+      line = Optional.of(ReportLine.open(http, address, to.token()));
+    }
+  }
+
+  private void look(ReportLine open) {
+    Optional<String> end = open.end();
+    if (end.isPresent()) {
+      open.abort();
+      line = Optional.empty();
+      read(false);
+      ticks = 0;
+      pause = Math.clamp(2L * pause, SHORTEST_PAUSE, LONGEST_PAUSE);
+      say(
+          System.Logger.Level.WARNING,
+          "cannot report to " + address.getAuthority() + ", trying again: " + end.get());
+    } else if (open.isWelcome()) {
+      say(System.Logger.Level.INFO, "reports to " + address.getAuthority() + " as " + to.name());
+      pause = 0;
+      report(open);
+    }
+  }
+
+  private void report(ReportLine open) {
+    read(open.isLively());
+    if (!isReading && ticks % CALM_TICKS == 0) {
+      program.feed().tell(SUMMARY, outbox);
+    }
+    if (ticks % METRICS_TICKS == 0) {
+      outbox.send("event: metrics\ndata: " + TextNode.valueOf(program.exposition()) + "\n\n");
+    }
+    if (open.isIdle() && (isReading || ticks % CALM_TICKS == 1)) {
+      open.send(outbox.take());
+    }
+    ticks++;
+  }
+
+  /// Whether all is wanted that the page shows, as soon as it changes.
+  private void read(boolean wanted) {
+    if (wanted && !isReading) {
+      program.feed().join(outbox);
+    } else if (!wanted && isReading) {
+      program.feed().left(outbox);
+    }
+    isReading = wanted;
+  }
+
+  private void say(System.Logger.Level level, String now) {
+    if (!now.equals(said)) {
+      said = now;
+      log.log(level, now);
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+    program.feed().left(outbox);
+    http.shutdownNow();
+  }
+}

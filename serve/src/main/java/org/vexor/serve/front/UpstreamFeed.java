@@ -1,0 +1,294 @@
+package org.vexor.serve.front;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.net.http.HttpClient;
+import java.net.http.WebSocket;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.vexor.base.ExponentialBackoff;
+import org.vexor.serve.front.UpstreamSubscription.Topic;
+import org.vexor.solana.rpc.RpcException;
+import org.vexor.solana.rpc.RpcUrl;
+import org.vexor.solana.rpc.WebSockets;
+
+/// Subscriptions at the node behind: one connection for all clients, one subscription for all who
+/// want the same. A connection that breaks is made again, and its subscriptions too, without the
+/// clients hearing of it. Any thread; notifications are told on the socket's.
+final class UpstreamFeed implements AutoCloseable {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+  private static final long PATIENCE_SECONDS = 10;
+  private static final long FIRST_PAUSE_MS = 500;
+  private static final long LONGEST_PAUSE_MS = 30_000;
+
+  /// Nodes end a connection on which nothing is said.
+  private static final long PING_SECONDS = 20;
+
+  /// The largest account there is has 10 MiB, in base64 a third more.
+  private static final int LONGEST_MESSAGE = 32 << 20;
+
+  private final RpcUrl url;
+  private final HttpClient http = HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT).build();
+  private final JsonMapper mapper = new JsonMapper();
+  private final Map<Topic, UpstreamSubscription> topics = new HashMap<>();
+  private final Map<Long, UpstreamSubscription> asked = new HashMap<>();
+  private final Map<Long, UpstreamSubscription> byNumber = new HashMap<>();
+
+  /// Done when all that was said before is sent: the socket takes one message at a time.
+  private CompletableFuture<WebSocket> sending = new CompletableFuture<>();
+
+  private @Nullable WebSocket open;
+  private boolean isConnecting;
+  private boolean isClosed;
+  private long ids;
+  private long pauseMs = FIRST_PAUSE_MS;
+
+  /// Connects when somebody subscribes.
+  UpstreamFeed(RpcUrl url) {
+    this.url = url;
+  }
+
+  /// Subscribes, and waits until that is granted.
+  ///
+  /// @return what ends it
+  /// @throws RpcException with the node's reason when it is refused, or when nobody answers
+  Runnable subscribe(String method, JsonNode parameters, BiConsumer<String, JsonNode> listener)
+      throws RpcException {
+    var topic = new Topic(method, parameters.toString());
+    UpstreamSubscription subscription;
+    synchronized (this) {
+      boolean isNew = !topics.containsKey(topic);
+      subscription = topics.computeIfAbsent(topic, UpstreamSubscription::new);
+      subscription.listeners.add(listener);
+      if (isNew) {
+        ask(subscription);
+      }
+    }
+    UpstreamSubscription of = subscription;
+    Runnable end = () -> leave(of, listener);
+    try {
+      subscription.granted.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      return end;
+    } catch (ExecutionException e) {
+      end.run();
+      throw e.getCause() instanceof RpcException refused
+          ? refused
+          : new RpcException("the node behind ended the subscription", e);
+    } catch (TimeoutException e) {
+      end.run();
+      throw new RpcException("its WebSocket grants no subscription", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      end.run();
+      throw new RpcException("interrupted", e);
+    }
+  }
+
+  private synchronized void leave(
+      UpstreamSubscription subscription, BiConsumer<String, JsonNode> listener) {
+    subscription.listeners.remove(listener);
+    if (!subscription.listeners.isEmpty() || !topics.remove(subscription.topic, subscription)) {
+      return;
+    }
+    if (subscription.number >= 0) {
+      byNumber.remove(subscription.number);
+      String end = subscription.topic.method().replaceFirst("Subscribe$", "Unsubscribe");
+      ObjectNode request = request(end);
+      request.putArray("params").add(subscription.number);
+      send(request);
+    }
+  }
+
+  private ObjectNode request(String method) {
+    ids++;
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("jsonrpc", "2.0")
+        .put("id", ids)
+        .put("method", method);
+  }
+
+  private void ask(UpstreamSubscription subscription) {
+    if (open == null) {
+      connect();
+      return; // asked when the connection is there
+    }
+    ObjectNode request = request(subscription.topic.method());
+    try {
+      request.set("params", mapper.readTree(subscription.topic.parameters()));
+    } catch (JacksonException e) {
+      throw new IllegalStateException("what was written as JSON is read as such", e);
+    }
+    asked.put(ids, subscription);
+    send(request);
+  }
+
+  private void send(ObjectNode request) {
+    WebSocket to = open;
+    if (to != null) {
+      String text = request.toString();
+      // A send that fails ends the connection, which the listener is told.
+      sending = sending.exceptionally(_ -> to).thenCompose(_ -> to.sendText(text, true));
+    }
+  }
+
+  private void connect() {
+    if (isConnecting || isClosed) {
+      return;
+    }
+    isConnecting = true;
+    var _ =
+        WebSockets.open(http, url.webSocket(), CONNECT_TIMEOUT, url.authorization(), new Listener())
+            .whenComplete(this::connected);
+  }
+
+  private synchronized void connected(@Nullable WebSocket socket, @Nullable Throwable failure) {
+    isConnecting = false;
+    if (socket == null || isClosed) {
+      again();
+      return;
+    }
+    open = socket;
+    sending = CompletableFuture.completedFuture(socket);
+    pauseMs = FIRST_PAUSE_MS;
+    List.copyOf(topics.values()).forEach(this::ask);
+    later(TimeUnit.SECONDS.toMillis(PING_SECONDS), () -> ping(socket));
+  }
+
+  @SuppressWarnings("ReferenceEquality") // this very connection
+  private synchronized void lost(WebSocket socket) {
+    if (open == socket) {
+      socket.abort();
+      open = null;
+      asked.clear();
+      byNumber.clear();
+      topics.values().forEach(each -> each.number = -1);
+      again();
+    }
+  }
+
+  private void again() {
+    if (!isClosed && !topics.isEmpty()) {
+      isConnecting = true;
+      later(
+          pauseMs,
+          () -> {
+            synchronized (this) {
+              isConnecting = false;
+              connect();
+            }
+          });
+      pauseMs = ExponentialBackoff.next(pauseMs, LONGEST_PAUSE_MS);
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // this very connection
+  private synchronized void ping(WebSocket socket) {
+    if (open == socket) {
+      sending =
+          sending
+              .exceptionally(_ -> socket)
+              .thenCompose(_ -> socket.sendPing(ByteBuffer.allocate(0)));
+      later(TimeUnit.SECONDS.toMillis(PING_SECONDS), () -> ping(socket));
+    }
+  }
+
+  private static void later(long ms, Runnable task) {
+    CompletableFuture.delayedExecutor(ms, TimeUnit.MILLISECONDS).execute(task);
+  }
+
+  private void message(String text) throws JacksonException {
+    JsonNode message = mapper.readTree(text);
+    if (message.has("method")) {
+      JsonNode parameters = message.path("params");
+      Optional<UpstreamSubscription> of = byNumber(parameters.path("subscription").asLong(-1));
+      of.ifPresent(
+          subscription ->
+              subscription.listeners.forEach(
+                  listener ->
+                      listener.accept(message.path("method").asText(), parameters.path("result"))));
+    } else {
+      answered(message);
+    }
+  }
+
+  private synchronized Optional<UpstreamSubscription> byNumber(long number) {
+    return Optional.ofNullable(byNumber.get(number));
+  }
+
+  private synchronized void answered(JsonNode message) {
+    UpstreamSubscription subscription = asked.remove(message.path("id").asLong(-1));
+    if (subscription == null) {
+      return; // the answer to an end
+    }
+    JsonNode error = message.path("error");
+    if (!message.path("result").canConvertToLong() || error.isObject()) {
+      topics.remove(subscription.topic, subscription);
+      subscription.granted.completeExceptionally(RpcException.of(url.toString(), error));
+      return;
+    }
+    subscription.number = message.path("result").longValue();
+    byNumber.put(subscription.number, subscription);
+    subscription.granted.complete(null);
+  }
+
+  @Override
+  public synchronized void close() {
+    isClosed = true;
+    if (open != null) {
+      open.abort();
+      open = null;
+    }
+    http.shutdownNow();
+  }
+
+  private final class Listener implements WebSocket.Listener {
+    private final StringBuilder parts = new StringBuilder();
+
+    @Override
+    public @Nullable CompletionStage<?> onText(WebSocket socket, CharSequence data, boolean last) {
+      if (parts.length() + data.length() > LONGEST_MESSAGE) {
+        lost(socket);
+        return null;
+      }
+      parts.append(data);
+      if (last) {
+        String text = parts.toString();
+        parts.setLength(0);
+        try {
+          message(text);
+        } catch (JacksonException e) {
+          lost(socket); // whoever talks like this is no node
+          return null;
+        }
+      }
+      socket.request(1);
+      return null;
+    }
+
+    @Override
+    public @Nullable CompletionStage<?> onClose(WebSocket socket, int status, String reason) {
+      lost(socket);
+      return null;
+    }
+
+    @Override
+    public void onError(WebSocket socket, Throwable error) {
+      lost(socket);
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package org.vexor.serve.http;
+
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/// What is answered to a request. Immutable: one may answer many.
+public final class HttpAnswer {
+  /// No such path.
+  public static final HttpAnswer NOT_FOUND = empty(404);
+
+  /// The path is there, but not for this method.
+  static final HttpAnswer NO_SUCH_METHOD = empty(405);
+
+  static final HttpAnswer FAILED = empty(500);
+
+  private final int status;
+  private final Map<String, String> headers;
+  private final byte[] body;
+
+  private HttpAnswer(int status, Map<String, String> headers, byte[] body) {
+    this.status = status;
+    this.headers = headers;
+    this.body = body;
+  }
+
+  /// A status alone.
+  public static HttpAnswer empty(int status) {
+    return new HttpAnswer(status, Map.of(), new byte[0]);
+  }
+
+  /// Text of a kind, as `text/plain`.
+  public static HttpAnswer of(String type, String text) {
+    return of(type, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /// Bytes of a kind, which are not changed afterwards.
+  public static HttpAnswer of(String type, byte[] body) {
+    return new HttpAnswer(200, Map.of("Content-Type", type), body);
+  }
+
+  /// The same with another status.
+  public HttpAnswer withStatus(int other) {
+    return new HttpAnswer(other, headers, body);
+  }
+
+  /// The same with one more header.
+  public HttpAnswer with(String name, String value) {
+    var more = new LinkedHashMap<>(headers);
+    more.put(name, value);
+    return new HttpAnswer(status, more, body);
+  }
+
+  int status() {
+    return status;
+  }
+
+  /// Besides the one that says how long it is.
+  Map<String, String> headers() {
+    return headers;
+  }
+
+  byte[] body() {
+    return body;
+  }
+}

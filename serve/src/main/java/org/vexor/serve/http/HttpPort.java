@@ -1,0 +1,132 @@
+package org.vexor.serve.http;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
+import io.netty.handler.timeout.IdleStateHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.vexor.quic.tls.TcpTlsContext;
+
+/// Serves a site by HTTP/1.1 at one or more addresses, on one thread and as many virtual ones as
+/// there are requests.
+public final class HttpPort implements AutoCloseable {
+  /// A full batch of full transactions fits.
+  public static final int MOST_REQUEST_BYTES = 1 << 20;
+
+  private static final int MOST_CONNECTIONS = 4_096;
+  private static final int WAITING_CONNECTIONS = 512;
+
+  /// SDKs ping their WebSockets every five seconds or so.
+  private static final int IDLE_SECONDS = 120;
+
+  private final EventLoopGroup thread =
+      new MultiThreadIoEventLoopGroup(
+          1, new DefaultThreadFactory("vexor-http", true), NioIoHandler.newFactory());
+  private final ChannelGroup connections = new DefaultChannelGroup(thread.next());
+  private final List<Channel> listeners = new ArrayList<>();
+  private final HttpSite site;
+
+  private final Optional<TcpTlsContext> tls;
+
+  private HttpPort(HttpSite site, Optional<TcpTlsContext> tls) {
+    this.tls = tls;
+    this.site = site;
+  }
+
+  /// Starts to serve.
+  ///
+  /// @param binds at least one; port 0 takes any one
+  /// @throws IOException when one cannot be bound, which it names; none is then
+  public static HttpPort start(HttpSite site, InetSocketAddress... binds) throws IOException {
+    return start(site, Optional.empty(), binds);
+  }
+
+  /// Starts to serve, over TLS if a context is given.
+  public static HttpPort start(
+      HttpSite site, Optional<TcpTlsContext> tls, InetSocketAddress... binds) throws IOException {
+    var port = new HttpPort(site, tls);
+    for (InetSocketAddress bind : binds) {
+      ChannelFuture bound = port.bind(bind);
+      if (!bound.isSuccess()) {
+        port.close();
+        throw new IOException(
+            "cannot bind TCP port %s:%d: %s; choose another port"
+                .formatted(
+                    bind.getAddress().getHostAddress(), bind.getPort(), bound.cause().getMessage()),
+            bound.cause());
+      }
+      port.listeners.add(bound.channel());
+    }
+    return port;
+  }
+
+  private ChannelFuture bind(InetSocketAddress address) {
+    return new ServerBootstrap()
+        .group(thread)
+        .channel(NioServerSocketChannel.class)
+        .option(ChannelOption.SO_BACKLOG, WAITING_CONNECTIONS)
+        .childHandler(
+            new ChannelInitializer<>() {
+              @Override
+              protected void initChannel(Channel connection) {
+                accept(connection);
+              }
+            })
+        .bind(address)
+        .awaitUninterruptibly();
+  }
+
+  private void accept(Channel connection) {
+    if (connections.size() >= MOST_CONNECTIONS) {
+      var _ = connection.close();
+      return;
+    }
+    boolean _ = connections.add(connection);
+    tls.ifPresent(context -> connection.pipeline().addLast(context.accept(connection.alloc())));
+    connection
+        .pipeline()
+        .addLast(
+            new IdleStateHandler(0, 0, IDLE_SECONDS),
+            new HttpServerCodec(),
+            new RequestDeadline(),
+            new HttpServerKeepAliveHandler(),
+            new HttpObjectAggregator(MOST_REQUEST_BYTES),
+            new HttpConnection(site));
+  }
+
+  /// Where it listens first, with the port that the system chose for 0.
+  public InetSocketAddress address() {
+    return (InetSocketAddress) listeners.getFirst().localAddress();
+  }
+
+  /// The event loop, for a supervisor to watch.
+  public Executor executor() {
+    return thread;
+  }
+
+  /// Ends all connections.
+  @Override
+  public void close() {
+    listeners.forEach(listener -> listener.close().awaitUninterruptibly());
+    var _ = connections.close().awaitUninterruptibly();
+    var _ = thread.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(1_000);
+  }
+}

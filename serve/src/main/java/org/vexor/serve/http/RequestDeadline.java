@@ -1,0 +1,54 @@
+package org.vexor.serve.http;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Ends a connection whose first request does not come, or whose body does not end.
+final class RequestDeadline extends ChannelInboundHandlerAdapter {
+  private static final int SECONDS = 30;
+
+  private @Nullable Future<?> deadline;
+
+  @Override
+  public void channelActive(ChannelHandlerContext context) {
+    begin(context);
+    context.fireChannelActive();
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) {
+    if (message instanceof HttpRequest) {
+      begin(context);
+    }
+    if (message instanceof LastHttpContent) {
+      end();
+    }
+    context.fireChannelRead(message);
+  }
+
+  @Override
+  public void handlerRemoved(ChannelHandlerContext context) {
+    end();
+  }
+
+  private void begin(ChannelHandlerContext context) {
+    end();
+    Runnable end =
+        () -> {
+          var _ = context.close();
+        };
+    deadline = context.executor().schedule(end, SECONDS, TimeUnit.SECONDS);
+  }
+
+  private void end() {
+    if (deadline != null) {
+      boolean _ = deadline.cancel(false);
+      deadline = null;
+    }
+  }
+}

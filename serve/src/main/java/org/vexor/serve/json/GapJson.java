@@ -1,0 +1,17 @@
+package org.vexor.serve.json;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.vexor.turbine.store.ChainEntry;
+
+/// The JSON fields of a gap, the same on every output.
+public final class GapJson {
+  private GapJson() {}
+
+  /// Adds the fields to `object` and returns it.
+  public static ObjectNode write(ChainEntry.Gap gap, ObjectNode object) {
+    return object
+        .put("first_slot", gap.firstSlot())
+        .put("last_slot", gap.lastSlot())
+        .put("reason", gap.reason().label());
+  }
+}

@@ -1,0 +1,52 @@
+package org.vexor.serve.metrics;
+
+import java.util.Optional;
+import org.vexor.runtime.NodeContext;
+
+/// A node's position relative to its cluster. Thread-safe.
+public record ChainPosition(NodeContext node) {
+  /// The last finalized slot, if any.
+  public Optional<Long> finalizedSlot() {
+    return node.finality().figures().last().map(last -> last.block().slot());
+  }
+
+  /// Slots from the last finalized block to the newest shred.
+  public Optional<Long> finalityLag() {
+    return finalizedSlot().map(slot -> Math.max(0, node.receiver().newestSlot() - slot));
+  }
+
+  /// Slots from the newest shred to the slot that the RPC node last reported.
+  Optional<Long> slotLag() {
+    long newest = node.receiver().newestSlot();
+    return node.epochs()
+        .filter(_ -> newest >= 0)
+        .map(rpc -> Math.max(0, rpc.known().slot() - newest));
+  }
+
+  void write(Exposition out) {
+    long newest = node.receiver().newestSlot();
+    if (newest >= 0) {
+      out.gauge("vexor_newest_slot", "Highest slot of a verified shred", newest);
+    }
+    slotLag().ifPresent(lag -> out.gauge("vexor_slot_lag_slots", "Slots behind the RPC node", lag));
+    finalityLag()
+        .ifPresent(
+            lag ->
+                out.gauge(
+                    "vexor_finality_lag_slots",
+                    "Slots from the last finalized block to the newest shred",
+                    lag));
+  }
+
+  /// One line for the log.
+  public String summary() {
+    long newest = node.receiver().newestSlot();
+    return "summary: newest slot %s, finalized %s, %d blocks complete, %d slots abandoned, %s"
+        .formatted(
+            newest < 0 ? "none" : newest,
+            finalizedSlot().map(Object::toString).orElse("none"),
+            node.receiver().finishedBlocks(),
+            node.receiver().abandonedSlots(),
+            node.obstacle().map(why -> "not ready: " + why).orElse("ready"));
+  }
+}

@@ -1,0 +1,31 @@
+package org.vexor.serve.metrics;
+
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.vexor.serve.http.HttpAnswer;
+import org.vexor.serve.http.HttpSite;
+
+/// What monitoring systems ask for: `/metrics` for Prometheus; `/livez`, which answers as long as
+/// the program does; `/readyz`, which says with status 503 why it does not do its work.
+public final class MetricsSite {
+  private static final String TEXT = "text/plain; charset=utf-8";
+
+  private MetricsSite() {}
+
+  /// Adds the paths.
+  ///
+  /// @param metrics called for each request
+  /// @param obstacle why it does not do what it is there for; empty while it does
+  public static HttpSite on(
+      HttpSite site, Supplier<String> metrics, Supplier<Optional<String>> obstacle) {
+    return site.get("/metrics", _ -> HttpAnswer.of("text/plain; version=0.0.4", metrics.get()))
+        .get("/livez", _ -> HttpAnswer.of(TEXT, "ok\n"))
+        .get(
+            "/readyz",
+            _ ->
+                obstacle
+                    .get()
+                    .map(why -> HttpAnswer.of(TEXT, why + "\n").withStatus(503))
+                    .orElseGet(() -> HttpAnswer.of(TEXT, "ok\n")));
+  }
+}

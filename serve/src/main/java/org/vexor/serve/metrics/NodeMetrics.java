@@ -1,0 +1,154 @@
+package org.vexor.serve.metrics;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.vexor.gossip.node.GossipNode;
+import org.vexor.packet.BackendReport;
+import org.vexor.packet.report.EngineStatus;
+import org.vexor.runtime.finality.FinalityFigures;
+import org.vexor.tpu.history.TransactionHistory;
+import org.vexor.turbine.source.Standing;
+import org.vexor.turbine.tvu.IntakeCounters;
+import org.vexor.turbine.tvu.TvuReceiver;
+
+/// The counters of a node as metrics: the same numbers that its accounts close with.
+public final class NodeMetrics implements Supplier<String> {
+  private static final double NS_PER_SECOND = 1e9;
+
+  private final Supplier<EngineStatus> engine;
+  private final TvuReceiver receiver;
+  private final List<MetricsSource> sources = new CopyOnWriteArrayList<>();
+
+  /// @param engine what is true now of the receiver's engine
+  public NodeMetrics(Supplier<EngineStatus> engine, TvuReceiver receiver) {
+
+    this.engine = engine;
+    this.receiver = receiver;
+  }
+
+  /// Adds what is known of the cluster.
+  public void add(GossipNode gossip) {
+    sources.add(new GossipMetrics(gossip));
+  }
+
+  /// Adds what became of transactions.
+  public void add(TransactionHistory transactions) {
+    sources.add(new TransactionMetrics(transactions));
+  }
+
+  /// Adds the node's position in the chain.
+  public void add(ChainPosition chain) {
+    sources.add(chain::write);
+  }
+
+  /// Adds which blocks are final.
+  public void add(FinalityFigures finality) {
+    sources.add(new FinalityMetrics(finality));
+  }
+
+  /// True at this moment. Any thread.
+  @Override
+  public String get() {
+    var out = new Exposition();
+
+    engine(out, engine.get());
+    tvu(out, receiver.counters());
+    if (!receiver.standings().isEmpty()) {
+      standings(out, receiver.standings());
+    }
+    sources.forEach(source -> source.write(out));
+    return out.text();
+  }
+
+  private static void engine(Exposition out, EngineStatus status) {
+    BackendReport report = status.backend();
+    out.gauge("vexor_backend_since_seconds", "Unix time since which the backend is in use")
+        .sample(
+            "vexor_backend_since_seconds",
+            report.since().getEpochSecond(),
+            Map.of("backend", report.backend().label()));
+    count(
+        out,
+        "vexor_received_packets",
+        "Packets received on the TVU port",
+        status.totals().received());
+    count(
+        out,
+        "vexor_received_bytes",
+        "Payload bytes received on the TVU port",
+        status.totals().receivedBytes());
+    count(
+        out,
+        "vexor_sent_packets",
+        "Packets sent from the TVU port; forwarding, retransmit and repair have their own metrics",
+        status.totals().sent());
+    count(
+        out,
+        "vexor_sent_bytes",
+        "Payload bytes sent from the TVU port",
+        status.totals().sentBytes());
+    String dropped = "vexor_dropped_packets_total";
+    out.counter(dropped, "datagrams lost between wire and handler, by reason");
+    status
+        .drops()
+        .forEach(
+            (reason, lost) ->
+                out.sample(
+                    dropped, lost, Map.of("reason", reason.name().toLowerCase(Locale.ROOT))));
+    String kernel = "vexor_kernel_counter_total";
+    out.counter(kernel, "Kernel counters of the packet backend");
+    report
+        .kernelCounters()
+        .forEach((name, value) -> out.sample(kernel, value, Map.of("name", name)));
+  }
+
+  private void tvu(Exposition out, IntakeCounters counters) {
+    count(out, "vexor_tvu_datagrams", "datagrams that reached the filter", counters.datagrams());
+    count(out, "vexor_tvu_kept", "Shreds accepted", counters.kept());
+    count(out, "vexor_tvu_duplicates", "Duplicate shreds", counters.duplicates());
+    count(
+        out,
+        "vexor_tvu_surplus",
+        "Shreds that arrived after their slot was complete",
+        counters.surplus());
+    String dropped = "vexor_tvu_dropped_total";
+    out.counter(dropped, "datagrams dropped by filter and verification, by reason");
+    counters.drops().forEach((name, value) -> out.sample(dropped, value, Map.of("reason", name)));
+    count(out, "vexor_tvu_blocks_complete", "blocks complete", receiver.finishedBlocks());
+    count(out, "vexor_tvu_slots_abandoned", "Slots abandoned", receiver.abandonedSlots());
+  }
+
+  private static void standings(Exposition out, List<Standing> all) {
+    each(out, "shreds", "Distinct shreds by source", all, Standing::shreds);
+    each(out, "first", "Shreds that this source delivered first", all, Standing::first);
+    each(out, "lost", "Packets dropped because the queue was full", all, Standing::lost);
+    String ahead = "vexor_source_ahead_seconds";
+    out.gauge(ahead, "Median lead over the next source");
+    for (Standing one : all) {
+      one.medianLeadNs()
+          .ifPresent(ns -> out.sample(ahead, ns / NS_PER_SECOND, Map.of("source", one.name())));
+    }
+  }
+
+  private static void each(
+      Exposition out,
+      String what,
+      String help,
+      List<Standing> all,
+      ToLongFunction<Standing> figure) {
+    String name = "vexor_source_" + what + "_total";
+    out.counter(name, help);
+    for (Standing one : all) {
+      out.sample(name, figure.applyAsLong(one), Map.of("source", one.name()));
+    }
+  }
+
+  private static void count(Exposition out, String name, String help, long value) {
+    String total = name + "_total";
+    out.counter(total, help).sample(total, value, Map.of());
+  }
+}

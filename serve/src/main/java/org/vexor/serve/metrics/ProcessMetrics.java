@@ -1,0 +1,83 @@
+package org.vexor.serve.metrics;
+
+import java.io.IOException;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// What the process costs, by the names that all exporters use.
+public final class ProcessMetrics implements MetricsSource {
+  private static final Path SELF = Path.of("/proc/self");
+  private static final int KIB = 1_024;
+
+  /// These metrics alone. Any thread.
+  public static String text() {
+    var out = new Exposition();
+    new ProcessMetrics().write(out);
+    return out.text();
+  }
+
+  @Override
+  public void write(Exposition out) {
+    ProcessHandle.Info info = ProcessHandle.current().info();
+    String cpu = "process_cpu_seconds_total";
+    out.counter(cpu, "user and system time spent");
+    info.totalCpuDuration().ifPresent(spent -> out.sample(cpu, spent.toMillis() / 1e3, Map.of()));
+    String start = "process_start_time_seconds";
+    out.gauge(start, "Unix time at which the process began");
+    info.startInstant().ifPresent(at -> out.sample(start, at.getEpochSecond(), Map.of()));
+    String resident = "process_resident_memory_bytes";
+    out.gauge(resident, "memory that is in use, heap and native");
+    resident().ifPresent(bytes -> out.sample(resident, bytes, Map.of()));
+    String files = "process_open_fds";
+    out.gauge(files, "open file descriptors");
+    descriptors().ifPresent(count -> out.sample(files, count, Map.of()));
+    String heap = "jvm_memory_used_bytes";
+    Runtime jvm = Runtime.getRuntime();
+    out.gauge(heap, "memory of the JVM that is in use, garbage included")
+        .sample(heap, jvm.totalMemory() - jvm.freeMemory(), Map.of("area", "heap"));
+    out.gauge("jvm_memory_max_bytes", "Heap limit")
+        .sample("jvm_memory_max_bytes", jvm.maxMemory(), Map.of("area", "heap"));
+    out.gauge(
+        "jvm_threads_current",
+        "Live platform threads",
+        ManagementFactory.getThreadMXBean().getThreadCount());
+    collections(out);
+  }
+
+  private static void collections(Exposition out) {
+    List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
+    String count = "jvm_gc_collections_total";
+    out.counter(count, "Garbage collections or pauses, by collector");
+    collectors.forEach(
+        gc -> out.sample(count, gc.getCollectionCount(), Map.of("gc", gc.getName())));
+    String time = "jvm_gc_collection_seconds_total";
+    out.counter(time, "Time spent in garbage collections or pauses, by collector");
+    collectors.forEach(
+        gc -> out.sample(time, gc.getCollectionTime() / 1e3, Map.of("gc", gc.getName())));
+  }
+
+  private static Optional<Long> resident() {
+    try (Stream<String> lines = Files.lines(SELF.resolve("status"))) {
+      return lines
+          .filter(line -> line.startsWith("VmRSS:"))
+          .map(line -> Long.parseLong(line.replaceAll("\\D", "")) * KIB)
+          .findFirst();
+    } catch (IOException e) {
+      return Optional.empty(); // no Linux
+    }
+  }
+
+  private static Optional<Long> descriptors() {
+    try (Stream<Path> files = Files.list(SELF.resolve("fd"))) {
+      return Optional.of(files.count());
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+}

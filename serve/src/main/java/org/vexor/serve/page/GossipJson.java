@@ -1,0 +1,32 @@
+package org.vexor.serve.page;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.util.List;
+import org.vexor.gossip.node.KnownContact;
+import org.vexor.serve.spy.ContactRow;
+import org.vexor.serve.spy.ContactRow.Order;
+
+/// Topic `gossip`: who is there, those with the most stake first, a short row each: identity,
+/// version, client, stake in SOL, address.
+public final class GossipJson {
+  private static final int MOST = 8_000;
+  private static final long LAMPORTS_PER_SOL = 1_000_000_000L;
+
+  private GossipJson() {}
+
+  public static ArrayNode of(List<KnownContact> contacts) {
+    ArrayNode json = JsonNodeFactory.instance.arrayNode();
+    ContactRow.of(contacts, "", Order.STAKE, System.currentTimeMillis()).stream()
+        .limit(MOST)
+        .forEach(
+            row ->
+                json.addArray()
+                    .add(row.identity())
+                    .add(row.version())
+                    .add(row.client())
+                    .add(row.stakeLamports() / LAMPORTS_PER_SOL)
+                    .add(row.sockets().getOrDefault("gossip", "")));
+    return json;
+  }
+}

@@ -1,0 +1,63 @@
+package org.vexor.serve.page;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Topic `history`: the last ten minutes, one array for each series. `null` means unknown. Not
+/// thread-safe.
+final class History {
+  static final int PERIOD_SECONDS = 2;
+  private static final int POINTS = 600 / PERIOD_SECONDS;
+
+  private final ObjectNode series = JsonNodeFactory.instance.objectNode();
+  private final Map<String, JsonNode> totals = new HashMap<>();
+  private long lastMs;
+
+  /// Adds a point from the topics `traffic` and `chain`, either of which may be missing.
+  void sample(long nowMs, JsonNode traffic, JsonNode chain) {
+    long elapsedMs = nowMs - lastMs;
+    lastMs = nowMs;
+    if (elapsedMs <= 0) {
+      series.removeAll();
+      totals.clear(); // the clock was set back
+    }
+    column("time").add(nowMs / 1_000);
+    for (String name : List.of("in", "out")) {
+      rate(name, traffic.path(name), elapsedMs);
+    }
+    rate(
+        "dropped",
+        series.numberNode(traffic.path("drops").valueStream().mapToLong(JsonNode::asLong).sum()),
+        elapsedMs);
+    for (String name : List.of("transactions", "repair")) {
+      rate(name, chain.path(name), elapsedMs);
+    }
+    column("lag").add(chain.get("lag"));
+  }
+
+  private void rate(String name, JsonNode total, long elapsedMs) {
+    JsonNode before = totals.put(name, total);
+    if (before != null && before.isNumber() && total.isNumber()) {
+      column(name).add(Math.round(Math.max(0, total.asLong() - before.asLong()) * 1e3 / elapsedMs));
+    } else {
+      column(name).addNull();
+    }
+  }
+
+  private ArrayNode column(String name) {
+    ArrayNode column = series.withArrayProperty(name);
+    if (column.size() == POINTS) {
+      column.remove(0);
+    }
+    return column;
+  }
+
+  JsonNode json() {
+    return series;
+  }
+}

@@ -1,0 +1,174 @@
+package org.vexor.serve.page;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.vexor.runtime.status.ComponentSource;
+import org.vexor.runtime.status.Components;
+import org.vexor.serve.http.EventSource;
+import org.vexor.serve.http.HttpCall;
+import org.vexor.serve.http.SocketClient;
+import org.vexor.serve.metrics.ComponentMetrics;
+
+/// What the page shows, topic by topic, to all who read it. Asks its sources on a thread of its
+/// own, and only while somebody reads, except for the history.
+public final class PageFeed implements EventSource, AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(PageFeed.class.getName());
+  private static final int TICK_MS = 500;
+
+  private final String program;
+  private final String version;
+  private final Components components;
+  private final AtomicBoolean isRecording = new AtomicBoolean();
+  private final Broadcast broadcast = new Broadcast();
+  private final List<Topic> topics = new CopyOnWriteArrayList<>();
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().daemon().name("vexor-page").factory());
+
+  /// Of the feed's thread.
+  private long tick;
+
+  private boolean isTurning;
+
+  private record Topic(String name, int ticks, Supplier<JsonNode> state) {}
+
+  /// With what each program has: what it is, and its parts.
+  ///
+  /// @param program as its command is called
+  public PageFeed(String program, String version, Components components) {
+    this.program = program;
+    this.version = version;
+    this.components = components;
+    JsonNode about =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("program", program)
+            .put("version", version)
+            .put("pid", ProcessHandle.current().pid())
+            .put("sinceMs", System.currentTimeMillis());
+    add("about", 1, () -> about);
+    add("parts", 2, () -> PartsJson.of(components.status()));
+  }
+
+  /// The program's status rows.
+  public ComponentSource components() {
+    return components;
+  }
+
+  /// The metrics that every program has.
+  String metrics(boolean isReady) {
+    return ComponentMetrics.text(program, version, isReady, components.status());
+  }
+
+  /// Starts recording the topic `history`, unless that has been done.
+  public void recordHistory() {
+    if (!isRecording.getAndSet(true)) {
+      var history = new History();
+      add("history", 2 * History.PERIOD_SECONDS, history::json);
+      var _ =
+          thread.scheduleWithFixedDelay(
+              () ->
+                  history.sample(System.currentTimeMillis(), current("traffic"), current("chain")),
+              History.PERIOD_SECONDS,
+              History.PERIOD_SECONDS,
+              TimeUnit.SECONDS);
+    }
+  }
+
+  private JsonNode current(String name) {
+    return topics.stream()
+        .filter(topic -> topic.name().equals(name))
+        .findFirst()
+        .flatMap(PageFeed::json)
+        .orElse(JsonNodeFactory.instance.missingNode());
+  }
+
+  /// Adds a topic. Any thread.
+  ///
+  /// @param halfSeconds after which it may have changed
+  /// @param state true at this moment; called by the feed's thread, and must not wait for long
+  public PageFeed add(String name, int halfSeconds, Supplier<JsonNode> state) {
+    topics.add(new Topic(name, halfSeconds, state));
+    return this;
+  }
+
+  /// Until nobody reads any more; what was said is forgotten then.
+  private void turn() {
+    isTurning = broadcast.isRead();
+    if (!isTurning) {
+      broadcast.forget();
+      return;
+    }
+    tick++;
+    for (Topic topic : topics) {
+      if (tick % topic.ticks() == 0 || !broadcast.knows(topic.name())) {
+        tell(topic);
+      }
+    }
+    var _ = thread.schedule(this::turn, TICK_MS, TimeUnit.MILLISECONDS);
+  }
+
+  private void tell(Topic topic) {
+    state(topic).ifPresent(text -> broadcast.tell(topic.name(), text));
+  }
+
+  private static Optional<String> state(Topic topic) {
+    return json(topic).map(JsonNode::toString);
+  }
+
+  private static Optional<JsonNode> json(Topic topic) {
+    try {
+      return Optional.of(topic.state().get());
+    } catch (RuntimeException e) {
+      LOG.log(System.Logger.Level.WARNING, "the dashboard cannot show " + topic.name(), e);
+      return Optional.empty();
+    }
+  }
+
+  /// Tells somebody once what is true of some topics, as soon as the feed's thread has asked.
+  public void tell(Set<String> names, SocketClient reader) {
+    thread.execute(
+        () ->
+            topics.stream()
+                .filter(topic -> names.contains(topic.name()))
+                .forEach(
+                    topic ->
+                        state(topic)
+                            .ifPresent(text -> reader.send(Broadcast.event(topic.name(), text)))));
+  }
+
+  @Override
+  public void joined(HttpCall call, SocketClient reader) {
+    join(reader);
+  }
+
+  /// Somebody reads from now on, by whatever way.
+  public void join(SocketClient reader) {
+    broadcast.join(reader);
+    thread.execute(
+        () -> {
+          if (!isTurning) {
+            turn();
+          }
+        });
+  }
+
+  @Override
+  public void left(SocketClient reader) {
+    broadcast.leave(reader);
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+  }
+}

@@ -1,0 +1,116 @@
+package org.vexor.serve.page;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.vexor.serve.http.EventSource;
+import org.vexor.serve.http.HttpAnswer;
+import org.vexor.serve.http.HttpSite;
+
+/// The files of the page.
+public final class PageSite {
+  private static final String SCRIPT = "text/javascript; charset=utf-8";
+  private static final String STYLE = "text/css; charset=utf-8";
+  private static final String HTML = "text/html; charset=utf-8";
+
+  private static final Map<String, String> TYPES =
+      Map.of("html", HTML, "css", STYLE, "js", SCRIPT, "txt", "text/plain; charset=utf-8");
+  private static final List<String> FILES =
+      List.of(
+          "index.html",
+          "figures.html",
+          "page.css",
+          "page.js",
+          "dom.js",
+          "slots.js",
+          "panels.js",
+          "charts.js",
+          "uplot.js",
+          "uplot.css",
+          "uplot-license.txt");
+
+  /// Text of strangers is on the page: it may load, run and ask nothing but what is here.
+  private static final String MAY =
+      "default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; img-src data:;"
+          + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+  private static final List<String> STYLES = List.of("page.css", "uplot.css");
+
+  /// The page of all figures is one file.
+  private static final String FIGURES_MAY =
+      "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; connect-src"
+          + " 'self'";
+
+  private PageSite() {}
+
+  /// Puts the page at `/`, and its events at `/events`.
+  ///
+  /// @throws IOException when the build left something out
+  public static HttpSite on(HttpSite site, EventSource feed) throws IOException {
+    for (String name : FILES) {
+      String type = Objects.requireNonNull(TYPES.get(name.substring(name.indexOf('.') + 1)));
+      HttpAnswer answer =
+          name.equals("index.html")
+              ? index()
+              : answer(type, read(name), name.equals("figures.html") ? FIGURES_MAY : MAY);
+      site.get(path(name), _ -> answer);
+    }
+    return site.events("/events", feed);
+  }
+
+  /// The page with its styles inside: nothing is painted before they are there, and on a busy
+  /// machine each file is another wait.
+  private static HttpAnswer index() throws IOException {
+    String page = new String(read("index.html"), StandardCharsets.UTF_8);
+    var may = new StringBuilder("style-src 'self'");
+    for (String name : STYLES) {
+      byte[] style = read(name);
+      String text = new String(style, StandardCharsets.UTF_8);
+      page =
+          page.replace(
+              "<link rel=\"stylesheet\" href=\"" + name + "\">", "<style>" + text + "</style>");
+      may.append(" 'sha256-").append(sha256(style)).append('\'');
+    }
+    return answer(
+        HTML, page.getBytes(StandardCharsets.UTF_8), MAY.replace("style-src 'self'", may));
+  }
+
+  private static String sha256(byte[] of) {
+    try {
+      return Base64.getEncoder().encodeToString(MessageDigest.getInstance("SHA-256").digest(of));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JVM has SHA-256", e);
+    }
+  }
+
+  private static HttpAnswer answer(String type, byte[] body, String may) {
+    return HttpAnswer.of(type, body)
+        .with("Content-Security-Policy", may)
+        .with("X-Content-Type-Options", "nosniff")
+        .with("Referrer-Policy", "no-referrer")
+        .with("Cache-Control", "no-cache");
+  }
+
+  private static String path(String name) {
+    return switch (name) {
+      case "index.html" -> "/";
+      case "figures.html" -> "/figures";
+      default -> "/" + name;
+    };
+  }
+
+  private static byte[] read(String name) throws IOException {
+    try (InputStream in = PageSite.class.getResourceAsStream("site/" + name)) {
+      if (in == null) {
+        throw new IOException("the build left out " + name + "; build again");
+      }
+      return in.readAllBytes();
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package org.vexor.serve.page;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.util.Arrays;
+import java.util.List;
+import org.vexor.packet.Backend;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ComponentStatus.State;
+
+/// Topic `parts`: each part of the program as `vexor status` tells it, and whether somebody has to
+/// do something now.
+public final class PartsJson {
+  private PartsJson() {}
+
+  public static ArrayNode of(List<ComponentStatus> rows) {
+    ArrayNode json = JsonNodeFactory.instance.arrayNode();
+    for (ComponentStatus row : rows) {
+      json.addObject()
+          .put("name", row.component())
+          .put("state", row.state().word())
+          .put("why", row.why())
+          .put("measured", row.performance())
+          .put("action", row.action())
+          .put("now", isUnhealthy(row) || (row.state() == State.READY && !row.action().isEmpty()));
+    }
+    return json;
+  }
+
+  /// A backend that is off has its work done by another: to get it back is worth doing, some day.
+  private static boolean isSpare(ComponentStatus row) {
+    return row.state() == State.OFF
+        && Arrays.stream(Backend.values()).anyMatch(is -> is.label().equals(row.component()));
+  }
+
+  /// Whether a component is degraded, or off although it is needed.
+  public static boolean isUnhealthy(ComponentStatus row) {
+    return row.state() == State.DEGRADED
+        || (row.state() == State.OFF && !row.action().isEmpty() && !isSpare(row));
+  }
+}

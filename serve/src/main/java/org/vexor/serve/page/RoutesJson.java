@@ -1,0 +1,17 @@
+package org.vexor.serve.page;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.util.List;
+import org.vexor.runtime.route.RouteBook.Turn;
+
+/// Topic `routes`: by which way peers were reached, the latest decision first.
+public final class RoutesJson {
+  private RoutesJson() {}
+
+  public static ArrayNode of(List<Turn> turns) {
+    ArrayNode json = JsonNodeFactory.instance.arrayNode();
+    turns.forEach(turn -> json.addArray().add(turn.atMs()).add(turn.line()));
+    return json;
+  }
+}

@@ -1,0 +1,83 @@
+package org.vexor.serve.page;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.vexor.packet.BackendReport;
+import org.vexor.packet.report.EngineStatus;
+import org.vexor.turbine.tvu.IntakeCounters;
+
+/// Topic `traffic`: packets by where they came from and what became of them, counted since the
+/// start; the page makes rates of it.
+public final class TrafficJson {
+  private static final String DROPPED = "dropped_";
+
+  private TrafficJson() {}
+
+  /// That of a receiver of shreds.
+  public static ObjectNode of(EngineStatus engine, IntakeCounters intake) {
+    BackendReport report = engine.backend();
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    json.put("atMs", System.currentTimeMillis());
+    json.put("in", engine.totals().received());
+    json.put("inBytes", engine.totals().receivedBytes());
+    json.put("out", engine.totals().sent());
+    json.put("outBytes", engine.totals().sentBytes());
+    ObjectNode by = json.putObject("by");
+    by.put("backend", report.backend().label());
+    by.put("mode", report.mode());
+    engine
+        .deviceInUse()
+        .ifPresent(
+            device ->
+                by.put("interface", device.networkInterface()).put("queues", device.queueRanges()));
+    by.put("port", String.join(", ", engine.ports().stream().map(Object::toString).toList()));
+    json.putObject("became")
+        .put("kept", intake.kept())
+        .put("kept before", intake.duplicates())
+        .put("of complete slots", intake.surplus());
+    ObjectNode drops = json.putObject("drops");
+    engine.drops().forEach((why, count) -> drops.put(why.name().toLowerCase(Locale.ROOT), count));
+    intake.drops().forEach(drops::put);
+    report.kernelCounters().entrySet().stream()
+        .filter(counter -> counter.getValue() > 0 && counter.getKey().contains("drop"))
+        .forEach(counter -> drops.put("kernel: " + counter.getKey(), counter.getValue()));
+    return json;
+  }
+
+  /// That of a proxy.
+  ///
+  /// @param figures its counts by name
+  public static ObjectNode of(Map<String, Number> figures) {
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    json.put("atMs", System.currentTimeMillis());
+    json.put("in", sum(figures, "datagrams_from_clients"::equals));
+    json.put(
+        "inBytes",
+        sum(
+            figures,
+            name -> name.endsWith("bytes_from_clients") || name.equals("tcp_bytes_to_targets")));
+    json.put("out", sum(figures, "datagrams_to_clients"::equals));
+    json.put("outBytes", sum(figures, name -> name.endsWith("bytes_to_clients")));
+    ObjectNode became = json.putObject("became");
+    ObjectNode drops = json.putObject("drops");
+    figures.forEach(
+        (name, value) -> {
+          if (name.startsWith(DROPPED)) {
+            drops.put(name.substring(DROPPED.length()), value.longValue());
+          } else if (!name.contains("bytes") && value.longValue() > 0) {
+            became.put(name, value.longValue());
+          }
+        });
+    return json;
+  }
+
+  private static long sum(Map<String, Number> figures, Predicate<String> names) {
+    return figures.entrySet().stream()
+        .filter(figure -> names.test(figure.getKey()))
+        .mapToLong(figure -> figure.getValue().longValue())
+        .sum();
+  }
+}

@@ -1,0 +1,70 @@
+package org.vexor.serve.page;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import org.vexor.tpu.history.Attempt;
+import org.vexor.tpu.history.HistoryCounts;
+import org.vexor.tpu.history.HistoryListener.Step;
+import org.vexor.tpu.history.TransactionHistory;
+import org.vexor.tpu.history.TransactionStory;
+
+/// Topic `transactions`: what became of the program's own ones, and the last of them with the slots
+/// in which they were sent and seen.
+public final class TransactionsJson {
+  private static final int SHOWN = 24;
+
+  /// Who sends many is shown a few of each slot, and so what becomes of them later.
+  private static final int OF_A_SLOT = 2;
+
+  private static final int LOOKED_AT = 1_024;
+
+  private TransactionsJson() {}
+
+  public static ObjectNode of(TransactionHistory history) {
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    HistoryCounts counts = history.counts();
+    ObjectNode steps = json.putObject("steps");
+    for (Step step : Step.values()) {
+      steps.put(step.name().toLowerCase(Locale.ROOT), counts.of(step));
+    }
+    json.put("open", counts.open());
+    ArrayNode last = json.putArray("last");
+    var inSlot = new HashMap<Long, Integer>();
+    history.latest(LOOKED_AT).stream()
+        .filter(story -> inSlot.merge(sent(story), 1, Integer::sum) <= OF_A_SLOT)
+        .limit(SHOWN)
+        .forEach(story -> put(last.addObject(), story));
+    return json;
+  }
+
+  /// The slot in which it was first on its way; negative where that is not known.
+  private static long sent(TransactionStory story) {
+    return story.attempts().stream()
+        .mapToLong(Attempt::slot)
+        .filter(slot -> slot >= 0)
+        .min()
+        .orElse(-1);
+  }
+
+  private static void put(ObjectNode json, TransactionStory story) {
+    json.put("signature", story.signature().toString());
+    json.put("stage", story.stage().name().toLowerCase(Locale.ROOT));
+    long sent = sent(story);
+    if (sent >= 0) {
+      json.put("sent", sent);
+    }
+    story
+        .seen()
+        .ifPresent(
+            seen -> {
+              json.put("seen", seen.slot());
+              json.put("ms", TimeUnit.NANOSECONDS.toMillis(seen.atNs() - story.acceptedNs()));
+              seen.error().ifPresent(why -> json.put("error", why));
+            });
+    json.put("reason", story.reason()).put("commitment", story.commitment());
+  }
+}

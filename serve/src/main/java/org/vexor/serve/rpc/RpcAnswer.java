@@ -1,0 +1,96 @@
+package org.vexor.serve.rpc;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.vexor.solana.rpc.RpcException;
+
+/// What a method gives. Codes below -32000 are JSON-RPC 2.0 §5.1; the others are agave's
+/// (rpc-client-api/src/custom_error.rs).
+sealed interface RpcAnswer {
+  int PARSE_ERROR = -32700;
+  int INVALID_REQUEST = -32600;
+  int METHOD_NOT_FOUND = -32601;
+  int INVALID_PARAMS = -32602;
+  int INTERNAL = -32603;
+  int PREFLIGHT_FAILURE = -32002;
+  int SIGNATURE_FAILURE = -32003;
+  int NODE_UNHEALTHY = -32005;
+  int NO_HISTORY = -32011;
+  int MIN_CONTEXT_SLOT = -32016;
+
+  /// HTTP's own, as providers put it into errors.
+  int TOO_MANY_REQUESTS = 429;
+
+  /// Done.
+  record Result(JsonNode value) implements RpcAnswer {}
+
+  /// Not done.
+  record Refused(int code, String message, Optional<JsonNode> data) implements RpcAnswer {}
+
+  static RpcAnswer of(long value) {
+    return new Result(JsonNodeFactory.instance.numberNode(value));
+  }
+
+  static RpcAnswer of(String value) {
+    return new Result(JsonNodeFactory.instance.textNode(value));
+  }
+
+  static RpcAnswer of(boolean value) {
+    return new Result(JsonNodeFactory.instance.booleanNode(value));
+  }
+
+  /// SDKs cannot read that a node is unhealthy without how far it is behind, be it unknown (agave
+  /// NodeUnhealthyErrorData).
+  static RpcAnswer refused(int code, String message) {
+    return new Refused(
+        code,
+        message,
+        code == NODE_UNHEALTHY
+            ? Optional.of(JsonNodeFactory.instance.objectNode().putNull("numSlotsBehind"))
+            : Optional.empty());
+  }
+
+  /// The node behind this one did not do it: its own error as it is, or that it did not answer.
+  static RpcAnswer behind(RpcException failure) {
+    if (failure.retryAfter().isPresent()) {
+      long seconds = failure.retryAfter().get().plusMillis(999).toSeconds();
+      return new Refused(
+          TOO_MANY_REQUESTS,
+          "the node behind this one has too many requests; try again in " + seconds + " s",
+          Optional.of(JsonNodeFactory.instance.objectNode().put("retryAfter", seconds)));
+    }
+    return failure.code() == RpcException.NO_ANSWER
+        ? refused(INTERNAL, "the node behind this one does not answer: " + failure.said())
+        : new Refused(failure.code(), failure.said(), failure.data().flatMap(ErrorJson::read));
+  }
+
+  /// For how many seconds the caller should wait; empty where it need not.
+  default OptionalLong retryAfter() {
+    return this instanceof Refused(int code, _, Optional<JsonNode> data)
+            && code == TOO_MANY_REQUESTS
+        ? OptionalLong.of(data.map(more -> more.path("retryAfter").asLong(1)).orElse(1L))
+        : OptionalLong.empty();
+  }
+
+  /// What the source does not know cannot be answered.
+  static RpcAnswer unknown(String what) {
+    return refused(NODE_UNHEALTHY, what + " is not known to this node yet");
+  }
+
+  /// The response of JSON-RPC.
+  default ObjectNode response(JsonNode id) {
+    ObjectNode response = JsonNodeFactory.instance.objectNode().put("jsonrpc", "2.0");
+    switch (this) {
+      case Result(JsonNode value) -> response.set("result", value);
+      case Refused(int code, String message, Optional<JsonNode> data) -> {
+        ObjectNode error = response.putObject("error").put("code", code).put("message", message);
+        data.ifPresent(more -> error.set("data", more));
+      }
+    }
+    response.set("id", id);
+    return response;
+  }
+}

@@ -1,0 +1,316 @@
+package org.vexor.serve.rpc;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.vexor.solana.Epochs;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.Signature;
+import org.vexor.solana.rpc.LatestBlockhash;
+
+/// The methods over HTTP. Any thread.
+final class RpcMethods implements RpcDispatcher.Methods {
+  /// As in agave (rpc-client-api/src/request.rs).
+  private static final int MOST_SIGNATURES = 256;
+
+  private static final int MOST_LEADERS = 5_000;
+
+  /// The default where a request names none (solana.com/docs/rpc).
+  private static final Commitment DEFAULT = Commitment.FINALIZED;
+
+  private final RpcSource source;
+  private final TransactionIntake intake;
+  private final String version;
+
+  RpcMethods(RpcSource source, String version) {
+    this.source = source;
+    this.version = version;
+    intake = new TransactionIntake(source);
+  }
+
+  @Override
+  public RpcAnswer call(String method, RpcParams params) throws RpcParams.Invalid, IOException {
+    return switch (method) {
+      case "sendTransaction" -> intake.send(params);
+      case "getSignatureStatuses" -> signatureStatuses(params);
+      case "getLatestBlockhash" -> latestBlockhash(params);
+      case "isBlockhashValid" -> isBlockhashValid(params);
+      case "getSlot" -> number("the slot", source.slot(commitment(params, 0)));
+      case "getBlockHeight" ->
+          number("the block height", source.blockHeight(commitment(params, 0)));
+      case "getSlotLeader" -> slotLeader(params);
+      case "getSlotLeaders" -> slotLeaders(params);
+      case "getLeaderSchedule" -> leaderSchedule(params);
+      case "getClusterNodes" -> clusterNodes();
+      case "getEpochInfo" -> epochInfo(params);
+      case "getEpochSchedule" -> epochSchedule();
+      case "getGenesisHash" ->
+          source
+              .genesis()
+              .map(hash -> RpcAnswer.of(hash.toString()))
+              .orElseGet(() -> RpcAnswer.unknown("the genesis hash"));
+      case "getIdentity" ->
+          new RpcAnswer.Result(object().put("identity", source.identity().toString()));
+      case "getVersion" -> new RpcAnswer.Result(version(params));
+      case "getHealth" ->
+          source
+              .trouble()
+              .map(why -> RpcAnswer.refused(RpcAnswer.NODE_UNHEALTHY, "Node is unhealthy: " + why))
+              .orElseGet(() -> RpcAnswer.of("ok"));
+      default -> elsewhere(method, params);
+    };
+  }
+
+  private RpcAnswer elsewhere(String method, RpcParams params) throws IOException {
+    if (method.endsWith("Subscribe") || method.endsWith("Unsubscribe")) {
+      return RpcAnswer.refused(
+          RpcAnswer.METHOD_NOT_FOUND, "Method not found: subscriptions are for the WebSocket");
+    }
+    Optional<JsonNode> answer = source.elsewhere(method, params.list());
+    if (answer.isPresent()) {
+      return new RpcAnswer.Result(answer.get());
+    }
+    return switch (method) {
+      case "simulateTransaction", "getBalance", "getAccountInfo", "getTokenAccountBalance" ->
+          RpcAnswer.refused(
+              RpcAnswer.METHOD_NOT_FOUND, method + ": this node keeps no accounts; ask another");
+      default -> RpcAnswer.refused(RpcAnswer.METHOD_NOT_FOUND, "Method not found");
+    };
+  }
+
+  /// The commitment in the options, whose newest block must have reached the slot that they name.
+  /// Clients of several nodes rely on that: the one that answers may lag.
+  private Commitment commitment(RpcParams params, int index) throws RpcParams.Invalid, IOException {
+    Commitment commitment = params.commitment(index, DEFAULT);
+    params.requireReached(index, commitment, source);
+    return commitment;
+  }
+
+  private RpcAnswer signatureStatuses(RpcParams params) throws RpcParams.Invalid, IOException {
+    if (!params.at(0).isArray() || params.at(0).size() > MOST_SIGNATURES) {
+      throw new RpcParams.Invalid(
+          "Invalid params: need an array of at most " + MOST_SIGNATURES + " signatures");
+    }
+    params.requireReached(1, Commitment.PROCESSED, source);
+    List<Signature> signatures = new ArrayList<>();
+    for (var text : params.at(0)) {
+      signatures.add(signature(text.asText()));
+    }
+    boolean ever = params.options(1).path("searchTransactionHistory").asBoolean();
+    ArrayNode statuses = JsonNodeFactory.instance.arrayNode();
+    for (Optional<SeenTransaction> seen :
+        ever ? source.seenEver(signatures) : source.seen(signatures)) {
+      seen.ifPresentOrElse(found -> statuses.add(status(found)), statuses::addNull);
+    }
+    return withContext(statuses);
+  }
+
+  static Signature signature(String text) throws RpcParams.Invalid {
+    try {
+      return Signature.fromBase58(text);
+    } catch (IllegalArgumentException e) {
+      throw new RpcParams.Invalid("Invalid param: " + e.getMessage());
+    }
+  }
+
+  private static ObjectNode status(SeenTransaction seen) {
+    ObjectNode status = object().put("slot", seen.slot());
+    if (seen.commitment() == Commitment.FINALIZED) {
+      status.putNull("confirmations");
+    } else {
+      status.put("confirmations", seen.confirmations());
+    }
+    ErrorJson.put(status, seen.error());
+    ObjectNode outcome = status.putObject("status");
+    if (seen.error().isPresent()) {
+      outcome.set("Err", status.get("err"));
+    } else {
+      outcome.putNull("Ok");
+    }
+    return status.put("confirmationStatus", seen.commitment().text());
+  }
+
+  private RpcAnswer latestBlockhash(RpcParams params) throws RpcParams.Invalid, IOException {
+    Optional<LatestBlockhash> latest = source.latestBlockhash(commitment(params, 0));
+    if (latest.isEmpty()) {
+      return RpcAnswer.unknown("a blockhash");
+    }
+    return withContext(
+        latest.get().slot(),
+        object()
+            .put("blockhash", latest.get().blockhash().toString())
+            .put("lastValidBlockHeight", latest.get().lastValidBlockHeight()));
+  }
+
+  private RpcAnswer isBlockhashValid(RpcParams params) throws RpcParams.Invalid, IOException {
+    Hash blockhash;
+    try {
+      blockhash = Hash.fromBase58(params.text(0, "blockhash"));
+    } catch (IllegalArgumentException e) {
+      throw new RpcParams.Invalid("Invalid param: " + e.getMessage());
+    }
+    params.requireReached(1, Commitment.PROCESSED, source);
+    Optional<Boolean> valid = source.isBlockhashValid(blockhash);
+    return valid.isEmpty()
+        ? RpcAnswer.unknown("whether this blockhash is valid")
+        : withContext(JsonNodeFactory.instance.booleanNode(valid.get()));
+  }
+
+  private RpcAnswer slotLeader(RpcParams params) throws RpcParams.Invalid, IOException {
+    OptionalLong slot = source.slot(commitment(params, 0));
+    if (slot.isEmpty()) {
+      return RpcAnswer.unknown("the slot");
+    }
+    var leaders = source.leaders(slot.getAsLong(), 1);
+    return leaders.isEmpty()
+        ? RpcAnswer.unknown("the leader of slot " + slot.getAsLong())
+        : RpcAnswer.of(leaders.getFirst().toString());
+  }
+
+  private RpcAnswer slotLeaders(RpcParams params) throws RpcParams.Invalid, IOException {
+    OptionalLong first = params.number(0);
+    OptionalLong count = params.number(1);
+    if (first.isEmpty()
+        || first.getAsLong() < 0
+        || count.isEmpty()
+        || count.getAsLong() < 1
+        || count.getAsLong() > MOST_LEADERS) {
+      throw new RpcParams.Invalid(
+          "Invalid params: need a start slot and a limit of 1 to " + MOST_LEADERS);
+    }
+    List<Pubkey> known = source.leaders(first.getAsLong(), (int) count.getAsLong());
+    if (known.size() < count.getAsLong()) {
+      throw new RpcParams.Invalid(
+          "Invalid slot range: leader schedule for epoch "
+              + source.epochs().epoch(first.getAsLong() + known.size())
+              + " is unavailable");
+    }
+    ArrayNode leaders = JsonNodeFactory.instance.arrayNode();
+    known.forEach(leader -> leaders.add(leader.toString()));
+    return new RpcAnswer.Result(leaders);
+  }
+
+  /// By leader, the indexes of its slots in the epoch of a slot; null where the epoch is not known.
+  /// The options may stand in place of the slot.
+  private RpcAnswer leaderSchedule(RpcParams params) throws RpcParams.Invalid, IOException {
+    JsonNode options = params.options(params.at(0).isObject() ? 0 : 1);
+    if (options.path("keyByVoteAccount").asBoolean()) {
+      return elsewhere("getLeaderSchedule", params); // who votes for whom, only a bank knows
+    }
+    Optional<Pubkey> only = Optional.empty();
+    if (options.hasNonNull("identity")) {
+      only = Optional.of(pubkey(options.path("identity").asText()));
+    }
+    OptionalLong slot =
+        params.number(0).isPresent() ? params.number(0) : source.slot(Commitment.PROCESSED);
+    Epochs epochs = source.epochs();
+    long epoch = epochs.epoch(Math.max(0, slot.orElse(0)));
+    List<Pubkey> leaders =
+        source.leaders(epochs.firstSlot(epoch), Math.toIntExact(epochs.slots(epoch)));
+    if (leaders.isEmpty()) {
+      return new RpcAnswer.Result(NullNode.instance);
+    }
+    Map<Pubkey, ArrayNode> indexes = new LinkedHashMap<>();
+    for (int i = 0; i < leaders.size(); i++) {
+      if (only.isEmpty() || only.get().equals(leaders.get(i))) {
+        indexes
+            .computeIfAbsent(leaders.get(i), leader -> JsonNodeFactory.instance.arrayNode())
+            .add(i);
+      }
+    }
+    ObjectNode schedule = object();
+    indexes.forEach((leader, slots) -> schedule.set(leader.toString(), slots));
+    return new RpcAnswer.Result(schedule);
+  }
+
+  private static Pubkey pubkey(String text) throws RpcParams.Invalid {
+    try {
+      return Pubkey.fromBase58(text);
+    } catch (IllegalArgumentException e) {
+      throw new RpcParams.Invalid("Invalid param: " + e.getMessage());
+    }
+  }
+
+  private RpcAnswer clusterNodes() throws IOException {
+    ArrayNode nodes = JsonNodeFactory.instance.arrayNode();
+    source.nodes().forEach(node -> nodes.add(NodeJson.of(node)));
+    return new RpcAnswer.Result(nodes);
+  }
+
+  private RpcAnswer epochInfo(RpcParams params) throws RpcParams.Invalid, IOException {
+    Commitment commitment = commitment(params, 0);
+    OptionalLong slot = source.slot(commitment);
+    OptionalLong height = source.blockHeight(commitment);
+    if (slot.isEmpty() || height.isEmpty()) {
+      return RpcAnswer.unknown("the slot");
+    }
+    Epochs epochs = source.epochs();
+    long epoch = epochs.epoch(slot.getAsLong());
+    return new RpcAnswer.Result(
+        object()
+            .put("absoluteSlot", slot.getAsLong())
+            .put("blockHeight", height.getAsLong())
+            .put("epoch", epoch)
+            .put("slotIndex", epochs.slotIndex(slot.getAsLong()))
+            .put("slotsInEpoch", epochs.slots(epoch))
+            .putNull("transactionCount"));
+  }
+
+  private RpcAnswer epochSchedule() throws IOException {
+    Epochs epochs = source.epochs();
+    return new RpcAnswer.Result(
+        object()
+            .put("slotsPerEpoch", epochs.slotsPerEpoch())
+            .put("leaderScheduleSlotOffset", epochs.slotsPerEpoch())
+            .put("warmup", epochs.warmUp())
+            .put("firstNormalEpoch", epochs.firstNormalEpoch())
+            .put("firstNormalSlot", epochs.firstNormalSlot()));
+  }
+
+  /// SDKs take what they may use from the feature set: that of who keeps the accounts counts.
+  private JsonNode version(RpcParams params) {
+    ObjectNode own = object().put("solana-core", version).put("feature-set", 0);
+    try {
+      return source
+          .elsewhere("getVersion", params.list())
+          .filter(answer -> answer.has("solana-core"))
+          .orElse(own);
+    } catch (IOException e) {
+      return own;
+    }
+  }
+
+  /// Whether getHealth would say ok.
+  boolean isHealthy() {
+    return source.trouble().isEmpty();
+  }
+
+  private static RpcAnswer number(String what, OptionalLong value) {
+    return value.isPresent() ? RpcAnswer.of(value.getAsLong()) : RpcAnswer.unknown(what);
+  }
+
+  private RpcAnswer withContext(JsonNode value) throws IOException {
+    return withContext(source.slot(Commitment.PROCESSED).orElse(0), value);
+  }
+
+  private RpcAnswer withContext(long slot, JsonNode value) {
+    ObjectNode result = object();
+    result.putObject("context").put("slot", slot).put("apiVersion", version);
+    result.set("value", value);
+    return new RpcAnswer.Result(result);
+  }
+
+  private static ObjectNode object() {
+    return JsonNodeFactory.instance.objectNode();
+  }
+}

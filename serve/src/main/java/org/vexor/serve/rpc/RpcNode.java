@@ -1,0 +1,51 @@
+package org.vexor.serve.rpc;
+
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.vexor.solana.Pubkey;
+
+/// A node of the cluster, as getClusterNodes lists it.
+///
+/// @param clientId the name of its implementation, as Agave writes it
+/// @param featureSet number of what its software supports
+public record RpcNode(
+    Pubkey identity,
+    Optional<InetSocketAddress> gossip,
+    Optional<InetSocketAddress> tvu,
+    Optional<InetSocketAddress> tpuQuic,
+    Optional<InetSocketAddress> tpuVote,
+    Optional<InetSocketAddress> rpc,
+    Optional<String> version,
+    int shredVersion,
+    Optional<InetSocketAddress> tpuForwardsQuic,
+    Optional<InetSocketAddress> serveRepair,
+    Optional<InetSocketAddress> pubsub,
+    Optional<String> clientId,
+    OptionalLong featureSet) {
+  /// Of which no more is known.
+  public RpcNode(
+      Pubkey identity,
+      Optional<InetSocketAddress> gossip,
+      Optional<InetSocketAddress> tvu,
+      Optional<InetSocketAddress> tpuQuic,
+      Optional<InetSocketAddress> tpuVote,
+      Optional<InetSocketAddress> rpc,
+      Optional<String> version,
+      int shredVersion) {
+    this(
+        identity,
+        gossip,
+        tvu,
+        tpuQuic,
+        tpuVote,
+        rpc,
+        version,
+        shredVersion,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        OptionalLong.empty());
+  }
+}

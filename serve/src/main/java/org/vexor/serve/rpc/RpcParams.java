@@ -1,0 +1,87 @@
+package org.vexor.serve.rpc;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/// The parameters of a call, by position; the last may be an object of options.
+///
+/// @param list what came as `params`; anything else than an array counts as none
+record RpcParams(JsonNode list) {
+  /// What the caller did wrong, or wants and does not get.
+  static final class Invalid extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    private final transient RpcAnswer answer;
+
+    Invalid(String message) {
+      super(message);
+      answer = RpcAnswer.refused(RpcAnswer.INVALID_PARAMS, message);
+    }
+
+    /// By an error of its own.
+    Invalid(RpcAnswer.Refused refused) {
+      super(refused.message());
+      answer = refused;
+    }
+
+    RpcAnswer answer() {
+      return answer;
+    }
+  }
+
+  JsonNode at(int index) {
+    return list.path(index);
+  }
+
+  String text(int index, String name) throws Invalid {
+    JsonNode node = at(index);
+    if (!node.isTextual()) {
+      throw new Invalid("Invalid params: " + name + " must be a string, at position " + index);
+    }
+    return node.textValue();
+  }
+
+  OptionalLong number(int index) {
+    JsonNode node = at(index);
+    return node.isIntegralNumber() && node.canConvertToLong()
+        ? OptionalLong.of(node.longValue())
+        : OptionalLong.empty();
+  }
+
+  /// The options at this position; empty ones when they are not there.
+  JsonNode options(int index) {
+    return at(index);
+  }
+
+  /// Holds `minContextSlot` in the options against the newest block of a commitment.
+  ///
+  /// @throws Invalid when it is not reached
+  void requireReached(int index, Commitment commitment, RpcSource source)
+      throws Invalid, IOException {
+    JsonNode least = at(index).path("minContextSlot");
+    if (!least.isIntegralNumber()) {
+      return;
+    }
+    long slot = source.slot(commitment).orElse(0);
+    if (slot < least.longValue()) {
+      throw new Invalid(
+          new RpcAnswer.Refused(
+              RpcAnswer.MIN_CONTEXT_SLOT,
+              "Minimum context slot has not been reached",
+              Optional.of(JsonNodeFactory.instance.objectNode().put("contextSlot", slot))));
+    }
+  }
+
+  /// The commitment in the options; finalized where nothing is said, as with every Solana node.
+  Commitment commitment(int index, Commitment otherwise) throws Invalid {
+    JsonNode named = at(index).path("commitment");
+    if (named.isMissingNode() || named.isNull()) {
+      return otherwise;
+    }
+    return Commitment.of(named.asText())
+        .orElseThrow(() -> new Invalid("Invalid params: unknown commitment " + named));
+  }
+}

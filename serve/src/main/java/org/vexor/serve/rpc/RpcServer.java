@@ -1,0 +1,127 @@
+package org.vexor.serve.rpc;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+import org.vexor.serve.http.HttpAnswer;
+import org.vexor.serve.http.HttpCall;
+import org.vexor.serve.http.HttpPort;
+import org.vexor.serve.http.HttpSite;
+import org.vexor.serve.http.SocketClient;
+import org.vexor.serve.http.SocketListener;
+
+/// JSON-RPC by HTTP and by WebSocket. Both are served on the port and on the one after it: SDKs
+/// derive the WebSocket's address from the HTTP one by adding one to its port.
+public final class RpcServer implements AutoCloseable {
+  private static final String PAGES_REMEMBER_SECONDS = "86400";
+
+  private final RpcDispatcher dispatcher = new RpcDispatcher();
+  private final RpcMethods methods;
+  private final HttpPort port;
+
+  private RpcServer(RpcSource source, InetSocketAddress bind, String version, HttpSite site)
+      throws IOException {
+    methods = new RpcMethods(source, version);
+    var pubSub = new PubSub(source, methods);
+    site.on("POST", "/", this::answer)
+        .on("OPTIONS", "/", RpcServer::answerPages)
+        .get("/health", _ -> forPages(HttpAnswer.of("text/plain", health())))
+        .socket("/", new Subscribers(pubSub));
+    port =
+        HttpPort.start(
+            site,
+            Stream.of(bind, new InetSocketAddress(bind.getAddress(), bind.getPort() + 1))
+                .limit(bind.getPort() == 0 ? 1 : 2)
+                .toArray(InetSocketAddress[]::new));
+    source.onChange(pubSub::changed);
+  }
+
+  /// Starts to serve.
+  ///
+  /// @param bind loopback, unless everybody who reaches the address may send by this node; port 0
+  ///   takes any one, which serves both
+  /// @param version of this program, for getVersion
+  /// @throws IOException when an address cannot be bound
+  public static RpcServer start(RpcSource source, InetSocketAddress bind, String version)
+      throws IOException {
+    return start(source, bind, version, new HttpSite());
+  }
+
+  /// Starts to serve, and something else at the same address.
+  ///
+  /// @param site gets the paths of JSON-RPC: `/health`, and of `/` all but GET
+  /// @throws IOException when an address cannot be bound
+  public static RpcServer start(
+      RpcSource source, InetSocketAddress bind, String version, HttpSite site) throws IOException {
+    try {
+      return new RpcServer(source, bind, version, site);
+    } catch (IOException e) {
+      throw new IOException("JSON-RPC " + e.getMessage(), e);
+    }
+  }
+
+  private HttpAnswer answer(HttpCall call) {
+    RpcDispatcher.Reply reply = dispatcher.reply(call.body(), methods);
+    HttpAnswer answer = forPages(HttpAnswer.of("application/json", reply.text().orElse("")));
+    return reply.retryAfter().isEmpty()
+        ? answer
+        : answer.withStatus(429).with("Retry-After", Long.toString(reply.retryAfter().getAsLong()));
+  }
+
+  /// Pages of any origin may ask, as a validator allows them (agave rpc/src/rpc_service.rs): what
+  /// moves money here is signed.
+  private static HttpAnswer forPages(HttpAnswer answer) {
+    return answer
+        .with("Access-Control-Allow-Origin", "*")
+        .with("Access-Control-Expose-Headers", "Retry-After");
+  }
+
+  private static HttpAnswer answerPages(HttpCall call) {
+    return forPages(HttpAnswer.empty(204))
+        .with("Access-Control-Allow-Methods", "POST, GET, OPTIONS")
+        .with(
+            "Access-Control-Allow-Headers",
+            call.header("Access-Control-Request-Headers").orElse("content-type"))
+        .with("Access-Control-Max-Age", PAGES_REMEMBER_SECONDS);
+  }
+
+  private String health() {
+    return methods.isHealthy() ? "ok" : "behind";
+  }
+
+  /// Clients of the WebSocket.
+  private record Subscribers(PubSub pubSub) implements SocketListener {
+    @Override
+    public void joined(HttpCall call, SocketClient client) {
+      pubSub.joined(client, client::send);
+    }
+
+    @Override
+    public void received(SocketClient client, String text) {
+      pubSub.received(client, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Override
+    public void left(SocketClient client) {
+      pubSub.left(client);
+    }
+  }
+
+  /// Where it serves.
+  public InetSocketAddress address() {
+    return port.address();
+  }
+
+  /// The event loop, for monitoring.
+  public Executor executor() {
+    return port.executor();
+  }
+
+  /// Ends all connections.
+  @Override
+  public void close() {
+    port.close();
+  }
+}

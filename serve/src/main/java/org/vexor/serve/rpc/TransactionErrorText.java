@@ -1,0 +1,70 @@
+package org.vexor.serve.rpc;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Map;
+
+/// What a transaction failed with in the words that SDKs and their users know
+/// (solana-transaction-error and solana-instruction-error, Display).
+public final class TransactionErrorText {
+  private static final Map<String, String> TRANSACTION =
+      Map.ofEntries(
+          Map.entry(
+              "AccountNotFound",
+              "Attempt to debit an account but found no record of a prior credit."),
+          Map.entry("SignatureFailure", "Transaction did not pass signature verification"),
+          Map.entry("ProgramAccountNotFound", "Attempt to load a program that does not exist"),
+          Map.entry("InsufficientFundsForFee", "Insufficient funds for fee"),
+          Map.entry("InvalidAccountForFee", "This account may not be used to pay transaction fees"),
+          Map.entry("AlreadyProcessed", "This transaction has already been processed"),
+          Map.entry("BlockhashNotFound", "Blockhash not found"),
+          Map.entry("AccountInUse", "Account in use"),
+          Map.entry("AccountLoadedTwice", "Account loaded twice"),
+          Map.entry(
+              "InvalidProgramForExecution",
+              "This program may not be used for executing instructions"));
+
+  private static final Map<String, String> INSTRUCTION =
+      Map.ofEntries(
+          Map.entry("GenericError", "generic instruction error"),
+          Map.entry("InvalidArgument", "invalid program argument"),
+          Map.entry("InvalidInstructionData", "invalid instruction data"),
+          Map.entry("InvalidAccountData", "invalid account data for instruction"),
+          Map.entry("AccountDataTooSmall", "account data too small for instruction"),
+          Map.entry("InsufficientFunds", "insufficient funds for instruction"),
+          Map.entry("IncorrectProgramId", "incorrect program id for instruction"),
+          Map.entry("MissingRequiredSignature", "missing required signature for instruction"),
+          Map.entry("AccountAlreadyInitialized", "instruction requires an uninitialized account"),
+          Map.entry("UninitializedAccount", "instruction requires an initialized account"),
+          Map.entry("NotEnoughAccountKeys", "insufficient account keys for instruction"),
+          Map.entry("UnsupportedProgramId", "Unsupported program id"));
+
+  private TransactionErrorText() {}
+
+  /// The words for an error.
+  ///
+  /// @param error as `err` of a status has it
+  public static String of(JsonNode error) {
+    JsonNode instruction = error.path("InstructionError");
+    if (instruction.isArray()) {
+      return "Error processing Instruction %d: %s"
+          .formatted(instruction.path(0).asLong(), ofInstruction(instruction.path(1)));
+    }
+    JsonNode rent = error.path("InsufficientFundsForRent");
+    if (rent.isObject()) {
+      return "Transaction results in an account (%d) with insufficient funds for rent"
+          .formatted(rent.path("account_index").asLong());
+    }
+    return TRANSACTION.getOrDefault(error.asText(), text(error));
+  }
+
+  private static String ofInstruction(JsonNode error) {
+    JsonNode custom = error.path("Custom");
+    return custom.isIntegralNumber()
+        ? "custom program error: 0x" + Long.toHexString(custom.longValue())
+        : INSTRUCTION.getOrDefault(error.asText(), text(error));
+  }
+
+  private static String text(JsonNode error) {
+    return error.isTextual() ? error.textValue() : error.toString();
+  }
+}

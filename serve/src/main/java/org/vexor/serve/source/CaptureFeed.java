@@ -1,0 +1,106 @@
+package org.vexor.serve.source;
+
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Path;
+import java.util.concurrent.locks.LockSupport;
+import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.turbine.capture.Capture;
+import org.vexor.turbine.capture.CaptureReader;
+import org.vexor.turbine.capture.DatagramSink;
+import org.vexor.turbine.source.ShredSource;
+
+/// Shreds out of a capture, as fast as they came when it was taken, or as they are taken now where
+/// the file does not tell.
+final class CaptureFeed implements Feed, DatagramSink {
+  private static final long FULL_NS = 200_000;
+
+  private final Path file;
+  private final ShredSource source;
+  private final Runnable wakeup;
+  private final Thread thread;
+  private volatile Condition condition;
+  private long datagrams;
+
+  /// When the first datagram was captured, and when it was played; both in nanoseconds, on clocks
+  /// of their own.
+  private long firstNs = Long.MIN_VALUE;
+
+  private long startNs;
+
+  /// Starts to play.
+  ///
+  /// @param wakeup says that something was brought
+  CaptureFeed(Path file, ShredSource source, Runnable wakeup) {
+    this.file = file;
+    this.source = source;
+    this.wakeup = wakeup;
+    condition = Condition.ready("plays " + file);
+    thread = Thread.ofPlatform().name("source-file").daemon().start(this::play);
+  }
+
+  private void play() {
+    try {
+      condition =
+          switch (CaptureReader.read(file, this)) {
+            case Capture.Recognised whole ->
+                Condition.ready(
+                    "%s was played, %,d datagrams%s"
+                        .formatted(
+                            file,
+                            datagrams,
+                            whole.endsShort().map(how -> "; it ends short: " + how).orElse("")));
+            case Capture.NotRecognised nothing ->
+                failed("not a capture of shreds: " + nothing.message());
+          };
+    } catch (IOException e) {
+      condition = failed(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private Condition failed(String why) {
+    return new Condition(State.OFF, file + ": " + why, "give a file that 'vexor shreds' reads");
+  }
+
+  @Override
+  public void captured(long sinceEpochNs) {
+    if (firstNs == Long.MIN_VALUE) {
+      firstNs = sinceEpochNs;
+      startNs = System.nanoTime();
+    }
+    long dueNs = startNs + (sinceEpochNs - firstNs);
+    for (long left = dueNs - System.nanoTime();
+        left > 0 && !Thread.currentThread().isInterrupted();
+        left = dueNs - System.nanoTime()) {
+      LockSupport.parkNanos(left);
+    }
+  }
+
+  @Override
+  public void datagram(byte[] bytes) {
+    MemorySegment segment = MemorySegment.ofArray(bytes);
+    while (!source.offer(segment, 0, bytes.length, System.nanoTime())
+        && !Thread.currentThread().isInterrupted()) {
+      wakeup.run();
+      LockSupport.parkNanos(FULL_NS);
+    }
+    datagrams++;
+    wakeup.run();
+  }
+
+  @Override
+  public Condition condition() {
+    return condition;
+  }
+
+  /// Reading ends, too, since a file is closed under a thread that is interrupted.
+  @Override
+  public void close() {
+    thread.interrupt();
+    try {
+      thread.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package org.vexor.serve.source;
+
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.vexor.linux.KernelException;
+import org.vexor.packet.Datagram;
+import org.vexor.packet.DatagramHandler;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.PacketEngine;
+import org.vexor.packet.PacketPort;
+import org.vexor.packet.PortException;
+import org.vexor.packet.PortOptions;
+import org.vexor.runtime.status.ComponentStatus;
+
+/// Keeps a socket in a multicast group while interfaces and routes come and go.
+///
+/// A membership ends silently with its interface. So while the group is silent, a new socket joins
+/// every second before the old one closes; where nothing changed, that causes no IGMP traffic. Not
+/// thread-safe, except for [#condition].
+final class MulticastMembership {
+  private static final long CHECK_NS = TimeUnit.SECONDS.toNanos(1);
+  private static final int SILENT_CHECKS = 10;
+
+  private final PacketEngine engine;
+  private final Endpoint group;
+  private final Optional<String> interfaceName;
+  private final DatagramHandler handler;
+  private Optional<PacketPort> port = Optional.empty();
+  private volatile Feed.Condition condition = Feed.Condition.ready("");
+  private int interfaceIndex;
+  private int silentChecks;
+  private long checkedNs;
+
+  /// @param interfaceName empty for the interface of the group's route
+  /// @throws PortException when the port cannot be bound
+  MulticastMembership(
+      PacketEngine engine,
+      Endpoint group,
+      Optional<String> interfaceName,
+      DatagramHandler handler,
+      long nowNs) {
+    this.engine = engine;
+    this.group = group;
+    this.interfaceName = interfaceName;
+    this.handler = handler;
+    checkedNs = nowNs;
+    try {
+      rejoin();
+    } catch (PortException e) {
+      if (e.getCause() instanceof KernelException refused && refused.call().equals("bind")) {
+        throw e;
+      }
+      failed(e);
+    }
+  }
+
+  void tick(long nowNs) {
+    if (nowNs - checkedNs < CHECK_NS) {
+      return;
+    }
+    checkedNs = nowNs;
+    try {
+      if (silentChecks++ > 0 || port.isEmpty()) {
+        rejoin();
+      } else {
+        joined();
+      }
+    } catch (PortException e) {
+      failed(e);
+    }
+  }
+
+  private void rejoin() {
+    Optional<PacketPort> old = port;
+    port = Optional.empty();
+    try {
+      // Binding to the group joins it by its route, which a named interface may lack.
+      Endpoint bind = interfaceName.isEmpty() ? group : group.anyLocal().withPort(group.port());
+      port = Optional.of(engine.open(PortOptions.bind(bind).withReuseAddress(), this::onDatagram));
+      if (interfaceName.isPresent()) {
+        interfaceIndex = index(interfaceName.get());
+        boolean _ = port.get().join(group, interfaceIndex);
+      }
+      int _ = engine.doWork(); // what has just reached the old socket
+      joined();
+    } finally {
+      old.ifPresent(PacketPort::close);
+    }
+  }
+
+  private static int index(String name) {
+    try {
+      NetworkInterface found = NetworkInterface.getByName(name);
+      if (found == null) {
+        throw new PortException("interface " + name + " does not exist or has no address");
+      }
+      return found.getIndex();
+    } catch (SocketException e) {
+      throw new PortException("interface " + name + ": " + e.getMessage(), e);
+    }
+  }
+
+  private void joined() {
+    String where = "joined " + group + interfaceName.map(name -> " on " + name).orElse("");
+    condition =
+        silentChecks <= SILENT_CHECKS
+            ? Feed.Condition.ready(where)
+            : new Feed.Condition(
+                ComponentStatus.State.DEGRADED,
+                where + ", but nothing arrives",
+                "check the feed and the group's route, or add ?interface=NAME to the source");
+  }
+
+  private void failed(PortException e) {
+    port.ifPresent(PacketPort::close);
+    port = Optional.empty();
+    condition =
+        new Feed.Condition(
+            ComponentStatus.State.DEGRADED,
+            "cannot join " + group + ": " + e.outcome(),
+            "bring up the feed's interface and route; the join is retried every second");
+  }
+
+  /// A wildcard socket also gets unicast, and the groups and interfaces that other sockets joined.
+  private void onDatagram(PacketPort from, Datagram datagram) {
+    boolean isUnknown = (datagram.targetLow() | datagram.targetHigh()) == 0;
+    boolean isGroup = datagram.targetLow() == group.low() && datagram.targetHigh() == group.high();
+    if (interfaceName.isEmpty()
+        || isUnknown
+        || (isGroup && datagram.interfaceIndex() == interfaceIndex)) {
+      silentChecks = 0;
+      handler.onDatagram(from, datagram);
+    }
+  }
+
+  Feed.Condition condition() {
+    return condition;
+  }
+}

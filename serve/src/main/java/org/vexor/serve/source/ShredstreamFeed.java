@@ -1,0 +1,98 @@
+package org.vexor.serve.source;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Optional;
+import org.vexor.packet.Endpoint;
+import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.solana.crypto.Ed25519Signer;
+
+/// Has a block engine send shreds to a port, by telling it again and again that they are wanted.
+final class ShredstreamFeed implements Feed {
+  private static final Duration AGAIN = Duration.ofSeconds(5);
+  private static final Duration SHORTEST = Duration.ofMillis(100);
+  private static final Duration LONGEST = Duration.ofSeconds(30);
+
+  /// An engine that was started anew may take heartbeats and send nothing.
+  private static final Duration SILENT = Duration.ofSeconds(30);
+
+  private final SourceAddress.Shredstream address;
+  private final Ed25519Signer signer;
+  private final Optional<Endpoint> reached;
+  private final UdpFeed port;
+  private final Thread thread;
+  private volatile Condition condition;
+
+  /// Starts to ask.
+  ///
+  /// @param port gets the shreds; closed with this
+  ShredstreamFeed(
+      SourceAddress.Shredstream address, Sources.Subscription subscription, UdpFeed port) {
+    this.address = address;
+    signer = new Ed25519Signer(subscription.key());
+    reached = subscription.reached();
+    this.port = port;
+    condition = new Condition(State.DEGRADED, "not authenticated yet", "");
+    System.getLogger(ShredstreamFeed.class.getName())
+        .log(
+            Level.WARNING,
+            "shredstream:// is deprecated: Jito announced its shutdown for 5 September 2026;"
+                + " see docs/migrating.md");
+    thread = Thread.ofVirtual().name("shredstream").start(this::run);
+  }
+
+  private void run() {
+    try {
+      while (true) {
+        try (var session = new ShredstreamSession(address.server(), signer)) {
+          keepAlive(session);
+        } catch (IOException e) {
+          condition =
+              new Condition(
+                  State.DEGRADED,
+                  String.valueOf(e.getMessage()),
+                  "check that the block engine has approved the key " + signer.publicKey());
+        }
+        Thread.sleep(AGAIN);
+      }
+    } catch (InterruptedException _) {
+      // closed
+    }
+  }
+
+  /// Returns when no shreds come.
+  private void keepAlive(ShredstreamSession session) throws IOException, InterruptedException {
+    Endpoint to = reached.orElse(Endpoint.of(session.localAddress())).withPort(port.bound().port());
+    long received = port.received();
+    long heardNs = System.nanoTime();
+    while (System.nanoTime() - heardNs < SILENT.toNanos()) {
+      Duration asked = session.heartbeat(to, address.regions()).dividedBy(3);
+      condition = Condition.ready("sent to " + to);
+      Thread.sleep(
+          asked.compareTo(SHORTEST) < 0
+              ? SHORTEST
+              : asked.compareTo(LONGEST) > 0 ? LONGEST : asked);
+      if (port.received() != received) {
+        received = port.received();
+        heardNs = System.nanoTime();
+      }
+    }
+    condition =
+        new Condition(
+            State.DEGRADED,
+            "no shreds received on %s for %d s".formatted(to, SILENT.toSeconds()),
+            "open UDP port %d in the firewall; NAT is not supported".formatted(to.port()));
+  }
+
+  @Override
+  public Condition condition() {
+    return condition;
+  }
+
+  @Override
+  public void close() {
+    thread.interrupt();
+    port.close();
+  }
+}

@@ -1,0 +1,100 @@
+package org.vexor.serve.source;
+
+import com.google.protobuf.ByteString;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.StatusRuntimeException;
+import io.grpc.TlsChannelCredentials;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.DatagramChannel;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.vexor.packet.Endpoint;
+import org.vexor.proto.AuthProto;
+import org.vexor.proto.AuthServiceGrpc;
+import org.vexor.proto.ShredstreamGrpc;
+import org.vexor.proto.ShredstreamProto;
+import org.vexor.serve.stream.grpc.GrpcClient;
+import org.vexor.solana.crypto.Ed25519Signer;
+
+/// An authenticated connection to a Jito block engine. Not thread-safe.
+final class ShredstreamSession implements AutoCloseable {
+  private static final int SHREDSTREAM_SUBSCRIBER = 3;
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /// The token is renewed this long before it expires.
+  private static final long RENEWAL_SECONDS = 60;
+
+  private final InetSocketAddress server;
+  private final GrpcClient client;
+  private final Ed25519Signer signer;
+  private AuthProto.Token token = AuthProto.Token.getDefaultInstance();
+
+  /// Uses TLS, except on loopback.
+  ShredstreamSession(InetSocketAddress name, Ed25519Signer signer) throws IOException {
+    this.signer = signer;
+    server = new InetSocketAddress(name.getHostString(), name.getPort());
+    if (server.isUnresolved()) {
+      throw new IOException("host name '%s' does not resolve".formatted(name.getHostString()));
+    }
+    client =
+        new GrpcClient(
+            server,
+            server.getAddress().isLoopbackAddress()
+                ? InsecureChannelCredentials.create()
+                : TlsChannelCredentials.create(),
+            Optional.empty());
+  }
+
+  /// The source address of the route to the engine.
+  InetSocketAddress localAddress() throws IOException {
+    try (var probe = DatagramChannel.open()) {
+      return (InetSocketAddress) probe.connect(server).getLocalAddress();
+    }
+  }
+
+  /// Requests shreds, and returns how long the request is valid.
+  ///
+  /// @param to their destination; the engine accepts only the connection's source address
+  Duration heartbeat(Endpoint to, List<String> regions) throws IOException {
+    var request = ShredstreamProto.Heartbeat.newBuilder().addAllRegions(regions);
+    request.getSocketBuilder().setIp(to.address().getHostAddress()).setPort(to.port());
+    try {
+      if (Instant.now().getEpochSecond() + RENEWAL_SECONDS > token.getExpiresAtUtc().getSeconds()) {
+        authenticate();
+      }
+      var engine =
+          ShredstreamGrpc.newBlockingStub(client.channel())
+              .withDeadlineAfter(TIMEOUT)
+              .withInterceptors(GrpcClient.header("authorization", "Bearer " + token.getValue()));
+      return Duration.ofMillis(engine.sendHeartbeat(request.build()).getTtlMs());
+    } catch (StatusRuntimeException e) {
+      throw new IOException(GrpcClient.describe(e.getStatus()), e);
+    }
+  }
+
+  private void authenticate() {
+    var service = AuthServiceGrpc.newBlockingStub(client.channel()).withDeadlineAfter(TIMEOUT);
+    var key = ByteString.copyFrom(signer.publicKey().bytes());
+    var request =
+        AuthProto.ChallengeRequest.newBuilder().setRole(SHREDSTREAM_SUBSCRIBER).setPubkey(key);
+    String challenge =
+        signer.publicKey() + "-" + service.generateAuthChallenge(request.build()).getChallenge();
+    var signature =
+        ByteString.copyFrom(signer.sign(challenge.getBytes(StandardCharsets.UTF_8)).bytes());
+    var proof =
+        AuthProto.TokensRequest.newBuilder()
+            .setChallenge(challenge)
+            .setClientPubkey(key)
+            .setSignedChallenge(signature);
+    token = service.generateAuthTokens(proof.build()).getAccessToken();
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

@@ -1,0 +1,109 @@
+package org.vexor.serve.source;
+
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.vexor.packet.Endpoint;
+
+/// What `--source` names.
+public sealed interface SourceAddress {
+  /// Comes before the address where shreds must not be passed on.
+  String PRIVATE = "private+";
+
+  /// A port that shreds are sent to, or a group that they are sent to.
+  ///
+  /// @param interfaceName on which a group is joined
+  record Udp(Endpoint at, Optional<String> interfaceName) implements SourceAddress {
+    public Udp(Endpoint at) {
+      this(at, Optional.empty());
+    }
+  }
+
+  /// A block engine of Jito's, which sends shreds to who is logged in.
+  ///
+  /// @param server its gRPC, not resolved yet
+  /// @param regions where it takes them from
+  record Shredstream(InetSocketAddress server, List<String> regions) implements SourceAddress {
+    public Shredstream {
+      regions = List.copyOf(regions);
+    }
+  }
+
+  /// A capture.
+  record CaptureFile(Path file) implements SourceAddress {}
+
+  /// Reads one, without what says that its shreds stay here.
+  ///
+  /// @throws IllegalArgumentException when it is none; says why
+  static SourceAddress parse(String text) {
+    String address = text.startsWith(PRIVATE) ? text.substring(PRIVATE.length()) : text;
+    int colon = address.indexOf(':');
+    String scheme = colon < 0 ? "" : address.substring(0, colon);
+    String rest = address.substring(colon + 1);
+    return switch (scheme) {
+      case "udp" -> udp(text, authority(text, rest));
+      case "file" -> file(text, rest);
+      case "shredstream" -> shredstream(text, authority(text, rest));
+      default ->
+          throw new IllegalArgumentException(
+              "'%s' is none of udp://ADDR:PORT, file:PATH and shredstream://HOST:PORT/REGION"
+                  .formatted(text));
+    };
+  }
+
+  /// Whether shreds that come from there must not be passed on.
+  static boolean isPrivate(String text) {
+    return text.startsWith(PRIVATE);
+  }
+
+  private static SourceAddress udp(String text, String rest) {
+    String[] parts = rest.split("\\?", 2);
+    Endpoint at = Endpoint.parse(parts[0]);
+    if (parts.length == 1) {
+      return new Udp(at);
+    }
+    if (!at.isMulticast() || !parts[1].matches("interface=[^\\s/&]{1,15}")) {
+      throw new IllegalArgumentException(
+          "'%s' is not udp://GROUP:PORT?interface=NAME with a multicast group".formatted(text));
+    }
+    return new Udp(at, Optional.of(parts[1].substring("interface=".length())));
+  }
+
+  private static String authority(String text, String rest) {
+    if (!rest.startsWith("//")) {
+      throw new IllegalArgumentException("'%s' has no // before the address".formatted(text));
+    }
+    return rest.substring(2);
+  }
+
+  private static SourceAddress shredstream(String text, String rest) {
+    int slash = rest.indexOf('/');
+    String server = slash < 0 ? rest : rest.substring(0, slash);
+    int colon = server.lastIndexOf(':');
+    List<String> regions =
+        Arrays.stream(rest.substring(slash + 1).split(",", -1))
+            .filter(each -> !each.isEmpty())
+            .toList();
+    if (slash < 0
+        || colon < 1
+        || regions.isEmpty()
+        || !server.substring(colon + 1).matches("\\d{1,5}")) {
+      throw new IllegalArgumentException(
+          "'%s' is not shredstream://HOST:PORT/REGION[,REGION]".formatted(text));
+    }
+    return new Shredstream(
+        InetSocketAddress.createUnresolved(
+            server.substring(0, colon), Integer.parseInt(server.substring(colon + 1))),
+        regions);
+  }
+
+  private static SourceAddress file(String text, String rest) {
+    String path = rest.startsWith("///") ? rest.substring(2) : rest; // file:///PATH is a URL, too
+    if (path.isEmpty()) {
+      throw new IllegalArgumentException("'%s' names no file".formatted(text));
+    }
+    return new CaptureFile(Path.of(path));
+  }
+}

@@ -1,0 +1,155 @@
+package org.vexor.serve.source;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.PacketEngine;
+import org.vexor.packet.PortException;
+import org.vexor.packet.select.PacketEngines;
+import org.vexor.runtime.NodeContext;
+import org.vexor.runtime.Service;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.supervisor.Worker;
+import org.vexor.runtime.tvu.IdleMode;
+import org.vexor.runtime.tvu.SourceText;
+import org.vexor.serve.source.Feed.Condition;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.turbine.source.ShredSource;
+import org.vexor.turbine.source.Standing;
+
+/// All further sources of a running node.
+public final class Sources implements Service {
+  private static final double NS_PER_US = 1e3;
+
+  private final List<String> urls;
+  private final List<ShredSource> sources = new ArrayList<>();
+  private Supplier<List<Standing>> statistics = List::of;
+  private final IdleMode idle;
+  private final Optional<String> defaultInterface;
+  private final Subscription subscription;
+  private final List<Feed> feeds = new ArrayList<>();
+
+  /// How a block engine knows this node.
+  ///
+  /// @param key with which to log in
+  /// @param bind where its shreds are to arrive
+  /// @param reached by which address others reach this host, if that is known
+  public record Subscription(Keypair key, Endpoint bind, Optional<Endpoint> reached) {}
+
+  /// @param urls valid for [SourceAddress#parse]
+  /// @param idle of threads that receive
+  /// @param defaultInterface for multicast sources that name none; empty for the group's route
+  /// @param subscription for sources that want a login
+  public Sources(
+      List<String> urls,
+      IdleMode idle,
+      Optional<String> defaultInterface,
+      Subscription subscription) {
+    this.subscription = subscription;
+    this.urls = List.copyOf(urls);
+    this.idle = idle;
+    this.defaultInterface = defaultInterface;
+  }
+
+  @Override
+  public void prepare(NodeContext node) throws ConfigException {
+    for (String url : urls) {
+      if (SourceAddress.isPrivate(url) && node.config().servesRepair()) {
+        throw new ConfigException(
+            "--source %s: --ledger would give its shreds to other nodes; add --no-serve-repair"
+                .formatted(url));
+      }
+      sources.add(new ShredSource(url, SourceAddress.isPrivate(url)));
+      node.subscribe().source(sources.getLast());
+    }
+  }
+
+  @Override
+  public void start(NodeContext node) throws ConfigException {
+    for (int i = 0; i < urls.size(); i++) {
+      ShredSource source = sources.get(i);
+      try {
+        feeds.add(
+            switch (SourceAddress.parse(urls.get(i))) {
+              case SourceAddress.Udp udp ->
+                  udp(
+                      node,
+                      new SourceAddress.Udp(
+                          udp.at(), udp.interfaceName().or(() -> defaultInterface)),
+                      source);
+              case SourceAddress.Shredstream engine ->
+                  new ShredstreamFeed(
+                      engine,
+                      new Subscription(
+                          subscription.key(), subscription.bind(), node.publicAddress()),
+                      udp(node, new SourceAddress.Udp(subscription.bind()), source));
+              case SourceAddress.CaptureFile capture ->
+                  new CaptureFeed(capture.file(), source, node.receiver()::wakeup);
+            });
+      } catch (PortException e) {
+        throw new ConfigException("--source " + urls.get(i) + ": " + e.getMessage(), e);
+      }
+    }
+    statistics = node.receiver()::standings;
+  }
+
+  private UdpFeed udp(NodeContext node, SourceAddress.Udp at, ShredSource source) {
+    PacketEngine engine =
+        PacketEngines.local(
+            EngineOptions.DEFAULT.withFrames(EngineOptions.DEFAULT.receiveFrames(), 1));
+    try {
+      var feed =
+          new UdpFeed(engine, at, source, node.receiver()::wakeup, node.environment()::nanoTime);
+      node.supervisor()
+          .add(
+              new Worker(feed, idle.forEngine(engine)::idle, engine::wakeup, Worker.Policy.RESUME));
+      return feed;
+    } catch (PortException e) {
+      engine.close();
+      throw e;
+    }
+  }
+
+  /// A row for turbine, for repair, and for each source.
+  @Override
+  public List<ComponentStatus> status() {
+    List<Standing> standings = statistics.get();
+    int asked = standings.size() - feeds.size();
+    List<ComponentStatus> rows = new ArrayList<>();
+    for (int i = 0; i < standings.size(); i++) {
+      rows.add(
+          row(
+              standings.get(i),
+              i < asked ? Condition.ready("") : feeds.get(i - asked).condition(),
+              i < asked ? 0 : feeds.get(i - asked).droppedByKernel()));
+    }
+    return rows;
+  }
+
+  private static ComponentStatus row(Standing standing, Condition condition, long droppedByKernel) {
+    Map<String, Number> figures = new LinkedHashMap<>();
+    figures.put("shreds", standing.shreds());
+    figures.put("first", standing.first());
+    standing.medianLeadNs().ifPresent(ns -> figures.put("ahead_median_us", ns / NS_PER_US));
+    figures.put("lost", standing.lost());
+    figures.put("dropped_by_kernel", droppedByKernel);
+    return new ComponentStatus(
+        "source " + standing.name(),
+        condition.state(),
+        condition.why(),
+        SourceText.of(standing),
+        condition.action(),
+        figures);
+  }
+
+  @Override
+  public void close() {
+    feeds.forEach(Feed::close);
+  }
+}

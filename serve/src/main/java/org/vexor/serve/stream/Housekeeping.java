@@ -1,0 +1,65 @@
+package org.vexor.serve.stream;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/// Periodic file work, off the stream thread. A failure is logged once and shown until the task
+/// succeeds. Thread-safe.
+final class Housekeeping implements AutoCloseable {
+  interface Task {
+    void run() throws IOException;
+  }
+
+  private static final System.Logger LOG = System.getLogger(Housekeeping.class.getName());
+  private static final int CLOSE_TIMEOUT_SECONDS = 5;
+
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().name("stream-files").factory());
+  private final Map<String, String> failures = new ConcurrentHashMap<>();
+
+  /// @param what completes "cannot …"
+  void every(Duration period, String what, Task task) {
+    var _ =
+        thread.scheduleWithFixedDelay(
+            () -> run(what, task), period.toMillis(), period.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  void once(String what, Task task) {
+    thread.execute(() -> run(what, task));
+  }
+
+  private void run(String what, Task task) {
+    try {
+      task.run();
+      failures.remove(what);
+    } catch (IOException | RuntimeException e) {
+      String message = "cannot " + what + ": " + e.getMessage();
+      if (!message.equals(failures.put(what, message))) {
+        LOG.log(Level.WARNING, message);
+      }
+    }
+  }
+
+  Optional<String> failure() {
+    return failures.values().stream().findFirst();
+  }
+
+  @Override
+  public void close() {
+    thread.shutdown();
+    try {
+      if (!thread.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        thread.shutdownNow();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package org.vexor.serve.stream;
+
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.vexor.serve.stream.access.StreamLimits;
+import org.vexor.serve.stream.grpc.GrpcConfig;
+import org.vexor.serve.stream.nats.NatsConfig;
+import org.vexor.serve.stream.sse.SseConfig;
+import org.vexor.serve.stream.table.KnownTables;
+
+/// The outputs of a node.
+///
+/// @param tokens the token file; empty to disable authentication
+/// @param lookupTableBytes capacity of the lookup table cache
+public record StreamConfig(
+    Optional<GrpcConfig> grpc,
+    Optional<SseConfig> sse,
+    Optional<NatsConfig> nats,
+    Optional<Path> tokens,
+    StreamLimits limits,
+    long lookupTableBytes) {
+  /// Plaintext gRPC with the defaults.
+  public static StreamConfig ofGrpc(InetSocketAddress address) {
+    return new StreamConfig(
+        Optional.of(GrpcConfig.of(address)),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        StreamLimits.DEFAULT,
+        (long) KnownTables.DEFAULT_MIB << 20);
+  }
+}

@@ -1,0 +1,88 @@
+package org.vexor.serve.stream;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.vexor.packet.Endpoint;
+import org.vexor.runtime.NodeContext;
+import org.vexor.runtime.Service;
+import org.vexor.runtime.ledger.Ledger;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.supervisor.NodeFailure;
+import org.vexor.serve.stream.grpc.GrpcConfig;
+import org.vexor.serve.stream.table.KnownTables;
+import org.vexor.solana.rpc.ClusterRpc;
+
+/// Streams a node's entries and finality over gRPC, server-sent events and NATS.
+public final class StreamService implements Service {
+  private final StreamConfig config;
+  private volatile Optional<Streams> streams = Optional.empty();
+
+  public StreamService(StreamConfig config) {
+    this.config = config;
+  }
+
+  @Override
+  public void prepare(NodeContext node) throws ConfigException {
+    Streams opened = open(node);
+    streams = Optional.of(opened);
+    node.subscribe().shreds(opened.sink());
+    node.subscribe().blocks(opened.blocks());
+    node.subscribe().chain(opened::finalized);
+    node.subscribe().backPressure(opened::isCongested);
+    node.supervisor().watch("streams", opened::execute);
+    node.supervisor().everySecond(() -> opened.setReady(node.obstacle().isEmpty()));
+    String scheme = config.grpc().flatMap(GrpcConfig::tls).isPresent() ? "https" : "http";
+    opened
+        .sseAddress()
+        .map(Endpoint::of)
+        .ifPresent(at -> node.log().info("  events        http://" + at + "/entries"));
+    opened
+        .grpcAddress()
+        .map(Endpoint::of)
+        .ifPresent(at -> node.log().info("  gRPC          " + scheme + "://" + at));
+    if (config.tokens().isEmpty()
+        && Stream.concat(opened.grpcAddress().stream(), opened.sseAddress().stream())
+            .anyMatch(at -> !at.getAddress().isLoopbackAddress())) {
+      node.log().warn("streams accept remote clients without authentication; set --stream-tokens");
+    }
+  }
+
+  private Streams open(NodeContext node) throws ConfigException {
+    Optional<ClusterRpc> rpc = node.rpcClient().map(ClusterRpc::new);
+    var tables =
+        new KnownTables(
+            rpc.map(client -> client::addressTables), config.lookupTableBytes(), System::nanoTime);
+    var inputs =
+        new Streams.Inputs(
+            node.ledger().map(Ledger::content),
+            rpc,
+            tables,
+            node.shredVersion(),
+            node.config().verifiesFinality(),
+            e -> node.supervisor().fail(new NodeFailure("streams failed: " + e, e)));
+    try {
+      return new Streams(config, inputs);
+    } catch (IOException e) {
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /// The bound gRPC address, once the node has started.
+  public Optional<InetSocketAddress> grpcAddress() {
+    return streams.flatMap(Streams::grpcAddress);
+  }
+
+  @Override
+  public List<ComponentStatus> status() {
+    return streams.map(Streams::status).orElse(List.of());
+  }
+
+  @Override
+  public void close() {
+    streams.ifPresent(Streams::close);
+  }
+}

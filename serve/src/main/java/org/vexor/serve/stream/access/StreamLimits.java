@@ -1,0 +1,14 @@
+package org.vexor.serve.stream.access;
+
+/// Limits of the node or of one token.
+///
+/// @param subscribers concurrent subscriptions
+/// @param filters filters in one request
+/// @param accounts accounts in the filters of all subscriptions together
+public record StreamLimits(int subscribers, int filters, int accounts) {
+  public static final int DEFAULT_SUBSCRIBERS = 256;
+  public static final int DEFAULT_FILTERS = 10_000;
+  public static final int DEFAULT_ACCOUNTS = 2_500_000;
+  public static final StreamLimits DEFAULT =
+      new StreamLimits(DEFAULT_SUBSCRIBERS, DEFAULT_FILTERS, DEFAULT_ACCOUNTS);
+}

@@ -1,0 +1,156 @@
+package org.vexor.serve.stream.filter;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.security.SecureRandom;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.vexor.serve.stream.table.TransactionAccounts;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.transaction.TransactionView;
+
+/// Finds the filters that a transaction may match, with one hash lookup per account.
+///
+/// Thread-safe. Readers take no lock and the table is never resized, so that a large request does
+/// not pause the stream. A link holds only a hash: 24 bytes, a quarter of a map entry with its key.
+public final class FilterIndex<T> {
+  private static final int BUCKET_BITS = 20;
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+
+  private static final class Link<T> {
+    final int hash;
+    final T value;
+    volatile @Nullable Link<T> next;
+
+    Link(int hash, T value, @Nullable Link<T> next) {
+      this.hash = hash;
+      this.value = value;
+      this.next = next;
+    }
+  }
+
+  /// Random, so that clients cannot choose colliding keys.
+  private final long[] factors = new SecureRandom().longs(Pubkey.LENGTH / Integer.BYTES).toArray();
+
+  /// Allocated with the first filter.
+  private volatile @Nullable AtomicReferenceArray<@Nullable Link<T>> buckets;
+
+  /// Adds the indexable ones of some filters.
+  ///
+  /// @return a task that removes them
+  public Runnable add(List<T> values, Function<T, TransactionFilter> filterOf) {
+    List<T> indexed = values.stream().filter(value -> filterOf.apply(value).isIndexed()).toList();
+    Map<Integer, Integer> uses = new HashMap<>();
+    for (T value : indexed) {
+      TransactionFilter filter = filterOf.apply(value);
+      if (filter.required.size() > 0) {
+        IntStream.concat(hashes(filter.include), hashes(filter.required))
+            .forEach(hash -> uses.merge(hash, 1, Integer::sum));
+      }
+    }
+    IntStream.Builder touched = IntStream.builder();
+    for (T value : indexed) {
+      anchors(filterOf.apply(value), uses)
+          .forEach(
+              hash -> {
+                link(hash, value);
+                touched.add(bucket(hash));
+              });
+    }
+    int[] used = touched.build().sorted().distinct().toArray();
+    Set<T> members = new HashSet<>(indexed);
+    return () -> IntStream.of(used).forEach(bucket -> unlink(bucket, members));
+  }
+
+  /// Keys of which every match has one. Of the choices, takes the one that the fewest filters
+  /// share: the wallet rather than the program.
+  private IntStream anchors(TransactionFilter filter, Map<Integer, Integer> uses) {
+    if (filter.signature.isPresent()) {
+      return IntStream.of(hash(filter.signature.get().bytes(), 0));
+    }
+    IntUnaryOperator shared = hash -> uses.getOrDefault(hash, 0);
+    int ofInclude = hashes(filter.include).map(shared).max().orElse(Integer.MAX_VALUE);
+    return hashes(filter.required)
+        .boxed()
+        .min(Comparator.comparingInt(shared::applyAsInt))
+        .filter(hash -> shared.applyAsInt(hash) < ofInclude)
+        .map(IntStream::of)
+        .orElseGet(() -> hashes(filter.include));
+  }
+
+  private synchronized void link(int hash, T value) {
+    var table = buckets;
+    if (table == null) {
+      table = new AtomicReferenceArray<>(1 << BUCKET_BITS);
+      buckets = table;
+    }
+    table.set(bucket(hash), new Link<>(hash, value, table.get(bucket(hash))));
+  }
+
+  private synchronized void unlink(int bucket, Set<T> values) {
+    var table = Objects.requireNonNull(buckets);
+    Link<T> previous = null;
+    for (Link<T> link = table.get(bucket); link != null; link = link.next) {
+      if (!values.contains(link.value)) {
+        previous = link;
+      } else if (previous == null) {
+        table.set(bucket, link.next);
+      } else {
+        previous.next = link.next;
+      }
+    }
+  }
+
+  /// Visits every indexed filter that matches, possibly more than once, and some that do not.
+  public void candidates(
+      TransactionView transaction, TransactionAccounts accounts, Consumer<T> visitor) {
+    if (transaction.signatureCount() > 0) {
+      visit(transaction.bytes(), transaction.signatureOffset(0), visitor);
+    }
+    for (int i = 0; i < accounts.count(); i++) {
+      visit(accounts.packed(), i * Pubkey.LENGTH, visitor);
+    }
+  }
+
+  private void visit(byte[] key, int offset, Consumer<T> visitor) {
+    var table = buckets;
+    if (table != null) {
+      int hash = hash(key, offset);
+      for (Link<T> link = table.get(bucket(hash)); link != null; link = link.next) {
+        if (link.hash == hash) {
+          visitor.accept(link.value);
+        }
+      }
+    }
+  }
+
+  private IntStream hashes(KeySet keys) {
+    return IntStream.range(0, keys.size()).map(i -> hash(keys.packed(), i * Pubkey.LENGTH));
+  }
+
+  /// Multiply-shift hashing of 32 bytes.
+  private int hash(byte[] key, int offset) {
+    long sum = 0;
+    for (int i = 0; i < factors.length; i++) {
+      sum += factors[i] * (int) INT.get(key, offset + i * Integer.BYTES);
+    }
+    return (int) (sum >>> Integer.SIZE);
+  }
+
+  private static int bucket(int hash) {
+    return hash >>> (Integer.SIZE - BUCKET_BITS);
+  }
+}

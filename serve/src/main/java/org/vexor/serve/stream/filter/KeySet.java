@@ -1,0 +1,67 @@
+package org.vexor.serve.stream.filter;
+
+import java.util.Arrays;
+import java.util.List;
+import org.vexor.serve.stream.table.TransactionAccounts;
+import org.vexor.solana.Pubkey;
+
+/// An immutable set of accounts, packed and sorted: 32 bytes each.
+final class KeySet {
+  private final byte[] keys;
+
+  /// @throws IllegalArgumentException if a key is not valid base58
+  KeySet(List<String> base58) {
+    List<Pubkey> sorted = base58.stream().map(Pubkey::fromBase58).sorted().distinct().toList();
+    keys = new byte[sorted.size() * Pubkey.LENGTH];
+    for (int i = 0; i < sorted.size(); i++) {
+      sorted.get(i).copyTo(keys, i * Pubkey.LENGTH);
+    }
+  }
+
+  int size() {
+    return keys.length / Pubkey.LENGTH;
+  }
+
+  byte[] packed() {
+    return keys;
+  }
+
+  /// The position of a key; negative if it is absent.
+  int indexOf(byte[] source, int offset) {
+    int low = 0;
+    int high = size() - 1;
+    while (low <= high) {
+      int middle = (low + high) >>> 1;
+      int at = middle * Pubkey.LENGTH;
+      int order =
+          Arrays.compareUnsigned(
+              keys, at, at + Pubkey.LENGTH, source, offset, offset + Pubkey.LENGTH);
+      if (order == 0) {
+        return middle;
+      } else if (order < 0) {
+        low = middle + 1;
+      } else {
+        high = middle - 1;
+      }
+    }
+    return -1;
+  }
+
+  boolean intersects(TransactionAccounts accounts) {
+    for (int i = 0; keys.length > 0 && i < accounts.count(); i++) {
+      if (indexOf(accounts.packed(), i * Pubkey.LENGTH) >= 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  boolean isWithin(TransactionAccounts accounts) {
+    for (int at = 0; at < keys.length; at += Pubkey.LENGTH) {
+      if (!accounts.contains(keys, at)) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

@@ -1,0 +1,236 @@
+package org.vexor.serve.stream.geyser;
+
+import com.google.protobuf.Message;
+import io.grpc.Status;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.vexor.proto.CommitmentLevel;
+import org.vexor.proto.SlotStatus;
+import org.vexor.proto.SubscribeDeshredRequest;
+import org.vexor.proto.SubscribeRequest;
+import org.vexor.proto.SubscribeRequestFilterSlots;
+import org.vexor.proto.SubscribeRequestFilterTransactions;
+import org.vexor.serve.stream.filter.TransactionFilter;
+
+/// The validated filters of a request. Effectively immutable.
+final class Filters {
+  /// The kinds of update besides transactions and slots.
+  enum Topic {
+    ENTRY,
+    UPDATE_PARENT,
+    BLOCK_META,
+    FOOTER,
+    FOOTER_WITH_CERTIFICATES
+  }
+
+  static final Filters NONE = new Filters();
+
+  /// Of each kind that costs time or bytes on every update.
+  private static final int MAX_UNINDEXED = 32;
+
+  /// Added by the TypeScript client 7 and the Rust client 13. They hold back the replay of an
+  /// interrupted block until its meta arrives, but first drop updates that have only this name, and
+  /// so lose the block. An update without names gets through.
+  private static final String RECONNECT_FILTER = "__autoreconnect";
+
+  private static final int MAX_NAME_LENGTH = 128;
+
+  /// Longer than any base58 key or signature; errors quote the text.
+  private static final int MAX_KEY_LENGTH = 100;
+
+  final Map<String, TransactionFilter> transactions = new LinkedHashMap<>();
+  private final Map<Enum<?>, byte[]> names = new HashMap<>();
+  private int count;
+
+  private Filters() {}
+
+  /// @throws StatusRuntimeException if the request is invalid or cannot be honoured
+  static Filters of(SubscribeRequest request) {
+    requireKnownFields(request);
+    unsupported(request.getAccountsCount() > 0, "accounts filters require a validator");
+    unsupported(
+        request.getBlocksCount() > 0,
+        "blocks filters require a validator; use transactions and blocks_meta");
+    unsupported(
+        request.getTransactionsStatusCount() > 0,
+        "transactions_status filters require a validator");
+    invalid(request.getCommitment() == CommitmentLevel.UNRECOGNIZED, "unknown commitment");
+    invalid(request.getFromSlot() < 0, "from_slot is too large");
+    var filters = new Filters();
+    filters.check(request.getTransactionsMap());
+    request.getTransactionsMap().forEach(filters::add);
+    filters.slots(request.getSlotsMap(), request.getCommitment());
+    filters.checkUnindexed("entry", request.getEntryMap());
+    filters.checkUnindexed("blocks_meta", request.getBlocksMetaMap());
+    filters.checkUnindexed("block_footer", request.getBlockFooterMap());
+    filters.select(Topic.ENTRY, request.getEntryMap(), _ -> true);
+    filters.select(
+        Topic.UPDATE_PARENT, request.getEntryMap(), filter -> filter.getIncludeUpdateParent());
+    filters.select(Topic.BLOCK_META, request.getBlocksMetaMap(), _ -> true);
+    if (request.getBlocksMetaMap().keySet().equals(Set.of(RECONNECT_FILTER))) {
+      filters.names.put(Topic.BLOCK_META, new byte[0]);
+    }
+    filters.select(
+        Topic.FOOTER, request.getBlockFooterMap(), filter -> !filter.getIncludeCertificates());
+    filters.select(
+        Topic.FOOTER_WITH_CERTIFICATES,
+        request.getBlockFooterMap(),
+        filter -> filter.getIncludeCertificates());
+    return filters.checkTransactions();
+  }
+
+  /// @throws StatusRuntimeException if the request is invalid or cannot be honoured
+  static Filters of(SubscribeDeshredRequest request) {
+    requireKnownFields(request);
+    var filters = new Filters();
+    var wanted = request.getDeshredTransactionsMap();
+    filters.check(wanted);
+    wanted.forEach(
+        (name, filter) -> {
+          var same =
+              SubscribeRequestFilterTransactions.newBuilder()
+                  .addAllAccountInclude(filter.getAccountIncludeList())
+                  .addAllAccountExclude(filter.getAccountExcludeList())
+                  .addAllAccountRequired(filter.getAccountRequiredList());
+          filters.add(name, (filter.hasVote() ? same.setVote(filter.getVote()) : same).build());
+        });
+    filters.select(Topic.UPDATE_PARENT, wanted, filter -> filter.getIncludeUpdateParent());
+    filters.slots(request.getSlotsMap(), CommitmentLevel.UNRECOGNIZED);
+    return filters.checkTransactions();
+  }
+
+  private void add(String name, SubscribeRequestFilterTransactions filter) {
+    unsupported(
+        filter.getFailed(), "failed: true requires a validator; transactions are not executed");
+    unsupported(
+        filter.hasTokenAccounts(), "token_accounts requires a validator; list the token accounts");
+    unsupported(
+        filter.hasCuckooAccountInclude(),
+        "cuckoo_account_include is not supported; use account_include");
+    invalid(
+        Stream.of(
+                filter.getAccountIncludeList(),
+                filter.getAccountExcludeList(),
+                filter.getAccountRequiredList(),
+                List.of(filter.getSignature()))
+            .flatMap(List::stream)
+            .anyMatch(key -> key.length() > MAX_KEY_LENGTH),
+        "filter '" + name + "': an account or signature is too long");
+    try {
+      transactions.put(
+          name,
+          new TransactionFilter(
+              filter.hasVote() ? Optional.of(filter.getVote()) : Optional.empty(),
+              filter.getAccountIncludeList(),
+              filter.getAccountExcludeList(),
+              filter.getAccountRequiredList(),
+              filter.hasSignature() ? Optional.of(filter.getSignature()) : Optional.empty()));
+    } catch (IllegalArgumentException e) {
+      throw Status.INVALID_ARGUMENT
+          .withDescription("filter '" + name + "': " + e.getMessage())
+          .withCause(e)
+          .asRuntimeException();
+    }
+  }
+
+  /// @param commitment `UNRECOGNIZED` if the call has none
+  private void slots(Map<String, SubscribeRequestFilterSlots> filters, CommitmentLevel commitment) {
+    checkUnindexed("slots", filters);
+    for (SlotStatus status : SlotStatus.values()) {
+      select(status, filters, filter -> accepts(filter, status, commitment));
+    }
+  }
+
+  private static boolean accepts(
+      SubscribeRequestFilterSlots filter, SlotStatus status, CommitmentLevel commitment) {
+    boolean all = !filter.getFilterByCommitment() || commitment == CommitmentLevel.UNRECOGNIZED;
+    return switch (status) {
+      case SLOT_PROCESSED, SLOT_CONFIRMED, SLOT_FINALIZED ->
+          all || status.getNumber() == commitment.getNumber();
+      case SLOT_FIRST_SHRED_RECEIVED, SLOT_CREATED_BANK -> all && filter.getInterslotUpdates();
+      case SLOT_COMPLETED -> all && (filter.getInterslotUpdates() || !filter.hasInterslotUpdates());
+      case SLOT_DEAD -> true;
+      case UNRECOGNIZED -> false;
+    };
+  }
+
+  private <F> void select(Enum<?> topic, Map<String, F> filters, Predicate<F> accepts) {
+    List<String> selected =
+        filters.entrySet().stream()
+            .filter(each -> accepts.test(each.getValue()))
+            .map(Map.Entry::getKey)
+            .toList();
+    if (!selected.isEmpty()) {
+      names.put(topic, Updates.names(selected));
+    }
+  }
+
+  private void check(Map<String, ? extends Message> filters) {
+    count += filters.size();
+    filters.forEach(
+        (name, filter) -> {
+          invalid(
+              name.length() > MAX_NAME_LENGTH,
+              "a filter name exceeds " + MAX_NAME_LENGTH + " characters");
+          requireKnownFields(filter);
+        });
+  }
+
+  private void checkUnindexed(String kind, Map<String, ? extends Message> filters) {
+    invalid(
+        filters.size() > MAX_UNINDEXED,
+        "too many %s filters: the limit is %d".formatted(kind, MAX_UNINDEXED));
+    check(filters);
+  }
+
+  private Filters checkTransactions() {
+    invalid(
+        transactions.values().stream().filter(filter -> !filter.isIndexed()).count()
+            > MAX_UNINDEXED,
+        "too many filters without account_include, account_required or signature: the limit is "
+            + MAX_UNINDEXED);
+    return this;
+  }
+
+  private static void requireKnownFields(Message message) {
+    for (int field : message.getUnknownFields().asMap().keySet()) {
+      unsupported(
+          true,
+          "field %d of %s is not supported"
+              .formatted(field, message.getDescriptorForType().getName()));
+    }
+  }
+
+  static void unsupported(boolean condition, String message) {
+    if (condition) {
+      throw Status.UNIMPLEMENTED.withDescription(message).asRuntimeException();
+    }
+  }
+
+  private static void invalid(boolean condition, String message) {
+    if (condition) {
+      throw Status.INVALID_ARGUMENT.withDescription(message).asRuntimeException();
+    }
+  }
+
+  /// The serialized names of the filters that select a [Topic] or a [SlotStatus]; null if none
+  /// does.
+  byte @Nullable [] names(Enum<?> topic) {
+    return names.get(topic);
+  }
+
+  int count() {
+    return count;
+  }
+
+  int accounts() {
+    return transactions.values().stream().mapToInt(TransactionFilter::accounts).sum();
+  }
+}

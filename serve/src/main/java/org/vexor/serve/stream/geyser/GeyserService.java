@@ -1,0 +1,56 @@
+package org.vexor.serve.stream.geyser;
+
+import io.grpc.ServerServiceDefinition;
+import java.util.Map;
+import java.util.Optional;
+import org.vexor.proto.GeyserGrpc;
+import org.vexor.serve.stream.grpc.StreamingCalls;
+import org.vexor.serve.stream.history.History;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.turbine.entries.EntryListener;
+
+/// Assembles the service.
+public final class GeyserService {
+  private final GeyserFeed geyser;
+  private final DeshredFeed deshred;
+  private final UnaryCalls unary;
+
+  /// @param withMeta whether transactions of `Subscribe` carry a placeholder `meta`
+  public GeyserService(History history, Optional<ClusterRpc> rpc, boolean withMeta) {
+    geyser = new GeyserFeed(history, withMeta);
+    deshred = new DeshredFeed(history.tables());
+    unary = new UnaryCalls(history, rpc);
+  }
+
+  public ServerServiceDefinition bind(StreamingCalls calls) {
+    var service = calls.bind(unary.bindService(), GeyserGrpc.getSubscribeMethod(), geyser::open);
+    return calls.bind(service, GeyserGrpc.getSubscribeDeshredMethod(), deshred::open);
+  }
+
+  /// The input of `SubscribeDeshred`.
+  public EntryListener listener() {
+    return deshred;
+  }
+
+  /// Call every [Replays#TICK_MS] on the stream thread.
+  public void tick() {
+    geyser.tick();
+    deshred.router.tick();
+  }
+
+  /// The number of subscriptions. Thread-safe.
+  public int subscribers() {
+    return geyser.subscribers.size() + deshred.subscribers.size();
+  }
+
+  /// Adds the counters to a status row. Thread-safe.
+  public void report(Map<String, Number> figures) {
+    figures.put("out_of_range_calls", geyser.outOfRange.get());
+    figures.put(
+        "deferred_transactions",
+        geyser.router.deferredCount.get() + deshred.router.deferredCount.get());
+    figures.put(
+        "unresolved_transactions",
+        geyser.router.unresolvedCount.get() + deshred.router.unresolvedCount.get());
+  }
+}

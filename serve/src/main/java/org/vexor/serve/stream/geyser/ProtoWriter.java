@@ -1,0 +1,76 @@
+package org.vexor.serve.stream.geyser;
+
+import java.util.Arrays;
+
+/// Writes the fields of one protobuf message. Not thread-safe.
+final class ProtoWriter {
+  private static final int VARINT = 0;
+  private static final int BYTES = 2;
+  private static final int MOST_VARINT_BYTES = 10;
+
+  private byte[] bytes = new byte[512];
+  private int length;
+
+  /// Begins another message in the same place.
+  ProtoWriter clear() {
+    length = 0;
+    return this;
+  }
+
+  /// An integer, enum or flag.
+  ProtoWriter number(int field, long value) {
+    raw((long) field << 3 | VARINT);
+    raw(value);
+    return this;
+  }
+
+  ProtoWriter bytes(int field, byte[] source, int offset, int count) {
+    raw((long) field << 3 | BYTES);
+    raw(count);
+    reserve(count);
+    System.arraycopy(source, offset, bytes, length, count);
+    length += count;
+    return this;
+  }
+
+  /// Begins a message inside this one, which takes the fields that follow.
+  ///
+  /// @return what [#end] wants
+  int begin(int field) {
+    raw((long) field << 3 | BYTES);
+    return length;
+  }
+
+  /// Ends the message begun last. Its length, which stands in front, takes as many bytes as it
+  /// must.
+  ProtoWriter end(int begun) {
+    int count = length - begun;
+    int prefix = (Integer.SIZE - Integer.numberOfLeadingZeros(count | 1) + 6) / 7;
+    reserve(prefix);
+    System.arraycopy(bytes, begun, bytes, begun + prefix, count);
+    length = begun;
+    raw(count);
+    length += count;
+    return this;
+  }
+
+  private void raw(long value) {
+    reserve(MOST_VARINT_BYTES);
+    long left = value;
+    while ((left & ~0x7fL) != 0) {
+      bytes[length++] = (byte) (left | 0x80);
+      left >>>= 7;
+    }
+    bytes[length++] = (byte) left;
+  }
+
+  private void reserve(int more) {
+    if (length + more > bytes.length) {
+      bytes = Arrays.copyOf(bytes, Math.max(length + more, 2 * bytes.length));
+    }
+  }
+
+  byte[] toByteArray() {
+    return Arrays.copyOf(bytes, length);
+  }
+}

@@ -1,0 +1,130 @@
+package org.vexor.serve.stream.geyser;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import org.vexor.serve.stream.access.AccessControl;
+import org.vexor.serve.stream.filter.FilterIndex;
+import org.vexor.serve.stream.filter.TransactionFilter;
+import org.vexor.serve.stream.grpc.Encoded;
+import org.vexor.serve.stream.grpc.Outbox;
+
+/// One call of `Subscribe` or `SubscribeDeshred`.
+class Subscriber {
+  /// A named transaction filter of one request.
+  static final class Route {
+    final Subscriber subscriber;
+    final Filters request;
+    final TransactionFilter filter;
+    final byte[] name;
+
+    /// The sequence number of the last transaction that was tried.
+    long tried;
+
+    Route(Subscriber subscriber, Filters request, String name, TransactionFilter filter) {
+      this.subscriber = subscriber;
+      this.request = request;
+      this.filter = filter;
+      this.name = Updates.names(List.of(name));
+    }
+  }
+
+  /// An action that waits for the deferred transactions up to a sequence number.
+  private record Held(long slot, long after, Runnable action) {}
+
+  final Outbox outbox;
+
+  // Worker thread.
+  private final AccessControl.Permit permit;
+  private final FilterIndex<Route> index;
+  private final ArrayDeque<Runnable> removals = new ArrayDeque<>();
+
+  // Stream thread.
+  Filters filters = Filters.NONE;
+  List<Route> unindexed = List.of();
+
+  /// The number of filters that name accounts.
+  long accountFilters;
+
+  /// Live events are delivered from this slot on.
+  long liveFrom = Long.MAX_VALUE;
+
+  /// Whether the call promises a stream without gaps.
+  boolean isResumed;
+
+  /// Scratch space of the [TransactionRouter].
+  final List<Route> matches = new ArrayList<>();
+
+  boolean isAddressed;
+
+  /// Sequence numbers of its transactions that wait for lookup tables.
+  final NavigableSet<Long> deferred = new TreeSet<>();
+
+  private final ArrayDeque<Held> held = new ArrayDeque<>();
+
+  Subscriber(Outbox outbox, AccessControl.Permit permit, FilterIndex<Route> index) {
+    this.outbox = outbox;
+    this.permit = permit;
+    this.index = index;
+  }
+
+  /// Indexes new filters beside the current ones, on the worker thread.
+  ///
+  /// @return the task that switches to them
+  final Runnable prepare(Filters next) {
+    permit.resize(next.count(), next.accounts());
+    List<Route> routes = new ArrayList<>();
+    next.transactions.forEach((name, filter) -> routes.add(new Route(this, next, name, filter)));
+    removals.add(index.add(routes, route -> route.filter));
+    List<Route> others = routes.stream().filter(route -> !route.filter.isIndexed()).toList();
+    long withAccounts = routes.stream().filter(route -> route.filter.accounts() > 0).count();
+    return () -> {
+      filters = next;
+      unindexed = others;
+      accountFilters = withAccounts;
+    };
+  }
+
+  /// Removes all but the last `keep` requests from the index, on the worker thread.
+  final void unindex(int keep) {
+    while (removals.size() > keep) {
+      removals.remove().run();
+    }
+  }
+
+  /// Sends an update now, if a filter selects its topic.
+  final void send(Enum<?> topic, byte[] body) {
+    byte[] names = filters.names(topic);
+    if (names != null) {
+      outbox.send(new Encoded(names, body));
+    }
+  }
+
+  /// Runs an action after the transactions that are deferred now. Clients take a block's meta and
+  /// statuses to mean that they have all of it.
+  ///
+  /// @param slot whose retraction cancels the action; negative for none
+  final void afterTransactions(long slot, Runnable action) {
+    held.add(new Held(slot, deferred.isEmpty() ? 0 : deferred.last(), action));
+    release();
+  }
+
+  final void release() {
+    while (!held.isEmpty() && (deferred.isEmpty() || deferred.first() > held.element().after())) {
+      held.remove().action().run();
+    }
+  }
+
+  final void dropHeld(long slot) {
+    held.removeIf(each -> each.slot() == slot);
+  }
+
+  /// Stops live events, including the deferred ones.
+  final void reset() {
+    liveFrom = Long.MAX_VALUE;
+    deferred.clear();
+    held.clear();
+  }
+}

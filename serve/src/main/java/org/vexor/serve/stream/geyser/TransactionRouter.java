@@ -1,0 +1,243 @@
+package org.vexor.serve.stream.geyser;
+
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.vexor.serve.stream.filter.FilterIndex;
+import org.vexor.serve.stream.grpc.Encoded;
+import org.vexor.serve.stream.history.Replays;
+import org.vexor.serve.stream.table.KnownTables;
+import org.vexor.serve.stream.table.TransactionAccounts;
+import org.vexor.solana.entry.EntryBatchReader;
+import org.vexor.solana.transaction.TransactionView;
+
+/// Sends transactions to the subscribers whose filters match, serializing each once. A transaction
+/// with an unknown lookup table is deferred for those whose result may depend on the table.
+final class TransactionRouter {
+  /// What the updates need of lookup tables, apart from filtering.
+  enum LoadedAddresses {
+    OMITTED,
+    IF_KNOWN,
+    AWAITED
+  }
+
+  /// Serializes an update without its filter names.
+  interface Format {
+    byte[] write(Position position, int index, TransactionView view, TransactionAccounts accounts);
+  }
+
+  @SuppressWarnings("ArrayRecordComponent") // never modified or compared
+  private record Deferred(
+      long sequence,
+      Position position,
+      int index,
+      byte[] bytes,
+      List<Subscriber> audience,
+      long deadline) {}
+
+  private static final int TIMEOUT_TICKS = 30_000 / Replays.TICK_MS;
+  private static final int RETRY_TICKS = 500 / Replays.TICK_MS;
+
+  /// 20 MB of version 0 transactions.
+  private static final int MAX_DEFERRED = 16_384;
+
+  final AtomicLong deferredCount = new AtomicLong();
+  final AtomicLong unresolvedCount = new AtomicLong();
+
+  private final FilterIndex<Subscriber.Route> index;
+  private final KnownTables tables;
+  private final Format format;
+  private final LoadedAddresses loaded;
+  private final EntryBatchReader reader = new EntryBatchReader();
+  private final TransactionView lateView = new TransactionView();
+  private final TransactionAccounts accounts = new TransactionAccounts();
+  private final Consumer<Subscriber.Route> test = this::test;
+  private final ArrayDeque<Deferred> deferred = new ArrayDeque<>();
+  private final List<Subscriber.Route> unindexed = new ArrayList<>();
+  private final List<Subscriber> matched = new ArrayList<>();
+  private TransactionView view = lateView;
+  private long sequence;
+  private long ticks;
+  private long revision;
+
+  TransactionRouter(
+      FilterIndex<Subscriber.Route> index,
+      KnownTables tables,
+      Format format,
+      LoadedAddresses loaded) {
+    this.index = index;
+    this.tables = tables;
+    this.format = format;
+    this.loaded = loaded;
+  }
+
+  boolean needsTables(Subscriber subscriber) {
+    return subscriber.accountFilters > 0
+        || (loaded == LoadedAddresses.AWAITED && !subscriber.filters.transactions.isEmpty());
+  }
+
+  /// Routes a batch.
+  ///
+  /// @param mayDefer false if the caller has already waited for the tables
+  void route(
+      List<Subscriber> audience,
+      Position position,
+      int firstIndex,
+      byte[] bytes,
+      int length,
+      boolean mayDefer) {
+    if (audience.isEmpty()) {
+      return;
+    }
+    address(audience);
+    boolean resolves =
+        loaded == LoadedAddresses.IF_KNOWN || audience.stream().anyMatch(this::needsTables);
+    int at = firstIndex;
+    var _ = reader.wrap(bytes, 0, length);
+    while (reader.nextEntry()) {
+      while (reader.nextTransaction()) {
+        match(reader.transaction(), resolves);
+        if (!accounts.isComplete()) {
+          if (mayDefer && deferred.size() < MAX_DEFERRED && tables.isPending(view, false)) {
+            defer(audience, position, at);
+          } else {
+            unresolvedCount.incrementAndGet();
+          }
+        }
+        send(position, at++);
+      }
+    }
+    audience.forEach(subscriber -> subscriber.isAddressed = false);
+  }
+
+  private void address(List<Subscriber> audience) {
+    unindexed.clear();
+    for (Subscriber subscriber : audience) {
+      subscriber.isAddressed = true;
+      unindexed.addAll(subscriber.unindexed);
+    }
+  }
+
+  private void match(TransactionView transaction, boolean resolves) {
+    view = transaction;
+    sequence++;
+    if (resolves) {
+      tables.resolve(view, accounts);
+    } else {
+      accounts.reset(view);
+    }
+    unindexed.forEach(test);
+    index.candidates(view, accounts, test);
+  }
+
+  private void test(Subscriber.Route route) {
+    Subscriber subscriber = route.subscriber;
+    if (subscriber.isAddressed && subscriber.filters == route.request && route.tried != sequence) {
+      route.tried = sequence;
+      if (route.filter.matches(view, accounts)) {
+        if (subscriber.matches.isEmpty()) {
+          matched.add(subscriber);
+        }
+        subscriber.matches.add(route);
+      }
+    }
+  }
+
+  private void send(Position position, int at) {
+    if (matched.isEmpty()) {
+      return;
+    }
+    byte[] body = format.write(position, at, view, accounts);
+    for (int i = 0; i < matched.size(); i++) {
+      Subscriber subscriber = matched.get(i);
+      if (!subscriber.matches.isEmpty()) {
+        subscriber.outbox.send(new Encoded(names(subscriber.matches), body));
+        subscriber.matches.clear();
+      }
+    }
+    matched.clear();
+  }
+
+  private static byte[] names(List<Subscriber.Route> routes) {
+    if (routes.size() == 1) {
+      return routes.getFirst().name;
+    }
+    var names = new ByteArrayOutputStream();
+    routes.forEach(route -> names.writeBytes(route.name));
+    return names.toByteArray();
+  }
+
+  private void defer(List<Subscriber> audience, Position position, int at) {
+    List<Subscriber> waiting = new ArrayList<>();
+    Long number = sequence;
+    for (Subscriber subscriber : audience) {
+      if (!isDecided(subscriber)) {
+        subscriber.matches.clear();
+        subscriber.deferred.add(number);
+        waiting.add(subscriber);
+      }
+    }
+    if (!waiting.isEmpty()) {
+      byte[] bytes = Arrays.copyOfRange(view.bytes(), view.offset(), view.offset() + view.length());
+      deferred.add(new Deferred(sequence, position, at, bytes, waiting, ticks + TIMEOUT_TICKS));
+      deferredCount.incrementAndGet();
+    }
+  }
+
+  /// Whether the missing accounts cannot change what the subscriber needs.
+  private boolean isDecided(Subscriber subscriber) {
+    int certain = 0;
+    for (Subscriber.Route route : subscriber.matches) {
+      certain += route.filter.accounts() > 0 && !route.filter.excludes() ? 1 : 0;
+    }
+    return certain == subscriber.accountFilters
+        && (loaded != LoadedAddresses.AWAITED || subscriber.matches.isEmpty());
+  }
+
+  /// Sends the deferred transactions that are resolved or have timed out.
+  void tick() {
+    long current = tables.revision();
+    if (++ticks % RETRY_TICKS == 0 || current != revision) {
+      revision = current;
+      deferred.removeIf(this::retry);
+    }
+  }
+
+  private boolean retry(Deferred late) {
+    var _ = lateView.parse(late.bytes(), 0, late.bytes().length);
+    if (ticks < late.deadline() && tables.isPending(lateView, false)) {
+      return false;
+    }
+    late.audience().removeIf(subscriber -> !subscriber.deferred.remove(late.sequence()));
+    address(late.audience());
+    match(lateView, true);
+    unresolvedCount.addAndGet(accounts.isComplete() ? 0 : 1);
+    send(late.position(), late.index());
+    for (Subscriber subscriber : late.audience()) {
+      subscriber.isAddressed = false;
+      subscriber.release();
+    }
+    return true;
+  }
+
+  /// Drops what is deferred or held of a slot's void part.
+  void retract(List<Subscriber> audience, long slot, int beforeShred) {
+    deferred.removeIf(
+        late -> {
+          boolean isVoid =
+              late.position().slot() == slot && late.position().firstShred() < beforeShred;
+          if (isVoid) {
+            late.audience().forEach(subscriber -> subscriber.deferred.remove(late.sequence()));
+          }
+          return isVoid;
+        });
+    for (Subscriber subscriber : audience) {
+      subscriber.dropHeld(slot);
+      subscriber.release();
+    }
+  }
+}

@@ -1,0 +1,212 @@
+package org.vexor.serve.stream.geyser;
+
+import com.google.protobuf.Timestamp;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.time.Instant;
+import org.vexor.proto.StorageProto.CompiledInstruction;
+import org.vexor.proto.StorageProto.Message;
+import org.vexor.proto.StorageProto.MessageAddressTableLookup;
+import org.vexor.proto.StorageProto.MessageHeader;
+import org.vexor.proto.StorageProto.Transaction;
+import org.vexor.proto.StorageProto.TransactionConfig;
+import org.vexor.proto.StorageProto.TransactionStatusMeta;
+import org.vexor.proto.SubscribeUpdate;
+import org.vexor.proto.SubscribeUpdateDeshred;
+import org.vexor.proto.SubscribeUpdateDeshredTransaction;
+import org.vexor.proto.SubscribeUpdateDeshredTransactionInfo;
+import org.vexor.proto.SubscribeUpdateTransaction;
+import org.vexor.proto.SubscribeUpdateTransactionInfo;
+import org.vexor.serve.stream.table.TransactionAccounts;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.Signature;
+import org.vexor.solana.transaction.InstructionCursor;
+import org.vexor.solana.transaction.LookupCursor;
+import org.vexor.solana.transaction.TransactionView;
+
+/// Serializes transaction updates straight from the wire bytes, without the dozens of objects that
+/// generated builders need. The `filters` field is left to the caller. Not thread-safe.
+final class TransactionWriter {
+  private static final int PRIORITY_FEE_BITS = 0b11;
+
+  /// The fields of config bits 2 to 4 (SIMD-0385).
+  private static final int[] LIMIT_FIELDS = {
+    TransactionConfig.COMPUTE_UNIT_LIMIT_FIELD_NUMBER,
+    TransactionConfig.LOADED_ACCOUNTS_DATA_SIZE_LIMIT_FIELD_NUMBER,
+    TransactionConfig.HEAP_SIZE_FIELD_NUMBER
+  };
+
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+
+  private final ProtoWriter out = new ProtoWriter();
+  private final InstructionCursor instructions = new InstructionCursor();
+  private final LookupCursor lookups = new LookupCursor();
+
+  /// A `SubscribeUpdate`.
+  byte[] update(
+      Position position,
+      int index,
+      TransactionView view,
+      TransactionAccounts accounts,
+      boolean withMeta) {
+    int update = out.clear().begin(SubscribeUpdate.TRANSACTION_FIELD_NUMBER);
+    int info = out.begin(SubscribeUpdateTransaction.TRANSACTION_FIELD_NUMBER);
+    info(view);
+    if (withMeta) {
+      int meta = out.begin(SubscribeUpdateTransactionInfo.META_FIELD_NUMBER);
+      loaded(
+          view,
+          accounts,
+          TransactionStatusMeta.LOADED_WRITABLE_ADDRESSES_FIELD_NUMBER,
+          TransactionStatusMeta.LOADED_READONLY_ADDRESSES_FIELD_NUMBER);
+      out.number(TransactionStatusMeta.INNER_INSTRUCTIONS_NONE_FIELD_NUMBER, 1)
+          .number(TransactionStatusMeta.LOG_MESSAGES_NONE_FIELD_NUMBER, 1)
+          .number(TransactionStatusMeta.RETURN_DATA_NONE_FIELD_NUMBER, 1)
+          .end(meta);
+    }
+    out.number(SubscribeUpdateTransactionInfo.INDEX_FIELD_NUMBER, index).end(info);
+    out.number(SubscribeUpdateTransaction.SLOT_FIELD_NUMBER, position.slot())
+        .number(SubscribeUpdateTransaction.BANK_ID_FIELD_NUMBER, position.bankId())
+        .end(update);
+    return finish(SubscribeUpdate.CREATED_AT_FIELD_NUMBER);
+  }
+
+  /// A `SubscribeUpdateDeshred`.
+  byte[] deshred(Position position, TransactionView view, TransactionAccounts accounts) {
+    int update = out.clear().begin(SubscribeUpdateDeshred.DESHRED_TRANSACTION_FIELD_NUMBER);
+    int info = out.begin(SubscribeUpdateDeshredTransaction.TRANSACTION_FIELD_NUMBER);
+    info(view);
+    loaded(
+        view,
+        accounts,
+        SubscribeUpdateDeshredTransactionInfo.LOADED_WRITABLE_ADDRESSES_FIELD_NUMBER,
+        SubscribeUpdateDeshredTransactionInfo.LOADED_READONLY_ADDRESSES_FIELD_NUMBER);
+    out.number(
+        SubscribeUpdateDeshredTransactionInfo.COMPLETED_DATA_SET_STARTING_SHRED_INDEX_FIELD_NUMBER,
+        position.firstShred());
+    out.number(
+        SubscribeUpdateDeshredTransactionInfo
+            .COMPLETED_DATA_SET_ENDING_SHRED_INDEX_EXCLUSIVE_FIELD_NUMBER,
+        position.lastShred() + 1L);
+    out.end(info)
+        .number(SubscribeUpdateDeshredTransaction.SLOT_FIELD_NUMBER, position.slot())
+        .end(update);
+    return finish(SubscribeUpdateDeshred.CREATED_AT_FIELD_NUMBER);
+  }
+
+  private byte[] finish(int timeField) {
+    Instant now = Instant.now();
+    int time = out.begin(timeField);
+    return out.number(Timestamp.SECONDS_FIELD_NUMBER, now.getEpochSecond())
+        .number(Timestamp.NANOS_FIELD_NUMBER, now.getNano())
+        .end(time)
+        .toByteArray();
+  }
+
+  /// All or none, since instructions refer to accounts by position.
+  private void loaded(
+      TransactionView view, TransactionAccounts accounts, int writableField, int readonlyField) {
+    for (int i = view.accountCount(); accounts.isComplete() && i < accounts.count(); i++) {
+      out.bytes(
+          i < accounts.writableEnd() ? writableField : readonlyField,
+          accounts.packed(),
+          i * Pubkey.LENGTH,
+          Pubkey.LENGTH);
+    }
+  }
+
+  /// The fields that both kinds of transaction info have in common.
+  private void info(TransactionView view) {
+    if (view.signatureCount() > 0) {
+      out.bytes(
+          SubscribeUpdateTransactionInfo.SIGNATURE_FIELD_NUMBER,
+          view.bytes(),
+          view.signatureOffset(0),
+          Signature.LENGTH);
+    }
+    out.number(SubscribeUpdateTransactionInfo.IS_VOTE_FIELD_NUMBER, view.isSimpleVote() ? 1 : 0);
+    int transaction = out.begin(SubscribeUpdateTransactionInfo.TRANSACTION_FIELD_NUMBER);
+    for (int i = 0; i < view.signatureCount(); i++) {
+      out.bytes(
+          Transaction.SIGNATURES_FIELD_NUMBER,
+          view.bytes(),
+          view.signatureOffset(i),
+          Signature.LENGTH);
+    }
+    int message = out.begin(Transaction.MESSAGE_FIELD_NUMBER);
+    message(view);
+    out.end(message).end(transaction);
+  }
+
+  private void message(TransactionView view) {
+    byte[] bytes = view.bytes();
+    int header = out.begin(Message.HEADER_FIELD_NUMBER);
+    out.number(MessageHeader.NUM_REQUIRED_SIGNATURES_FIELD_NUMBER, view.requiredSignatures())
+        .number(MessageHeader.NUM_READONLY_SIGNED_ACCOUNTS_FIELD_NUMBER, view.readonlySigned())
+        .number(MessageHeader.NUM_READONLY_UNSIGNED_ACCOUNTS_FIELD_NUMBER, view.readonlyUnsigned())
+        .end(header);
+    for (int i = 0; i < view.accountCount(); i++) {
+      out.bytes(Message.ACCOUNT_KEYS_FIELD_NUMBER, bytes, view.accountOffset(i), Pubkey.LENGTH);
+    }
+    out.bytes(Message.RECENT_BLOCKHASH_FIELD_NUMBER, bytes, view.blockhashOffset(), Hash.LENGTH);
+    for (var each = instructions.wrap(view); each.next(); ) {
+      int instruction = out.begin(Message.INSTRUCTIONS_FIELD_NUMBER);
+      out.number(CompiledInstruction.PROGRAM_ID_INDEX_FIELD_NUMBER, each.programIndex());
+      out.bytes(
+          CompiledInstruction.ACCOUNTS_FIELD_NUMBER,
+          bytes,
+          each.accountsOffset(),
+          each.accountCount());
+      out.bytes(CompiledInstruction.DATA_FIELD_NUMBER, bytes, each.dataOffset(), each.dataLength())
+          .end(instruction);
+    }
+    out.number(Message.VERSIONED_FIELD_NUMBER, view.version() == TransactionView.LEGACY ? 0 : 1);
+    for (var each = lookups.wrap(view); each.next(); ) {
+      int lookup = out.begin(Message.ADDRESS_TABLE_LOOKUPS_FIELD_NUMBER);
+      out.bytes(
+          MessageAddressTableLookup.ACCOUNT_KEY_FIELD_NUMBER,
+          bytes,
+          each.tableOffset(),
+          Pubkey.LENGTH);
+      out.bytes(
+          MessageAddressTableLookup.WRITABLE_INDEXES_FIELD_NUMBER,
+          bytes,
+          each.writableOffset(),
+          each.writableCount());
+      out.bytes(
+          MessageAddressTableLookup.READONLY_INDEXES_FIELD_NUMBER,
+          bytes,
+          each.readonlyOffset(),
+          each.readonlyCount());
+      out.end(lookup);
+    }
+    if (view.version() == 1 && view.accountCount() > 0) {
+      config(view);
+    }
+  }
+
+  private void config(TransactionView view) {
+    int config = out.begin(Message.CONFIG_FIELD_NUMBER);
+    if ((view.configMask() & PRIORITY_FEE_BITS) == PRIORITY_FEE_BITS) {
+      out.number(
+          TransactionConfig.PRIORITY_FEE_FIELD_NUMBER,
+          word(view, 0) | word(view, 1) << Integer.SIZE);
+    }
+    for (int i = 0; i < LIMIT_FIELDS.length; i++) {
+      if ((view.configMask() & 1 << (i + 2)) != 0) {
+        out.number(LIMIT_FIELDS[i], word(view, i + 2));
+      }
+    }
+    out.end(config);
+  }
+
+  /// The config values follow the account keys, one word for each bit of the mask.
+  private static long word(TransactionView view, int bit) {
+    int first = view.accountOffset(0) + view.accountCount() * Pubkey.LENGTH;
+    int before = Integer.bitCount(view.configMask() & ((1 << bit) - 1));
+    return Integer.toUnsignedLong((int) INT.get(view.bytes(), first + before * Integer.BYTES));
+  }
+}

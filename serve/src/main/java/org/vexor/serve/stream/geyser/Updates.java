@@ -1,0 +1,116 @@
+package org.vexor.serve.stream.geyser;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Timestamp;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.concurrent.TimeUnit;
+import org.vexor.proto.BlockFooterFinalCert;
+import org.vexor.proto.BlockFooterVotesAggregate;
+import org.vexor.proto.SlotStatus;
+import org.vexor.proto.SubscribeUpdate;
+import org.vexor.proto.SubscribeUpdateBlockFooter;
+import org.vexor.proto.SubscribeUpdateBlockMeta;
+import org.vexor.proto.SubscribeUpdateSlot;
+import org.vexor.serve.stream.history.StreamBlock;
+import org.vexor.solana.Hash;
+import org.vexor.solana.entry.BlockComponent.Footer;
+import org.vexor.solana.entry.BlsAggregate;
+import org.vexor.solana.entry.FinalCertificate;
+
+/// Builds the updates other than transactions.
+final class Updates {
+  private Updates() {}
+
+  /// Clients of earlier releases parse the shred index out of this text.
+  static String parentUpdated(int firstShred) {
+    return "the leader gave the block another parent: transactions of shreds before %d are void"
+        .formatted(firstShred);
+  }
+
+  static Timestamp now() {
+    Instant now = Instant.now();
+    return Timestamp.newBuilder().setSeconds(now.getEpochSecond()).setNanos(now.getNano()).build();
+  }
+
+  /// The serialized `filters` field, which both kinds of update have in common.
+  static byte[] names(Collection<String> names) {
+    return SubscribeUpdate.newBuilder().addAllFilters(names).build().toByteArray();
+  }
+
+  static SubscribeUpdateSlot.Builder slot(long slot, SlotStatus status) {
+    return SubscribeUpdateSlot.newBuilder().setSlot(slot).setStatus(status);
+  }
+
+  static SubscribeUpdateBlockMeta.Builder meta(StreamBlock block, long bankId) {
+    var meta =
+        SubscribeUpdateBlockMeta.newBuilder()
+            .setSlot(block.slot())
+            .setBankId(bankId)
+            .setBlockhash(block.blockhash().toString())
+            .setParentSlot(block.parent())
+            .setExecutedTransactionCount(block.transactions())
+            .setEntriesCount(block.entries());
+    block
+        .footer()
+        .ifPresent(
+            footer ->
+                meta.getBlockTimeBuilder()
+                    .setTimestamp(TimeUnit.NANOSECONDS.toSeconds(footer.producerTimeNs())));
+    return meta;
+  }
+
+  static SubscribeUpdateBlockFooter.Builder footer(
+      long slot, long bankId, Footer footer, boolean withCertificates) {
+    var update =
+        SubscribeUpdateBlockFooter.newBuilder()
+            .setSlot(slot)
+            .setBankId(bankId)
+            .setBankHash(bytes(footer.bankHash()))
+            .setBlockProducerTimeNanos(footer.producerTimeNs())
+            .setBlockUserAgent(ByteString.copyFromUtf8(footer.agent()));
+    if (withCertificates) {
+      footer.finality().map(Updates::certificate).ifPresent(update::setBlockFinalCert);
+      footer
+          .skipReward()
+          .ifPresent(
+              reward ->
+                  update
+                      .getSkipRewardCertBuilder()
+                      .setSlot(reward.slot())
+                      .setAggregate(votes(reward.votes(), ByteString.EMPTY)));
+      footer
+          .notarReward()
+          .ifPresent(
+              reward ->
+                  update
+                      .getNotarRewardCertBuilder()
+                      .setSlot(reward.slot())
+                      .setAggregate(votes(reward.votes(), bytes(reward.blockId()))));
+    }
+    return update;
+  }
+
+  private static BlockFooterFinalCert certificate(FinalCertificate certificate) {
+    ByteString id = bytes(certificate.blockId());
+    var message =
+        BlockFooterFinalCert.newBuilder()
+            .setSlot(certificate.slot())
+            .setFinalAggregate(
+                votes(certificate.finalized(), certificate.isFast() ? id : ByteString.EMPTY));
+    certificate.notarized().ifPresent(notarized -> message.setNotarAggregate(votes(notarized, id)));
+    return message.build();
+  }
+
+  private static BlockFooterVotesAggregate votes(BlsAggregate votes, ByteString blockId) {
+    return BlockFooterVotesAggregate.newBuilder()
+        .setSignature(ByteString.copyFrom(votes.signature().bytes()))
+        .setSignerBitmap(ByteString.copyFrom(votes.bitmap().bytes()))
+        .setBlockId(blockId)
+        .build();
+  }
+
+  static ByteString bytes(Hash hash) {
+    return ByteString.copyFrom(hash.bytes());
+  }
+}

@@ -1,0 +1,129 @@
+package org.vexor.serve.stream.grpc;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ChannelCredentials;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// A gRPC channel with its own thread. It connects at the first call. Thread-safe.
+public final class GrpcClient implements AutoCloseable {
+  private static final int CONNECT_TIMEOUT_MS = 5_000;
+  private static final int WINDOW_BYTES = 8 << 20;
+  private static final int MAX_MESSAGE_BYTES = 64 << 20;
+
+  /// The shortest interval that servers permit by default.
+  private static final int KEEPALIVE_MINUTES = 5;
+
+  private final EventLoopGroup thread;
+  private final ManagedChannel channel;
+
+  /// A plaintext channel without a token.
+  public GrpcClient(InetSocketAddress server) {
+    this(server, InsecureChannelCredentials.create(), Optional.empty());
+  }
+
+  /// @param token sent as `x-token`
+  public GrpcClient(
+      InetSocketAddress server, ChannelCredentials credentials, Optional<String> token) {
+    NettyChannelBuilder builder = NettyChannelBuilder.forAddress(server, credentials);
+    token.ifPresent(value -> builder.intercept(header("x-token", value)));
+    thread =
+        new MultiThreadIoEventLoopGroup(
+            1, new DefaultThreadFactory("vexor-grpc-client", true), NioIoHandler.newFactory());
+    channel =
+        builder
+            .eventLoopGroup(thread)
+            .channelType(NioSocketChannel.class)
+            .directExecutor()
+            .disableRetry()
+            .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
+            .withOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
+            .flowControlWindow(WINDOW_BYTES)
+            .maxInboundMessageSize(MAX_MESSAGE_BYTES)
+            .keepAliveTime(KEEPALIVE_MINUTES, TimeUnit.MINUTES)
+            .build();
+  }
+
+  /// Adds a header to calls.
+  public static ClientInterceptor header(String name, String value) {
+    var headers = new Metadata();
+    headers.put(CallSetup.header(name), value);
+    return MetadataUtils.newAttachHeadersInterceptor(headers);
+  }
+
+  /// The code, description and root cause of a status, for an error message.
+  public static String describe(Status status) {
+    Throwable cause = status.getCause();
+    return status.getCode()
+        + (status.getDescription() == null ? "" : ": " + status.getDescription())
+        + (cause == null
+            ? ""
+            : ": " + com.google.common.base.Throwables.getRootCause(cause).getMessage());
+  }
+
+  /// The channel, for generated stubs.
+  public Channel channel() {
+    return channel;
+  }
+
+  /// Starts a streaming call with one request.
+  ///
+  /// @param listener runs on the client's thread; blocking it applies back pressure
+  /// @return the status with which the call ends
+  public <Q, R> CompletableFuture<Status> subscribe(
+      MethodDescriptor<Q, R> method, Q request, Consumer<R> listener) {
+    var end = new CompletableFuture<Status>();
+    ClientCall<Q, R> call = channel.newCall(method, CallOptions.DEFAULT);
+    call.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onMessage(R message) {
+            listener.accept(message);
+            call.request(1);
+          }
+
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            end.complete(status);
+          }
+        },
+        new Metadata());
+    call.request(1);
+    call.sendMessage(request);
+    if (method.getType().clientSendsOneMessage()) {
+      call.halfClose();
+    }
+    return end;
+  }
+
+  /// Cancels all calls.
+  @Override
+  public void close() {
+    try {
+      channel.shutdownNow().awaitTermination(1, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    var _ = thread.shutdownGracefully(100, 1_000, TimeUnit.MILLISECONDS);
+  }
+}

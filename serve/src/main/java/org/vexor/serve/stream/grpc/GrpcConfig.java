@@ -1,0 +1,22 @@
+package org.vexor.serve.stream.grpc;
+
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/// Settings of the gRPC port.
+///
+/// @param maxRequestBytes after decompression
+/// @param meta whether transactions of `Subscribe` carry a placeholder `meta`
+public record GrpcConfig(
+    InetSocketAddress address, Optional<Tls> tls, int maxRequestBytes, boolean meta) {
+  public static final int DEFAULT_REQUEST_MIB = 4;
+
+  /// PEM files.
+  public record Tls(Path certificate, Path key) {}
+
+  /// A plaintext port with the defaults.
+  public static GrpcConfig of(InetSocketAddress address) {
+    return new GrpcConfig(address, Optional.empty(), DEFAULT_REQUEST_MIB << 20, false);
+  }
+}

@@ -1,0 +1,158 @@
+package org.vexor.serve.stream.grpc;
+
+import io.grpc.Codec;
+import io.grpc.CompressorRegistry;
+import io.grpc.DecompressorRegistry;
+import io.grpc.InsecureServerCredentials;
+import io.grpc.Server;
+import io.grpc.ServerCredentials;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.TlsServerCredentials;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.services.HealthStatusManager;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.grpc.util.AdvancedTlsX509KeyManager;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import org.vexor.packet.Endpoint;
+import org.vexor.quic.tls.TlsIdentity;
+import org.vexor.runtime.io.FileFailure;
+import org.vexor.serve.stream.access.AccessControl;
+
+/// The gRPC port. I/O runs on the given event loop, handlers on virtual threads. Thread-safe.
+public final class GrpcServer implements AutoCloseable {
+  private static final int MAX_CALLS_PER_CONNECTION = 256;
+  private static final int KEEPALIVE_SECONDS = 30;
+  private static final int IDLE_TIMEOUT_SECONDS = 120;
+  private static final int SHUTDOWN_MS = 500;
+
+  private final GrpcConfig config;
+  private final HealthStatusManager health = new HealthStatusManager();
+  private final List<String> serviceNames = new ArrayList<>(List.of(""));
+  private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
+  private final ConnectionLimit connections;
+  private final Server server;
+  private final InetSocketAddress address;
+  private List<X509Certificate> certificates = List.of();
+
+  /// Binds the port. Health is `NOT_SERVING` until [#setReady].
+  public GrpcServer(
+      GrpcConfig config,
+      EventLoopGroup loop,
+      AccessControl access,
+      int maxConnections,
+      List<ServerServiceDefinition> services)
+      throws IOException {
+    this.config = config;
+    connections = new ConnectionLimit(maxConnections);
+    reloadCertificate();
+    ServerCredentials credentials =
+        config.tls().isPresent()
+            ? TlsServerCredentials.newBuilder().keyManager(keys).build()
+            : InsecureServerCredentials.create();
+    ThreadFactory handlers = Thread.ofVirtual().name("grpc-call").factory();
+    NettyServerBuilder builder =
+        NettyServerBuilder.forAddress(config.address(), credentials)
+            .bossEventLoopGroup(loop)
+            .workerEventLoopGroup(loop)
+            .channelFactory(connections::newListener)
+            .withChildOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
+            .executor(task -> handlers.newThread(task).start())
+            .compressorRegistry(compressors())
+            .decompressorRegistry(
+                DecompressorRegistry.getDefaultInstance().with(new ZstdCodec(), true))
+            // Beyond this, grpc-java resets the stream without a reason.
+            .maxInboundMessageSize(2 * config.maxRequestBytes())
+            .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
+            .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
+            .keepAliveTimeout(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
+            .permitKeepAliveTime(0, TimeUnit.SECONDS)
+            .permitKeepAliveWithoutCalls(true)
+            .maxConnectionIdle(IDLE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+            .addService(health.getHealthService());
+    var setup = new CallSetup(access);
+    for (ServerServiceDefinition service : services) {
+      builder.addService(ServerInterceptors.intercept(service, setup));
+      serviceNames.add(service.getServiceDescriptor().getName());
+    }
+    builder.addService(ServerInterceptors.intercept(ProtoReflectionServiceV1.newInstance(), setup));
+    setReady(false);
+    try {
+      server = builder.build().start();
+    } catch (IOException e) {
+      throw new IOException(
+          "cannot bind %s (--grpc): %s"
+              .formatted(
+                  Endpoint.of(config.address()),
+                  Objects.requireNonNullElse(e.getCause(), e).getMessage()),
+          e);
+    }
+    address = new InetSocketAddress(config.address().getAddress(), server.getPort());
+  }
+
+  static CompressorRegistry compressors() {
+    var registry = CompressorRegistry.newEmptyInstance();
+    List.of(Codec.Identity.NONE, new Codec.Gzip(), new ZstdCodec()).forEach(registry::register);
+    return registry;
+  }
+
+  /// Reads the certificate for new connections. After a failure the previous one stays in use.
+  public synchronized void reloadCertificate() throws IOException {
+    if (config.tls().orElse(null) instanceof GrpcConfig.Tls(Path certificate, Path key)) {
+      try {
+        TlsIdentity identity = TlsIdentity.fromPem(certificate, key);
+        if (!identity.certificates().equals(certificates)) {
+          certificates = identity.certificates();
+          keys.updateIdentityCredentials(
+              certificates.toArray(X509Certificate[]::new), identity.privateKey());
+        }
+      } catch (IllegalArgumentException | UncheckedIOException e) {
+        throw new IOException("--grpc-cert: " + FileFailure.explain(e), e);
+      }
+    }
+  }
+
+  /// Sets what `Health/Check` and `Health/Watch` report.
+  public void setReady(boolean isReady) {
+    serviceNames.forEach(
+        name ->
+            health.setStatus(name, isReady ? ServingStatus.SERVING : ServingStatus.NOT_SERVING));
+  }
+
+  /// The bound address.
+  public InetSocketAddress address() {
+    return address;
+  }
+
+  /// Connections closed at the connection limit.
+  public long refusedConnections() {
+    return connections.refused();
+  }
+
+  /// Sends GOAWAY, waits briefly for calls to drain, and closes the connections.
+  @Override
+  public void close() {
+    health.enterTerminalState();
+    try {
+      if (!server.shutdown().awaitTermination(SHUTDOWN_MS, TimeUnit.MILLISECONDS)) {
+        server.shutdownNow().awaitTermination(SHUTDOWN_MS, TimeUnit.MILLISECONDS);
+      }
+    } catch (InterruptedException e) {
+      server.shutdownNow();
+      Thread.currentThread().interrupt();
+    }
+  }
+}

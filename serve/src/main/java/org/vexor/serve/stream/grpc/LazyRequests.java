@@ -1,0 +1,41 @@
+package org.vexor.serve.stream.grpc;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.function.Supplier;
+
+/// Hands a parse failure to the call's handler, which refuses it. grpc-java would log a stack trace
+/// and report `UNKNOWN`, which clients retry.
+record LazyRequests<R>(MethodDescriptor.Marshaller<R> parser, int maxBytes)
+    implements MethodDescriptor.Marshaller<Supplier<R>> {
+  @Override
+  public InputStream stream(Supplier<R> request) {
+    return parser.stream(request.get());
+  }
+
+  @Override
+  public Supplier<R> parse(InputStream in) {
+    try {
+      byte[] bytes = in.readNBytes(maxBytes + 1);
+      if (bytes.length > maxBytes) {
+        return refusal(
+            Status.RESOURCE_EXHAUSTED,
+            "the request exceeds " + maxBytes + " bytes (--grpc-max-request)");
+      }
+      R request = parser.parse(new ByteArrayInputStream(bytes));
+      return () -> request;
+    } catch (IOException | StatusRuntimeException _) {
+      return refusal(Status.INVALID_ARGUMENT, "the request is not a valid protobuf message");
+    }
+  }
+
+  private Supplier<R> refusal(Status status, String reason) {
+    return () -> {
+      throw status.withDescription(reason).asRuntimeException();
+    };
+  }
+}

@@ -1,0 +1,42 @@
+package org.vexor.serve.stream.grpc;
+
+import com.github.luben.zstd.ZstdCompressCtx;
+import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
+import io.grpc.Codec;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+
+/// The `zstd` message encoding. Thread-safe.
+final class ZstdCodec implements Codec {
+  static final String NAME = "zstd";
+
+  /// 8 MiB, the limit of RFC 9659.
+  private static final int MAX_WINDOW_LOG = 23;
+
+  @Override
+  public String getMessageEncoding() {
+    return NAME;
+  }
+
+  /// Compresses in one call, which sizes the context for the message; a streaming one takes
+  /// megabytes.
+  @Override
+  public OutputStream compress(OutputStream out) {
+    return new ByteArrayOutputStream() {
+      @Override
+      public void close() throws IOException {
+        try (out;
+            var context = new ZstdCompressCtx()) {
+          out.write(context.setLevel(1).compress(toByteArray()));
+        }
+      }
+    };
+  }
+
+  @Override
+  public InputStream decompress(InputStream in) throws IOException {
+    return new ZstdInputStreamNoFinalizer(in).setLongMax(MAX_WINDOW_LOG);
+  }
+}

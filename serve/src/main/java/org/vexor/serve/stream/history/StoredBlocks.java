@@ -1,0 +1,142 @@
+package org.vexor.serve.stream.history;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.vexor.turbine.store.ChainEntry;
+import org.vexor.turbine.store.StoreContent;
+
+/// Reads blocks from the ledger off the stream thread, once for subscribers at the same position.
+public final class StoredBlocks implements AutoCloseable {
+  /// A slot's contents at one time: the number of shreds changes with every write.
+  record Version(long slot, int shreds, int resets) {}
+
+  record Load(Version version, CompletableFuture<Optional<StreamBlock>> result) {}
+
+  private static final int MAX_LOADS = 8;
+  private static final int MAX_INCOMPLETE = 4_096;
+
+  private final StoreContent ledger;
+  private volatile long lastSlotAtStart;
+  private final AtomicLong chainEnd = new AtomicLong(-1);
+  private final AtomicInteger resets = new AtomicInteger();
+  private final LinkedHashMap<Version, Load> loads = new LinkedHashMap<>();
+  private final Set<Version> incomplete = ConcurrentHashMap.newKeySet();
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private final AtomicLong reads = new AtomicLong();
+
+  /// A cursor has at most one load and one scan in the queue.
+  private final ExecutorService reader =
+      Executors.newSingleThreadExecutor(
+          Thread.ofPlatform().name("vexor-replay").daemon().factory());
+
+  public StoredBlocks(StoreContent ledger) {
+    this.ledger = ledger;
+    NavigableMap<Long, Integer> slots = ledger.slots();
+    lastSlotAtStart = slots.isEmpty() ? -1 : slots.lastKey();
+    appended();
+    ledger.finality().onAppend(this::appended);
+  }
+
+  private void appended() {
+    long end = ledger.finality().last().map(ChainEntry::lastSlot).orElse(-1L);
+    if (end < chainEnd.getAndSet(end)) {
+      lastSlotAtStart = -1;
+      resets.incrementAndGet();
+    }
+    changed();
+  }
+
+  /// How often the chain has restarted at a lower slot, which invalidates all positions.
+  int resets() {
+    return resets.get();
+  }
+
+  /// The listener runs on another thread when a load has finished or the chain has grown.
+  void subscribe(Runnable listener) {
+    listeners.add(listener);
+  }
+
+  private void changed() {
+    listeners.forEach(Runnable::run);
+  }
+
+  /// Starts to read a slot, unless `previous` or a recent load is still current.
+  Load load(long slot, @Nullable Load previous) {
+    var version = new Version(slot, ledger.shreds(slot), resets());
+    if (version.shreds() == 0 || incomplete.contains(version)) {
+      return new Load(version, CompletableFuture.completedFuture(Optional.empty()));
+    }
+    Load load =
+        previous != null && previous.version().equals(version) ? previous : loads.get(version);
+    if (load == null || (!load.equals(previous) && load.result().isCompletedExceptionally())) {
+      load = new Load(version, CompletableFuture.supplyAsync(() -> read(version), reader));
+      var _ = load.result().whenComplete((_, _) -> changed());
+      loads.put(version, load);
+      if (loads.size() > MAX_LOADS) {
+        loads.pollFirstEntry();
+      }
+    }
+    return load;
+  }
+
+  private Optional<StreamBlock> read(Version version) {
+    try {
+      reads.incrementAndGet();
+      Optional<StreamBlock> block = StreamBlock.read(ledger, version.slot());
+      if (incomplete.size() >= MAX_INCOMPLETE) {
+        incomplete.clear();
+      }
+      if (block.isEmpty()) {
+        incomplete.add(version);
+      }
+      return block;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Visits the blocks of a range on the reading thread.
+  CompletableFuture<Void> scan(long first, long last, Consumer<StreamBlock> visitor) {
+    return CompletableFuture.runAsync(
+        () -> {
+          for (long slot = first; slot <= last; slot++) {
+            read(new Version(slot, ledger.shreds(slot), resets())).ifPresent(visitor);
+          }
+        },
+        reader);
+  }
+
+  /// The ledger, which is thread-safe.
+  public StoreContent ledger() {
+    return ledger;
+  }
+
+  /// The highest slot of earlier runs; negative if there is none. Thread-safe.
+  public long lastSlotAtStart() {
+    return lastSlotAtStart;
+  }
+
+  /// Blocks read from disk. Thread-safe.
+  public long reads() {
+    return reads.get();
+  }
+
+  @Override
+  public void close() {
+    reader.shutdownNow();
+  }
+}

@@ -1,0 +1,195 @@
+package org.vexor.serve.stream.history;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.vexor.solana.Hash;
+import org.vexor.solana.entry.BlockComponent;
+import org.vexor.solana.entry.BlockComponent.Footer;
+import org.vexor.solana.entry.BlockComponent.UpdateParent;
+import org.vexor.solana.entry.EntryBatchReader;
+import org.vexor.turbine.entries.EntryListener;
+import org.vexor.turbine.entries.StoredEntries;
+import org.vexor.turbine.store.StoreContent;
+
+/// The batches of one block, numbered as soon as their predecessors are present. Effectively
+/// immutable once complete.
+public final class StreamBlock {
+  /// A batch of entries.
+  ///
+  /// @param firstEntry the position of its first entry in the block; likewise `firstTransaction`
+  @SuppressWarnings("ArrayRecordComponent") // never modified or compared
+  public record Batch(
+      int firstShred, int lastShred, byte[] bytes, int firstEntry, int firstTransaction) {}
+
+  private static final byte[] MARKER = {};
+
+  private final long slot;
+  private final List<Batch> ordered = new ArrayList<>();
+  private final NavigableMap<Integer, Batch> early = new TreeMap<>();
+  private long parent;
+  private int nextShred;
+  private int voidBefore;
+  private int entries;
+  private int transactions;
+  private long bytes;
+  private Hash blockhash = Hash.ZERO;
+  private Optional<Footer> footer = Optional.empty();
+  private Optional<Hash> id = Optional.empty();
+  private boolean isComplete;
+  private boolean isValid = true;
+
+  StreamBlock(long slot, long parent) {
+    this.slot = slot;
+    this.parent = parent;
+  }
+
+  /// Reads a block from the ledger; empty unless it is complete. Thread-safe.
+  public static Optional<StreamBlock> read(StoreContent ledger, long slot) throws IOException {
+    var block = new StreamBlock(slot, 0);
+    block.isComplete =
+        StoredEntries.read(
+            ledger,
+            slot,
+            new EntryListener() {
+              @Override
+              public void started(long number, long parentSlot) {
+                block.parent = parentSlot;
+              }
+
+              @Override
+              public void entries(long number, int first, int last, byte[] bytes, int length) {
+                block.add(first, last, Arrays.copyOf(bytes, length));
+              }
+
+              @Override
+              public void marker(long number, int first, int last, BlockComponent component) {
+                block.add(first, last, component);
+              }
+
+              @Override
+              public void voided(long number, int beforeIndex) {}
+
+              @Override
+              public void finished(long number, Optional<Hash> blockId) {}
+
+              @Override
+              public void abandoned(long number) {}
+            });
+    return block.isComplete ? Optional.of(block) : Optional.empty();
+  }
+
+  void add(int first, int last, BlockComponent marker) {
+    switch (marker) {
+      case UpdateParent update -> {
+        ordered.clear();
+        early.headMap(first).clear();
+        nextShred = first;
+        voidBefore = first;
+        entries = 0;
+        transactions = 0;
+        setParent(update.parentSlot());
+      }
+      case BlockComponent.Header header -> setParent(header.parentSlot());
+      case Footer found -> footer = Optional.of(found);
+      default -> {}
+    }
+    add(first, last, MARKER);
+  }
+
+  private void setParent(long named) {
+    parent = named >= 0 && named < slot ? named : parent;
+  }
+
+  void add(int first, int last, byte[] contents) {
+    bytes += contents.length;
+    early.put(first, new Batch(first, last, contents, -1, -1));
+    for (Batch next = early.remove(nextShred); next != null; next = early.remove(nextShred)) {
+      nextShred = next.lastShred() + 1;
+      if (next.bytes().length > 0) {
+        append(next);
+      }
+    }
+  }
+
+  private void append(Batch batch) {
+    ordered.add(
+        new Batch(batch.firstShred(), batch.lastShred(), batch.bytes(), entries, transactions));
+    var reader = new EntryBatchReader();
+    var _ = reader.wrap(batch.bytes(), 0, batch.bytes().length);
+    int hashOffset = 0;
+    while (reader.nextEntry()) {
+      entries++;
+      transactions += reader.transactionCount();
+      hashOffset = reader.hashOffset();
+    }
+    blockhash = Hash.of(batch.bytes(), hashOffset);
+  }
+
+  void complete(Optional<Hash> blockId, boolean isPohValid) {
+    id = blockId;
+    isComplete = true;
+    isValid = isPohValid;
+  }
+
+  boolean hasId(Hash blockId) {
+    return id.equals(Optional.of(blockId));
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  public long slot() {
+    return slot;
+  }
+
+  public long parent() {
+    return parent;
+  }
+
+  /// The batches up to the first missing one.
+  public List<Batch> batches() {
+    return ordered;
+  }
+
+  /// The batches after a missing one, which have no position yet.
+  public List<Batch> earlyBatches() {
+    return early.values().stream().filter(batch -> batch.bytes().length > 0).toList();
+  }
+
+  /// The first shred of the `UpdateParent` marker; 0 without one.
+  public int voidBefore() {
+    return voidBefore;
+  }
+
+  public int entries() {
+    return entries;
+  }
+
+  public int transactions() {
+    return transactions;
+  }
+
+  /// The hash of the last entry.
+  public Hash blockhash() {
+    return blockhash;
+  }
+
+  public Optional<Footer> footer() {
+    return footer;
+  }
+
+  public boolean isComplete() {
+    return isComplete;
+  }
+
+  /// False if the proof of history was checked and is wrong.
+  public boolean isValid() {
+    return isValid;
+  }
+}

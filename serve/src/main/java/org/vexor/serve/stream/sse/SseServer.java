@@ -1,0 +1,114 @@
+package org.vexor.serve.stream.sse;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.cors.CorsConfig;
+import io.netty.handler.codec.http.cors.CorsConfigBuilder;
+import io.netty.handler.codec.http.cors.CorsHandler;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.vexor.packet.Endpoint;
+import org.vexor.serve.stream.access.AccessControl;
+import org.vexor.serve.stream.history.History;
+import org.vexor.turbine.entries.EntryListener;
+
+/// The server-sent events port. It closes with its event loop.
+public final class SseServer {
+  private final SseFeed feed;
+  private final Set<SseConnection> connections = ConcurrentHashMap.newKeySet();
+  private final AtomicLong refused = new AtomicLong();
+  private final InetSocketAddress address;
+
+  /// Binds the port.
+  ///
+  /// @param loop the stream thread
+  public SseServer(
+      SseConfig config,
+      EventLoopGroup loop,
+      History history,
+      AccessControl access,
+      int maxConnections)
+      throws IOException {
+    feed = new SseFeed(history);
+    CorsConfig cors =
+        (config.origins().contains("*")
+                ? CorsConfigBuilder.forAnyOrigin()
+                : CorsConfigBuilder.forOrigins(config.origins().toArray(String[]::new)))
+            .allowedRequestMethods(HttpMethod.GET)
+            .allowedRequestHeaders("x-token", "authorization", "last-event-id")
+            .build();
+    var initializer =
+        new ChannelInitializer<>() {
+          @Override
+          protected void initChannel(Channel channel) {
+            var connection = new SseConnection(channel, feed, access);
+            if (connections.size() >= maxConnections) {
+              refused.incrementAndGet();
+              connection.close();
+              return;
+            }
+            connections.add(connection);
+            var _ = channel.closeFuture().addListener(_ -> connections.remove(connection));
+            channel.pipeline().addLast(new HttpServerCodec(), new CorsHandler(cors), connection);
+          }
+        };
+    ChannelFuture bound =
+        new ServerBootstrap()
+            .group(loop)
+            .channel(NioServerSocketChannel.class)
+            .childHandler(initializer)
+            .bind(config.address())
+            .awaitUninterruptibly();
+    if (!bound.isSuccess()) {
+      throw new IOException(
+          "cannot bind %s (--sse): %s"
+              .formatted(Endpoint.of(config.address()), bound.cause().getMessage()),
+          bound.cause());
+    }
+    address = (InetSocketAddress) bound.channel().localAddress();
+  }
+
+  /// The bound address.
+  public InetSocketAddress address() {
+    return address;
+  }
+
+  /// The input, on the stream thread.
+  public EntryListener listener() {
+    return feed;
+  }
+
+  /// Call every [Replays#TICK_MS] on the stream thread.
+  public void tick() {
+    feed.tick();
+  }
+
+  /// Call on the stream thread.
+  public void everySecond() {
+    connections.forEach(SseConnection::everySecond);
+  }
+
+  /// The number of readers. Thread-safe.
+  public int subscribers() {
+    return feed.readers.size();
+  }
+
+  /// Readers that were disconnected for reading too slowly. Thread-safe.
+  public long slowReaders() {
+    return feed.slowReaders.get();
+  }
+
+  /// Connections closed at the connection limit. Thread-safe.
+  public long refusedConnections() {
+    return refused.get();
+  }
+}

@@ -1,0 +1,60 @@
+package org.vexor.serve.stream.table;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.vexor.solana.Pubkey;
+
+/// Address lookup tables as packed keys, bounded in bytes; the least recently used are evicted. Not
+/// thread-safe.
+final class TableCache {
+  /// Heap bytes per table besides its addresses: map entry, key and array headers.
+  static final int OVERHEAD_BYTES = 144;
+
+  private final Map<Pubkey, byte[]> tables = new LinkedHashMap<>(16, 0.75f, true);
+  private final long maxBytes;
+  private long bytes;
+  private long evictions;
+
+  TableCache(long maxBytes) {
+    this.maxBytes = maxBytes;
+  }
+
+  byte @Nullable [] get(Pubkey key) {
+    return tables.get(key);
+  }
+
+  void put(Pubkey key, byte[] addresses) {
+    remove(key);
+    tables.put(key, addresses);
+    bytes += addresses.length + OVERHEAD_BYTES;
+    while (bytes > maxBytes) {
+      remove(tables.keySet().iterator().next());
+      evictions++;
+    }
+  }
+
+  void remove(Pubkey key) {
+    byte[] removed = tables.remove(key);
+    if (removed != null) {
+      bytes -= removed.length + OVERHEAD_BYTES;
+    }
+  }
+
+  int size() {
+    return tables.size();
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  long evictions() {
+    return evictions;
+  }
+
+  /// A copy, least recently used first. The arrays are never modified.
+  Map<Pubkey, byte[]> snapshot() {
+    return new LinkedHashMap<>(tables);
+  }
+}

@@ -1,0 +1,82 @@
+package org.vexor.serve.stream.table;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.transaction.InstructionCursor;
+import org.vexor.solana.transaction.TransactionView;
+import org.vexor.solana.transaction.WellKnownPrograms;
+
+/// What a transaction is to do to an address table. Layout: solana address-lookup-table-interface,
+/// instruction.rs; the table is the first account of each.
+///
+/// @param added behind those that are there
+record TableChange(Pubkey table, Kind kind, List<Pubkey> added) {
+  /// What becomes of the table.
+  enum Kind {
+    MADE,
+    LONGER,
+    GONE
+  }
+
+  private static final int CREATE = 0;
+  private static final int EXTEND = 2;
+  private static final int CLOSE = 4;
+  private static final int KEYS_AT = Integer.BYTES + Long.BYTES;
+
+  /// All changes of a transaction, in order.
+  static List<TableChange> of(TransactionView transaction) {
+    byte[] bytes = transaction.bytes();
+    if (!isForTables(transaction)) {
+      return List.of(); // as nearly all
+    }
+    List<TableChange> changes = new ArrayList<>();
+    var instruction = new InstructionCursor().wrap(transaction);
+    while (instruction.next()) {
+      if (instruction.programIndex() < transaction.accountCount()
+          && WellKnownPrograms.ADDRESS_LOOKUP_TABLE.matches(
+              bytes, transaction.accountOffset(instruction.programIndex()))
+          && instruction.accountCount() > 0
+          && (bytes[instruction.accountsOffset()] & 0xff) < transaction.accountCount()
+          && instruction.dataLength() >= Integer.BYTES) {
+        int table = transaction.accountOffset(bytes[instruction.accountsOffset()] & 0xff);
+        add(
+            changes,
+            Pubkey.of(bytes, table),
+            ByteBuffer.wrap(bytes, instruction.dataOffset(), instruction.dataLength())
+                .slice()
+                .order(ByteOrder.LITTLE_ENDIAN));
+      }
+    }
+    return changes;
+  }
+
+  private static boolean isForTables(TransactionView transaction) {
+    for (int i = 0; i < transaction.accountCount(); i++) {
+      if (WellKnownPrograms.ADDRESS_LOOKUP_TABLE.matches(
+          transaction.bytes(), transaction.accountOffset(i))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static void add(List<TableChange> changes, Pubkey table, ByteBuffer data) {
+    switch (data.getInt(0)) {
+      case CREATE -> changes.add(new TableChange(table, Kind.MADE, List.of()));
+      case CLOSE -> changes.add(new TableChange(table, Kind.GONE, List.of()));
+      case EXTEND -> {
+        List<Pubkey> added = new ArrayList<>();
+        for (int at = KEYS_AT; at + Pubkey.LENGTH <= data.limit(); at += Pubkey.LENGTH) {
+          byte[] key = new byte[Pubkey.LENGTH];
+          data.get(at, key);
+          added.add(Pubkey.of(key));
+        }
+        changes.add(new TableChange(table, Kind.LONGER, added));
+      }
+      default -> {} // frozen or deactivated, it has the same addresses
+    }
+  }
+}

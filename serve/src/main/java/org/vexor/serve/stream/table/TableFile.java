@@ -1,0 +1,93 @@
+package org.vexor.serve.stream.table;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Map;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
+import java.util.zip.CheckedOutputStream;
+import org.vexor.solana.Pubkey;
+
+/// Keeps the lookup table cache across restarts. Not thread-safe.
+///
+/// ```
+/// header   "VEXALT01", u32 shred version, u32 count                      big-endian
+/// table    key 32, u16 length, addresses, u32 CRC-32C of the file so far
+/// ```
+public final class TableFile {
+  private static final long MAGIC = 0x564558414c543031L;
+
+  private final Path path;
+  private final int shredVersion;
+  private final KnownTables tables;
+  private long savedRevision;
+
+  public TableFile(Path directory, int shredVersion, KnownTables tables) {
+    path = directory.resolve("lookup-tables.cache");
+    this.shredVersion = shredVersion;
+    this.tables = tables;
+  }
+
+  /// Fills the cache, unless the file is absent or of another cluster or format.
+  ///
+  /// @throws IOException if it is damaged; the tables before the damage are loaded
+  public void load() throws IOException {
+    if (!Files.exists(path)) {
+      return;
+    }
+    var crc = new CRC32C();
+    try (var in =
+        new DataInputStream(
+            new CheckedInputStream(new BufferedInputStream(Files.newInputStream(path)), crc))) {
+      if (in.readLong() != MAGIC || in.readInt() != shredVersion) {
+        return;
+      }
+      for (int left = in.readInt(); left > 0; left--) {
+        byte[] key = in.readNBytes(Pubkey.LENGTH);
+        byte[] addresses = in.readNBytes(in.readUnsignedShort());
+        if ((int) crc.getValue() != in.readInt()) {
+          throw new IOException(path + ": checksum mismatch");
+        }
+        tables.restore(Pubkey.of(key), addresses);
+      }
+    }
+    savedRevision = tables.revision();
+  }
+
+  /// Replaces the file if the cache has changed.
+  public void save() throws IOException {
+    long revision = tables.revision();
+    if (revision == savedRevision) {
+      return;
+    }
+    Map<Pubkey, byte[]> snapshot = tables.snapshot();
+    Path next = path.resolveSibling(path.getFileName() + ".new");
+    var crc = new CRC32C();
+    try {
+      try (var out =
+          new DataOutputStream(
+              new CheckedOutputStream(
+                  new BufferedOutputStream(Files.newOutputStream(next), 1 << 16), crc))) {
+        out.writeLong(MAGIC);
+        out.writeInt(shredVersion);
+        out.writeInt(snapshot.size());
+        for (Map.Entry<Pubkey, byte[]> table : snapshot.entrySet()) {
+          out.write(table.getKey().bytes());
+          out.writeShort(table.getValue().length);
+          out.write(table.getValue());
+          out.writeInt((int) crc.getValue());
+        }
+      }
+      Files.move(next, path, StandardCopyOption.ATOMIC_MOVE);
+      savedRevision = revision;
+    } finally {
+      Files.deleteIfExists(next);
+    }
+  }
+}

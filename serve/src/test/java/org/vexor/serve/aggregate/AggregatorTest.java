@@ -1,0 +1,179 @@
+package org.vexor.serve.aggregate;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.vexor.runtime.status.Components;
+import org.vexor.serve.http.HttpPort;
+import org.vexor.serve.page.PageFeed;
+import org.vexor.serve.page.Watched;
+
+final class AggregatorTest {
+  private static final String REPORT_TOKEN = "fedcba9876543210";
+  private static final String TOKEN = "0123456789abcdef";
+
+  private final HttpClient http = HttpClient.newHttpClient();
+  private final PageFeed overview = new PageFeed("aggregate", "1.2.3", new Components());
+  private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
+  private final HttpPort port;
+  private final URI address;
+
+  AggregatorTest() throws Exception {
+    port = start(0);
+    address = URI.create("http://127.0.0.1:" + port.address().getPort());
+  }
+
+  private HttpPort start(int at) throws Exception {
+    return HttpPort.start(
+        new Aggregator(
+                Optional.of(new TokenAuthenticator(REPORT_TOKEN, TOKEN)),
+                new NodeRegistry(Optional.empty(), (_, _) -> {}, System::nanoTime),
+                overview)
+            .site(),
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), at));
+  }
+
+  @AfterEach
+  void close() {
+    http.shutdownNow();
+    port.close();
+    overview.close();
+  }
+
+  private Uplink report(String name, String token, Optional<InetSocketAddress> proxy) {
+    var feed =
+        new PageFeed("test", "1.2.3", new Components())
+            .add("told", 1, () -> TextNode.valueOf("by " + name));
+    var program =
+        new Watched(
+            feed, () -> "# HELP a_total x\n# TYPE a_total counter\na_total 3\n", Optional::empty);
+    return Uplink.start(
+        new Uplink.To(address, name, Optional.of(token), proxy),
+        program,
+        (_, line) -> lines.add(line));
+  }
+
+  private Uplink report(String name) {
+    return report(name, REPORT_TOKEN, Optional.empty());
+  }
+
+  private <T> HttpResponse<T> get(String path, String credentials, HttpResponse.BodyHandler<T> as)
+      throws Exception {
+    return http.send(
+        HttpRequest.newBuilder(address.resolve(path)).header("Authorization", credentials).build(),
+        as);
+  }
+
+  /// Reads events until one is as wanted.
+  private String event(String path, Predicate<String> wanted) throws Exception {
+    try (Stream<String> events = get(path, "Bearer " + TOKEN, BodyHandlers.ofLines()).body()) {
+      return events.filter(wanted).findFirst().orElse("");
+    }
+  }
+
+  private String line(String with) throws InterruptedException {
+    String line = "";
+    while (line != null && !line.contains(with)) {
+      line = lines.poll(2, TimeUnit.MINUTES);
+    }
+    assertTrue(line != null, "nothing was said of " + with);
+    return line;
+  }
+
+  @Test
+  void showsAllNodesAndEachOfThem() throws Exception {
+    try (var _ = report("one");
+        var _ = report("other");
+        var _ = report("third")) {
+      String rows =
+          event(
+              "/events",
+              line -> Stream.of("one", "other", "third").allMatch(it -> line.contains(it)));
+      assertTrue(rows.contains("\"live\":true"), rows);
+      assertEquals(
+          "data: \"by other\"", event("/events?node=other", line -> line.contains("\"by ")));
+      String metrics = "";
+      while (!Stream.of("one", "other", "third")
+          .map("a_total{node=\"%s\"} 3\n"::formatted)
+          .allMatch(metrics::contains)) {
+        metrics = get("/metrics", "Bearer " + TOKEN, BodyHandlers.ofString()).body();
+      }
+      assertEquals(metrics.indexOf("# TYPE a_total"), metrics.lastIndexOf("# TYPE a_total"));
+      assertTrue(metrics.contains("vexor_node_up{node=\"third\"} 1\n"), metrics);
+      assertTrue(metrics.contains("\nprocess_open_fds{node=\"third\"} "), metrics);
+    }
+    String gone = event("/events?node=one", line -> line.contains("\"live\":false"));
+    assertTrue(gone.contains("\"name\":\"one\""), gone);
+  }
+
+  @Test
+  void nobodyComesInWithoutTheToken() throws Exception {
+    try (var _ = report("one", TOKEN, Optional.empty())) {
+      line("--report-token");
+    }
+    String name = Base64.getEncoder().encodeToString(("me:" + TOKEN).getBytes(UTF_8));
+    for (String path : new String[] {"/", "/metrics", "/events", "/nodes"}) {
+      HttpResponse<String> refused = get(path, "Bearer guess", BodyHandlers.ofString());
+      assertEquals(401, refused.statusCode(), path);
+      assertTrue(refused.headers().firstValue("WWW-Authenticate").isPresent());
+    }
+    assertEquals(200, get("/", "Basic " + name, BodyHandlers.ofString()).statusCode());
+    assertEquals(
+        401, get("/metrics", "Bearer " + REPORT_TOKEN, BodyHandlers.ofString()).statusCode());
+    assertEquals(401, get("/", "Basic ?", BodyHandlers.ofString()).statusCode());
+    assertEquals(200, get("/livez", "none", BodyHandlers.ofString()).statusCode());
+  }
+
+  @Test
+  void twoNodesOfOneNameDoNotPushEachOtherOut() throws Exception {
+    try (var _ = report("one")) {
+      line("reports to");
+      try (var _ = report("one")) {
+        line("another node reports as one; give one --report-as NAME");
+      }
+      assertTrue(lines.isEmpty(), lines.toString());
+    }
+  }
+
+  @Test
+  void reportsAgainWhenTheAggregatorIsBack() throws Exception {
+    try (var _ = report("one")) {
+      line("reports to");
+      port.close();
+      line("trying again");
+      HttpPort again = start(port.address().getPort());
+      try {
+        line("reports to");
+      } finally {
+        again.close();
+      }
+    }
+  }
+
+  @Test
+  void goesThroughAnHttpProxy() throws Exception {
+    try (var proxy = new ConnectProxy();
+        var _ = report("one", REPORT_TOKEN, Optional.of(proxy.address()))) {
+      line("reports to");
+      assertEquals("CONNECT " + address.getAuthority() + " HTTP/1.1", proxy.request());
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package org.vexor.serve.aggregate;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// An HTTP proxy as companies have one, for one connection: it allows CONNECT (RFC 9110 §9.3.6).
+final class ConnectProxy implements AutoCloseable {
+  private final ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+  private final CompletableFuture<String> request = new CompletableFuture<>();
+
+  ConnectProxy() throws IOException {
+    Thread.ofVirtual().start(this::serve);
+  }
+
+  InetSocketAddress address() {
+    return (InetSocketAddress) listener.getLocalSocketAddress();
+  }
+
+  /// The first line of what it was asked.
+  String request() throws Exception {
+    return request.get(60, TimeUnit.SECONDS);
+  }
+
+  private void serve() {
+    try (Socket client = listener.accept()) {
+      var head = new StringBuilder();
+      while (head.indexOf("\r\n\r\n") < 0) {
+        head.append((char) client.getInputStream().read());
+      }
+      request.complete(head.substring(0, head.indexOf("\r\n")));
+      String[] target = head.toString().split(" ", 3)[1].split(":", 2);
+      try (var server = new Socket(target[0], Integer.parseInt(target[1]))) {
+        client.getOutputStream().write("HTTP/1.1 200 OK\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+        Thread.ofVirtual().start(() -> pass(server, client));
+        pass(client, server);
+      }
+    } catch (IOException e) {
+      request.completeExceptionally(e);
+    }
+  }
+
+  private static void pass(Socket from, Socket to) {
+    try (InputStream in = from.getInputStream()) {
+      in.transferTo(to.getOutputStream());
+    } catch (IOException e) {
+      // The end of either is the end of both.
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    listener.close();
+  }
+}

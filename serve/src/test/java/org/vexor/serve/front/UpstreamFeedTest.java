@@ -1,0 +1,144 @@
+package org.vexor.serve.front;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.vexor.serve.http.HttpCall;
+import org.vexor.serve.http.HttpPort;
+import org.vexor.serve.http.HttpSite;
+import org.vexor.serve.http.SocketClient;
+import org.vexor.serve.http.SocketListener;
+import org.vexor.solana.rpc.RpcException;
+import org.vexor.solana.rpc.RpcUrl;
+
+/// Against a node that grants every subscription but one, and is lost in between.
+final class UpstreamFeedTest {
+  private static final JsonNode KEY = JsonNodeFactory.instance.arrayNode().add("key");
+
+  private final JsonMapper mapper = new JsonMapper();
+  private final BlockingQueue<String> asked = new LinkedBlockingQueue<>();
+  private final Queue<SocketClient> clients = new ConcurrentLinkedQueue<>();
+  private final BlockingQueue<String> told = new LinkedBlockingQueue<>();
+  private final HttpPort node;
+  private final UpstreamFeed feed;
+
+  UpstreamFeedTest() throws IOException {
+    node =
+        HttpPort.start(
+            new HttpSite().socket("/", new Granting()),
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    // Its WebSocket is on the port after that of its JSON-RPC.
+    feed = new UpstreamFeed(RpcUrl.parse("127.0.0.1:" + (node.address().getPort() - 1)));
+  }
+
+  private final class Granting implements SocketListener {
+    @Override
+    public void joined(HttpCall call, SocketClient client) {
+      clients.add(client);
+    }
+
+    @Override
+    public void received(SocketClient client, String text) {
+      JsonNode request = read(text);
+      client.send(answer(request));
+      asked.add(request.path("method").asText()); // by now it is granted
+    }
+
+    @Override
+    public void left(SocketClient client) {
+      clients.remove(client);
+    }
+  }
+
+  @AfterEach
+  void end() {
+    feed.close();
+    node.close();
+  }
+
+  private JsonNode read(String text) {
+    try {
+      return mapper.readTree(text);
+    } catch (JacksonException e) {
+      throw new IllegalArgumentException(text, e);
+    }
+  }
+
+  private static String answer(JsonNode request) {
+    String outcome =
+        request.path("method").asText().equals("strangeSubscribe")
+            ? "\"error\":{\"code\":-32601,\"message\":\"Method not found\"}"
+            : "\"result\":7";
+    return "{\"jsonrpc\":\"2.0\",%s,\"id\":%d}".formatted(outcome, request.path("id").asLong());
+  }
+
+  private void tell(int value) {
+    clients.forEach(
+        client ->
+            client.send(
+                "{\"method\":\"accountNotification\",\"params\":{\"result\":%d,\"subscription\":7}}"
+                    .formatted(value)));
+  }
+
+  private void heard(String method, JsonNode result) {
+    told.add(method + ' ' + result);
+  }
+
+  private static String next(BlockingQueue<String> of) throws InterruptedException {
+    String text = of.poll(2, TimeUnit.MINUTES);
+    return text == null ? "nothing came" : text;
+  }
+
+  @Test
+  void allWhoWantTheSameShareOneSubscription() throws Exception {
+    Runnable one = feed.subscribe("accountSubscribe", KEY, this::heard);
+    Runnable other = feed.subscribe("accountSubscribe", KEY, this::heard);
+    assertEquals("accountSubscribe", next(asked));
+    tell(1);
+    assertEquals("accountNotification 1", next(told));
+    assertEquals("accountNotification 1", next(told));
+    one.run();
+    tell(2);
+    assertEquals("accountNotification 2", next(told));
+    other.run();
+    assertEquals("accountUnsubscribe", next(asked));
+    assertTrue(told.isEmpty());
+    assertEquals(1, clients.size());
+  }
+
+  @Test
+  void aLostConnectionIsMadeAgainWithItsSubscriptions() throws Exception {
+    feed.subscribe("accountSubscribe", KEY, this::heard);
+    assertEquals("accountSubscribe", next(asked));
+    SocketClient first = clients.remove();
+    first.close();
+    assertEquals("accountSubscribe", next(asked));
+    assertEquals(1, clients.size());
+    tell(3);
+    assertEquals("accountNotification 3", next(told));
+  }
+
+  @Test
+  void whatTheNodeRefusesIsRefusedWithItsReason() {
+    RpcException e =
+        assertThrows(
+            RpcException.class, () -> feed.subscribe("strangeSubscribe", KEY, this::heard));
+    assertEquals(-32601, e.code());
+    assertEquals("Method not found", e.said());
+  }
+}

@@ -1,0 +1,149 @@
+package org.vexor.serve.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.WebSocket;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+final class HttpPortTest {
+  private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+  private final BlockingQueue<SocketClient> clients = new LinkedBlockingQueue<>();
+  private final HttpPort port;
+
+  HttpPortTest() throws IOException {
+    port =
+        HttpPort.start(
+            new HttpSite()
+                .get("/one", _ -> HttpAnswer.of("text/plain", "first"))
+                .get("/two", _ -> HttpAnswer.of("text/plain", "second"))
+                .get(
+                    "/broken",
+                    _ -> {
+                      throw new IOException("as planned");
+                    })
+                .socket("/socket", new Echo())
+                .events("/events", new Reader()),
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+  }
+
+  private final class Echo implements SocketListener {
+    @Override
+    public void joined(HttpCall call, SocketClient client) {
+      heard.add("joined");
+    }
+
+    @Override
+    public void received(SocketClient client, String text) {
+      client.send(text);
+    }
+
+    @Override
+    public void left(SocketClient client) {
+      heard.add("left");
+    }
+  }
+
+  private final class Reader implements EventSource {
+    @Override
+    public void joined(HttpCall call, SocketClient reader) {
+      clients.add(reader);
+    }
+
+    @Override
+    public void left(SocketClient reader) {
+      heard.add("left");
+    }
+  }
+
+  @AfterEach
+  void close() {
+    port.close();
+  }
+
+  private Socket connect(String request) throws IOException {
+    var socket = new Socket(InetAddress.getLoopbackAddress(), port.address().getPort());
+    socket.setSoTimeout(20_000);
+    socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+    return socket;
+  }
+
+  private String answerTo(String request) throws IOException {
+    try (Socket socket = connect(request)) {
+      return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+    }
+  }
+
+  @Test
+  void answersRequestsOfAConnectionInTheirOrder() throws IOException {
+    String both =
+        answerTo("GET /one?x HTTP/1.1\r\n\r\nGET /two HTTP/1.1\r\nConnection: close\r\n\r\n");
+    assertTrue(both.matches("(?s)HTTP/1.1 200 .*\r\n\r\nfirstHTTP/1.1 200 .*\r\n\r\nsecond"), both);
+  }
+
+  @Test
+  void tellsWhatIsWrong() throws IOException {
+    String end = " HTTP/1.1\r\nConnection: close\r\n\r\n";
+    assertTrue(answerTo("GET /else" + end).startsWith("HTTP/1.1 404 "));
+    assertTrue(answerTo("DELETE /one" + end).startsWith("HTTP/1.1 405 "));
+    assertTrue(answerTo("GET /broken" + end).startsWith("HTTP/1.1 500 "));
+    assertTrue(answerTo("no request at all\r\n\r\n").startsWith("HTTP/1.1 400 "));
+    String head = answerTo("HEAD /one" + end);
+    assertTrue(head.contains("content-length: 5") && head.endsWith("\r\n\r\n"), head);
+  }
+
+  @Test
+  void putsTheMessagesOfAWebSocketTogether() throws Exception {
+    var listener =
+        new WebSocket.Listener() {
+          @Override
+          public @Nullable CompletionStage<?> onText(
+              WebSocket socket, CharSequence text, boolean last) {
+            heard.add(text.toString());
+            socket.request(1);
+            return null;
+          }
+        };
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      URI uri = URI.create("ws://127.0.0.1:" + port.address().getPort() + "/socket");
+      WebSocket socket = http.newWebSocketBuilder().buildAsync(uri, listener).join();
+      assertEquals("joined", heard.poll(2, TimeUnit.MINUTES));
+      for (String part : new String[] {"in ", "three ", "parts"}) {
+        socket.sendText(part, part.equals("parts")).join();
+      }
+      socket.sendText("and one", true).join();
+      assertEquals("in three parts", heard.poll(2, TimeUnit.MINUTES));
+      assertEquals("and one", heard.poll(2, TimeUnit.MINUTES));
+      socket.abort();
+      assertEquals("left", heard.poll(2, TimeUnit.MINUTES));
+    }
+  }
+
+  @Test
+  void givesEventsUntilTheReaderGoes() throws Exception {
+    try (Socket socket = connect("GET /events HTTP/1.1\r\n\r\n")) {
+      SocketClient reader = clients.poll(2, TimeUnit.MINUTES);
+      assertTrue(reader != null, "nobody joined");
+      reader.send("data: 1\n\n");
+      var seen = new StringBuilder();
+      while (seen.indexOf("data: 1\n\n") < 0) {
+        seen.append((char) socket.getInputStream().read());
+      }
+      assertTrue(seen.toString().contains("text/event-stream"), seen.toString());
+    }
+    assertEquals("left", heard.poll(2, TimeUnit.MINUTES));
+  }
+}

@@ -1,0 +1,47 @@
+package org.vexor.serve.landing;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.Signature;
+import org.vexor.tpu.history.HistoryListener;
+import org.vexor.tpu.history.Sighting;
+import org.vexor.tpu.history.TransactionHistory;
+import org.vexor.tpu.history.TransactionStory;
+import org.vexor.tpu.send.TpuTarget;
+
+final class LandedAfterTest {
+  private static final TpuTarget LEADER =
+      new TpuTarget(Pubkey.ZERO, new InetSocketAddress(InetAddress.getLoopbackAddress(), 9));
+
+  /// Sent in slot 100.
+  private static Optional<TransactionStory> landedIn(long slot) {
+    var history =
+        new TransactionHistory(16, () -> 0, () -> 100, _ -> Optional.empty(), HistoryListener.NONE);
+    Signature signature = Signature.of(new byte[Signature.LENGTH]);
+    history.accepted(signature);
+    history.queued(signature, LEADER);
+    history.seen(signature, new Sighting(slot, Sighting.Via.RPC, 0, Optional.empty()));
+    return history.find(signature);
+  }
+
+  @Test
+  void countsSlotsFromTheFirstSending() {
+    assertEquals(
+        Optional.of("  slots from sending to landing  0: 2, 1: 1, 8 or more: 2"),
+        LandedAfter.text(
+            List.of(
+                landedIn(100),
+                landedIn(99),
+                landedIn(101),
+                landedIn(108),
+                landedIn(500),
+                Optional.empty())));
+    assertEquals(Optional.empty(), LandedAfter.text(List.of()));
+  }
+}

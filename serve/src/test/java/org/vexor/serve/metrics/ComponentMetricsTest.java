@@ -1,0 +1,38 @@
+package org.vexor.serve.metrics;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ComponentStatus.State;
+
+final class ComponentMetricsTest {
+  private static ComponentStatus row(String name) {
+    return new ComponentStatus(
+        name, State.READY, "", "", "", Map.of("age_ms", 500, "sent_bits_per_second", 16));
+  }
+
+  @Test
+  void exportsEveryFigureOnceInBaseUnits() {
+    List<String> lines =
+        ComponentMetrics.text(
+                "run",
+                "1",
+                false,
+                List.of(row("serve-repair"), row("source a"), row("source b"), row("source b")))
+            .lines()
+            .toList();
+    assertTrue(
+        lines.containsAll(
+            List.of(
+                "vexor_ready 0",
+                "vexor_component_serve_repair_sent_bytes_per_second 2.0",
+                "vexor_component_serve_repair_age_seconds 0.5",
+                "vexor_component_source_age_seconds{source=\"b\"} 0.5")),
+        lines.toString());
+    assertEquals(lines.stream().distinct().toList(), lines);
+  }
+}

@@ -1,0 +1,70 @@
+package org.vexor.serve.metrics;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+import org.vexor.serve.http.HttpPort;
+import org.vexor.serve.http.HttpSite;
+
+final class MetricsSiteTest {
+  private static HttpResponse<String> get(HttpPort port, String path) throws Exception {
+    try (HttpClient client = HttpClient.newHttpClient()) {
+      URI uri = URI.create("http://127.0.0.1:" + port.address().getPort() + path);
+      return client.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+    }
+  }
+
+  @Test
+  void tellsMonitoringSystemsWhatTheyAsk() throws Exception {
+    var obstacle = new AtomicReference<>(Optional.<String>empty());
+    HttpSite site = MetricsSite.on(new HttpSite(), () -> "x 1\n", obstacle::get);
+    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    try (var port = HttpPort.start(site, address)) {
+      HttpResponse<String> found = get(port, "/metrics");
+      assertEquals(200, found.statusCode());
+      assertEquals("x 1\n", found.body());
+      assertEquals(
+          "text/plain; version=0.0.4", found.headers().firstValue("Content-Type").orElse(""));
+      assertEquals(200, get(port, "/readyz").statusCode());
+      obstacle.set(Optional.of("nobody sends shreds"));
+      HttpResponse<String> idle = get(port, "/readyz");
+      assertEquals(503, idle.statusCode());
+      assertEquals("nobody sends shreds\n", idle.body());
+      assertEquals(200, get(port, "/livez").statusCode());
+      assertEquals(404, get(port, "/else").statusCode());
+    }
+  }
+
+  @Test
+  void tellsWhatTheProcessCosts() {
+    String text = ProcessMetrics.text();
+    assertTrue(text.matches("(?s).*\nprocess_open_fds [1-9].*"), text);
+  }
+
+  @Test
+  void writesWhatPrometheusReads() {
+    var out = new Exposition();
+    out.counter("a_total", "things").sample("a_total", 3, Map.of());
+    out.gauge("b", "more").sample("b", 5, Map.of("why", "a \"b\" \\ c\nd"));
+    assertEquals(
+        """
+        # HELP a_total things
+        # TYPE a_total counter
+        a_total 3
+        # HELP b more
+        # TYPE b gauge
+        b{why="a \\"b\\" \\\\ c\\nd"} 5
+        """,
+        out.text());
+  }
+}

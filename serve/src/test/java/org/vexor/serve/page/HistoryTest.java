@@ -1,0 +1,23 @@
+package org.vexor.serve.page;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import org.junit.jupiter.api.Test;
+
+final class HistoryTest {
+  @Test
+  void keepsTenMinutesOfRates() {
+    var history = new History();
+    for (long second = 2; second <= 1_000; second += 2) {
+      history.sample(
+          second * 1_000,
+          JsonNodeFactory.instance.objectNode().put("in", 7 * second),
+          JsonNodeFactory.instance.missingNode());
+    }
+    assertEquals(402, history.json().at("/time/0").asLong());
+    assertEquals(7, history.json().at("/in/299").asLong());
+    assertTrue(history.json().at("/repair/299").isNull());
+  }
+}

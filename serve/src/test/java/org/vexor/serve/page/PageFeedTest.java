@@ -1,0 +1,109 @@
+package org.vexor.serve.page;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.node.IntNode;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.runtime.status.Components;
+import org.vexor.serve.http.SocketClient;
+
+final class PageFeedTest {
+  private final Components components = new Components();
+  private final AtomicInteger value = new AtomicInteger(1);
+  private final AtomicInteger asked = new AtomicInteger();
+  private final PageFeed feed = new PageFeed("test", "1.2.3", components);
+
+  private static final class Reader implements SocketClient {
+    final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+
+    @Override
+    public void send(String text) {
+      heard.add(text);
+    }
+
+    @Override
+    public void close() {}
+
+    /// The next event of a topic.
+    String next(String topic) throws InterruptedException {
+      String event = "";
+      while (event != null && !event.startsWith("event: " + topic + "\n")) {
+        event = heard.poll(2, TimeUnit.MINUTES);
+      }
+      return String.valueOf(event);
+    }
+  }
+
+  @AfterEach
+  void close() {
+    feed.close();
+  }
+
+  @Test
+  void tellsNewsToAllWhoReadAndAsksNothingForNobody() throws Exception {
+    feed.add(
+        "value",
+        1,
+        () -> {
+          asked.incrementAndGet();
+          return IntNode.valueOf(value.get());
+        });
+    assertEquals(0, asked.get());
+    var one = new Reader();
+    feed.join(one);
+    assertEquals("event: value\ndata: 1\n\n", one.next("value"));
+    var other = new Reader();
+    feed.join(other);
+    assertEquals("event: value\ndata: 1\n\n", other.next("value"));
+    value.set(2);
+    assertEquals("event: value\ndata: 2\n\n", one.next("value"));
+    assertEquals("event: value\ndata: 2\n\n", other.next("value"));
+    feed.left(one);
+    assertFalse(other.heard.stream().anyMatch(event -> event.startsWith("event: value")));
+  }
+
+  @Test
+  void aTopicThatFailsDoesNotSilenceTheOthers() throws Exception {
+    feed.add(
+        "broken",
+        1,
+        () -> {
+          throw new IllegalStateException("as planned");
+        });
+    feed.add("value", 1, () -> IntNode.valueOf(value.get()));
+    var reader = new Reader();
+    feed.join(reader);
+    assertEquals("event: value\ndata: 1\n\n", reader.next("value"));
+  }
+
+  @Test
+  void saysWhatNeedsAnOperatorNow() {
+    components.add(
+        () ->
+            List.of(
+                new ComponentStatus("AF_XDP", State.OFF, "no rights", "", "setcap"),
+                new ComponentStatus("TVU", State.DEGRADED, "drops", "", "more memory")));
+    var json = PartsJson.of(components.status());
+    assertFalse(json.at("/0/now").asBoolean(), "another backend does its work");
+    assertTrue(json.at("/1/now").asBoolean());
+    assertEquals(Optional.of("AF_XDP off: no rights"), components.worse(State.READY));
+    assertEquals(Optional.of("AF_XDP off: no rights"), components.worse(State.DEGRADED));
+  }
+
+  @Test
+  void thePageIsWhole() throws IOException {
+    assertTrue(new Watched(feed, () -> "", Optional::empty).site() != null);
+  }
+}

@@ -1,0 +1,117 @@
+package org.vexor.serve.rpc;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.vexor.solana.Epochs;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.Signature;
+import org.vexor.solana.rpc.LatestBlockhash;
+
+/// A cluster that is at slot 40, with whatever transactions the test puts into it.
+final class FakeSource implements RpcSource {
+  static final Hash BLOCKHASH = Hash.of(new byte[Hash.LENGTH]);
+  static final Pubkey IDENTITY = Pubkey.fromBase58("9QzsJf7LPLj8GkXbYT3LFDKqsj2hHG7TA3xinJHu8epQ");
+
+  /// Of which the leader is known.
+  static final long LAST_KNOWN = 2 * 432_000;
+
+  final Map<Signature, SeenTransaction> seen = new ConcurrentHashMap<>();
+  final Map<Signature, byte[]> submitted = new ConcurrentHashMap<>();
+  final AtomicInteger ended = new AtomicInteger();
+  volatile Submitted answer = new Submitted.Accepted();
+  volatile Optional<String> trouble = Optional.empty();
+  volatile JsonNode elsewhere = MissingNode.getInstance();
+  private volatile Consumer<SlotTold> listener = slot -> {};
+
+  void changed(long slot) {
+    listener.accept(new SlotTold(slot, slot - 1, slot - 32));
+  }
+
+  @Override
+  public OptionalLong slot(Commitment commitment) {
+    return OptionalLong.of(commitment == Commitment.FINALIZED ? 8 : 40);
+  }
+
+  @Override
+  public OptionalLong blockHeight(Commitment commitment) {
+    return OptionalLong.of(39);
+  }
+
+  @Override
+  public Optional<LatestBlockhash> latestBlockhash(Commitment commitment) {
+    return Optional.of(new LatestBlockhash(BLOCKHASH, 189, 40));
+  }
+
+  @Override
+  public Optional<Boolean> isBlockhashValid(Hash blockhash) {
+    return Optional.of(blockhash.equals(BLOCKHASH));
+  }
+
+  @Override
+  public Submitted submit(Signature signature, byte[] transaction) {
+    submitted.put(signature, transaction);
+    return answer;
+  }
+
+  @Override
+  public Optional<SeenTransaction> seen(Signature signature) {
+    return Optional.ofNullable(seen.get(signature));
+  }
+
+  @Override
+  public Optional<Runnable> subscribe(
+      String method, JsonNode params, BiConsumer<String, JsonNode> told) {
+    told.accept("rootNotification", params); // sooner than the client knows its subscription
+    return Optional.of(ended::incrementAndGet);
+  }
+
+  @Override
+  public Optional<JsonNode> elsewhere(String method, JsonNode params) {
+    return Optional.of(elsewhere).filter(answer -> !answer.isMissingNode());
+  }
+
+  @Override
+  public List<Pubkey> leaders(long firstSlot, int count) {
+    return Collections.nCopies(Math.clamp(LAST_KNOWN - firstSlot, 0, count), IDENTITY);
+  }
+
+  @Override
+  public List<RpcNode> nodes() {
+    return List.of();
+  }
+
+  @Override
+  public Optional<String> trouble() {
+    return trouble;
+  }
+
+  @Override
+  public Pubkey identity() {
+    return IDENTITY;
+  }
+
+  @Override
+  public Optional<Hash> genesis() {
+    return Optional.of(BLOCKHASH);
+  }
+
+  @Override
+  public Epochs epochs() {
+    return Epochs.PUBLIC_CLUSTERS;
+  }
+
+  @Override
+  public void onChange(Consumer<SlotTold> to) {
+    listener = to;
+  }
+}

@@ -1,0 +1,71 @@
+package org.vexor.serve.source;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.linux.process.NetworkNamespace;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.PacketEngine;
+import org.vexor.packet.select.PacketEngines;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.testkit.net.RequiresRoot;
+import org.vexor.testkit.net.VirtualHosts;
+
+@RequiresRoot
+final class MulticastMembershipTest {
+  private static final Endpoint GROUP = Endpoint.parse("233.252.0.1:7733");
+  private static final long SECOND_NS = 1_000_000_000L;
+
+  private long nowNs;
+  private int received;
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void followsAnInterfaceThatIsLateOrRecreated(boolean isNamed) {
+    try (var hosts = VirtualHosts.create("multicast");
+        var _ = NetworkNamespace.enter(hosts.left().path());
+        PacketEngine engine = PacketEngines.local(EngineOptions.DEFAULT)) {
+      hosts.cut();
+      var membership =
+          new MulticastMembership(
+              engine,
+              GROUP,
+              isNamed ? Optional.of("v0") : Optional.empty(),
+              (_, _) -> received++,
+              nowNs);
+      for (int round = 1; round <= 2; round++) {
+        assertEquals(ComponentStatus.State.DEGRADED, after(membership, 2));
+        hosts.join();
+        if (!isNamed) {
+          hosts.left().ip("route", "add", "233.252.0.1", "dev", "v0");
+        }
+        assertEquals(ComponentStatus.State.READY, after(membership, 2));
+        send(hosts.right());
+        engine.await(10 * SECOND_NS);
+        int _ = engine.doWork();
+        assertEquals(round, received);
+        hosts.cut();
+      }
+      hosts.join();
+      hosts.left().ip("route", "add", "233.252.0.1", "dev", "v0");
+      assertEquals(ComponentStatus.State.DEGRADED, after(membership, 30), "joined, but silent");
+      assertEquals(1, engine.ports().size());
+    }
+  }
+
+  private ComponentStatus.State after(MulticastMembership membership, int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      nowNs += SECOND_NS;
+      membership.tick(nowNs);
+    }
+    return membership.condition().state();
+  }
+
+  private static void send(VirtualHosts.Host from) {
+    from.ip("route", "add", "233.252.0.1", "dev", "v0");
+    from.run("bash", "-c", "echo shred >/dev/udp/233.252.0.1/7733");
+  }
+}

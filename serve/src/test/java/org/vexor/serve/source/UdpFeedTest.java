@@ -1,0 +1,70 @@
+package org.vexor.serve.source;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.foreign.MemorySegment;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.linux.process.NetworkNamespace;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.PacketEngine;
+import org.vexor.packet.PacketPort;
+import org.vexor.packet.PortOptions;
+import org.vexor.packet.select.PacketEngines;
+import org.vexor.testkit.net.RequiresRoot;
+import org.vexor.testkit.net.VirtualHosts;
+import org.vexor.turbine.source.ShredSource;
+
+/// Shreds that are sent to a group.
+@RequiresRoot
+final class UdpFeedTest {
+  private static final long PATIENCE_NS = 60_000_000_000L;
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void joinsTheGroupByItsRouteOrOnTheInterface(boolean isNamed) throws Exception {
+    try (VirtualHosts hosts = VirtualHosts.create("source-group")) {
+      hosts.right().ip("route", "add", "239.0.0.0/8", "dev", "v0");
+      if (!isNamed) {
+        hosts.left().ip("route", "add", "239.0.0.0/8", "dev", "v0");
+      }
+      Endpoint group = Endpoint.parse("239.1.2.3:7733");
+      var brought = new AtomicInteger();
+      UdpFeed feed;
+      try (var _ = NetworkNamespace.enter(hosts.left().path())) {
+
+        feed =
+            new UdpFeed(
+                PacketEngines.local(EngineOptions.DEFAULT),
+                new SourceAddress.Udp(group, isNamed ? Optional.of("v0") : Optional.empty()),
+                new ShredSource("group", true),
+                brought::incrementAndGet,
+                () -> 0);
+      }
+      try (PacketEngine far = in(hosts.right())) {
+        PacketPort sender;
+        try (var _ = NetworkNamespace.enter(hosts.right().path())) {
+          sender = far.open(PortOptions.bind(Endpoint.parse("10.77.0.2:0")), (_, _) -> {});
+        }
+        long deadline = System.nanoTime() + PATIENCE_NS;
+        while (brought.get() == 0 && System.nanoTime() - deadline < 0) {
+          assertTrue(sender.send(MemorySegment.ofArray(new byte[9]), 0, 9, group));
+          int _ = far.doWork() + feed.doWork();
+          Thread.sleep(1);
+        }
+        assertTrue(brought.get() > 0);
+      } finally {
+        feed.onClose();
+      }
+    }
+  }
+
+  private static PacketEngine in(VirtualHosts.Host host) {
+    try (var _ = NetworkNamespace.enter(host.path())) {
+      return PacketEngines.local(EngineOptions.DEFAULT);
+    }
+  }
+}

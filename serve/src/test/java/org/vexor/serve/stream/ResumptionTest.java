@@ -1,0 +1,271 @@
+package org.vexor.serve.stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.vexor.proto.SlotStatus.SLOT_DEAD;
+import static org.vexor.proto.SlotStatus.SLOT_FINALIZED;
+import static org.vexor.proto.SlotStatus.SLOT_PROCESSED;
+import static org.vexor.serve.stream.StreamRig.all;
+import static org.vexor.serve.stream.StreamRig.await;
+import static org.vexor.serve.stream.StreamRig.status;
+import static org.vexor.serve.stream.StreamRig.trace;
+
+import io.grpc.Status;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.proto.CommitmentLevel;
+import org.vexor.proto.GeyserGrpc;
+import org.vexor.proto.SubscribeRequest;
+import org.vexor.proto.SubscribeRequestFilterTransactions;
+import org.vexor.proto.SubscribeRequestPing;
+import org.vexor.proto.SubscribeUpdate;
+import org.vexor.turbine.store.ChainEntry;
+
+/// Commitments, `from_slot`, `Last-Event-ID`, gaps and slow subscribers.
+final class ResumptionTest {
+  private static final ChainEntry.Gap GAP =
+      new ChainEntry.Gap(11, 14, ChainEntry.Reason.UNAVAILABLE);
+
+  @TempDir private Path directory;
+
+  private void store(TestBlock... blocks) throws IOException {
+    try (var rig = new StreamRig(directory)) {
+      List.of(blocks).forEach(rig::advance);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void downtimeIsBackfilledInOrder(int commitment) throws Exception {
+    store(TestBlock.of(9, 8), TestBlock.of(10, 9));
+    try (var rig = new StreamRig(directory)) {
+      var call = rig.subscribe(all().setCommitmentValue(commitment).setFromSlot(10));
+      assertEquals("10/0 10/1 F10", trace(call.until(status(10, SLOT_FINALIZED))));
+      var blocks = List.of(TestBlock.of(11, 10), TestBlock.of(14, 11), TestBlock.of(15, 14));
+      blocks.reversed().forEach(block -> rig.receive(block.shreds()));
+      blocks.forEach(block -> rig.finalized(block.link()));
+      var updates = call.until(status(15, SLOT_FINALIZED));
+      assertEquals(
+          "11/0 11/1 14/0 14/1 15/0 15/1",
+          trace(updates.stream().filter(SubscribeUpdate::hasTransaction).toList()));
+      assertEquals(
+          "F11 F14 F15", trace(updates.stream().filter(SubscribeUpdate::hasSlot).toList()));
+    }
+  }
+
+  @Test
+  void theSeamMayLieInsideABlock() throws Exception {
+    try (var rig = new StreamRig(directory)) {
+      rig.advance(TestBlock.of(10, 9));
+      rig.receive(TestBlock.of(11, 10).shreds().subList(0, 64));
+      var call = rig.subscribe(all().setFromSlot(10));
+      var updates = call.until(each -> each.getTransaction().getSlot() == 11);
+      rig.advance(TestBlock.of(11, 10));
+      updates.addAll(call.until(status(11, SLOT_FINALIZED)));
+      assertEquals(
+          "10/0 10/1 11/0 11/1",
+          trace(updates.stream().filter(SubscribeUpdate::hasTransaction).toList()));
+    }
+  }
+
+  @Test
+  void subscribersThatJoinAtAnyMomentGetEverythingOnce() throws Exception {
+    try (var rig = new StreamRig(directory)) {
+      var random = new Random(1);
+      List<StreamRig.Call<SubscribeUpdate>> calls = new ArrayList<>();
+      List<String> expected = new ArrayList<>();
+      for (int slot = 10; slot <= 50; slot++) {
+        var block = TestBlock.of(slot, slot - 1);
+        Collections.shuffle(block.shreds().subList(random.nextInt(160), 160), random);
+        rig.receive(block.shreds().subList(0, random.nextInt(160)));
+        calls.add(rig.subscribe(all().setFromSlot(10)));
+        rig.advance(block);
+        expected.add(slot + "/0 " + slot + "/1");
+      }
+      for (var call : calls) {
+        var updates = call.until(status(50, SLOT_FINALIZED));
+        assertEquals(
+            String.join(" ", expected),
+            trace(updates.stream().filter(SubscribeUpdate::hasTransaction).toList()));
+        assertEquals(
+            41,
+            updates.stream().filter(each -> each.getSlot().getStatus() == SLOT_FINALIZED).count());
+      }
+    }
+  }
+
+  @Test
+  void aStoredBlockThatTheChainSkipsIsRetracted() throws Exception {
+    try (var rig = new StreamRig(directory)) {
+      rig.advance(TestBlock.of(10, 9));
+      rig.receive(TestBlock.of(11, 10).shreds());
+    }
+    try (var rig = new StreamRig(directory)) {
+      var processed = rig.subscribe(all().setFromSlot(11));
+      var finalized = rig.subscribe(all().setFromSlot(11).setCommitment(CommitmentLevel.FINALIZED));
+      assertEquals("11/0 11/1", trace(processed.until(status(11, SLOT_PROCESSED))));
+      rig.advance(TestBlock.of(12, 10));
+      assertTrue(trace(processed.until(status(12, SLOT_FINALIZED))).contains("D11"));
+      assertEquals("12/0 12/1 F12", trace(finalized.until(status(12, SLOT_FINALIZED))));
+    }
+  }
+
+  @Test
+  void unavailableSlotsAreOutOfRange() throws Exception {
+    store(TestBlock.of(10, 9), TestBlock.of(15, 14));
+    try (var rig = new StreamRig(directory)) {
+      for (int commitment = 0; commitment < 3; commitment++) {
+        rig.subscribe(all().setCommitmentValue(commitment).setFromSlot(3))
+            .assertEnds(Status.Code.OUT_OF_RANGE, "from_slot 10");
+        var call = rig.subscribe(all().setCommitmentValue(commitment).setFromSlot(10));
+        call.assertEnds(Status.Code.OUT_OF_RANGE, "from_slot 15");
+        assertEquals("10/0 10/1 F10", trace(call.updates()));
+      }
+    }
+  }
+
+  @Test
+  void aGapIsReportedOnEveryOutput() throws Exception {
+    try (var rig = new StreamRig(directory)) {
+      var processed = rig.subscribe(all());
+      var resumed = rig.subscribe(all().setFromSlot(10));
+      var deshred = rig.deshred();
+      var events = rig.events("").body();
+      rig.advance(TestBlock.of(10, 9));
+      resumed.until(status(10, SLOT_FINALIZED));
+      rig.finalized(GAP);
+      assertEquals(
+          GAP.describe(),
+          processed.until(status(14, SLOT_DEAD)).getLast().getSlot().getDeadError());
+      assertEquals(
+          GAP.describe(),
+          deshred.until(each -> each.getSlot().hasDeadError()).getLast().getSlot().getDeadError());
+      resumed.assertEnds(Status.Code.OUT_OF_RANGE, GAP.describe());
+      assertTrue(events.anyMatch("event: gap"::equals));
+    }
+  }
+
+  @Test
+  void eventsResumeFromTheLastId() throws Exception {
+    store(TestBlock.of(9, 8), TestBlock.of(10, 9), TestBlock.of(15, 14));
+    try (var rig = new StreamRig(directory)) {
+      var lines = rig.events("", "Last-Event-ID", "10").body();
+      rig.advance(TestBlock.of(16, 15));
+      String block = "entries entries entries slot slot";
+      assertEquals(
+          "%s 11 gap 15 %s 16 %s".formatted(block, block, block),
+          lines
+              .filter(line -> line.matches("(event|id): .*"))
+              .map(line -> line.replaceAll(".*: ", ""))
+              .takeWhile(word -> !word.equals("17"))
+              .collect(Collectors.joining(" ")));
+    }
+  }
+
+  @Test
+  void finalizedSubscribersShareTheBlockInMemory() throws Exception {
+    try (var rig = new StreamRig(directory)) {
+      var calls =
+          Stream.generate(() -> rig.subscribe(all().setCommitment(CommitmentLevel.FINALIZED)))
+              .limit(40)
+              .toList();
+      var live = rig.subscribe(all());
+      var block = TestBlock.of(10, 9);
+      rig.receive(block.shreds());
+      live.until(status(10, SLOT_PROCESSED));
+      rig.finalized(block.link());
+      for (var call : calls) {
+        assertEquals("10/0 10/1 F10", trace(call.until(status(10, SLOT_FINALIZED))));
+      }
+      assertEquals(0, rig.figure("ledger_reads"));
+    }
+  }
+
+  /// Long filter names make 9,000 small transactions 40 MB, far more than the queue and the window.
+  @Test
+  void aStalledClientIsCutOffLiveButGetsAllFinalizedBlocksBeforeAGap() throws Exception {
+    var request = SubscribeRequest.newBuilder();
+    for (int i = 0; i < 32; i++) {
+      request.putTransactions(
+          "x".repeat(120) + i, SubscribeRequestFilterTransactions.getDefaultInstance());
+    }
+    var resume = new CompletableFuture<Void>();
+    var count = new AtomicInteger();
+    try (var rig = new StreamRig(directory)) {
+      var live =
+          rig.client.subscribe(
+              GeyserGrpc.getSubscribeMethod(), request.build(), _ -> resume.join());
+      var finalized =
+          rig.client.subscribe(
+              GeyserGrpc.getSubscribeMethod(),
+              request.setCommitment(CommitmentLevel.FINALIZED).build(),
+              update -> count.addAndGet(update.hasTransaction() ? 1 : 0));
+      await(() -> rig.figure("subscribers") == 2);
+      for (int slot = 2; slot <= 10; slot++) {
+        rig.advance(
+            TestBlock.of(
+                slot,
+                slot - 1,
+                List.of(),
+                List.of(Collections.nCopies(1_000, TestBlock.transfers(1).getFirst().getFirst()))));
+      }
+      rig.finalized(GAP);
+      await(() -> rig.figure("slow_disconnects") == 1);
+      resume.complete(null);
+      assertEquals(Status.Code.RESOURCE_EXHAUSTED, live.join().getCode());
+      assertEquals(Status.Code.OUT_OF_RANGE, finalized.join().getCode());
+      assertEquals(9_000, count.get());
+    }
+  }
+
+  @Test
+  void aChangeOfFiltersKeepsThePosition() throws Exception {
+    try (var rig = new StreamRig(directory)) {
+      var call =
+          GeyserGrpc.newBlockingV2Stub(rig.client.channel()).withCompression("gzip").subscribe();
+      List<SubscribeUpdate> updates = new ArrayList<>();
+      for (int slot = 10; slot < 13; slot++) {
+        var filter =
+            SubscribeRequestFilterTransactions.newBuilder()
+                .addAccountInclude(TestBlock.key(2L * slot).toString())
+                .addAccountInclude(TestBlock.key(2L * slot + 3).toString());
+        call.write(
+            all()
+                .putTransactions("t", filter.build())
+                .setCommitment(CommitmentLevel.CONFIRMED)
+                .setPing(SubscribeRequestPing.getDefaultInstance())
+                .build());
+        while (!call.read().hasPong()) {}
+        rig.advance(TestBlock.of(slot, slot - 1));
+        do {
+          updates.add(call.read());
+        } while (!status(slot, SLOT_FINALIZED).test(updates.getLast()));
+      }
+      assertEquals("10/0 F10 11/0 F11 12/0 F12", trace(updates));
+      call.cancel("done", null);
+      await(() -> rig.figure("filter_accounts") == 0);
+    }
+  }
+
+  @Test
+  void aClusterResetEndsCallsThatWaitOnTheOldChain() throws Exception {
+    store(TestBlock.of(500, 499));
+    try (var rig = new StreamRig(directory)) {
+      var call = rig.subscribe(all().setCommitment(CommitmentLevel.FINALIZED));
+      rig.advance(TestBlock.of(10, 9));
+      call.assertEnds(Status.Code.UNAVAILABLE, "restarted");
+    }
+  }
+}

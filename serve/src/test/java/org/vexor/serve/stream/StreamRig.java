@@ -1,0 +1,244 @@
+package org.vexor.serve.stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.vexor.proto.GeyserGrpc;
+import org.vexor.proto.SlotStatus;
+import org.vexor.proto.SubscribeDeshredRequest;
+import org.vexor.proto.SubscribeRequest;
+import org.vexor.proto.SubscribeRequestFilterBlocksMeta;
+import org.vexor.proto.SubscribeRequestFilterDeshredTransactions;
+import org.vexor.proto.SubscribeRequestFilterSlots;
+import org.vexor.proto.SubscribeRequestFilterTransactions;
+import org.vexor.proto.SubscribeUpdate;
+import org.vexor.proto.SubscribeUpdateDeshred;
+import org.vexor.runtime.ledger.Ledger;
+import org.vexor.serve.stream.access.StreamLimits;
+import org.vexor.serve.stream.grpc.GrpcClient;
+import org.vexor.serve.stream.grpc.GrpcConfig;
+import org.vexor.serve.stream.sse.SseConfig;
+import org.vexor.serve.stream.table.KnownTables;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.turbine.block.AssemblerOptions;
+import org.vexor.turbine.block.BlockAssembler;
+import org.vexor.turbine.block.BlockChecks;
+import org.vexor.turbine.fec.ShredFate;
+import org.vexor.turbine.fec.ShredSink;
+import org.vexor.turbine.merkle.MerkleHasher;
+import org.vexor.turbine.shred.ShredView;
+import org.vexor.turbine.store.ChainEntry;
+
+/// Streams with a ledger, an assembler that feeds them, and clients.
+final class StreamRig implements AutoCloseable {
+  static final InetSocketAddress ANY_PORT =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+
+  final Ledger ledger;
+  final Streams streams;
+  final BlockAssembler assembler;
+  final GrpcClient client;
+  private final ShredSink sink;
+  private final HttpClient http = HttpClient.newHttpClient();
+  private final List<Throwable> failures = new CopyOnWriteArrayList<>();
+
+  record Call<R>(BlockingQueue<R> updates, CompletableFuture<Status> end) {
+    /// The updates up to and including one.
+    List<R> until(Predicate<R> isLast) throws InterruptedException {
+      List<R> taken = new ArrayList<>();
+      do {
+        R next = updates.poll(1, TimeUnit.MINUTES);
+        assertNotNull(next, () -> "no update; " + end.getNow(Status.OK));
+        taken.add(next);
+      } while (!isLast.test(taken.getLast()));
+      return taken;
+    }
+
+    void assertEnds(Status.Code code, String text) throws Exception {
+      Status status = end.get(1, TimeUnit.MINUTES);
+      assertEquals(code, status.getCode(), status.toString());
+      assertTrue(String.valueOf(status.getDescription()).contains(text), status.toString());
+    }
+  }
+
+  StreamRig(Path directory) throws IOException {
+    this(directory, GrpcConfig.of(ANY_PORT), Optional.empty(), new KnownTables(), Optional.empty());
+  }
+
+  StreamRig(
+      Path directory,
+      GrpcConfig grpc,
+      Optional<Path> tokens,
+      KnownTables tables,
+      Optional<ClusterRpc> rpc)
+      throws IOException {
+    ledger = new Ledger(directory, 256 << 20);
+    streams =
+        new Streams(
+            new StreamConfig(
+                Optional.of(grpc),
+                Optional.of(new SseConfig(ANY_PORT, List.of("https://app.example"))),
+                Optional.empty(),
+                tokens,
+                StreamLimits.DEFAULT,
+                0),
+            new Streams.Inputs(
+                Optional.of(ledger.content()),
+                rpc,
+                tables,
+                TestBlock.SHRED_VERSION,
+                true,
+                failures::add));
+    sink = streams.sink().and(ledger.sink());
+    assembler =
+        new BlockAssembler(
+            AssemblerOptions.live(BlockChecks.NONE), () -> 0, streams.blocks(), sink);
+    client = new GrpcClient(address());
+  }
+
+  InetSocketAddress address() {
+    return streams.grpcAddress().orElseThrow();
+  }
+
+  void receive(List<byte[]> shreds) {
+    var view = new ShredView();
+    var hasher = new MerkleHasher();
+    byte[] root = new byte[32];
+    for (byte[] shred : shreds) {
+      await(() -> !streams.isCongested() && !ledger.isCongested());
+      view.parse(shred, 0, shred.length);
+      hasher.root(view, root, 0);
+      if (assembler.offer(view, root, 0) == ShredFate.KEPT) {
+        sink.accept(shred, 0, view.length());
+      }
+    }
+  }
+
+  void finalized(ChainEntry entry) {
+    ledger.finalized(entry);
+    streams.finalized(entry);
+  }
+
+  /// Receives and finalizes a block.
+  void advance(TestBlock block) {
+    receive(block.shreds());
+    finalized(block.link());
+  }
+
+  /// All transactions, slots and block metas.
+  static SubscribeRequest.Builder all() {
+    return SubscribeRequest.newBuilder()
+        .putTransactions("t", SubscribeRequestFilterTransactions.getDefaultInstance())
+        .putSlots("s", SubscribeRequestFilterSlots.getDefaultInstance())
+        .putBlocksMeta("b", SubscribeRequestFilterBlocksMeta.getDefaultInstance());
+  }
+
+  Call<SubscribeUpdate> subscribe(SubscribeRequest.Builder request) {
+    return call(client, GeyserGrpc.getSubscribeMethod(), request.build());
+  }
+
+  Call<SubscribeUpdateDeshred> deshred() {
+    return call(
+        client,
+        GeyserGrpc.getSubscribeDeshredMethod(),
+        SubscribeDeshredRequest.newBuilder()
+            .putDeshredTransactions(
+                "t",
+                SubscribeRequestFilterDeshredTransactions.newBuilder()
+                    .setIncludeUpdateParent(true)
+                    .build())
+            .putSlots("s", SubscribeRequestFilterSlots.getDefaultInstance())
+            .build());
+  }
+
+  /// Returns when the call is subscribed, has an update, or has ended.
+  <Q, R> Call<R> call(GrpcClient via, MethodDescriptor<Q, R> method, Q request) {
+    long before = figure("subscribers");
+    BlockingQueue<R> updates = new LinkedBlockingQueue<>();
+    var end = via.subscribe(method, request, updates::add);
+    await(() -> figure("subscribers") > before || !updates.isEmpty() || end.isDone());
+    return new Call<>(updates, end);
+  }
+
+  HttpResponse<Stream<String>> events(String query, String... headers) throws Exception {
+    var request =
+        HttpRequest.newBuilder(
+            URI.create(
+                "http://127.0.0.1:"
+                    + streams.sseAddress().orElseThrow().getPort()
+                    + "/entries"
+                    + query));
+    return http.send(
+        (headers.length == 0 ? request : request.headers(headers)).build(),
+        HttpResponse.BodyHandlers.ofLines());
+  }
+
+  long figure(String name) {
+    return streams.status().getFirst().figures().getOrDefault(name, -1).longValue();
+  }
+
+  static Predicate<SubscribeUpdate> status(long slot, SlotStatus status) {
+    return update ->
+        update.hasSlot()
+            && update.getSlot().getSlot() == slot
+            && update.getSlot().getStatus() == status;
+  }
+
+  /// `slot/index` of each transaction, with `F` for finalized and `D` for dead slots.
+  static String trace(Collection<SubscribeUpdate> updates) {
+    List<String> words = new ArrayList<>();
+    for (SubscribeUpdate update : updates) {
+      SlotStatus status = update.getSlot().getStatus();
+      if (update.hasTransaction()) {
+        words.add(
+            update.getTransaction().getSlot()
+                + "/"
+                + update.getTransaction().getTransaction().getIndex());
+      } else if (status == SlotStatus.SLOT_FINALIZED || status == SlotStatus.SLOT_DEAD) {
+        words.add((status == SlotStatus.SLOT_DEAD ? "D" : "F") + update.getSlot().getSlot());
+      }
+    }
+    return String.join(" ", words);
+  }
+
+  static void await(BooleanSupplier condition) {
+    long deadlineNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+    while (!condition.getAsBoolean()) {
+      assertTrue(System.nanoTime() < deadlineNs, "timeout");
+      LockSupport.parkNanos(2_000_000);
+    }
+  }
+
+  @Override
+  public void close() {
+    http.shutdownNow();
+    client.close();
+    streams.close();
+    ledger.close();
+    assertEquals(List.of(), failures);
+  }
+}

@@ -1,0 +1,334 @@
+package org.vexor.serve.stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.vexor.proto.SlotStatus.SLOT_DEAD;
+import static org.vexor.proto.SlotStatus.SLOT_FINALIZED;
+import static org.vexor.proto.SlotStatus.SLOT_PROCESSED;
+import static org.vexor.serve.stream.StreamRig.all;
+import static org.vexor.serve.stream.StreamRig.status;
+import static org.vexor.serve.stream.StreamRig.trace;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.proto.CommitmentLevel;
+import org.vexor.proto.ShredstreamProto;
+import org.vexor.proto.ShredstreamProxyGrpc;
+import org.vexor.proto.SubscribeRequestFilterBlockFooter;
+import org.vexor.proto.SubscribeRequestFilterEntry;
+import org.vexor.proto.SubscribeRequestFilterTransactions;
+import org.vexor.proto.SubscribeUpdate;
+import org.vexor.proto.SubscribeUpdateDeshred;
+import org.vexor.proto.SubscribeUpdateEntry;
+import org.vexor.serve.stream.grpc.GrpcConfig;
+import org.vexor.serve.stream.table.KnownTables;
+import org.vexor.solana.Base58;
+import org.vexor.solana.transaction.AddressTable;
+import org.vexor.testkit.Fixtures;
+import org.vexor.turbine.capture.Capture;
+import org.vexor.turbine.capture.CaptureReader;
+
+/// Live delivery.
+final class StreamsTest {
+  @TempDir private Path directory;
+
+  @Test
+  void agaveBlocksAreTheSameLiveAndReplayed() throws Exception {
+    byte[] file = Fixtures.solanaBytes("validator/agave-4.5.0-slots-157-159.bin.gz");
+    var request = all().putEntry("e", SubscribeRequestFilterEntry.getDefaultInstance());
+    List<SubscribeUpdate> live;
+    try (var rig = new StreamRig(directory)) {
+      var call = rig.subscribe(request);
+      rig.receive(assertInstanceOf(Capture.Recognised.class, CaptureReader.read(file)).datagrams());
+      live = timeless(call.until(status(159, SLOT_PROCESSED)));
+    }
+    List<Long> counts = new ArrayList<>();
+    long transactions = 0;
+    var entry = SubscribeUpdateEntry.getDefaultInstance();
+    for (SubscribeUpdate update : live) {
+      if (update.hasTransaction()) {
+        assertEquals(transactions++, update.getTransaction().getTransaction().getIndex());
+        assertFalse(update.getTransaction().getTransaction().hasMeta());
+      } else if (update.hasEntry()) {
+        entry = update.getEntry();
+      } else if (update.hasBlockMeta()) {
+        assertEquals(transactions, entry.getStartingTransactionIndex());
+        assertEquals(entry.getIndex() + 1, update.getBlockMeta().getEntriesCount());
+        assertEquals(
+            Base58.encode(entry.getHash().toByteArray()), update.getBlockMeta().getBlockhash());
+        counts.add(update.getBlockMeta().getExecutedTransactionCount());
+        transactions = 0;
+      }
+    }
+    assertEquals(List.of(15L, 13L, 48L), counts);
+    try (var rig = new StreamRig(directory)) {
+      assertEquals(
+          live,
+          timeless(rig.subscribe(request.setFromSlot(157)).until(status(159, SLOT_PROCESSED))));
+    }
+  }
+
+  private static List<SubscribeUpdate> timeless(List<SubscribeUpdate> updates) {
+    return updates.stream()
+        .filter(each -> !each.hasPing())
+        .map(each -> each.toBuilder().clearCreatedAt().build())
+        .toList();
+  }
+
+  @Test
+  void subscribeIsInOrderAndTheOthersAreEarliestFirst() throws Exception {
+    try (var rig = new StreamRig(directory)) {
+      var ordered = rig.subscribe(all());
+      var deshred = rig.deshred();
+      var entries =
+          rig.call(
+              rig.client,
+              ShredstreamProxyGrpc.getSubscribeEntriesMethod(),
+              ShredstreamProto.SubscribeEntriesRequest.getDefaultInstance());
+      var block = TestBlock.of(10, 9);
+      rig.receive(block.shreds().subList(63, 96));
+      assertEquals(
+          block.signatures().getLast(),
+          Base58.encode(
+              deshred
+                  .until(each -> each.hasDeshredTransaction())
+                  .getLast()
+                  .getDeshredTransaction()
+                  .getTransaction()
+                  .getSignature()
+                  .toByteArray()));
+      assertEquals(10, entries.until(_ -> true).getLast().getSlot());
+      rig.advance(block);
+      assertEquals("10/0 10/1 F10", trace(ordered.until(status(10, SLOT_FINALIZED))));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"updated", "shuffled", "replaced", "partly replaced"})
+  void everyOutputIsLeftWithTheFinalizedBlock(String how) throws Exception {
+    var block =
+        TestBlock.of(
+            10,
+            8,
+            how.equals("replaced") ? List.of() : TestBlock.transfers(1, 2),
+            TestBlock.transfers(2, 3, 4));
+    try (var rig = new StreamRig(directory)) {
+      var geyser = rig.subscribe(all());
+      var deshred = rig.deshred();
+      var events = rig.events("").body();
+      List<byte[]> shreds = new ArrayList<>(block.shreds());
+      if (how.equals("shuffled")) {
+        Collections.shuffle(shreds, new Random(3));
+      } else if (how.endsWith("replaced")) {
+        var rival = TestBlock.of(10, 8, List.of(), TestBlock.transfers(2, 5, 6, 7)).shreds();
+        rig.receive(how.equals("replaced") ? rival : rival.subList(0, 130));
+        rig.assembler.reopen(block.link().block());
+      }
+      rig.receive(shreds);
+      rig.finalized(block.link());
+      assertEquals(block.signatures(), ofFinalizedBank(geyser));
+      assertEquals(block.signatures(), ofDeshred(deshred));
+      assertEquals(block.signatures(), ofEvents(events));
+    }
+    try (var rig = new StreamRig(directory)) {
+      assertEquals(block.signatures(), ofFinalizedBank(rig.subscribe(all().setFromSlot(10))));
+    }
+  }
+
+  /// Both the bank id and `SLOT_DEAD` must identify the void transactions.
+  private static List<String> ofFinalizedBank(StreamRig.Call<SubscribeUpdate> call)
+      throws Exception {
+    var updates = call.until(status(10, SLOT_FINALIZED));
+    var ofBank =
+        updates.stream()
+            .filter(
+                each ->
+                    each.getTransaction().getBankId() == updates.getLast().getSlot().getBankId())
+            .toList();
+    assertEquals(
+        ofBank.reversed(),
+        updates.reversed().stream()
+            .takeWhile(status(10, SLOT_DEAD).negate())
+            .filter(SubscribeUpdate::hasTransaction)
+            .toList());
+    assertEquals("10/0 10/1 10/2", trace(ofBank));
+    return ofBank.stream()
+        .map(
+            each ->
+                Base58.encode(each.getTransaction().getTransaction().getSignature().toByteArray()))
+        .toList();
+  }
+
+  private static List<String> ofDeshred(StreamRig.Call<SubscribeUpdateDeshred> call)
+      throws Exception {
+    var byShred = new TreeMap<Integer, String>();
+    for (var update : call.until(each -> each.getSlot().getStatus() == SLOT_FINALIZED)) {
+      var info = update.getDeshredTransaction().getTransaction();
+      if (update.hasDeshredTransaction()) {
+        byShred.put(
+            info.getCompletedDataSetStartingShredIndex(),
+            Base58.encode(info.getSignature().toByteArray()));
+      } else if (update.hasDeshredUpdateParent()) {
+        byShred.headMap(update.getDeshredUpdateParent().getUpdateParentFecSetIndex()).clear();
+      } else if (update.getSlot().hasDeadError()
+          && !update.getSlot().getDeadError().contains("another parent")) {
+        byShred.clear();
+      }
+    }
+    return List.copyOf(byShred.values());
+  }
+
+  private static List<String> ofEvents(Stream<String> lines) throws Exception {
+    var byShred = new TreeMap<Integer, String>();
+    for (String line :
+        lines
+            .filter(each -> each.startsWith("data: "))
+            .takeWhile(each -> !each.contains("\"final\""))
+            .toList()) {
+      JsonNode data = new ObjectMapper().readTree(line.substring(6));
+      for (JsonNode transaction : data.path("transactions")) {
+        assertEquals(
+            TestBlock.PAYER.publicKey().toString(), transaction.at("/accounts/0").asText());
+        byShred.put(data.path("first_shred").asInt(), transaction.path("signature").asText());
+      }
+      if (!data.has("transactions") && !data.has("status")) {
+        byShred.headMap(data.path("before_shred").asInt(Integer.MAX_VALUE)).clear();
+      }
+    }
+    return List.copyOf(byShred.values());
+  }
+
+  @Test
+  void updateParentAndFooterAreSentOnRequest() throws Exception {
+    try (var rig = new StreamRig(directory)) {
+      var call =
+          rig.subscribe(
+              all()
+                  .putEntry(
+                      "e",
+                      SubscribeRequestFilterEntry.newBuilder().setIncludeUpdateParent(true).build())
+                  .putBlockFooter("plain", SubscribeRequestFilterBlockFooter.getDefaultInstance())
+                  .putBlockFooter(
+                      "full",
+                      SubscribeRequestFilterBlockFooter.newBuilder()
+                          .setIncludeCertificates(true)
+                          .build()));
+      rig.advance(TestBlock.of(10, 8, TestBlock.transfers(1), TestBlock.transfers(2)));
+      long bank = call.until(SubscribeUpdate::hasEntry).getLast().getEntry().getBankId();
+      var update =
+          call.until(SubscribeUpdate::hasEntryUpdateParent).getLast().getEntryUpdateParent();
+      assertEquals(List.of(bank, 8L), List.of(update.getClearedBankId(), update.getParentSlot()));
+      assertFalse(
+          call.until(SubscribeUpdate::hasBlockFooter)
+              .getLast()
+              .getBlockFooter()
+              .hasBlockFinalCert());
+      var footer = call.until(SubscribeUpdate::hasBlockFooter).getLast().getBlockFooter();
+      assertEquals(footer.getDescriptorForType().getFields().size(), footer.getAllFields().size());
+      assertEquals(0, footer.getBlockFinalCert().getFinalAggregate().getBlockId().size());
+      assertEquals(32, footer.getBlockFinalCert().getNotarAggregate().getBlockId().size());
+      assertEquals(
+          8, call.until(SubscribeUpdate::hasBlockMeta).getLast().getBlockMeta().getParentSlot());
+    }
+  }
+
+  @Test
+  void unknownTablesDelayTransactionsAndSurviveARestart() throws Exception {
+    var table = new AddressTable(TestBlock.key(100), List.of(TestBlock.key(101)));
+    var request =
+        all()
+            .putTransactions(
+                "t",
+                SubscribeRequestFilterTransactions.newBuilder()
+                    .addAccountInclude(TestBlock.key(101).toString())
+                    .addAccountInclude(TestBlock.key(5).toString())
+                    .build());
+    var response = new CompletableFuture<List<AddressTable>>();
+    try (var rig =
+        new StreamRig(
+            directory,
+            GrpcConfig.of(StreamRig.ANY_PORT),
+            Optional.empty(),
+            new KnownTables(_ -> response.join()),
+            Optional.empty())) {
+      var unfiltered = rig.subscribe(all());
+      var excluding =
+          rig.subscribe(
+              all()
+                  .putTransactions(
+                      "t",
+                      SubscribeRequestFilterTransactions.newBuilder()
+                          .addAccountExclude(TestBlock.key(101).toString())
+                          .build()));
+      var processed = rig.subscribe(request);
+      var confirmed = rig.subscribe(request.setCommitment(CommitmentLevel.CONFIRMED));
+      rig.advance(
+          TestBlock.of(
+              10,
+              9,
+              List.of(),
+              List.of(List.of(TestBlock.transferVia(table)), TestBlock.transfers(5).getFirst())));
+      assertEquals("10/0 10/1 F10", trace(unfiltered.until(status(10, SLOT_FINALIZED))));
+      response.complete(List.of(table));
+      assertEquals("10/1 10/0", trace(processed.until(SubscribeUpdate::hasBlockMeta)));
+      assertEquals("10/0 10/1", trace(confirmed.until(SubscribeUpdate::hasBlockMeta)));
+      assertEquals("10/1 F10", trace(excluding.until(status(10, SLOT_FINALIZED))));
+      assertEquals(0, rig.figure("unresolved_transactions"));
+    }
+    try (var rig = new StreamRig(directory)) {
+      assertEquals(
+          "10/0 10/1",
+          trace(rig.subscribe(request.setFromSlot(10)).until(SubscribeUpdate::hasBlockMeta)));
+    }
+  }
+
+  @Test
+  void aTableThatDoesNotExistIsCounted() throws Exception {
+    var clock = new AtomicLong();
+    var tables =
+        new KnownTables(
+            Optional.of(
+                _ -> {
+                  clock.addAndGet(TimeUnit.SECONDS.toNanos(3));
+                  return List.of();
+                }),
+            1 << 20,
+            clock::get);
+    try (var rig =
+        new StreamRig(
+            directory,
+            new GrpcConfig(StreamRig.ANY_PORT, Optional.empty(), 1 << 20, true),
+            Optional.empty(),
+            tables,
+            Optional.empty())) {
+      var call = rig.subscribe(all());
+      rig.advance(
+          TestBlock.of(
+              10,
+              9,
+              List.of(),
+              List.of(
+                  List.of(
+                      TestBlock.transferVia(
+                          new AddressTable(TestBlock.key(1), List.of(TestBlock.key(2))))))));
+      assertEquals("10/0 F10", trace(call.until(status(10, SLOT_FINALIZED))));
+      assertEquals(1, rig.figure("unresolved_transactions"));
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package org.vexor.serve.stream;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.certificate.BlockRef;
+import org.vexor.solana.crypto.Ed25519Signer;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.entry.BlockComponent;
+import org.vexor.solana.entry.BlockComponent.Footer;
+import org.vexor.solana.entry.BlockComponent.UpdateParent;
+import org.vexor.solana.entry.BlsAggregate;
+import org.vexor.solana.entry.EntryChain;
+import org.vexor.solana.entry.FinalCertificate;
+import org.vexor.solana.entry.NotarReward;
+import org.vexor.solana.entry.SkipReward;
+import org.vexor.solana.transaction.AddressTable;
+import org.vexor.solana.transaction.MessageBuilder;
+import org.vexor.solana.transaction.Octets;
+import org.vexor.solana.transaction.SystemProgram;
+import org.vexor.solana.transaction.Transaction;
+import org.vexor.solana.transaction.TransactionSigner;
+import org.vexor.turbine.fec.ShredSink;
+import org.vexor.turbine.shred.ShredLayout;
+import org.vexor.turbine.shredder.BlockShredder;
+import org.vexor.turbine.store.ChainEntry;
+
+/// The data shreds of a block, with one batch for each list of transactions.
+///
+/// @param signatures of the transactions that are not void, in order
+public record TestBlock(ChainEntry.Block link, List<byte[]> shreds, List<String> signatures) {
+  static final int SHRED_VERSION = 7;
+  static final Keypair PAYER = Keypair.fromSeed(new byte[32]);
+
+  /// Two batches of one transfer.
+  public static TestBlock of(long slot, long parent) {
+    return of(slot, parent, List.of(), transfers(2 * slot, 2 * slot + 1));
+  }
+
+  /// @param voided batches before an `UpdateParent`
+  static TestBlock of(
+      long slot, long parent, List<List<Transaction>> voided, List<List<Transaction>> batches) {
+    List<byte[]> shreds = new ArrayList<>();
+    ShredSink sink =
+        (bytes, at, length) -> {
+          if (length == ShredLayout.DATA_SHRED_BYTES) {
+            shreds.add(Arrays.copyOfRange(bytes, at, at + length));
+          }
+        };
+    var shredder = new BlockShredder(new Ed25519Signer(PAYER)::sign, SHRED_VERSION);
+    shredder.begin(
+        slot,
+        new BlockComponent.Header(voided.isEmpty() ? parent : slot - 1, Hash.ZERO),
+        new byte[32],
+        sink::accept);
+    var first = new EntryChain(Hash.ZERO);
+    voided.forEach(batch -> shredder.entries(List.of(first.record(1, batch)), sink::accept));
+    if (!voided.isEmpty()) {
+      shredder.update(new UpdateParent(parent, Hash.ZERO), sink::accept);
+    }
+    var chain = new EntryChain(Hash.ZERO);
+    batches.forEach(batch -> shredder.entries(List.of(chain.record(1, batch)), sink::accept));
+    var votes =
+        new BlsAggregate(
+            Octets.of(new byte[BlsAggregate.COMPRESSED_BYTES]), Octets.of(new byte[] {0, 1, 0, 1}));
+    var footer =
+        new Footer(
+            Hash.ZERO,
+            5_000_000_000L,
+            "vexor",
+            Optional.of(new FinalCertificate(parent, Hash.ZERO, votes, Optional.of(votes))),
+            Optional.of(new SkipReward(1, votes)),
+            Optional.of(new NotarReward(2, Hash.ZERO, votes)));
+    Hash id = shredder.end(footer, chain.tick(1), sink::accept);
+    return new TestBlock(
+        new ChainEntry.Block(new BlockRef(slot, id), parent),
+        shreds,
+        batches.stream()
+            .flatMap(List::stream)
+            .map(each -> each.signatures().getFirst().toString())
+            .toList());
+  }
+
+  static List<List<Transaction>> transfers(long... amounts) {
+    return Arrays.stream(amounts)
+        .mapToObj(
+            amount ->
+                List.of(
+                    Transaction.sign(
+                        transfer(key(amount), amount).buildLegacy(Hash.ZERO),
+                        List.of(TransactionSigner.of(PAYER)))))
+        .toList();
+  }
+
+  /// A transfer to the first account of a lookup table.
+  static Transaction transferVia(AddressTable table) {
+    return Transaction.sign(
+        transfer(table.addresses().getFirst(), 1).lookUpIn(table).buildV0(Hash.ZERO),
+        List.of(TransactionSigner.of(PAYER)));
+  }
+
+  private static MessageBuilder transfer(Pubkey to, long amount) {
+    return new MessageBuilder(PAYER.publicKey())
+        .add(SystemProgram.transfer(PAYER.publicKey(), to, amount));
+  }
+
+  public static Pubkey key(long number) {
+    return Pubkey.of(ByteBuffer.allocate(Pubkey.LENGTH).putLong(number).put((byte) 1).array());
+  }
+}

@@ -1,0 +1,250 @@
+package org.vexor.serve.stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.vexor.serve.stream.StreamRig.all;
+import static org.vexor.serve.stream.StreamRig.await;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.Status;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.reflection.v1.ServerReflectionGrpc;
+import io.grpc.reflection.v1.ServerReflectionRequest;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.proto.CommitmentLevel;
+import org.vexor.proto.GetSlotRequest;
+import org.vexor.proto.GeyserGrpc;
+import org.vexor.proto.IsBlockhashValidRequest;
+import org.vexor.proto.PingRequest;
+import org.vexor.proto.SubscribeReplayInfoRequest;
+import org.vexor.proto.SubscribeRequestFilterEntry;
+import org.vexor.proto.SubscribeRequestFilterTransactions;
+import org.vexor.quic.tls.LocalAuthority;
+import org.vexor.serve.stream.access.AccessControl;
+import org.vexor.serve.stream.access.StreamLimits;
+import org.vexor.serve.stream.grpc.GrpcClient;
+import org.vexor.serve.stream.grpc.GrpcConfig;
+import org.vexor.serve.stream.table.KnownTables;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.solana.rpc.RpcClient;
+import org.vexor.testkit.rpc.StubRpc;
+
+/// TLS, tokens, limits, health, reflection and the unary methods.
+final class TransportTest {
+  private static final String TOKEN = "0123456789abcdef";
+
+  @TempDir private Path directory;
+
+  @Test
+  void tokensAreRequiredLimitedAndRevocable() throws Exception {
+    Path tokens =
+        Files.writeString(
+            directory.resolve("tokens"),
+            "# clients\nbot " + TOKEN + " subscribers=2 filters=3 accounts=0\n");
+    var subscribe = GeyserGrpc.getSubscribeMethod();
+    try (var rig =
+            new StreamRig(
+                directory,
+                GrpcConfig.of(StreamRig.ANY_PORT),
+                Optional.of(tokens),
+                new KnownTables(),
+                Optional.empty());
+        var bot =
+            new GrpcClient(
+                rig.address(), InsecureChannelCredentials.create(), Optional.of(TOKEN))) {
+      rig.subscribe(all()).assertEnds(Status.Code.UNAUTHENTICATED, "x-token");
+      assertEquals(401, rig.events("?token=wrong").statusCode());
+      rig.call(
+              bot,
+              subscribe,
+              all().putEntry("e", SubscribeRequestFilterEntry.getDefaultInstance()).build())
+          .assertEnds(Status.Code.RESOURCE_EXHAUSTED, "filters: this token's limit is 3");
+      rig.call(
+              bot,
+              subscribe,
+              all()
+                  .putTransactions(
+                      "t",
+                      SubscribeRequestFilterTransactions.newBuilder()
+                          .addAccountInclude(Pubkey.ZERO.toString())
+                          .build())
+                  .build())
+          .assertEnds(Status.Code.RESOURCE_EXHAUSTED, "too many accounts");
+      var events = rig.events("?token=" + TOKEN, "Origin", "https://app.example");
+      assertEquals(
+          List.of("https://app.example"),
+          events.headers().allValues("Access-Control-Allow-Origin"));
+      await(() -> rig.figure("subscribers") == 1);
+      var call = rig.call(bot, subscribe, all().build());
+      rig.call(bot, subscribe, all().build())
+          .assertEnds(Status.Code.RESOURCE_EXHAUSTED, "too many subscribers");
+      var refused =
+          rig.events("", "Authorization", "Bearer " + TOKEN, "Origin", "https://other.example");
+      assertEquals(429, refused.statusCode());
+      assertEquals(List.of(), refused.headers().allValues("Access-Control-Allow-Origin"));
+      Files.writeString(tokens, "");
+      call.assertEnds(Status.Code.UNAUTHENTICATED, "revoked");
+      await(() -> rig.figure("subscribers") == 0);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {TOKEN, "a short", "a " + TOKEN + " calls=1", "a " + TOKEN + "\nb " + TOKEN})
+  void anInvalidTokenFileIsRefusedWithoutQuotingIt(String text) throws Exception {
+    Path file = Files.writeString(directory.resolve("tokens"), text);
+    String message =
+        String.valueOf(
+            assertThrows(
+                    IOException.class,
+                    () -> new AccessControl(Optional.of(file), StreamLimits.DEFAULT))
+                .getMessage());
+    assertTrue(message.contains("line ") && !message.contains(TOKEN), message);
+  }
+
+  @Test
+  void aNewCertificateIsServedWithoutARestart() throws Exception {
+    ChannelCredentials first = issue();
+    var tls = new GrpcConfig.Tls(directory.resolve("cert.pem"), directory.resolve("key.pem"));
+    try (var rig =
+        new StreamRig(
+            directory,
+            new GrpcConfig(StreamRig.ANY_PORT, Optional.of(tls), 1 << 20, false),
+            Optional.empty(),
+            new KnownTables(),
+            Optional.empty())) {
+      assertTrue(connects(rig, first));
+      assertFalse(connects(rig, InsecureChannelCredentials.create()));
+      ChannelCredentials second = issue();
+      await(() -> connects(rig, second));
+      assertFalse(connects(rig, first));
+    }
+  }
+
+  private ChannelCredentials issue() throws IOException {
+    LocalAuthority.create(
+            Set.of("localhost"),
+            Set.of(InetAddress.getLoopbackAddress()),
+            Instant.now(),
+            new SecureRandom())
+        .save(directory);
+    return TlsChannelCredentials.newBuilder()
+        .trustManager(directory.resolve("ca.pem").toFile())
+        .build();
+  }
+
+  private static boolean connects(StreamRig rig, ChannelCredentials credentials) {
+    try (var client = new GrpcClient(rig.address(), credentials, Optional.empty())) {
+      return client
+          .subscribe(GeyserGrpc.getPingMethod(), PingRequest.getDefaultInstance(), _ -> {})
+          .join()
+          .isOk();
+    }
+  }
+
+  @Test
+  void healthFollowsReadinessAndReflectionHasTheSchema() throws Exception {
+    try (var rig = new StreamRig(directory)) {
+      var watch =
+          HealthGrpc.newBlockingStub(rig.client.channel())
+              .watch(HealthCheckRequest.newBuilder().setService("geyser.Geyser").build());
+      assertEquals(ServingStatus.NOT_SERVING, watch.next().getStatus());
+      rig.streams.setReady(true);
+      assertEquals(ServingStatus.SERVING, watch.next().getStatus());
+      rig.call(
+              rig.client,
+              HealthGrpc.getCheckMethod(),
+              HealthCheckRequest.newBuilder().setService("other").build())
+          .assertEnds(Status.Code.NOT_FOUND, "other");
+      var schema =
+          rig.call(
+              rig.client,
+              ServerReflectionGrpc.getServerReflectionInfoMethod(),
+              ServerReflectionRequest.newBuilder()
+                  .setFileContainingSymbol("geyser.Geyser")
+                  .build());
+      assertEquals(
+          3,
+          schema
+              .until(_ -> true)
+              .getLast()
+              .getFileDescriptorResponse()
+              .getFileDescriptorProtoCount());
+    }
+  }
+
+  @Test
+  void oversizedAndMalformedRequestsAreRefused() throws Exception {
+    try (var rig = new StreamRig(directory)) {
+      rig.subscribe(
+              all().putEntry("x".repeat(5 << 20), SubscribeRequestFilterEntry.getDefaultInstance()))
+          .assertEnds(Status.Code.RESOURCE_EXHAUSTED, "4194304");
+      var garbage =
+          UnknownFieldSet.Field.newBuilder()
+              .addLengthDelimited(ByteString.copyFrom(new byte[] {-1}))
+              .build();
+      rig.subscribe(
+              all().setUnknownFields(UnknownFieldSet.newBuilder().addField(3, garbage).build()))
+          .assertEnds(Status.Code.INVALID_ARGUMENT, "protobuf");
+    }
+  }
+
+  @Test
+  void unaryMethodsUseTheChainAndTheRpcNode() throws Exception {
+    try (var stub = new StubRpc(Pubkey.ZERO.toString());
+        var rpc = new RpcClient(stub.url(), Duration.ofSeconds(30));
+        var rig =
+            new StreamRig(
+                directory,
+                GrpcConfig.of(StreamRig.ANY_PORT),
+                Optional.empty(),
+                new KnownTables(),
+                Optional.of(new ClusterRpc(rpc)))) {
+      var geyser = GeyserGrpc.newBlockingStub(rig.client.channel());
+      var finalized = GetSlotRequest.newBuilder().setCommitment(CommitmentLevel.FINALIZED).build();
+      rig.call(rig.client, GeyserGrpc.getGetSlotMethod(), finalized)
+          .assertEnds(Status.Code.UNAVAILABLE, "finalized");
+      rig.advance(TestBlock.of(10, 9));
+      rig.receive(TestBlock.of(11, 10).shreds());
+      await(
+          () ->
+              geyser.getSlot(GetSlotRequest.getDefaultInstance()).getSlot() == 11
+                  && rig.ledger.content().finality().last().isPresent());
+      assertEquals(10, geyser.getSlot(finalized).getSlot());
+      assertEquals(
+          10,
+          geyser
+              .subscribeReplayInfo(SubscribeReplayInfoRequest.getDefaultInstance())
+              .getFirstAvailable());
+      assertEquals(7, geyser.ping(PingRequest.newBuilder().setCount(7).build()).getCount());
+      assertTrue(
+          geyser
+              .isBlockhashValid(
+                  IsBlockhashValidRequest.newBuilder().setBlockhash(Hash.ZERO.toString()).build())
+              .getValid());
+    }
+  }
+}

@@ -1,0 +1,219 @@
+package org.vexor.serve.stream.geyser;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.TextFormat;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.vexor.proto.SlotStatus;
+import org.vexor.proto.SubscribeDeshredRequest;
+import org.vexor.proto.SubscribeRequest;
+import org.vexor.serve.stream.TestBlock;
+import org.vexor.serve.stream.filter.FilterIndex;
+import org.vexor.serve.stream.filter.TransactionFilter;
+import org.vexor.serve.stream.table.TransactionAccounts;
+import org.vexor.solana.Base58;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.Signature;
+import org.vexor.solana.transaction.Message;
+import org.vexor.solana.transaction.Transaction;
+import org.vexor.solana.transaction.TransactionConfig;
+import org.vexor.solana.transaction.TransactionRefusal;
+import org.vexor.solana.transaction.TransactionView;
+
+/// Validation of requests, and the index against a plain evaluation of the filters.
+final class FiltersTest {
+  private static final FilterIndex<TransactionFilter> INDEX = new FilterIndex<>();
+
+  private static Filters parse(String text) throws IOException {
+    return Filters.of(TextFormat.parse(text, SubscribeRequest.class));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "accounts {}, UNIMPLEMENTED",
+    "blocks {}, UNIMPLEMENTED",
+    "transactions_status {}, UNIMPLEMENTED",
+    "transactions {value {failed: true}}, UNIMPLEMENTED",
+    "transactions {value {token_accounts: 0}}, UNIMPLEMENTED",
+    "transactions {value {cuckoo_account_include {}}}, UNIMPLEMENTED",
+    "transactions {value {account_include: \"0\"}}, INVALID_ARGUMENT",
+    "commitment: 3, INVALID_ARGUMENT",
+    "from_slot: 18446744073709551615, INVALID_ARGUMENT"
+  })
+  void whatCannotBeHonouredIsRefused(String request, Status.Code code) {
+    assertEquals(
+        code,
+        assertThrows(StatusRuntimeException.class, () -> parse(request)).getStatus().getCode());
+  }
+
+  @Test
+  void aFilterOfANewerProtocolIsRefused() throws IOException {
+    var request = SubscribeRequest.parseFrom(new byte[] {15 << 3 | 2, 0});
+    assertEquals(
+        "UNIMPLEMENTED: field 15 of SubscribeRequest is not supported",
+        assertThrows(StatusRuntimeException.class, () -> Filters.of(request)).getMessage());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', 01246",
+    "interslot_updates: false, 0126",
+    "interslot_updates: true, 0123456",
+    "filter_by_commitment: true, 16"
+  })
+  void slotFiltersSelectStatuses(String filter, String statuses) throws IOException {
+    Filters filters = parse("commitment: CONFIRMED slots {value {" + filter + "}}");
+    assertEquals(
+        statuses,
+        Stream.of(SlotStatus.values())
+            .filter(status -> filters.names(status) != null)
+            .map(status -> "" + status.getNumber())
+            .collect(Collectors.joining()));
+  }
+
+  @Property(tries = 1_000)
+  void theIndexFindsExactlyTheMatches(@ForAll long seed) {
+    var random = new Random(seed);
+    List<String> present = keys(random, 5);
+    List<String> include = keys(random, random.nextInt(4));
+    List<String> exclude = keys(random, random.nextInt(2));
+    List<String> required = keys(random, random.nextInt(3));
+    int signature = random.nextInt(8);
+    int vote = random.nextInt(8);
+    var filter =
+        new TransactionFilter(
+            Optional.of(vote == 1).filter(_ -> vote < 2),
+            include,
+            exclude,
+            required,
+            Optional.of(Base58.encode(Arrays.copyOf(new byte[] {(byte) signature}, 64)))
+                .filter(_ -> signature < 2));
+    boolean expected =
+        signature != 1
+            && vote != 1
+            && (include.isEmpty() || !Collections.disjoint(include, present))
+            && Collections.disjoint(exclude, present)
+            && present.containsAll(required);
+    TransactionView view = view(present);
+    Runnable remove = INDEX.add(List.of(filter), each -> each);
+    boolean isCandidate = !filter.isIndexed() || candidates(view).contains(filter);
+    remove.run();
+    assertEquals(expected, isCandidate && filter.matches(view, accounts(view)));
+    assertEquals(List.of(), candidates(view));
+  }
+
+  @Test
+  void filtersThatShareAProgramAreFoundByTheirWallet() {
+    String program = Pubkey.ZERO.toString();
+    var filters =
+        IntStream.range(0, 3_000)
+            .mapToObj(
+                i ->
+                    new TransactionFilter(
+                        Optional.empty(),
+                        List.of(),
+                        List.of(),
+                        List.of(program, TestBlock.key(i).toString()),
+                        Optional.empty()))
+            .toList();
+    Runnable remove = INDEX.add(filters, each -> each);
+    var found = candidates(view(List.of(TestBlock.key(7).toString(), program)));
+    remove.run();
+    assertEquals(List.of(filters.get(7)), found);
+  }
+
+  private static List<String> keys(Random random, int count) {
+    return random.ints(count, 0, 8).mapToObj(i -> TestBlock.key(i).toString()).toList();
+  }
+
+  private static TransactionView view(List<String> keys) {
+    byte[] bytes =
+        new Transaction(
+                List.of(Signature.of(new byte[64])),
+                new Message(
+                    TransactionView.LEGACY,
+                    1,
+                    0,
+                    0,
+                    keys.stream().map(Pubkey::fromBase58).toList(),
+                    Hash.ZERO,
+                    List.of(),
+                    List.of(),
+                    TransactionConfig.NONE))
+            .toByteArray();
+    var view = new TransactionView();
+    assertEquals(TransactionRefusal.NONE, view.parse(bytes, 0, bytes.length));
+    return view;
+  }
+
+  private static TransactionAccounts accounts(TransactionView view) {
+    var accounts = new TransactionAccounts();
+    accounts.reset(view);
+    return accounts;
+  }
+
+  private static List<TransactionFilter> candidates(TransactionView view) {
+    List<TransactionFilter> found = new ArrayList<>();
+    INDEX.candidates(view, accounts(view), found::add);
+    return found;
+  }
+
+  static Stream<byte[]> seeds() throws IOException {
+    String filter =
+        "{key: 'a' value {account_include: '%s' account_required: '%<s'}} slots {}"
+            .formatted(TestBlock.key(1));
+    return Stream.of(
+        TextFormat.parse("transactions " + filter, SubscribeRequest.class).toByteArray(),
+        TextFormat.parse("deshred_transactions " + filter, SubscribeDeshredRequest.class)
+            .toByteArray());
+  }
+
+  @MethodSource("seeds")
+  @FuzzTest
+  void anyRequestIsAcceptedOrRefused(byte[] bytes) {
+    if (bytes == null) {
+      return;
+    }
+    for (boolean isDeshred : List.of(false, true)) {
+      try {
+        Filters filters =
+            isDeshred
+                ? Filters.of(SubscribeDeshredRequest.parseFrom(bytes))
+                : Filters.of(SubscribeRequest.parseFrom(bytes));
+        INDEX.add(List.copyOf(filters.transactions.values()), each -> each).run();
+        assertTrue(filters.count() + filters.accounts() <= bytes.length);
+      } catch (InvalidProtocolBufferException | StatusRuntimeException e) {
+        assertTrue(String.valueOf(e.getMessage()).length() < 1_000, "must fit in a trailer");
+      }
+    }
+  }
+
+  @Test
+  void blockMetasReachTheDeduplicationOfReconnectingClients() throws IOException {
+    Filters filters = parse("blocks_meta {key: '__autoreconnect'}");
+    assertArrayEquals(new byte[0], filters.names(Filters.Topic.BLOCK_META));
+  }
+}

@@ -1,0 +1,154 @@
+package org.vexor.serve.stream.geyser;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.code_intelligence.jazzer.junit.FuzzTest;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.MessageOrBuilder;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.vexor.proto.StorageProto;
+import org.vexor.proto.SubscribeUpdate;
+import org.vexor.proto.SubscribeUpdateDeshred;
+import org.vexor.proto.SubscribeUpdateTransactionInfo;
+import org.vexor.serve.stream.TestBlock;
+import org.vexor.serve.stream.table.KnownTables;
+import org.vexor.serve.stream.table.TransactionAccounts;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.Signature;
+import org.vexor.solana.transaction.AddressLookup;
+import org.vexor.solana.transaction.AddressTable;
+import org.vexor.solana.transaction.CompiledInstruction;
+import org.vexor.solana.transaction.Message;
+import org.vexor.solana.transaction.Octets;
+import org.vexor.solana.transaction.Transaction;
+import org.vexor.solana.transaction.TransactionConfig;
+import org.vexor.solana.transaction.TransactionRefusal;
+import org.vexor.solana.transaction.TransactionView;
+
+/// The hand-written serializer against the generated parser.
+final class TransactionWriterTest {
+  private static final Position POSITION = new Position(9, 3, 32, 63);
+  private static final List<Pubkey> KEYS =
+      List.of(
+          TestBlock.key(1),
+          TestBlock.key(2),
+          Pubkey.fromBase58("Vote111111111111111111111111111111111111111"));
+  private static final AddressTable TABLE =
+      new AddressTable(TestBlock.key(3), List.of(TestBlock.key(4), TestBlock.key(5)));
+
+  private final Set<String> declared = new TreeSet<>();
+  private final Set<String> written = new TreeSet<>();
+
+  @Test
+  void everyFieldOfTheSchemaIsWritten() throws Exception {
+    try (var tables = new KnownTables(_ -> List.of(TABLE))) {
+      var legacy =
+          write(tables, TransactionView.LEGACY, List.of(), TransactionConfig.NONE)
+              .getTransaction()
+              .getMessage();
+      assertFalse(legacy.getVersioned() || legacy.hasConfig());
+      assertEquals(KEYS, keys(legacy.getAccountKeysList()));
+      assertEquals(300, legacy.getInstructions(0).getData().size());
+
+      var meta =
+          write(
+                  tables,
+                  0,
+                  List.of(new AddressLookup(TABLE.key(), Octets.of((byte) 1), Octets.of((byte) 0))),
+                  TransactionConfig.NONE)
+              .getMeta();
+      assertEquals(List.of(TestBlock.key(5)), keys(meta.getLoadedWritableAddressesList()));
+      assertEquals(List.of(TestBlock.key(4)), keys(meta.getLoadedReadonlyAddressesList()));
+
+      var expected = StorageProto.TransactionConfig.newBuilder().setHeapSize(5);
+      assertEquals(
+          expected.build(),
+          write(tables, 1, List.of(), new TransactionConfig(16, List.of(5)))
+              .getTransaction()
+              .getMessage()
+              .getConfig());
+      expected
+          .setPriorityFee(0x2_ffff_ffffL)
+          .setComputeUnitLimit(3)
+          .setLoadedAccountsDataSizeLimit(4);
+      assertEquals(
+          expected.build(),
+          write(tables, 1, List.of(), new TransactionConfig(31, List.of(-1, 2, 3, 4, 5)))
+              .getTransaction()
+              .getMessage()
+              .getConfig());
+    }
+    assertEquals(declared, written);
+  }
+
+  private static List<Pubkey> keys(List<ByteString> keys) {
+    return keys.stream().map(key -> Pubkey.of(key.toByteArray())).toList();
+  }
+
+  private SubscribeUpdateTransactionInfo write(
+      KnownTables tables, int version, List<AddressLookup> lookups, TransactionConfig config)
+      throws Exception {
+    var instruction = new CompiledInstruction(2, Octets.of((byte) 1), Octets.of(new byte[300]));
+    byte[] bytes =
+        new Transaction(
+                Collections.nCopies(2, Signature.of(new byte[64])),
+                new Message(
+                    version, 2, 1, 1, KEYS, Hash.ZERO, List.of(instruction), lookups, config))
+            .toByteArray();
+    var view = new TransactionView();
+    assertEquals(TransactionRefusal.NONE, view.parse(bytes, 0, bytes.length));
+    while (tables.isPending(view, false)) {
+      Thread.sleep(1);
+    }
+    var accounts = new TransactionAccounts();
+    tables.resolve(view, accounts);
+    var update =
+        SubscribeUpdate.parseFrom(
+            new TransactionWriter().update(POSITION, 7, view, accounts, true));
+    var deshred =
+        SubscribeUpdateDeshred.parseFrom(new TransactionWriter().deshred(POSITION, view, accounts));
+    assertTrue(update.hasCreatedAt() && deshred.hasCreatedAt());
+    visit(update.getTransaction());
+    visit(deshred.getDeshredTransaction());
+    return update.getTransaction().getTransaction();
+  }
+
+  private void visit(Object value) {
+    if (value instanceof List<?> list) {
+      list.forEach(this::visit);
+    } else if (value instanceof MessageOrBuilder message) {
+      assertEquals(Map.of(), message.getUnknownFields().asMap());
+      message.getDescriptorForType().getFields().stream()
+          .map(FieldDescriptor::getFullName)
+          .forEach(declared::add);
+      message
+          .getAllFields()
+          .forEach(
+              (field, inner) -> {
+                written.add(field.getFullName());
+                visit(inner);
+              });
+    }
+  }
+
+  @FuzzTest
+  void anyParsedTransactionIsValidProtobuf(byte[] bytes) throws Exception {
+    var view = new TransactionView();
+    if (bytes != null && view.parse(bytes, 0, bytes.length) == TransactionRefusal.NONE) {
+      var accounts = new TransactionAccounts();
+      new KnownTables().resolve(view, accounts);
+      visit(
+          SubscribeUpdate.parseFrom(
+              new TransactionWriter().update(POSITION, 0, view, accounts, true)));
+    }
+  }
+}

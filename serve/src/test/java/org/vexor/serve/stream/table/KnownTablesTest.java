@@ -1,0 +1,178 @@
+package org.vexor.serve.stream.table;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.entry.EntryBatches;
+import org.vexor.solana.entry.EntryChain;
+import org.vexor.solana.transaction.AccountMeta;
+import org.vexor.solana.transaction.AddressTable;
+import org.vexor.solana.transaction.Instruction;
+import org.vexor.solana.transaction.MessageBuilder;
+import org.vexor.solana.transaction.Octets;
+import org.vexor.solana.transaction.SystemProgram;
+import org.vexor.solana.transaction.Transaction;
+import org.vexor.solana.transaction.TransactionRefusal;
+import org.vexor.solana.transaction.TransactionSigner;
+import org.vexor.solana.transaction.TransactionView;
+import org.vexor.solana.transaction.WellKnownPrograms;
+
+/// Accounts that a transaction names by a table.
+final class KnownTablesTest {
+  private static final Keypair PAYER = Keypair.fromSeed(new byte[32]);
+  private static final Pubkey TABLE = key(1);
+  private static final Pubkey TO = key(3);
+  private static final AddressTable CONTENT = new AddressTable(TABLE, List.of(key(2), TO));
+
+  private static Pubkey key(int number) {
+    byte[] bytes = new byte[Pubkey.LENGTH];
+    bytes[0] = (byte) number;
+    return Pubkey.of(bytes);
+  }
+
+  private static Transaction sign(MessageBuilder message) {
+    return Transaction.sign(
+        message.lookUpIn(CONTENT).buildV0(Hash.ZERO), List.of(TransactionSigner.of(PAYER)));
+  }
+
+  /// Sends to an account that stands in the table alone.
+  private static TransactionView transfer() {
+    byte[] bytes =
+        sign(new MessageBuilder(PAYER.publicKey())
+                .add(SystemProgram.transfer(PAYER.publicKey(), TO, 1)))
+            .toByteArray();
+    var view = new TransactionView();
+    assertEquals(TransactionRefusal.NONE, view.parse(bytes, 0, bytes.length));
+    assertEquals(1, view.lookupCount());
+    return view;
+  }
+
+  private static Instruction change(int kind, Pubkey... added) {
+    ByteBuffer data = ByteBuffer.allocate(12 + 32 * added.length).order(ByteOrder.LITTLE_ENDIAN);
+    data.putInt(kind).putLong(added.length);
+    for (Pubkey key : added) {
+      data.put(key.bytes());
+    }
+    return new Instruction(
+        WellKnownPrograms.ADDRESS_LOOKUP_TABLE,
+        List.of(AccountMeta.writable(TABLE)),
+        Octets.of(data.array()));
+  }
+
+  private static void tell(KnownTables tables, long slot, int first, Instruction... changes) {
+    var message = new MessageBuilder(PAYER.publicKey());
+    for (Instruction change : changes) {
+      message.add(change);
+    }
+    byte[] batch =
+        EntryBatches.serialize(
+            List.of(new EntryChain(Hash.ZERO).record(1, List.of(sign(message)))));
+    tables.entries(slot, first, first + 31, batch, batch.length);
+  }
+
+  @Test
+  void tablesThatWereMadeInFinishedBlocksAreKnown() {
+    var tables = new KnownTables();
+    assertFalse(resolves(tables));
+    tell(tables, 5, 0, change(0), change(2, key(9)));
+    tables.voided(5, 32);
+    tell(tables, 5, 32, change(0), change(2, key(2)), change(2, TO));
+    assertFalse(resolves(tables));
+    tables.finished(5, Optional.empty());
+    assertTrue(resolves(tables));
+
+    tell(tables, 6, 0, change(4));
+    tables.abandoned(6);
+    assertTrue(resolves(tables));
+    tell(tables, 7, 0, change(4));
+    tables.finished(7, Optional.empty());
+    assertFalse(resolves(tables));
+  }
+
+  @Test
+  void othersAreAskedForWhenTheyAreUsed() throws Exception {
+    try (var tables =
+        new KnownTables(keys -> keys.equals(List.of(TABLE)) ? List.of(CONTENT) : List.of())) {
+      long lastNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
+      while (!resolves(tables)) {
+        assertTrue(System.nanoTime() < lastNs);
+        Thread.sleep(1);
+      }
+      tell(tables, 5, 0, change(2, key(9)), change(4));
+      tables.finished(5, Optional.empty());
+      assertTrue(resolves(tables), "kept across changes that may fail");
+      Map<String, Number> figures = tables.status().getFirst().figures();
+      assertEquals(2L, figures.get("resolved"));
+      assertNotEquals(0L, figures.get("unresolved"));
+    }
+  }
+
+  @Test
+  void anAccountIsATableOrNone() {
+    byte[] data = new byte[56 + 64];
+    data[0] = 1;
+    System.arraycopy(key(2).bytes(), 0, data, 56, 32);
+    System.arraycopy(TO.bytes(), 0, data, 88, 32);
+    assertEquals(Optional.of(CONTENT), AddressTable.ofAccount(TABLE, data));
+    assertEquals(Optional.empty(), AddressTable.ofAccount(TABLE, new byte[56]));
+    assertEquals(Optional.empty(), AddressTable.ofAccount(TABLE, new byte[9]));
+  }
+
+  @Test
+  void theCacheEvictsTheLeastRecentlyUsedBytes() {
+    var cache = new TableCache(2L * (64 + TableCache.OVERHEAD_BYTES));
+    cache.put(key(1), new byte[64]);
+    cache.put(key(2), new byte[32]);
+    cache.put(key(2), new byte[64]);
+    assertNotNull(cache.get(key(1)));
+    cache.put(key(3), new byte[32]);
+    assertNull(cache.get(key(2)));
+    assertEquals(1, cache.evictions());
+    assertEquals(96 + 2 * TableCache.OVERHEAD_BYTES, cache.bytes());
+  }
+
+  private static boolean resolves(KnownTables tables) {
+    var accounts = new TransactionAccounts();
+    tables.resolve(transfer(), accounts);
+    return accounts.contains(TO.bytes(), 0);
+  }
+
+  @Test
+  void savedTablesAreUsedOnlyIfIntactAndOfThisCluster(@TempDir Path directory) throws IOException {
+    var saved = new KnownTables();
+    tell(saved, 5, 0, change(0), change(2, key(2), TO));
+    saved.finished(5, Optional.empty());
+    new TableFile(directory, 1, saved).save();
+    Path file = directory.resolve("lookup-tables.cache");
+    byte[] intact = Files.readAllBytes(file);
+    byte[] damaged = intact.clone();
+    damaged[60] ^= 1;
+    var tables = new KnownTables();
+    new TableFile(directory, 2, tables).load();
+    Files.write(file, damaged);
+    assertThrows(IOException.class, new TableFile(directory, 1, tables)::load);
+    assertFalse(resolves(tables));
+    Files.write(file, intact);
+    new TableFile(directory, 1, tables).load();
+    assertTrue(resolves(tables));
+  }
+}
