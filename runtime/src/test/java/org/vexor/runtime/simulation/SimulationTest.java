@@ -24,6 +24,11 @@ final class SimulationTest {
   }
 
   @Test
+  void aDeadForkInAnOutageHidesNoOlderBlocks(@TempDir Path directory) throws Exception {
+    Simulation.run(917, directory);
+  }
+
+  @Test
   void aSeedReplaysExactly(@TempDir Path one, @TempDir Path other) throws Exception {
     assertEquals(Simulation.run(3, one), Simulation.run(3, other));
   }

@@ -103,10 +103,20 @@ final class RepairPlanner {
         Math.max(0, chain.finalizedSlot() < 0 ? head - 1 : chain.finalizedSlot()));
   }
 
-  /// Probes the runs of unseen slots that end in a block known to exist.
+  /// Probes the runs of unseen slots in the chain's holes, and those that end in a missing parent.
   private void discover(ChainProgress chain, int budget, Needs probes, long nowNs) {
     var ends = new TreeSet<>(assembler.unseenParents());
-    chain.holes().forEach(hole -> ends.add(hole.last().slot()));
+    for (ChainProgress.Hole hole : chain.holes()) {
+      // A slot seen inside a hole may be a dead fork, which says nothing about the slots before it.
+      boolean wasSeen = true;
+      for (long slot = hole.last().slot(); slot >= hole.firstSlot(); slot--) {
+        boolean isSeen = assembler.hasSeen(slot);
+        if (wasSeen && !isSeen) {
+          ends.add(slot);
+        }
+        wasSeen = isSeen;
+      }
+    }
     Map<Long, Long> probed = new HashMap<>();
     long left = budget;
     boolean maySample = budget > 0;
