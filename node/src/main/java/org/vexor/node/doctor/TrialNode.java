@@ -184,7 +184,7 @@ final class TrialNode {
       report.warn(
           "repair",
           "no peer advertises a repair port",
-          "on a localnet, add a node that runs with --ledger");
+          "run a peer with --ledger, which serves repair");
     } else {
       report.problem(
           "repair", repairs, "check the clock, and that outbound UDP and its replies are allowed");

@@ -46,7 +46,7 @@ public final class VotorRow implements ComponentSource {
               State.OFF,
               "it is not known who votes, so nobody is let in",
               "",
-              "give --rpc URL of a node that has getRankMap, or --rank-map FILE",
+              "give --rpc URL of a node that has getVatActiveSetRankMap, or --rank-map FILE",
               figures));
     }
     VoterTable.Attendance now = watch.voters().attendance(map.get(), System.nanoTime());
