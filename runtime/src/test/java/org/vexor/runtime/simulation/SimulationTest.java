@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Deterministic simulation of a node. `-Dvexor.seeds=FIRST-LAST` selects other seeds.
 final class SimulationTest {
   static LongStream seeds() {
-    String[] range = System.getProperty("vexor.seeds", "1-12").split("-", -1);
+    String[] range = System.getProperty("vexor.seeds", "1-16").split("-", -1);
     return LongStream.rangeClosed(
         Long.parseLong(range[0]), Long.parseLong(range[range.length - 1]));
   }

@@ -25,7 +25,7 @@ final class StakeLines {
       boolean isHeader =
           isFirst
               && said.matches("[^0-9]+")
-              && parts.length > 1
+              && parts.length == 2
               && parts[0].length() < Pubkey.LENGTH;
       isFirst = false;
       if (isHeader) {
@@ -46,6 +46,9 @@ final class StakeLines {
       } catch (IllegalArgumentException e) {
         throw new IllegalArgumentException("line " + number + ": " + e.getMessage(), e);
       }
+    }
+    if (!isFirst && stakes.isEmpty()) {
+      throw new IllegalArgumentException("the only line is not 'KEY LAMPORTS'");
     }
     return stakes;
   }
