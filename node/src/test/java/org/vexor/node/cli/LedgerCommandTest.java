@@ -75,7 +75,11 @@ final class LedgerCommandTest {
             "--tvu-bind=127.0.0.1:0",
             "--ledger=" + folder)) {
       assertEquals(2, node.awaitEnd());
-      assertEquals("vexor: --ledger " + folder + ": Read-only file system", node.err().getLast());
+      assertEquals(
+          "vexor: --ledger "
+              + folder
+              + ": Read-only file system; under systemd, add the directory to ReadWritePaths= with 'systemctl edit'",
+          node.err().getLast());
     }
   }
 
