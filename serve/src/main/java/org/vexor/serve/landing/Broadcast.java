@@ -43,6 +43,10 @@ public final class Broadcast implements AutoCloseable {
 
   private static final long VOTELESS_NS = 4_000_000_000L;
 
+  /// Every node pushes its contact info within 7.5 s. Until then a newcomer may know only the
+  /// entrypoint, and would take it for the only leader.
+  private static final long DISCOVERY_NS = 9_000_000_000L;
+
   private static final long LOOK_NS = 20_000_000;
 
   private final ClusterLink link;
@@ -130,7 +134,7 @@ public final class Broadcast implements AutoCloseable {
     var blocks = new LateListener();
     try {
       wiring.link().start(wiring::leader, blocks);
-      awaitVoters(wiring.link(), patience);
+      awaitVoters(wiring.link(), wiring.leaders().isPresent() ? 0 : DISCOVERY_NS, patience);
       var broadcast = new Broadcast(wiring);
       blocks.listener = broadcast::complete;
       return broadcast;
@@ -142,13 +146,15 @@ public final class Broadcast implements AutoCloseable {
 
   /// Who votes is heard of within some slots; where nobody does, as on Alpenglow, those who take
   /// transactions have to do.
-  private static void awaitVoters(ClusterLink link, Duration patience) {
+  private static void awaitVoters(ClusterLink link, long minimumNs, Duration patience) {
     long startNs = System.nanoTime();
     long changedNs = startNs;
     int known = 0;
     boolean votes = false;
     while (System.nanoTime() - startNs < patience.toNanos()
-        && (known == 0 || System.nanoTime() - changedNs < (votes ? SETTLED_NS : VOTELESS_NS))) {
+        && (known == 0
+            || System.nanoTime() - startNs < minimumNs
+            || System.nanoTime() - changedNs < (votes ? SETTLED_NS : VOTELESS_NS))) {
       LockSupport.parkNanos(LOOK_NS);
       votes = !link.voters().all().isEmpty();
       int now = votes ? link.voters().all().size() : link.takers().size();
