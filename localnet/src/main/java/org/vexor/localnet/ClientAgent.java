@@ -135,6 +135,11 @@ final class ClientAgent implements Agent {
     unfinalized.finalizeThrough(canFork ? view.rootedSlot() : block.slot());
   }
 
+  /// False until the first block; no leader is known before it. Thread-safe.
+  boolean knowsSlot() {
+    return clock.estimate(clockNs.getAsLong()).isPresent();
+  }
+
   /// Sends a transaction. Any thread.
   ///
   /// @return false when it is not taken

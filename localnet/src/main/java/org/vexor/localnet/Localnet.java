@@ -230,11 +230,11 @@ public final class Localnet {
   }
 
   /// Sends a transaction to the upcoming leaders: over QUIC with [LocalnetOptions#byQuic],
-  /// otherwise in memory.
+  /// otherwise, and before the first block, in memory.
   ///
   /// @return false if too many are pending, or the run has ended
   public boolean submit(Signature signature, byte[] transaction) {
-    if (client.isPresent()) {
+    if (client.filter(ClientAgent::knowsSlot).isPresent()) {
       return client.get().submit(signature, transaction);
     }
     long next = chain.latest().slot() + 1;

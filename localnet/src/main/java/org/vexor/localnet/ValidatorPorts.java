@@ -6,11 +6,12 @@ import java.util.concurrent.CompletionException;
 
 /// The ports at which nodes take votes and transactions.
 record ValidatorPorts(ConsensusDriver consensus, Optional<TpuPorts> tpu) {
-  /// Opens them; where that means QUIC on a thread of its own, as its libraries take longest to
-  /// load.
+  /// Opens them. QUIC is slow to load, so it gets a new thread; a pooled one might be in another
+  /// network namespace.
   static CompletableFuture<ValidatorPorts> open(LocalnetContext context) {
     return context.options().byQuic()
-        ? CompletableFuture.supplyAsync(() -> all(context))
+        ? CompletableFuture.supplyAsync(
+            () -> all(context), Thread.ofPlatform().name("localnet-ports")::start)
         : CompletableFuture.completedFuture(all(context));
   }
 
