@@ -701,6 +701,8 @@
                 </goals>
                 <configuration>
                   <includesFile>${vexor.labs}</includesFile>
+                  <!-- A pooled thread that starts inside a lab's network namespace stays there. -->
+                  <reuseForks>false</reuseForks>
                   <rerunFailingTestsCount>1</rerunFailingTestsCount>
                 </configuration>
               </execution>

@@ -74,6 +74,7 @@ final class JoinTest {
             List.of("Consensus ready", "Leaders ready", "Gossip ready", "repair degraded"),
             rows.subList(4, 8),
             status.out());
+        Files.deleteIfExists(contacts); // it may have been saved before the second peer was known
         node.await(() -> Files.exists(contacts));
       } finally { // by SIGKILL
         entrypoint.close();
