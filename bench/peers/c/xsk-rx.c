@@ -1,0 +1,117 @@
+/* AF_XDP receive and drop on one queue. */
+#include "xsk.h"
+
+static struct meter m;
+static struct xsk x;
+static uint64_t polls, empty, kicks, bad, fill_wait;
+static bool parse;
+static int kick_errno, revents;
+
+static void extra(void) {
+    printf(",\"polls\":%" PRIu64 ",\"empty\":%" PRIu64 ",\"kicks\":%" PRIu64 ",\"fill_wait\":%" PRIu64,
+           polls, empty, kicks, fill_wait);
+    if (parse) printf(",\"distinct\":%" PRIu64 ",\"repeat\":%" PRIu64 ",\"max_seq\":%" PRIu64 ",\"bad\":%" PRIu64,
+                      seen_distinct, seen_repeat, seen_max, bad);
+    if (kick_errno || revents) printf(",\"kick_errno\":%d,\"revents\":%d", kick_errno, revents);
+    xsk_print(x.fd);
+}
+
+/* Minimal validation: Ethernet, IP, UDP lengths and port, then our sequence number. */
+static inline void look(const uint8_t *p, uint32_t n, uint16_t port_be) {
+    uint32_t off = 14;
+    uint16_t type;
+    if (n < 34) { bad++; return; }
+    memcpy(&type, p + 12, 2);
+    if (type == htons(ETH_P_8021Q)) { memcpy(&type, p + 16, 2); off = 18; }
+    if (type == htons(ETH_P_IP)) {
+        if (p[off] >> 4 != 4 || p[off + 9] != IPPROTO_UDP) { bad++; return; }
+        off += (p[off] & 15) * 4;
+    } else if (type == htons(ETH_P_IPV6) && n >= off + 40 && p[off + 6] == IPPROTO_UDP) {
+        off += 40;
+    } else { bad++; return; }
+    uint16_t u[4];
+    if (n < off + 8) { bad++; return; }
+    memcpy(u, p + off, 8);
+    uint16_t len = ntohs(u[2]);
+    if ((port_be && u[1] != port_be) || len < 8 + sizeof(struct stamp) || off + len > n) { bad++; return; }
+    uint64_t seq;
+    memcpy(&seq, p + off + 8, 8);
+    seen(seq);
+}
+
+int main(int argc, char **argv) {
+    struct xsk_options o = {.want_rx = true, .frames = 16384, .chunk = 4096, .ring = 2048, .fill = 8192};
+    uint32_t batch = 64;
+    double seconds = 0;
+    bool sleepy = false;
+    for (int c; (c = getopt(argc, argv, "i:q:p:m:wb:t:r:f:n:c:B:zPHL")) != -1;) switch (c) {
+        case 'i': o.dev = optarg; break;
+        case 'q': o.queue = atoi(optarg); break;
+        case 'p': o.port = atoi(optarg); break;
+        case 'm': o.xdp_flags = xdp_mode(optarg); break;
+        case 'w': o.need_wakeup = true; break;
+        case 'b': o.busy_us = atoi(optarg); break;
+        case 't': seconds = atof(optarg); break;
+        case 'r': o.ring = atoi(optarg); break;
+        case 'f': o.fill = atoi(optarg); break;
+        case 'n': o.frames = atoi(optarg); break;
+        case 'c': o.chunk = atoi(optarg); break;
+        case 'B': batch = atoi(optarg); break;
+        case 'z': o.zerocopy = true; break;
+        case 'P': sleepy = true; break;
+        case 'H': parse = true; break;
+        case 'L': o.libxdp_program = true; break;
+        default: return 1;
+    }
+    if (!o.dev) {
+        fprintf(stderr, "usage: xsk-rx -i DEV [-q QUEUE] [-p PORT] [-m native|generic|auto] [-w need_wakeup]\n"
+                "  [-b BUSY_POLL_USEC] [-P sleep in poll()] [-H parse headers] [-L libxdp's own program]\n"
+                "  [-z zero-copy] [-t SEC] [-r RX_RING] [-f FILL] [-n FRAMES] [-c CHUNK] [-B BATCH]\n");
+        return 1;
+    }
+    seen_init();
+    xsk_open(&x, &o);
+    meter_start(&m, "xsk-rx", seconds, extra);
+
+    uint16_t port_be = htons(o.port);
+    for (;;) {
+        uint64_t now = now_ns();
+        if (!meter_go(&m, now)) break;
+        uint32_t idx, fidx, n = xsk_ring_cons__peek(&x.rx, batch, &idx);
+        polls++;
+        if (!n) {
+            empty++;
+            if (sleepy) {
+                struct pollfd pf = {.fd = x.fd, .events = POLLIN};
+                poll(&pf, 1, 100);
+                kicks++;
+                if (pf.revents & ~POLLIN) {            /* error bits make poll() return at once: slow down */
+                    revents |= pf.revents;
+                    usleep(1000);
+                }
+                if (o.need_wakeup && recvfrom(x.fd, NULL, 0, MSG_DONTWAIT, NULL, NULL) < 0 && errno != EAGAIN)
+                    kick_errno = errno;
+            } else if (o.busy_us || (o.need_wakeup && xsk_ring_prod__needs_wakeup(&x.fill))) {
+                if (recvfrom(x.fd, NULL, 0, MSG_DONTWAIT, NULL, NULL) < 0 && errno != EAGAIN) kick_errno = errno;
+                kicks++;
+            }
+            continue;
+        }
+        uint64_t bytes = 0;
+        /* The kernel publishes the RX producer before the FILL consumer, so with a full FILL ring
+           there may be no free entry for a moment: retry. */
+        while (xsk_ring_prod__reserve(&x.fill, n, &fidx) != n) fill_wait++;
+        for (uint32_t i = 0; i < n; i++) {
+            const struct xdp_desc *d = xsk_ring_cons__rx_desc(&x.rx, idx + i);
+            if (parse) look(xsk_umem__get_data(x.area, d->addr), d->len, port_be);
+            bytes += d->len;
+            *xsk_ring_prod__fill_addr(&x.fill, fidx + i) = d->addr & ~(uint64_t)(o.chunk - 1);
+        }
+        xsk_ring_prod__submit(&x.fill, n);
+        xsk_ring_cons__release(&x.rx, n);
+        meter_add(&m, now, n, bytes);
+    }
+    meter_total(&m);
+    xsk_close(&x);
+    return 0;
+}
