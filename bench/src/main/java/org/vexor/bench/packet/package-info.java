@@ -1,18 +1,10 @@
-/// Our packet engines in the place of the C peers of a packet laboratory: the same jobs, the same
-/// lines of JSON.
+/// Runs Vexor's packet engines on the jobs of `bench/peers/c`, with the same JSON output.
 ///
-/// ```
-///  PacketPeer rx | tx | echo -> PeerOptions -> PeerEngine -> PacketEngine -> ReceiveJob, SendJob, EchoJob
-///                                                                                 `-> PeerMeter -> a line a second, and a total
-///  bench/packets -> runs of ours and of C in turn -> lines of results -> PacketReport -> Markdown
-/// ```
+/// A datagram starts with its sequence number and send time, both 64-bit little endian. A program
+/// prints `ready` when it can receive, and its totals on SIGTERM or timeout. Results exclude the
+/// warm-up before `ready`, except `ready_ms` and `first_ms`, which count from process start.
 ///
-/// A datagram begins with a number and the time it was sent at, 64 bits each, little endian. A
-/// `ready` line says that packets may come, and SIGTERM or the end of its time that the total is to
-/// be printed. What the JVM spends before `ready`, and what it counts there, is in no figure, but
-/// in `ready_ms` and `first_ms`, which count from the start of the process.
-///
-/// Entry types: [PacketPeer] and [PacketReport]. May not be depended on by any other module.
+/// Entry type: [PacketPeer]. May not be depended on by any other module.
 @NullMarked
 package org.vexor.bench.packet;
 
