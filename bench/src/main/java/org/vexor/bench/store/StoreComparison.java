@@ -29,14 +29,14 @@ final class StoreComparison {
   ///   rounds, kills
   public static void main(String[] args) throws IOException {
     var comparison = new StoreComparison(Path.of(args[0]), args[1]);
-    System.out.println("| store | CPU a shred | memory | written | on disk | took |");
+    System.out.println("| store | CPU per shred | memory | written | on disk | duration |");
     System.out.println("|---|---|---|---|---|---|");
     for (int round = 0; round < Integer.parseInt(args[4]); round++) {
       for (String kind : KINDS) {
         comparison.cost(kind, args[2], args[3]);
       }
     }
-    System.out.println("\n| store | kills | lost what was safe | opened again within |");
+    System.out.println("\n| store | kills | lost committed data | maximum time to reopen |");
     System.out.println("|---|---|---|---|");
     for (String kind : KINDS) {
       comparison.kill(kind, args[2], args[3], Integer.parseInt(args[5]));
