@@ -9,8 +9,8 @@ import org.vexor.packet.PortException;
 
 /// The UDP ports that a node chooses itself, and the addresses that it advertises.
 ///
-/// @param range for repair, retransmit and forwarding; if empty, [Range#DEFAULT] or else any free
-///   port
+/// @param range for repair, retransmit, forwarding and TPU; if empty, [Range#DEFAULT] or else any
+///   free port
 /// @param publicAddress the IP address to advertise instead of the one that the entrypoints see
 /// @param publicTvu the TVU address to advertise, for NAT with port mapping
 public record PortConfig(

@@ -2,6 +2,7 @@ package org.vexor.node.cli;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -31,6 +32,7 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.PortLoops;
+import org.vexor.runtime.cluster.PortCheck;
 import org.vexor.solana.Hash;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.rpc.RpcClient;
@@ -111,6 +113,7 @@ final class RunFrontTest {
         StubRpc behind = new StubRpc(leader.publicKey().toString());
         VexorProcess node = node(entrypoint, behind)) {
       String line = node.awaitErr(each -> each.startsWith("  JSON-RPC"));
+      assertTpuClientIsInThePortRange(node);
       URI url = URI.create(line.strip().split("[ ,]+", -1)[1]);
       try (RpcClient client = new RpcClient(url, Duration.ofSeconds(10))) {
         node.await(() -> isHealthy(client));
@@ -119,6 +122,14 @@ final class RunFrontTest {
       }
       assertEquals(0, node.terminate());
     }
+  }
+
+  private static void assertTpuClientIsInThePortRange(VexorProcess node) {
+    String line = node.awaitErr(each -> each.startsWith("  TPU client"));
+    int port = Integer.parseInt(line.replaceAll("\\D", ""));
+    assertTrue(port > 21300 && port < 21400, line); // gossip and repair take the first ports
+    assertFalse(PortCheck.isFree(Endpoint.loopback(port)), line);
+    assertEquals(1, node.err().stream().filter(each -> each.endsWith("port " + port)).count());
   }
 
   private void answers(RpcClient client) throws IOException {
@@ -157,6 +168,8 @@ final class RunFrontTest {
         entrypoint.node().port().localEndpoint().toString(),
         "--rpc",
         behind.url().toString(),
+        "--dynamic-port-range",
+        "21300-21400",
         "--rpc-bind",
         "127.0.0.1:0");
   }

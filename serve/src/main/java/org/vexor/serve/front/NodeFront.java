@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import org.vexor.runtime.route.Egress;
+import org.vexor.quic.PortLoops;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.serve.rpc.RpcNode;
@@ -19,6 +20,7 @@ import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.landing.Landing;
 import org.vexor.tpu.landing.LandingRules;
+import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.turbine.verify.SlotLeaders;
 
 /// JSON-RPC of a running node, and the client that sends its transactions. Any thread.
@@ -31,8 +33,7 @@ public final class NodeFront implements AutoCloseable, ComponentSource {
   /// With what a front is opened.
   ///
   /// @param bind where it answers; the WebSocket is on the next port
-  /// @param local from where transactions are sent
-  /// @param way out to the leaders
+  /// @param paths opens the QUIC client for the leaders on the given event loops
   /// @param identity under which they are sent
   /// @param feed the node's gossip and turbine
   /// @param leaders who leads
@@ -41,8 +42,7 @@ public final class NodeFront implements AutoCloseable, ComponentSource {
   /// @param troubleLines take a line when something is not known, and when it is again
   public record Plan(
       InetSocketAddress bind,
-      InetSocketAddress local,
-      Egress way,
+      Function<PortLoops, LeaderPaths> paths,
       Keypair identity,
       NodeFeed feed,
       SlotLeaders leaders,
@@ -68,7 +68,7 @@ public final class NodeFront implements AutoCloseable, ComponentSource {
           new Landing(
               cluster,
               Optional.of(plan.feed()),
-              loops -> plan.way().leaders(loops, plan.local(), 1, plan.identity()).paths(),
+              plan.paths(),
               LandingRules.DEFAULT,
               HistoryListener.NONE,
               plan.troubleLines());

@@ -5,6 +5,8 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import org.vexor.packet.Endpoint;
+import org.vexor.packet.PortException;
+import org.vexor.quic.PortLoops;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
 import org.vexor.runtime.cluster.Membership;
@@ -13,6 +15,7 @@ import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.supervisor.NodeFailure;
 import org.vexor.solana.rpc.RpcException;
+import org.vexor.tpu.send.LeaderPaths;
 
 /// Serves JSON-RPC from a running node: sends transactions to the leaders, and forwards what the
 /// node cannot answer.
@@ -51,6 +54,7 @@ public final class RpcProxyService implements Service {
             version,
             node.shredVersion(),
             () -> gossip.node().contacts());
+    Egress egress = routes.get();
     try {
       front =
           Optional.of(
@@ -58,8 +62,9 @@ public final class RpcProxyService implements Service {
                   node.rpcClient().orElseThrow(),
                   new NodeFront.Plan(
                       address,
-                      node.bindAddress().withPort(0).toSocketAddress(),
-                      routes.get(),
+                      loops ->
+                          node.openDynamicPort(
+                              "TPU client", port -> bind(node, egress, loops, port)),
                       node.identity(),
                       feed,
                       node.epochs().orElseThrow().leaders(),
@@ -77,6 +82,15 @@ public final class RpcProxyService implements Service {
         .info(
             "  JSON-RPC      http://%s, subscriptions ws://%s"
                 .formatted(at, at.withPort(at.port() + (address.getPort() == 0 ? 0 : 1))));
+  }
+
+  private static LeaderPaths bind(NodeContext node, Egress egress, PortLoops loops, int port) {
+    InetSocketAddress local = node.bindAddress().withPort(port).toSocketAddress();
+    try {
+      return egress.leaders(loops, local, 1, node.identity()).paths();
+    } catch (IllegalStateException e) {
+      throw new PortException(String.valueOf(e.getMessage()), e);
+    }
   }
 
   /// The running proxy, once started.

@@ -122,7 +122,12 @@ public final class Landing implements AutoCloseable {
             book::leader,
             listener);
     loops = PortLoops.start("tpu-client", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
-    paths = ways.apply(loops);
+    try {
+      paths = ways.apply(loops);
+    } catch (RuntimeException e) {
+      loops.close();
+      throw e;
+    }
     sender =
         QuicSender.start(
             paths,
