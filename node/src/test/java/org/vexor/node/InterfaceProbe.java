@@ -202,7 +202,7 @@ final class InterfaceProbe {
     }
   }
 
-  private static String awaitField(VexorProcess process, String field) throws IOException {
+  static String awaitField(VexorProcess process, String field) throws IOException {
     Predicate<String> hasField = line -> line.contains('"' + field + "\":");
     process.await(() -> process.out().stream().anyMatch(hasField));
     return JSON.readTree(process.out().stream().filter(hasField).findFirst().orElseThrow())
@@ -210,7 +210,7 @@ final class InterfaceProbe {
         .asText();
   }
 
-  private static VexorProcess start(String... arguments) throws IOException {
+  static VexorProcess start(String... arguments) throws IOException {
     return VexorProcess.startWith(Map.of("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1"), arguments);
   }
 
@@ -221,7 +221,7 @@ final class InterfaceProbe {
     }
   }
 
-  private static int freePort() throws IOException {
+  static int freePort() throws IOException {
     try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return socket.getLocalPort();
     }

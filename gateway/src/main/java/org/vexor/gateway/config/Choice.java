@@ -22,7 +22,7 @@ public final class Choice {
         what
             + " '"
             + given
-            + "' is none of "
+            + "' is not one of "
             + Arrays.stream(values).map(word).collect(Collectors.joining(", ")));
   }
 }

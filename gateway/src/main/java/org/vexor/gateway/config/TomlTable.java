@@ -107,7 +107,7 @@ public final class TomlTable {
   public TomlTable onlyKnown(Set<String> known) throws ConfigException {
     for (String key : (Iterable<String>) values::fieldNames) {
       if (!known.contains(key)) {
-        throw new ConfigException(place(key) + " is not known" + Nearest.of(key, known));
+        throw new ConfigException(place(key) + " is not a known key" + Nearest.of(key, known));
       }
     }
     return this;
@@ -129,7 +129,7 @@ public final class TomlTable {
   public Optional<String> text(String key) throws ConfigException {
     Optional<JsonNode> value = get(key);
     if (value.isPresent() && !value.get().isTextual()) {
-      throw notA(key, "a text in quotes");
+      throw notA(key, "a quoted string");
     }
     return value.map(JsonNode::asText);
   }
@@ -160,7 +160,7 @@ public final class TomlTable {
   public Optional<Long> number(String key) throws ConfigException {
     Optional<JsonNode> value = get(key);
     if (value.isPresent() && !(value.get().canConvertToLong() && value.get().asLong() >= 0)) {
-      throw notA(key, "a whole number");
+      throw notA(key, "an integer");
     }
     return value.map(JsonNode::asLong);
   }
@@ -198,12 +198,12 @@ public final class TomlTable {
     var texts = new ArrayList<String>();
     for (JsonNode each : value.get()) {
       if (!each.isTextual()) {
-        throw notA(key, "a list of texts in quotes");
+        throw notA(key, "an array of quoted strings");
       }
       texts.add(each.asText());
     }
     if (!value.get().isArray()) {
-      throw notA(key, "a list of texts in quotes");
+      throw notA(key, "an array of quoted strings");
     }
     return Optional.of(texts);
   }

@@ -47,8 +47,8 @@ public final class VexorToml {
       if (!known.contains(key) && (keys.contains(key) || !all.isTable(key))) {
         throw new ConfigException(
             all.isTable(key)
-                ? "%s: [%s] is not known; write [%s.%s]".formatted(file, key, name, key)
-                : "%s: %s is in no table; write [%s] above it".formatted(file, key, name));
+                ? "%s: unknown table [%s]; write [%s.%s]".formatted(file, key, name, key)
+                : "%s: key %s is outside a table; add [%s] above it".formatted(file, key, name));
       }
     }
     return all.onlyKnown(known).table(name).onlyKnown(keys);

@@ -27,7 +27,7 @@ public enum IpEgress {
                 new IllegalArgumentException(
                     "ip_egress '"
                         + word
-                        + "' is none of "
+                        + "' is not one of "
                         + Arrays.stream(values())
                             .map(IpEgress::word)
                             .collect(Collectors.joining(", "))));

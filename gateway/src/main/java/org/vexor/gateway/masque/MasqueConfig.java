@@ -130,10 +130,10 @@ public record MasqueConfig(
         host.orElseThrow(
             () ->
                 new ConfigException(
-                    "no MASQUE proxy address: set --masque-proxy-host H --masque-proxy-port P, or "
+                    "no MASQUE proxy address: set --masque-proxy-host HOST --masque-proxy-port PORT, or "
                         + "proxy_host in [masque]"));
     if (port < 1 || port > 0xffff) {
-      throw new ConfigException("the proxy's port " + port + " is not between 1 and 65535");
+      throw new ConfigException("MASQUE proxy port " + port + ": must be between 1 and 65535");
     }
     return new ProxyAccess(address(name), ca, key, auth, Optional.empty(), Optional.empty(), http);
   }

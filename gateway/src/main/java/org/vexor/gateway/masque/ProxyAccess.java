@@ -72,8 +72,7 @@ public record ProxyAccess(
       if (url.indexOf('@') >= 0 && !named.matches()) {
         // Whatever else is wrong with it would be told with the password.
         throw new ConfigException(
-            "the proxy's address is not https://NAME:PASSWORD@HOST:PORT; write / as %2F, @ as %40"
-                + " and % as %25 in the first two");
+            "invalid proxy URL: expected https://NAME:PASSWORD@HOST:PORT; in the name and password encode / as %2F, @ as %40 and % as %25");
       }
       UriTemplate template =
           UriTemplate.ofProxy(named.matches() ? SCHEME + named.group("rest") : url);
@@ -112,7 +111,10 @@ public record ProxyAccess(
       return Ed25519Key.of(HexFormat.of().parseHex(digits));
     } catch (IllegalArgumentException e) {
       throw new ConfigException(
-          "the proxy's key '" + digits + "' is not 64 hexadecimal digits of an Ed25519 key", e);
+          "invalid proxy key '"
+              + digits
+              + "': expected an Ed25519 public key as 64 hexadecimal digits",
+          e);
     }
   }
 

@@ -72,7 +72,7 @@ public final class ProxyUse implements AutoCloseable, HttpDetour {
     book.turned(
         "http to " + place,
         byDetour ? node.name() : RouteBook.DIRECT,
-        byDetour ? "as the direct connection failed: " + why : "which has recovered");
+        byDetour ? "because the direct connection failed: " + why : "which has recovered");
   }
 
   @Override

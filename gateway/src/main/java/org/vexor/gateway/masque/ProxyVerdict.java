@@ -11,12 +11,12 @@ import org.vexor.masque.http.HttpVersion;
 public record ProxyVerdict(Kind kind, Optional<HttpVersion> version, String detail) {
   /// Nothing is known yet.
   static final ProxyVerdict UNKNOWN =
-      new ProxyVerdict(Kind.TRYING, Optional.empty(), "being connected to");
+      new ProxyVerdict(Kind.TRYING, Optional.empty(), "no response yet");
 
   /// How it stands with a proxy.
   public enum Kind {
     /// Not known yet.
-    TRYING("being tried"),
+    TRYING("connecting"),
     /// It does all that was asked of it.
     READY("ready"),
     /// It does, over a worse HTTP version than allowed.
@@ -24,7 +24,7 @@ public record ProxyVerdict(Kind kind, Optional<HttpVersion> version, String deta
     /// It can be talked to, and what is behind it does not answer.
     SILENT("degraded"),
     /// It does not want us.
-    REFUSED("refuses us"),
+    REFUSED("denied access"),
     /// It cannot be talked to.
     UNREACHABLE("unreachable");
 

@@ -94,7 +94,7 @@ public final class NftTable implements AutoCloseable {
       command.addAll(List.of(options));
       return new ProcessBuilder(command).redirectErrorStream(true).start();
     } catch (IOException e) {
-      throw new IllegalStateException("cannot run the program nft: install nftables", e);
+      throw new IllegalStateException("cannot run nft: install nftables", e);
     }
   }
 

@@ -67,7 +67,7 @@ public final class HttpWays extends ProxySelector {
   @Override
   public List<Proxy> select(@Nullable URI url) {
     if (url == null) {
-      throw new IllegalArgumentException("no URL to choose a way to");
+      throw new IllegalArgumentException("cannot select a proxy for a null URI");
     }
     return named(url)
         .map(proxy -> List.of(proxy.way()))

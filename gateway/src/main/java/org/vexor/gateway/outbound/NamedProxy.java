@@ -30,7 +30,7 @@ public record NamedProxy(InetSocketAddress address, Optional<PasswordAuthenticat
     }
     if (url.getHost() == null || !"http".equalsIgnoreCase(url.getScheme())) {
       throw new IllegalArgumentException(
-          "names no proxy of the form http://[NAME:PASSWORD@]HOST:PORT");
+          "is not a proxy URL of the form http://[NAME:PASSWORD@]HOST:PORT");
     }
     return new NamedProxy(
         InetSocketAddress.createUnresolved(

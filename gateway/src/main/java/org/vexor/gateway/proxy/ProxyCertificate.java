@@ -59,7 +59,7 @@ public final class ProxyCertificate {
       }
       if (config.selfSigned().isEmpty()) {
         throw new ConfigException(
-            "TLS needs a certificate: --cert FILE --key FILE, or --self-signed FOLDER");
+            "TLS needs a certificate: --cert FILE --key FILE, or --self-signed DIR");
       }
       return own(config.selfSigned().get());
     } catch (IllegalArgumentException | UncheckedIOException | IOException e) {
@@ -150,7 +150,8 @@ public final class ProxyCertificate {
       current = now;
       return Optional.of("certificate reloaded: " + this);
     } catch (ConfigException e) {
-      return Optional.of("certificate not reloaded, keeping the previous one: " + e.getMessage());
+      return Optional.of(
+          "warning: certificate not reloaded, keeping the previous one: " + e.getMessage());
     }
   }
 

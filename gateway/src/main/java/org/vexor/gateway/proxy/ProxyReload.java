@@ -82,7 +82,8 @@ public final class ProxyReload {
               + revoked(revoked)
               + (fixed.isEmpty() ? "" : "; restart required for: " + String.join(", ", fixed)));
     } catch (ConfigException e) {
-      return Optional.of("settings not reloaded, keeping the previous ones: " + e.getMessage());
+      return Optional.of(
+          "warning: settings not reloaded, keeping the previous ones: " + e.getMessage());
     }
   }
 }

@@ -39,7 +39,7 @@ public final class ProxySetup {
             .orElseThrow(
                 () ->
                     new ConfigException(
-                        "no listen address: set --listen ADDR:PORT, or listen in the file"));
+                        "no listen address: set --listen ADDR:PORT, or listen in [proxy]"));
     try {
       return Endpoint.parse(text);
     } catch (IllegalArgumentException e) {

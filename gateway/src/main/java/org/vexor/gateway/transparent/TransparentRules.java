@@ -77,7 +77,7 @@ public final class TransparentRules implements AutoCloseable {
           .distinct()
           .toList();
     } catch (SocketException e) {
-      throw new IllegalStateException("the host's addresses cannot be read", e);
+      throw new IllegalStateException("cannot list the host's IP addresses", e);
     }
   }
 

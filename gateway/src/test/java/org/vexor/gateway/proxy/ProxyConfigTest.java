@@ -80,22 +80,22 @@ final class ProxyConfigTest {
           """
           [proxy]\\nlissten = "a"               | did you mean 'listen'?
           [proxy.limits]\\ntunnel = 1           | did you mean 'tunnels'?
-          [proxy]\\nlisten = 5                  | proxy.listen is not a text
-          [proxy]\\ncores = -1                  | proxy.cores is not a whole number
-          [proxy]\\nallow = "10.0.0.0/8"        | proxy.allow is not a list
-          [proxy]\\nallow = [7]                 | proxy.allow is not a list
+          [proxy]\\nlisten = 5                  | proxy.listen is not a quoted string
+          [proxy]\\ncores = -1                  | proxy.cores is not an integer
+          [proxy]\\nallow = "10.0.0.0/8"        | proxy.allow is not an array
+          [proxy]\\nallow = [7]                 | proxy.allow is not an array
           [proxy]\\nallow = ["10.0.0.1/8"]      | bits set beyond
           [proxy]\\ntransports = ["sctp"]       | neither udp nor tcp
           [proxy]\\nlog_targets = 1             | not true or false
           [proxy.limits]\\nidle_seconds = 5     | 120 s
           [proxy.limits]\\ntunnels = 0          | tunnels must be positive
           proxy = 3                             | write [proxy]
-          [proxi]\\ndeny = ["*:25"]             | proxi is not known; did you mean 'proxy'?
-          [Proxy]\\ndeny = ["*:25"]             | Proxy is not known; did you mean 'proxy'?
-          [masqe]\\nenabled = true              | masqe is not known; did you mean 'masque'?
-          deny = ["*:25"]                       | deny is in no table; write [proxy] above it
-          [limits]\\ntunnels = 1                | [limits] is not known; write [proxy.limits]
-          lissten = "a"                         | lissten is in no table; write [proxy] above it
+          [proxi]\\ndeny = ["*:25"]             | proxi is not a known key; did you mean 'proxy'?
+          [Proxy]\\ndeny = ["*:25"]             | Proxy is not a known key; did you mean 'proxy'?
+          [masqe]\\nenabled = true              | masqe is not a known key; did you mean 'masque'?
+          deny = ["*:25"]                       | key deny is outside a table; add [proxy] above it
+          [limits]\\ntunnels = 1                | unknown table [limits]; write [proxy.limits]
+          lissten = "a"                         | key lissten is outside a table; add [proxy] above it
           [proxy                                | line 1
           """)
   void whatIsWrongIsToldWithItsPlace(String text, String told) throws Exception {

@@ -38,8 +38,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Collect the status and metrics of many nodes for one dashboard and one Prometheus target.",
       "Example: vexor aggregate --listen 0.0.0.0:9100 --cert cert.pem --key key.pem --token report.token --read-token read.token --state nodes.txt",
-      "Nodes connect with --report-to URL, also from behind NAT. Runs until Ctrl-C or SIGTERM.",
-      ""
+      "Nodes connect with --report-to URL, also from behind NAT. Runs until Ctrl-C or SIGTERM."
     },
     mixinStandardHelpOptions = true)
 final class AggregateCommand implements Callable<Integer>, Validated {
@@ -50,7 +49,7 @@ final class AggregateCommand implements Callable<Integer>, Validated {
       paramLabel = "[ADDR:]PORT",
       required = true,
       description =
-          "TCP address for reports, dashboard and metrics. ADDR defaults to 127.0.0.1; other than loopback it requires --token")
+          "TCP address for reports, dashboard and metrics; requires --token unless it is loopback (default ADDR: 127.0.0.1)")
   private String listen = "";
 
   @Option(

@@ -37,10 +37,9 @@ final class AlpenglowVote {
     OptionalLong genesis = AlpenglowGenesis.slot(rpc);
     if (genesis.isPresent()) {
       throw new UserException(
-          "this cluster goes by Alpenglow since slot "
+          "the cluster has run Alpenglow since slot "
               + genesis.getAsLong()
-              + ": vote transactions fail there, and cost a fee; say --notarize SLOT:BLOCK_ID,"
-              + " --finalize SLOT or --skip SLOT instead of --like");
+              + ", so a vote transaction would fail and still cost a fee; use --notarize SLOT:BLOCK_ID, --finalize SLOT or --skip SLOT instead of --like");
     }
   }
 
@@ -51,8 +50,7 @@ final class AlpenglowVote {
       throws UserException {
     if (!cluster.hasLink()) {
       throw new UserException(
-          "votes go to all who vote: give --entrypoint HOST:PORT, whose gossip knows their"
-              + " addresses");
+          "Alpenglow votes require --entrypoint HOST:PORT, to find the validators through gossip");
     }
     if (BlsLibrary.fault().isPresent()) {
       throw new UserException(
@@ -63,7 +61,7 @@ final class AlpenglowVote {
         ClusterLink link = cluster.link(Keypair.generate(), messages).orElseThrow()) {
       if (AlpenglowGenesis.slot(rpc).isEmpty()) {
         throw new UserException(
-            "this cluster goes by Tower consensus: copy a vote transaction with --like");
+            "the cluster runs Tower consensus: use --like to copy a vote transaction");
       }
       RankMap ranks =
           new RankMapRpc(rpc)
@@ -85,9 +83,12 @@ final class AlpenglowVote {
       case VoteCast.Outcome.Refused refused -> out.println("not sent: " + refused.why());
       case VoteCast.Outcome.Sent sent -> {
         out.println(
-            "%s: sent to %d of %d nodes, which have %.0f %% of stake"
+            "%s: sent to %d of %d validators, with %.0f %% of stake"
                 .formatted(vote, sent.reached(), sent.peers(), sent.stakePercent()));
-        sent.closed().forEach((why, count) -> out.println("  closed by " + count + ": " + why));
+        sent.closed()
+            .forEach(
+                (why, count) ->
+                    out.println("  connection closed by " + count + " validators: " + why));
       }
     }
     out.flush();

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 final class BackendOptions {
   @Option(
       names = "--backend",
-      paramLabel = "B",
+      paramLabel = "BACKEND",
       defaultValue = "auto",
       description =
           "Packet I/O backend: af_xdp (kernel bypass), io_uring, udp, or auto for the best"
@@ -33,7 +33,7 @@ final class BackendOptions {
 
   @Option(
       names = "--xdp-mode",
-      paramLabel = "M",
+      paramLabel = "MODE",
       defaultValue = "auto",
       description =
           "XDP mode: generic, native, zero-copy, or auto for native on proven drivers and"
@@ -45,8 +45,7 @@ final class BackendOptions {
       paramLabel = "N|LIST",
       defaultValue = "auto",
       description =
-          "NIC receive queues for AF_XDP: all, the first N, a list such as 0,2,4-7, or"
-              + " auto, which leaves a validator on this host its queue (default ${DEFAULT-VALUE})")
+          "NIC receive queues for AF_XDP: all, the first N, a list such as 0,2,4-7, or auto to skip a co-located validator's queue (default ${DEFAULT-VALUE})")
   private String queues = "auto";
 
   @Option(
@@ -86,7 +85,7 @@ final class BackendOptions {
 
   private int seconds() throws UserException {
     if (confirmSeconds < 0) {
-      throw new UserException("--xdp-confirm " + confirmSeconds + " is negative");
+      throw new UserException("--xdp-confirm " + confirmSeconds + ": must not be negative");
     }
     return confirmSeconds;
   }

@@ -30,7 +30,7 @@ final class BuildVersion implements IVersionProvider {
   static String version() throws IOException {
     try (InputStream in = BuildVersion.class.getResourceAsStream(RESOURCE)) {
       if (in == null) {
-        throw new IOException("the build left out " + RESOURCE + "; build again with mvn package");
+        throw new IOException("resource " + RESOURCE + " is missing; rebuild with mvn package");
       }
       var properties = new Properties();
       properties.load(in);

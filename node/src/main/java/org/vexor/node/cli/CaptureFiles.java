@@ -25,18 +25,18 @@ final class CaptureFiles {
   /// @throws UserException when it cannot be read or is in none of the formats
   static Capture.Recognised read(Path file, DatagramSink datagrams) throws UserException {
     if (Files.isDirectory(file)) {
-      throw new UserException(file + ": is a folder; give the files in it");
+      throw new UserException(file + ": is a directory; specify the capture files in it");
     }
     try {
       return switch (CaptureReader.read(file, datagrams)) {
         case Capture.Recognised capture -> capture;
         case Capture.NotRecognised nothing ->
-            throw new UserException(file + ": not a capture of shreds: " + nothing.message());
+            throw new UserException(file + ": not a shred capture: " + nothing.message());
       };
     } catch (NoSuchFileException e) {
       throw new UserException(file + ": no such file", e);
     } catch (AccessDeniedException e) {
-      throw new UserException(file + ": no permission to read it", e);
+      throw new UserException(file + ": permission denied", e);
     } catch (IOException e) {
       throw new UserException(file + ": " + e.getMessage(), e);
     }
@@ -60,7 +60,7 @@ final class CaptureFiles {
             });
     if (bytes[0] > most) {
       throw new UserException(
-          "%s: too large: its datagrams take %d MiB of memory, and %d MiB may be used; cut it up"
+          "%s: too large: its datagrams need %d MiB of memory, and the limit is %d MiB; split the file"
               .formatted(file, bytes[0] >> 20, most >> 20));
     }
     remark(file, read, remarks);
@@ -71,11 +71,12 @@ final class CaptureFiles {
   static void remark(Path file, Capture.Recognised read, PrintWriter remarks) {
     read.endsShort()
         .ifPresent(
-            how -> remarks.printf("vexor: %s: ends short, the rest is taken: %s%n", file, how));
+            how ->
+                remarks.printf(
+                    "vexor: %s: truncated; using the complete records: %s%n", file, how));
     if (read.framesCut() > 0) {
       remarks.printf(
-          "vexor: %s: %d datagrams were cut short by the snapshot length and are left out; capture"
-              + " with: tcpdump -s 0%n",
+          "vexor: %s: skipped %d datagrams truncated by the snapshot length; capture with: tcpdump -s 0%n",
           file, read.framesCut());
     }
     remarks.flush();

@@ -7,15 +7,13 @@ import picocli.CommandLine.Option;
 final class CheckOptions {
   @Option(
       names = "--check-transactions",
-      description =
-          "also check the signatures of all transactions (some 47 us each: a seventh of a core at"
-              + " 3,000 transactions a second)")
+      description = "Verify the signatures of all transactions (about 47 us of CPU each)")
   private boolean checkTransactions;
 
   @Option(
       names = "--check-poh",
       description =
-          "also check the hash chain of Tower blocks (about a second each); that of Alpenglow blocks always is")
+          "Verify proof of history (PoH) of Tower blocks, about 1 s each; Alpenglow blocks are always verified")
   private boolean checkPoh;
 
   void configure(NodeConfig.Builder node) {

@@ -21,16 +21,16 @@ final class ClusterAccessOptions {
   @Option(
       names = "--entrypoint",
       paramLabel = "HOST:PORT",
-      description = "Gossip entrypoint of the cluster to join; may be repeated")
+      description = "Gossip entrypoint of the cluster to join; repeatable")
   private List<String> entrypoints = List.of();
 
   @Option(
       names = "--gossip-bind",
       paramLabel = "ADDR:PORT",
       description =
-          "UDP address for gossip, which peers must reach (default: port "
+          "UDP address for gossip (default: port "
               + ClusterConfig.DEFAULT_GOSSIP_PORT
-              + " on the address of --tvu-bind; any free port if that is loopback or has port 0)")
+              + " on the TVU's address; any free port if that is loopback or has port 0)")
   private @Nullable String gossipBind;
 
   @Option(

@@ -21,7 +21,7 @@ final class ClusterOptions {
 
   @Option(
       names = {"--shred-version", "--expected-shred-version"},
-      paramLabel = "V",
+      paramLabel = "VERSION",
       defaultValue = "-1",
       description =
           "Expected shred version, 0 to 65535; other shreds are dropped (default: the version"
@@ -34,8 +34,7 @@ final class ClusterOptions {
       names = "--stakes",
       paramLabel = "FILE",
       description =
-          "Stake distribution: JSON as RPC getVoteAccounts or 'solana validators --output json' give it,"
-              + " {\"identity\": lamports}, or lines of KEY LAMPORTS (default: from --rpc)")
+          "Stake distribution: JSON from getVoteAccounts or 'solana validators --output json', {\"identity\": lamports}, or 'KEY LAMPORTS' lines (default: from --rpc)")
   private @Nullable Path stakes;
 
   @Mixin private GossipNodeOptions nodeOptions = new GossipNodeOptions();

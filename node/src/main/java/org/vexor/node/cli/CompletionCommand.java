@@ -22,9 +22,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "completion",
     description = {
-      "Print what bash, zsh or fish need to complete commands and options.",
-      "For this shell: source <(vexor completion bash); fish: vexor completion fish | source",
-      ""
+      "Print a completion script for bash, zsh or fish.",
+      "Example: vexor completion bash",
+      "Load it with 'source <(vexor completion bash)', or in fish with 'vexor completion fish | source'."
     },
     mixinStandardHelpOptions = true)
 final class CompletionCommand implements Callable<Integer> {
@@ -41,14 +41,14 @@ final class CompletionCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Parameters(paramLabel = "SHELL", description = "bash, zsh or fish")
+  @Parameters(paramLabel = "SHELL", description = "Shell: bash, zsh or fish")
   private String shell;
 
   @Option(
       names = "--man-pages",
       hidden = true,
-      paramLabel = "FOLDER",
-      description = "also write the manual pages there")
+      paramLabel = "DIR",
+      description = "Also write the man pages to this directory")
   private @Nullable Path manPages;
 
   @Override
@@ -62,7 +62,7 @@ final class CompletionCommand implements Callable<Integer> {
           case "fish" -> FishCompletion.of(root);
           default ->
               throw new ParameterException(
-                  spec.commandLine(), "'" + shell + "' is none of bash, zsh, fish");
+                  spec.commandLine(), "unsupported shell '" + shell + "': use bash, zsh or fish");
         });
     out.flush();
     if (manPages != null) {

@@ -37,8 +37,7 @@ import picocli.CommandLine.Spec;
     name = "config",
     description = {
       "Create, validate and inspect vexor.toml, which can set any option of any command.",
-      "Example: vexor config init --role node",
-      ""
+      "Example: vexor config init --role node"
     },
     synopsisSubcommandLabel = "COMMAND",
     mixinStandardHelpOptions = true)
@@ -52,8 +51,10 @@ final class ConfigCommand implements Runnable {
 
   @Command(
       name = "init",
-      description =
-          "Write a configuration file: a short one for a role, or every key commented out.",
+      description = {
+        "Write a configuration file: a short one for a role, or every key commented out.",
+        "Example: vexor config init --role node"
+      },
       mixinStandardHelpOptions = true)
   int init(
       @Option(
@@ -93,7 +94,10 @@ final class ConfigCommand implements Runnable {
 
   @Command(
       name = "check",
-      description = "Validate a configuration file as at start-up, without starting anything.",
+      description = {
+        "Validate a configuration file as at start-up, without starting anything.",
+        "Example: vexor config check vexor.toml"
+      },
       mixinStandardHelpOptions = true)
   int check(@Parameters(paramLabel = "FILE", description = "Configuration file") Path file)
       throws UserException {
@@ -112,13 +116,16 @@ final class ConfigCommand implements Runnable {
     } catch (ConfigException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
-    spec.commandLine().getOut().println(file + " is good");
+    spec.commandLine().getOut().println(file + " is valid");
     return 0;
   }
 
   @Command(
       name = "show",
-      description = "Show a command's settings and their sources, with secrets hidden.",
+      description = {
+        "Show a command's settings and their sources, with secrets hidden.",
+        "Example: vexor config show run --config vexor.toml"
+      },
       mixinStandardHelpOptions = true)
   int show(
       @Option(
@@ -141,7 +148,7 @@ final class ConfigCommand implements Runnable {
             .orElseThrow(
                 () ->
                     new UserException(
-                        "'%s' has no settings; these have: %s"
+                        "'%s' has no settings; choose one of: %s"
                             .formatted(
                                 String.join(" ", words),
                                 all.stream()

@@ -16,7 +16,9 @@ final class Confirmation {
   /// @param seconds how long AF_XDP waits for it, for the question
   static void ask(int seconds, InputStream answers, PrintWriter messages, Runnable confirmed) {
     messages.println(
-        "AF_XDP is left in " + seconds + " s unless you press Enter: this machine still answers");
+        "press Enter within "
+            + seconds
+            + " s to keep AF_XDP; otherwise the XDP program is detached");
     messages.flush();
     Thread.ofPlatform()
         .daemon()
@@ -32,11 +34,13 @@ final class Confirmation {
       } while (read >= 0 && read != '\n');
       if (read == '\n') {
         confirmed.run();
-        messages.println("confirmed: AF_XDP stays");
+        messages.println("confirmed: keeping AF_XDP");
         messages.flush();
       }
     } catch (IOException e) {
-      LOG.log(System.Logger.Level.WARNING, "no confirmation can be read: " + e.getMessage());
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "--xdp-confirm: cannot read standard input: " + e.getMessage());
     }
   }
 }

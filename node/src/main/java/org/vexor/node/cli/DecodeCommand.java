@@ -29,11 +29,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "decode",
     description = {
-      "Rebuild the blocks in captured shreds and check what can be checked: Merkle roots, recovery,"
-          + " proof of history, transaction signatures, and with --leader the signatures of the"
-          + " shreds.",
-      "Formats, recognised by content: pcap, pcapng, ar, lists of shreds with lengths of 2, 4 or 8"
-          + " bytes, JSON arrays of bytes, a single shred; also packed by gzip or xz."
+      "Reassemble and verify the blocks in a shred capture.",
+      "Example: vexor shreds decode shreds.pcap --json",
+      "Verifies Merkle roots, FEC recovery, proof of history and transaction signatures; with --leader, shred signatures too.",
+      "The format is detected from the content: pcap, pcapng, ar, shreds with a length prefix of 2, 4 or 8 bytes, JSON byte arrays, or a single shred; optionally compressed with gzip or xz."
     },
     mixinStandardHelpOptions = true)
 final class DecodeCommand implements Callable<Integer> {
@@ -46,16 +45,16 @@ final class DecodeCommand implements Callable<Integer> {
   @Parameters(
       arity = "1..*",
       paramLabel = "FILE",
-      description = "Captures, each decoded by itself.")
+      description = "Capture files; each is decoded separately")
   private List<Path> files;
 
-  @Option(names = "--json", description = "Print a JSON array with an object for each slot.")
+  @Option(names = "--json", description = "Print a JSON array with one object per slot")
   private boolean json;
 
   @Option(
       names = "--leader",
       paramLabel = "PUBKEY",
-      description = "Refuse shreds that this key did not sign.")
+      description = "Reject shreds that are not signed by this leader")
   private Optional<String> leader;
 
   @Override
@@ -120,9 +119,10 @@ final class DecodeCommand implements Callable<Integer> {
             .flatMap(reason -> reason)
             .collect(Collectors.joining(", "));
     if (!reasons.isEmpty()) {
-      err.printf("vexor: %s: of %d datagrams refused: %s%n", file, decoded.datagrams(), reasons);
+      err.printf(
+          "vexor: %s: read %d datagrams; rejected: %s%n", file, decoded.datagrams(), reasons);
     } else if (decoded.datagrams() == 0) {
-      err.printf("vexor: %s: holds no datagrams%n", file);
+      err.printf("vexor: %s: contains no datagrams%n", file);
     }
   }
 }

@@ -42,24 +42,21 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "doctor",
     description = {
-      "Check capabilities, kernel, memory and network interfaces for AF_XDP, print a fix for each"
-          + " problem, and show which backend 'vexor run' would choose. Changes nothing and needs no"
-          + " privileges.",
+      "Check this host for AF_XDP, or its connection to a cluster or a MASQUE proxy.",
       "Example: vexor doctor --interface eth0",
-      "With --proxy instead: walk through every step to a MASQUE proxy and through it, over each HTTP"
-          + " version (name, UDP, handshake, SETTINGS, tunnel, echo, path MTU), and tell which fails"
-          + " and what mends it.",
-      "With --cluster, or --entrypoint and --rpc: join the cluster for up to a minute and check"
-          + " entrypoints, ports, clock, RPC methods, shreds, repair and a certificate. The output"
-          + " contains no secrets. Example: vexor doctor --cluster testnet",
-      ""
+      "Example: vexor doctor --cluster testnet",
+      "Example: vexor doctor --proxy proxy.example:443 --auth credentials",
+      "By default, checks capabilities, kernel, memory and network interfaces, prints a fix for each problem, and shows which backend 'vexor run' would choose. Changes nothing and needs no privileges.",
+      "With --proxy, checks DNS, reachability, handshake, SETTINGS, tunnel, echo and path MTU over each HTTP version.",
+      "With --cluster, or --entrypoint and --rpc, joins the cluster for up to a minute and checks entrypoints, ports, clock, RPC methods, shreds, repair and a certificate. The output contains no secrets."
+    },
+    exitCodeList = {
+      "1:AF_XDP or the newest allowed HTTP version is unavailable, or a cluster check failed"
     },
     mixinStandardHelpOptions = true,
     footer = {
       "",
-      "Exit codes: 0 the best (the backend AF_XDP; with --proxy, the best HTTP version allowed) would"
-          + " be used, 1 something better can be had (the output says how), 2 the command line is"
-          + " wrong. For a cluster: 0 no problem found, 1 a check failed."
+      "Exits with status 1 if AF_XDP or the newest allowed HTTP version is unavailable, or if a cluster check fails."
     })
 final class DoctorCommand implements Callable<Integer> {
   private static final int SOMETHING_BETTER = 1;
@@ -75,7 +72,7 @@ final class DoctorCommand implements Callable<Integer> {
 
   /// How it is printed.
   static final class Form {
-    @Option(names = "--json", description = "print one JSON object, for programs")
+    @Option(names = "--json", description = "Print one JSON object")
     private boolean json;
 
     @Option(
@@ -116,12 +113,11 @@ final class DoctorCommand implements Callable<Integer> {
         names = "--echo",
         paramLabel = "HOST:PORT",
         description =
-            "something behind the proxy that sends back what it gets (default: ask for a tunnel to"
-                + " an address that nobody has)")
+            "UDP echo server to test through the proxy (default: only request a tunnel to an unassigned address)")
     private @Nullable String echo;
   }
 
-  @ArgGroup(exclusive = false, heading = "%nA MASQUE proxy instead of this host:%n")
+  @ArgGroup(exclusive = false, heading = "%nMASQUE proxy check:%n")
   private @Nullable ProxyQuestion proxy;
 
   @Mixin private ClusterAccessOptions cluster = new ClusterAccessOptions();
@@ -150,7 +146,7 @@ final class DoctorCommand implements Callable<Integer> {
     String system = System.getProperty("os.name", "unknown");
     if (!system.equals("Linux")) {
       throw new UserException(
-          "doctor examines Linux; on " + system + " packets go by the JDK's own sockets");
+          "the host check requires Linux; on " + system + " Vexor uses the JDK's UDP sockets");
     }
     if (other != null) {
       return examineFor(other);
@@ -209,7 +205,7 @@ final class DoctorCommand implements Callable<Integer> {
 
   private int examineFor(Other wanted) throws UserException {
     if (form.fixScript) {
-      throw new UserException("--fix-script is about our own AF_XDP: leave it out with --for");
+      throw new UserException("--fix-script cannot be combined with --for");
     }
     Validator validator =
         BackendOptions.word("--for", wanted.validator, Validator.values(), Validator::word);
@@ -231,7 +227,7 @@ final class DoctorCommand implements Callable<Integer> {
 
   private int examine(ProxyQuestion question) throws UserException, InterruptedException {
     if (form.fixScript) {
-      throw new UserException("--fix-script is about this host: leave it out with --proxy");
+      throw new UserException("--fix-script cannot be combined with --proxy");
     }
     ProxyDiagnosis diagnosis;
     try {

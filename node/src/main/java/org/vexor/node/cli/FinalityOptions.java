@@ -22,7 +22,7 @@ final class FinalityOptions {
       names = "--votor-bind",
       paramLabel = "ADDR:PORT",
       description =
-          "UDP address on which to receive Alpenglow votes and certificates. A validator sends them to an unstaked node only if its operator lists that node (default: none)")
+          "UDP address for Alpenglow votes and certificates, which an unstaked node gets only from validators that list it (default: none)")
   private @Nullable String votorBind;
 
   void configure(NodeConfig.Builder node) throws UserException {

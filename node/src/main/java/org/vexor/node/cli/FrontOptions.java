@@ -12,10 +12,7 @@ final class FrontOptions {
       names = {"--rpc-bind", "--rpc-port"},
       paramLabel = "[ADDR:]PORT",
       description =
-          "answer JSON-RPC there, and its WebSocket subscriptions on the next port: sends"
-              + " transactions to the leaders and tells what became of them, and asks --rpc all that"
-              + " it cannot know; without ADDR to this host only; needs --entrypoint and --rpc"
-              + " (default: none)")
+          "Serve a JSON-RPC proxy that sends transactions to the leaders, with WebSocket on the next port; requires --entrypoint and --rpc (default ADDR: 127.0.0.1)")
   private @Nullable String bind;
 
   /// The RPC proxy, if it is configured.
@@ -39,10 +36,10 @@ final class FrontOptions {
     }
     if (!cluster.joins()) {
       throw new UserException(
-          "--rpc-bind needs --entrypoint HOST:PORT: leaders are found by gossip");
+          "--rpc-bind needs --entrypoint HOST:PORT to find the leaders through gossip");
     }
     if (!cluster.asksRpc()) {
-      throw new UserException("--rpc-bind needs --rpc URL: blockhashes come from there");
+      throw new UserException("--rpc-bind needs --rpc URL to fetch blockhashes");
     }
     var _ = MetricsOption.address("--rpc-bind", bind);
   }

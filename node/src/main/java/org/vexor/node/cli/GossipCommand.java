@@ -8,7 +8,10 @@ import picocli.CommandLine.Spec;
 /// `vexor gossip`: gossip without a node around it.
 @Command(
     name = "gossip",
-    description = "Take part in a cluster's gossip and nothing else.",
+    description = {
+      "Run a gossip-only node.",
+      "Example: vexor gossip serve --bind 127.0.0.1:8001 --shred-version 1"
+    },
     subcommands = {GossipServeCommand.class},
     synopsisSubcommandLabel = "COMMAND",
     mixinStandardHelpOptions = true)
@@ -17,6 +20,6 @@ final class GossipCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "gossip: no command given");
+    throw new ParameterException(spec.commandLine(), "missing subcommand: serve");
   }
 }

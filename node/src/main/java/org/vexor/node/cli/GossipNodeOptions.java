@@ -20,7 +20,7 @@ final class GossipNodeOptions {
   @Option(
       names = "--contacts",
       paramLabel = "FILE",
-      description = "keep the nodes that we know in FILE, and begin with them at the next start")
+      description = "File that stores known gossip peers, to bootstrap from them after a restart")
   private @Nullable Path contacts;
 
   Keypair keypair() throws UserException {

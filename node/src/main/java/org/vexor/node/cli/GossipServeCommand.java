@@ -28,9 +28,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "serve",
     description = {
-      "Run an entrypoint: gossip by UDP, and the IP echo by TCP on the same port number.",
-      "Runs until Ctrl-C or SIGTERM, or for --seconds; then prints what it counted.",
-      ""
+      "Run a gossip entrypoint, with IP echo on the same TCP port.",
+      "Example: vexor gossip serve --bind 127.0.0.1:8001 --shred-version 1",
+      "Runs until Ctrl-C or SIGTERM, or for --seconds, then prints its counters."
     },
     mixinStandardHelpOptions = true)
 final class GossipServeCommand implements Callable<Integer> {
@@ -40,27 +40,27 @@ final class GossipServeCommand implements Callable<Integer> {
       names = "--bind",
       paramLabel = "ADDR:PORT",
       required = true,
-      description = "an address that others reach; not 0.0.0.0")
+      description = "Gossip address to bind and advertise; must not be 0.0.0.0")
   private String bind = "";
 
   @Option(
       names = "--shred-version",
-      paramLabel = "V",
+      paramLabel = "VERSION",
       required = true,
-      description = "of the cluster, 1 to 65535")
+      description = "Shred version of the cluster, 1 to 65535")
   private int shredVersion;
 
   @Option(
       names = "--entrypoint",
       paramLabel = "HOST:PORT",
-      description = "other entrypoints of the cluster; may be given more than once")
+      description = "Another gossip entrypoint of the cluster; repeatable")
   private List<String> entrypoints = List.of();
 
   @Option(
       names = "--seconds",
       paramLabel = "N",
       defaultValue = "0",
-      description = "how long to run (default: until it is stopped)")
+      description = "Exit after this many seconds (default: run until stopped)")
   private int seconds;
 
   @Mixin private GossipNodeOptions nodeOptions = new GossipNodeOptions();
@@ -76,7 +76,8 @@ final class GossipServeCommand implements Callable<Integer> {
     }
     Endpoint local = GossipNodeOptions.endpoint("--bind", bind);
     if (local.isAnyLocal()) {
-      throw new UserException("--bind " + bind + ": give the address that others reach");
+      throw new UserException(
+          "--bind " + bind + ": cannot advertise a wildcard address; use one that peers can reach");
     }
     var options =
         GossipOptions.of(

@@ -12,12 +12,12 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /// `vexor help [COMMAND…]`: what `--help` of that command says.
 @Command(
     name = "help",
-    description = "Explain the program, or one of its commands: 'vexor help run'.",
+    description = {"Show the help of a command.", "Example: vexor help tpu serve"},
     mixinStandardHelpOptions = true)
 final class HelpCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
-  @Parameters(paramLabel = "COMMAND", description = "its name, word by word: tpu serve")
+  @Parameters(paramLabel = "COMMAND", description = "The command, such as 'run' or 'tpu serve'")
   private List<String> words = List.of();
 
   @Override

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.vexor.node.manual.CommandTree;
 import org.vexor.node.settings.OptionTable;
@@ -13,33 +14,43 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/// What `--help` shows: options by what they are about, where there are many, and no line that ends
-/// within a word, as what one copies are words.
+/// The layout of `--help`: summary, examples, the options that the examples use, the other options
+/// by topic, and details. Lines break only at spaces, so that option names can be copied.
 final class HelpPage extends Help {
-  /// Fewer are found without titles.
+  /// Commands with fewer options have no topics.
   private static final int MANY = 16;
 
   /// Where descriptions begin.
   private static final int INDENT = 26;
 
-  /// By the class that options stand in; in this order.
+  private static final String GENERAL = "Options";
+
+  /// Topics in display order, by the class that declares an option.
   private static final List<Map.Entry<String, String>> TITLES =
       List.of(
-          Map.entry("ClusterOptions", "The cluster"),
+          Map.entry("ClusterOptions", "Cluster"),
+          Map.entry("ClusterAccessOptions", "Cluster"),
+          Map.entry("IdentityOption", "Cluster"),
+          Map.entry("LinkOptions", "Cluster"),
           Map.entry("NodePortOptions", "Ports and addresses"),
-          Map.entry("LandingOptions", "The cluster"),
-          Map.entry("LeaderOptions", "Who leads"),
-          Map.entry("GossipNodeOptions", "Gossip"),
-          Map.entry("BackendOptions", "Packets"),
-          Map.entry("ThreadOptions", "Packets"),
-          Map.entry("UserOption", "Packets"),
+          Map.entry("LandingOptions", "Cluster"),
+          Map.entry("LeaderOptions", "Leader schedule"),
+          Map.entry("GossipNodeOptions", "Cluster"),
+          Map.entry("CheckOptions", "Verification and finality"),
+          Map.entry("FinalityOptions", "Verification and finality"),
+          Map.entry("SourceOptions", "Shred sources"),
+          Map.entry("SenderOptions", "Shred sources"),
+          Map.entry("BackendOptions", "Packet I/O"),
+          Map.entry("ThreadOptions", "Packet I/O"),
+          Map.entry("UserOption", "Packet I/O"),
           Map.entry("RepairOptions", "Repair"),
-          Map.entry("RetransmitOptions", "For other nodes"),
-          Map.entry("StreamOptions", "For other programs"),
-          Map.entry("LedgerOptions", "Blocks on disk"),
-          Map.entry("FrontOptions", "For wallets and SDKs"),
-          Map.entry("MasqueOptions", "Through a MASQUE proxy"),
-          Map.entry("ProxyAccessOptions", "The proxy"),
+          Map.entry("RetransmitOptions", "Retransmit"),
+          Map.entry("StreamOptions", "Streaming"),
+          Map.entry("LookupTableOptions", "Streaming"),
+          Map.entry("LedgerOptions", "Ledger"),
+          Map.entry("FrontOptions", "RPC proxy"),
+          Map.entry("MasqueOptions", "MASQUE proxy"),
+          Map.entry("ProxyAccessOptions", "MASQUE proxy"),
           Map.entry("EventsOption", "Monitoring"),
           Map.entry("StatusOptions", "Monitoring"),
           Map.entry("HttpOptions", "Monitoring"),
@@ -72,23 +83,81 @@ final class HelpPage extends Help {
     if (!command.subcommands().isEmpty()) {
       words.add("COMMAND");
     }
-    return wrapped(words, headingLength, headingLength) + "\n";
+    return wrapped(words, headingLength, headingLength, "") + "\n";
+  }
+
+  @Override
+  public String description(Object... unused) {
+    var text = new StringBuilder(paragraph(CommandTree.summary(command) + "."));
+    text.append("\nExamples:\n");
+    for (String example : CommandTree.examples(command)) {
+      // An option stays on one line with its value.
+      List<String> parts = List.of(example.split(" (?=--)", -1));
+      text.append("  ").append(wrapped(parts, 2, 6, " \\")).append('\n');
+    }
+    return text.append('\n').toString();
+  }
+
+  @Override
+  public String parameterList() {
+    return command.positionalParameters().isEmpty()
+        ? ""
+        : command.positionalParameters().stream()
+            .map(each -> entry(each.paramLabel(), each.description()))
+            .collect(Collectors.joining("", "Arguments:\n", "\n"));
   }
 
   @Override
   public String optionList() {
-    List<OptionSpec> options = CommandTree.options(command);
-    var groups = new LinkedHashMap<String, List<OptionSpec>>();
-    groups.put("", new ArrayList<>());
-    TITLES.forEach(each -> groups.put(each.getValue(), new ArrayList<>()));
-    for (OptionSpec option : options) {
-      String title = options.size() < MANY ? "" : title(option);
-      groups.getOrDefault(title, new ArrayList<>()).add(option);
-    }
-    return groups.entrySet().stream()
-        .filter(group -> !group.getValue().isEmpty())
-        .map(group -> section(group.getKey(), group.getValue()))
+    List<OptionSpec> common =
+        CommandTree.examples(command).stream()
+            .flatMap(example -> words(example).stream())
+            .map(command.optionsMap()::get)
+            .filter(Objects::nonNull)
+            .distinct()
+            .toList();
+    var sections = new LinkedHashMap<String, List<OptionSpec>>();
+    sections.put("Common options", common);
+    byTopic(command)
+        .forEach(
+            (title, options) ->
+                sections.put(
+                    title, options.stream().filter(each -> !common.contains(each)).toList()));
+    return sections.entrySet().stream()
+        .filter(each -> !each.getValue().isEmpty())
+        .map(each -> section(each.getKey(), each.getValue()))
         .collect(Collectors.joining("\n"));
+  }
+
+  @Override
+  public String commandListHeading(Object... unused) {
+    return command.subcommands().isEmpty() ? "" : "\nCommands:\n";
+  }
+
+  @Override
+  public String exitCodeListHeading(Object... unused) {
+    return command.usageMessage().exitCodeList().isEmpty() ? "" : "\nExit codes:\n";
+  }
+
+  @Override
+  public String footer(Object... unused) {
+    return CommandTree.details(command).stream()
+        .map(each -> "\n" + paragraph(each))
+        .collect(Collectors.joining());
+  }
+
+  /// A command's options by topic, in display order. Topics may be empty.
+  static Map<String, List<OptionSpec>> byTopic(CommandSpec command) {
+    List<OptionSpec> options = CommandTree.options(command);
+    var topics = new LinkedHashMap<String, List<OptionSpec>>();
+    topics.put(GENERAL, new ArrayList<>());
+    TITLES.forEach(each -> topics.put(each.getValue(), new ArrayList<>()));
+    for (OptionSpec option : options) {
+      topics
+          .computeIfAbsent(options.size() < MANY ? GENERAL : title(option), _ -> new ArrayList<>())
+          .add(option);
+    }
+    return topics;
   }
 
   private static String title(OptionSpec option) {
@@ -101,23 +170,32 @@ final class HelpPage extends Help {
           .filter(each -> each.getKey().equals(name))
           .map(Map.Entry::getValue)
           .findFirst()
-          .orElse("");
+          .orElse(GENERAL);
     }
-    return "";
+    return GENERAL;
   }
 
   private String section(String title, List<OptionSpec> options) {
-    var text = new StringBuilder(title.isEmpty() ? "" : title + ":\n");
-    for (OptionSpec option : options) {
-      String plain = "  " + signature(option);
-      text.append(colorScheme().optionText(plain));
-      boolean fits = plain.length() < INDENT - 1;
-      text.append(fits ? " ".repeat(INDENT - plain.length()) : "\n" + " ".repeat(INDENT));
-      List<String> words =
-          List.of(String.join(" ", option.description()).strip().split("\\s+", -1));
-      text.append(wrapped(words, INDENT, INDENT)).append('\n');
-    }
-    return text.toString();
+    return options.stream()
+        .map(each -> entry(signature(each), each.description()))
+        .collect(Collectors.joining("", title + ":\n", ""));
+  }
+
+  private String entry(String term, String... description) {
+    String plain = "  " + term;
+    boolean fits = plain.length() < INDENT - 1;
+    return colorScheme().optionText(plain)
+        + (fits ? " ".repeat(INDENT - plain.length()) : "\n" + " ".repeat(INDENT))
+        + wrapped(words(String.join(" ", description)), INDENT, INDENT, "")
+        + "\n";
+  }
+
+  private String paragraph(String text) {
+    return wrapped(words(text), 0, 0, "") + "\n";
+  }
+
+  private static List<String> words(String text) {
+    return List.of(text.strip().split("\\s+", -1));
   }
 
   private static String signature(OptionSpec option) {
@@ -125,13 +203,13 @@ final class HelpPage extends Help {
     return option.arity().max() == 0 ? names : names + "=" + option.paramLabel();
   }
 
-  private String wrapped(List<String> words, int from, int indent) {
+  private String wrapped(List<String> words, int from, int indent, String continuation) {
     var text = new StringBuilder();
     int column = from;
     for (String word : words) {
       if (!text.isEmpty()) {
-        boolean fits = column + 1 + word.length() <= columns;
-        text.append(fits ? " " : "\n" + " ".repeat(indent));
+        boolean fits = column + 1 + word.length() + continuation.length() <= columns;
+        text.append(fits ? " " : continuation + "\n" + " ".repeat(indent));
         column = fits ? column + 1 : indent;
       }
       text.append(word);

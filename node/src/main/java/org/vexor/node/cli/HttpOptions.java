@@ -15,7 +15,7 @@ final class HttpOptions extends MetricsOption {
       names = "--http",
       paramLabel = "[ADDR:]PORT",
       description =
-          "Serve the dashboard, Prometheus metrics (/metrics) and health checks (/livez, /readyz) without authentication; ADDR defaults to 127.0.0.1. Same as --metrics")
+          "Serve the dashboard, /metrics, /livez and /readyz without authentication; same as --metrics (default ADDR: 127.0.0.1)")
   private @Nullable String http;
 
   @Mixin private ReportOptions reportOptions = new ReportOptions();

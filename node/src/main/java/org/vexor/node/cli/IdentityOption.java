@@ -13,7 +13,7 @@ final class IdentityOption {
       names = "--identity",
       paramLabel = "KEYPAIR",
       converter = InputFile.class,
-      description = "key file of our identity (default: a new one for this run)")
+      description = "Identity keypair file (default: a new identity at every start)")
   private @Nullable Path file;
 
   boolean isGiven() {

@@ -21,35 +21,37 @@ import picocli.CommandLine.Spec;
 /// `vexor keygen`: key files as Solana's command line has them.
 @Command(
     name = "keygen",
-    description = "Make a key file that Solana's tools read too, or show the public key of one.",
+    description = {
+      "Create a Solana keypair file, or show its public key.",
+      "Example: vexor keygen identity.json",
+      "Example: vexor keygen --show identity.json"
+    },
     mixinStandardHelpOptions = true)
 final class KeygenCommand implements Callable<Integer> {
   private static final int MOST_BYTES = 8_192;
 
   @Spec private CommandSpec spec;
 
-  @Parameters(index = "0", paramLabel = "FILE", description = "The key file.")
+  @Parameters(index = "0", paramLabel = "FILE", description = "Keypair file")
   private Path file;
 
-  @Option(names = "--show", description = "Print the public key of FILE and nothing else.")
+  @Option(names = "--show", description = "Print the public key of an existing keypair file")
   private boolean show;
 
-  @Option(names = "--force", description = "Replace FILE if it is there. Its key is lost.")
+  @Option(names = "--force", description = "Overwrite an existing keypair file; its key is lost")
   private boolean force;
 
   @Option(
       names = "--from",
       paramLabel = "KEY_FILE|-",
       description =
-          "Write the key that this file or standard input holds, also in base58 as wallets export"
-              + " it, instead of a new one.")
+          "Import a key, as JSON or a wallet's base58, from this file; - for standard input")
   private @Nullable String from;
 
   @Override
   public Integer call() throws UserException {
     if (show && force) {
-      throw new ParameterException(
-          spec.commandLine(), "--show reads FILE, --force replaces it: give one of them");
+      throw new ParameterException(spec.commandLine(), "--show cannot be combined with --force");
     }
     PrintWriter out = spec.commandLine().getOut();
     try {
@@ -64,12 +66,12 @@ final class KeygenCommand implements Callable<Integer> {
       return 0;
     } catch (FileAlreadyExistsException e) {
       throw new UserException(
-          file + " is there already; --force replaces it, and loses its key", e);
+          file + " already exists; --force overwrites it and destroys its key", e);
     } catch (NoSuchFileException e) {
       throw new UserException(
-          show ? file + ": no such file" : file + ": its folder does not exist", e);
+          show ? file + ": no such file" : file + ": its directory does not exist", e);
     } catch (AccessDeniedException e) {
-      throw new UserException(file + ": no permission", e);
+      throw new UserException(file + ": permission denied", e);
     } catch (IOException | UnsupportedOperationException e) {
       throw new UserException(file + ": " + e.getMessage(), e);
     } catch (IllegalArgumentException e) {

@@ -46,23 +46,21 @@ final class LandingOptions {
       names = {"--rpc", "-u", "--url"},
       paramLabel = "URL",
       description =
-          "JSON-RPC of a node: slots, leader schedule, addresses, what has landed; also mainnet-beta,"
-              + " testnet, devnet, localhost; of several the first that answers is asked")
+          "RPC node for the leader schedule and transaction status: a URL, mainnet-beta, testnet, devnet or localhost. Repeat it for failover")
   private List<String> urls = List.of();
 
   @Option(
       names = "--leaders",
       paramLabel = "N",
       description =
-          "leaders that get each transaction: the current and the next ones, 1 to 16 (default 2)")
+          "Leader fanout: number of current and upcoming leaders to send to, 1 to 16 (default 2)")
   private @Nullable Integer leaders;
 
   @Option(
       names = "--ws",
       paramLabel = "URL",
       description =
-          "WebSocket of a node, which tells slots as they begin (default: that of --rpc, on the port"
-              + " after its own)")
+          "WebSocket URL for slot notifications (default: the --rpc URL with its port + 1)")
   private @Nullable String webSocket;
 
   @Option(
@@ -70,20 +68,16 @@ final class LandingOptions {
       paramLabel = "LEVEL",
       defaultValue = "confirmed",
       description =
-          "how far the cluster must have agreed to a block before what it holds counts as landed:"
-              + " processed, confirmed or finalized (default ${DEFAULT-VALUE})")
+          "Commitment level to wait for: processed, confirmed or finalized (default ${DEFAULT-VALUE})")
   private String commitment = "confirmed";
 
   @Option(
       names = "--strict-leader-keys",
       description =
-          "send only to leaders that show their identity's key by TLS; those that run Firedancer show"
-              + " another one")
+          "Send only to leaders whose TLS key is their identity; this excludes Firedancer")
   private boolean strictKeys;
 
-  @Option(
-      names = "--skip-preflight",
-      description = "send without having the node try it first, which tells what would fail")
+  @Option(names = "--skip-preflight", description = "Skip the preflight simulation on the RPC node")
   private boolean skipsPreflight;
 
   @Mixin private final LinkOptions linkOptions = new LinkOptions();
@@ -93,7 +87,8 @@ final class LandingOptions {
     if (urls.isEmpty() && !hasLink() && config.rpc().isPresent()) {
       urls = List.of(config.rpc().get());
       webSocket = webSocket == null ? config.webSocket().orElse(null) : webSocket;
-      messages.println("the cluster is that of Solana's tools, " + config.file() + ": " + shown());
+      messages.println(
+          "using the RPC URL from the Solana CLI configuration " + config.file() + ": " + shown());
       messages.flush();
     }
   }
@@ -102,7 +97,7 @@ final class LandingOptions {
     try {
       return url().toString();
     } catch (UserException e) {
-      return "an address that is none";
+      return "an invalid URL";
     }
   }
 
@@ -120,8 +115,7 @@ final class LandingOptions {
 
   private List<String> urls() throws UserException {
     if (urls.isEmpty()) {
-      throw new UserException(
-          "which node is to be asked for a blockhash, and what has landed? Give --rpc URL");
+      throw new UserException("no RPC node for blockhashes and transaction status: set --rpc URL");
     }
     return urls;
   }
@@ -147,7 +141,7 @@ final class LandingOptions {
     int wanted = leaders == null ? unlessGiven : leaders;
     if (wanted < 1 || wanted > FanOut.MOST_LEADERS) {
       throw new UserException(
-          "--leaders " + wanted + " is out of range: give 1 to " + FanOut.MOST_LEADERS);
+          "--leaders " + wanted + " is out of range: must be 1 to " + FanOut.MOST_LEADERS);
     }
     return wanted;
   }
@@ -186,8 +180,7 @@ final class LandingOptions {
       PrintWriter messages)
       throws UserException {
     if (!hasLink()) {
-      throw new UserException(
-          "which cluster? Give --rpc URL, or --entrypoint HOST:PORT of its gossip");
+      throw new UserException("no cluster is configured: set --rpc URL or --entrypoint HOST:PORT");
     }
     int most = leaders(who.isPresent() ? FanOut.DEFAULT.leaders() : FanOut.MOST_LEADERS);
     Broadcast broadcast;
@@ -215,14 +208,14 @@ final class LandingOptions {
   }
 
   private static String nobody(int voters, int takers) {
-    String help = ": give --rpc URL, which knows, or --leader KEY or --leader-schedule FILE";
+    String help = ": set --rpc URL, --leader PUBKEY or --leader-schedule FILE";
     return voters > 0
-        ? "of " + voters + " nodes that vote none tells where it takes transactions" + help
+        ? "none of the " + voters + " voting nodes advertises a TPU port" + help
         : takers == 0
-            ? "gossip knows nobody who takes transactions" + help
-            : "gossip has no votes, as on Alpenglow, and does not tell which of "
+            ? "no node in gossip advertises a TPU port" + help
+            : "cannot identify the leader among "
                 + takers
-                + " nodes leads"
+                + " nodes, because gossip carries no votes (as on Alpenglow)"
                 + help;
   }
 
@@ -256,7 +249,7 @@ final class LandingOptions {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
     if (!awaited(() -> !landing.plan().targets().isEmpty(), SLOW_NS)) {
-      troubleLines.accept("waiting for " + url() + " to tell who leads");
+      troubleLines.accept("waiting for the leader schedule from " + url());
     }
     if (!awaited(() -> !landing.plan().targets().isEmpty())) {
       landing.close();
@@ -265,11 +258,11 @@ final class LandingOptions {
     }
     if (link.isPresent() && !awaited(() -> link.get().knows(landing.plan().targets()))) {
       troubleLines.accept(
-          "gossip does not know the next leaders yet: their addresses are those that the node lists");
+          "the next leaders are not in gossip yet; using their addresses from the RPC node");
     }
     if (link.isPresent() && !awaited(link.get()::bringsBlocks)) {
       troubleLines.accept(
-          "turbine brings no whole block yet: what has landed is what the node says until it does");
+          "no complete block from turbine yet; using the RPC node for transaction status");
     }
     // Else the first transactions would wait for handshakes while their slots pass. A leader that
     // does not answer is no reason to wait: the next one may.

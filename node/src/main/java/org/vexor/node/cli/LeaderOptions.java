@@ -20,15 +20,14 @@ final class LeaderOptions {
     @Option(
         names = "--leader",
         paramLabel = "PUBKEY",
-        description = "check signatures against this leader, for all slots")
+        description = "Identity of the leader of all slots, instead of a leader schedule")
     private @Nullable String leader;
 
     @Option(
         names = "--leader-schedule",
         paramLabel = "FILE",
         description =
-            "check signatures by a schedule: JSON as RPC getLeaderSchedule or 'solana"
-                + " leader-schedule --output json' give it")
+            "Leader schedule: JSON from getLeaderSchedule or 'solana leader-schedule --output json'")
     private @Nullable Path schedule;
   }
 
@@ -39,7 +38,7 @@ final class LeaderOptions {
       names = "--epoch-start",
       paramLabel = "SLOT",
       defaultValue = "0",
-      description = "first slot of the schedule's epoch (default ${DEFAULT-VALUE})")
+      description = "First slot of the epoch of --leader-schedule (default ${DEFAULT-VALUE})")
   private long epochStart;
 
   /// Whether somebody said who leads.

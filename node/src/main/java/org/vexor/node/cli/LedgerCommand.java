@@ -14,8 +14,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "ledger",
     description = {
-      "Inspect, export or import a ledger. Reading is safe while the node runs.",
-      "Example: vexor ledger info /var/lib/vexor/ledger"
+      "Inspect, export or import a ledger.",
+      "Example: vexor ledger info /var/lib/vexor/ledger",
+      "Reading is safe while the node runs."
     },
     subcommands = {
       LedgerInfoCommand.class,
@@ -31,7 +32,8 @@ final class LedgerCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "ledger: no command given");
+    throw new ParameterException(
+        spec.commandLine(), "missing subcommand: info, slot, verify, export or import");
   }
 
   /// Opens a ledger to read it.

@@ -29,7 +29,7 @@ final class LedgerExportCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Parameters(index = "0", paramLabel = "DIR", description = "Ledger directory.")
+  @Parameters(index = "0", paramLabel = "DIR", description = "Ledger directory")
   private Path folder;
 
   @Parameters(
@@ -44,7 +44,7 @@ final class LedgerExportCommand implements Callable<Integer> {
       names = "--slots",
       paramLabel = "FIRST-LAST",
       converter = SlotSpan.Converter.class,
-      description = "Slot range to export (default: all).")
+      description = "Slot range to export (default: all)")
   private SlotSpan span = SlotSpan.ALL;
 
   @Override

@@ -23,22 +23,23 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "import",
     description = {
-      "Import capture files into a ledger, creating it if necessary. Stop its node first.",
-      "Duplicates are skipped. Signatures are not verified.",
-      "Example: vexor ledger import ledger blocks.pcap"
+      "Import capture files into a ledger, creating it if necessary.",
+      "Example: vexor ledger import ledger blocks.pcap",
+      "Stop its node first.",
+      "Duplicates are skipped. Signatures are not verified."
     },
     mixinStandardHelpOptions = true)
 final class LedgerImportCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
-  @Parameters(index = "0", paramLabel = "DIR", description = "Ledger directory.")
+  @Parameters(index = "0", paramLabel = "DIR", description = "Ledger directory")
   private Path folder;
 
   @Parameters(
       index = "1..*",
       arity = "1..*",
       paramLabel = "FILE",
-      description = "Capture files in any format of `vexor shreds decode`.")
+      description = "Capture files in any format of `vexor shreds decode`")
   private List<Path> files = new ArrayList<>();
 
   private final ShredView view = new ShredView();

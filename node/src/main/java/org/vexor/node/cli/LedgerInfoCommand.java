@@ -24,10 +24,10 @@ import picocli.CommandLine.Spec;
 final class LedgerInfoCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
-  @Parameters(paramLabel = "DIR", description = "Ledger directory.")
+  @Parameters(paramLabel = "DIR", description = "Ledger directory")
   private Path folder;
 
-  @Option(names = "--json", description = "Print a JSON object.")
+  @Option(names = "--json", description = "Print one JSON object")
   private boolean json;
 
   @Override

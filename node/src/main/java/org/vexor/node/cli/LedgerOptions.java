@@ -19,8 +19,7 @@ final class LedgerOptions {
       paramLabel = "GIB",
       defaultValue = "20",
       description =
-          "Maximum ledger size; the oldest slots are purged first (default ${DEFAULT-VALUE} GiB, two hours of"
-              + " mainnet)")
+          "Maximum ledger size in GiB; the oldest slots are purged first (default ${DEFAULT-VALUE}, two hours of mainnet)")
   private int gibibytes;
 
   void configure(NodeConfig.Builder node) throws UserException {

@@ -18,23 +18,23 @@ import picocli.CommandLine.Spec;
     name = "slot",
     description = {
       "Reassemble and verify stored blocks.",
-      "Example: vexor ledger slot ledger 100-110"
+      "Example: vexor ledger slot ledger 100-110 --json"
     },
     mixinStandardHelpOptions = true)
 final class LedgerSlotCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
-  @Parameters(index = "0", paramLabel = "DIR", description = "Ledger directory.")
+  @Parameters(index = "0", paramLabel = "DIR", description = "Ledger directory")
   private Path folder;
 
   @Parameters(
       index = "1",
       paramLabel = "SLOT",
       converter = SlotSpan.Converter.class,
-      description = "A slot, or FIRST-LAST.")
+      description = "A slot, or FIRST-LAST")
   private SlotSpan span;
 
-  @Option(names = "--json", description = "Print a JSON array with an object for each slot.")
+  @Option(names = "--json", description = "Print a JSON array with one object per slot")
   private boolean json;
 
   @Override

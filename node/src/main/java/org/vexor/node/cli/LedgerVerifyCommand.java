@@ -14,14 +14,15 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "verify",
     description = {
-      "Verify the checksum of every stored shred. Exits with status 2 on damage.",
+      "Verify the checksum of every stored shred.",
       "Example: vexor ledger verify ledger"
     },
+    exitCodeList = {"2:The ledger is damaged"},
     mixinStandardHelpOptions = true)
 final class LedgerVerifyCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
-  @Parameters(paramLabel = "DIR", description = "Ledger directory.")
+  @Parameters(paramLabel = "DIR", description = "Ledger directory")
   private Path folder;
 
   @Override

@@ -21,23 +21,20 @@ final class LinkOptions {
       names = "--entrypoint",
       paramLabel = "HOST:PORT",
       description =
-          "join the gossip of the cluster by this node: the leaders' addresses come from there, before"
-              + " those that --rpc lists; may be given more than once")
+          "Gossip entrypoint; leader addresses from gossip take precedence over those from --rpc; repeatable")
   private List<String> entrypoints = List.of();
 
   @Option(
       names = "--gossip-bind",
       paramLabel = "ADDR:PORT",
-      description = "our gossip port, which others must reach (default: any that is free)")
+      description = "UDP address for gossip, which peers must reach (default: any free port)")
   private @Nullable String gossipBind;
 
   @Option(
       names = "--tvu-bind",
       paramLabel = "ADDR:PORT",
       description =
-          "with --entrypoint: also receive the blocks of the cluster on this port, which others must"
-              + " reach, and tell by them what has landed and which slot it is; a public cluster sends"
-              + " them to one node for each IP address")
+          "UDP address for shreds, to confirm transactions from turbine; requires --entrypoint. Public clusters serve one node per IP address")
   private @Nullable String tvuBind;
 
   /// Whether there is a cluster to join.

@@ -30,9 +30,12 @@ import picocli.CommandLine.Spec;
     name = "localnet",
     description = {
       "Run a local cluster in one process, with JSON-RPC and fault injection.",
-      "Each validator is the node of 'vexor run' plus block production and voting. Stops after --seconds, Ctrl-C or SIGTERM and prints a summary. Exits with 0 if every block on the chain is complete on all reachable nodes and the shred counters reconcile, otherwise with 1.",
-      "Example: vexor localnet --seconds 20 --loss 0.2",
-      ""
+      "Example: vexor localnet",
+      "Example: vexor localnet --nodes 7 --seconds 20 --loss 0.2",
+      "Each validator is the node of 'vexor run' plus block production and voting. Stops after --seconds, Ctrl-C or SIGTERM and prints a summary."
+    },
+    exitCodeList = {
+      "1:A block of the chain is incomplete on a reachable node, or the shred counters do not reconcile"
     },
     mixinStandardHelpOptions = true)
 final class LocalnetCommand implements Callable<Integer> {
@@ -52,7 +55,7 @@ final class LocalnetCommand implements Callable<Integer> {
 
   @Option(
       names = "--seconds",
-      paramLabel = "S",
+      paramLabel = "SECONDS",
       description = "Duration of block production in seconds (default: until Ctrl-C)")
   private long seconds;
 
@@ -65,7 +68,7 @@ final class LocalnetCommand implements Callable<Integer> {
 
   @Option(
       names = "--loss",
-      paramLabel = "P",
+      paramLabel = "FRACTION",
       defaultValue = "0",
       description = "Injected packet loss for turbine shreds, 0 to 1 (default 0)")
   private double loss;
@@ -89,7 +92,7 @@ final class LocalnetCommand implements Callable<Integer> {
 
   @Mixin private HttpOptions httpOptions = new HttpOptions();
 
-  @Option(names = "--json", description = "Print one JSON object per line instead of text")
+  @Option(names = "--json", description = "Print one JSON object per line")
   private boolean json;
 
   @Spec private CommandSpec spec;
@@ -104,7 +107,7 @@ final class LocalnetCommand implements Callable<Integer> {
       requireRange("--seconds", seconds, 1, LocalnetOptions.MAX_SLOTS * slotNs / NS_PER_SECOND);
     }
     if (!(loss >= 0 && loss <= 1)) {
-      throw new UserException("--loss " + loss + " is out of range: give 0 to 1, as 0.2");
+      throw new UserException("--loss " + loss + " is out of range: must be 0 to 1, such as 0.2");
     }
     long slots =
         isEndless ? LocalnetOptions.MAX_SLOTS : Math.ceilDiv(seconds * NS_PER_SECOND, slotNs);
@@ -191,7 +194,7 @@ final class LocalnetCommand implements Callable<Integer> {
       throws UserException {
     if (value < least || value > most) {
       throw new UserException(
-          option + " " + value + " is out of range: give " + least + " to " + most);
+          option + " " + value + " is out of range: must be " + least + " to " + most);
     }
   }
 }

@@ -27,21 +27,22 @@ final class LogOptions {
   private static final Set<String> SERVICES = Set.of("run", "proxy", "aggregate");
 
   /// Commands whose standard output is a log as well. `run` opens its own.
-  private static final Set<String> LOGS_TO_STDOUT = Set.of("proxy", "ip", "socks", "udp");
+  private static final Set<String> LOGS_TO_STDOUT =
+      Set.of("proxy", "ip", "socks", "transparent", "udp");
 
   @Option(
       names = "--log",
       paramLabel = "FILE",
       description =
-          "Append the log to FILE, which SIGHUP and SIGUSR1 reopen (default: -, standard error)")
-  private String file = "-";
+          "Append the log to FILE, which SIGHUP and SIGUSR1 reopen; - for standard error (default: standard error, but standard output for the status lines of proxy and tunnel)")
+  private @Nullable String file;
 
   @Option(
       names = "--log-format",
       paramLabel = "plain|time|json",
       converter = Formats.class,
       description =
-          "Log format: plain messages, with time and level, or JSON lines (default: plain; time with --log)")
+          "Log format: plain (message only), time (with timestamp and level) or json (default: plain; time with --log)")
   private @Nullable LogFormat format;
 
   @Option(
@@ -91,6 +92,12 @@ final class LogOptions {
     return of(command).filter(log -> log.quiet || log.format == LogFormat.JSON).isPresent();
   }
 
+  /// Whether `--log` is set. Without it, `proxy` and `tunnel` print their status lines to standard
+  /// output, where scripts wait for them.
+  static boolean hasDestination(CommandSpec command) {
+    return of(command).filter(log -> log.file != null).isPresent();
+  }
+
   /// Runs the parsed command as the main program, whose standard streams and signals it takes over.
   static int execute(ParseResult all) {
     Integer help = CommandLine.executeHelpRequest(all);
@@ -113,7 +120,8 @@ final class LogOptions {
   }
 
   private void install(CommandLine line, String command) throws UserException {
-    Optional<Path> path = file.equals("-") ? Optional.empty() : Optional.of(Path.of(file));
+    Optional<Path> path =
+        file == null || file.equals("-") ? Optional.empty() : Optional.of(Path.of(file));
     try {
       line.setErr(
           ProcessLog.install(

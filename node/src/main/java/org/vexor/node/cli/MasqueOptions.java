@@ -33,19 +33,19 @@ final class MasqueOptions {
 
   @Option(
       names = "--masque-proxy-host",
-      paramLabel = "H|URL",
+      paramLabel = "HOST|URL",
       description = "Host name of the MASQUE proxy, or https://NAME:PASSWORD@HOST:PORT")
   private @Nullable String host;
 
   @Option(
       names = "--masque-proxy-port",
-      paramLabel = "P",
+      paramLabel = "PORT",
       description = "UDP and TCP port of the MASQUE proxy (default: 443)")
   private @Nullable Integer port;
 
   @Option(
       names = "--masque-ca",
-      paramLabel = "F",
+      paramLabel = "FILE",
       description =
           "PEM file with the CAs of the MASQUE proxy's certificate (default: the JVM's trust "
               + "store)")
@@ -59,19 +59,16 @@ final class MasqueOptions {
 
   @Option(
       names = "--masque-auth",
-      paramLabel = "F|NAME:PASSWORD",
+      paramLabel = "FILE|NAME:PASSWORD",
       description =
-          "MASQUE proxy credentials: a file with 'basic NAME PASSWORD' or 'bearer NAME TOKEN'; "
-              + "or NAME:PASSWORD or bearer:TOKEN, which other local users can see")
+          "MASQUE credentials: a file with 'basic NAME PASSWORD' or 'bearer NAME TOKEN', or inline NAME:PASSWORD or bearer:TOKEN (visible in ps)")
   private @Nullable String auth;
 
   @Option(
       names = "--masque-policy",
       paramLabel = "direct|race|bind|require",
       description =
-          "When to use the MASQUE proxy: direct (only as failover), race (try both paths), bind"
-              + " (as direct, and receive on public ports of the proxy) or require (always) (default:"
-              + " direct)")
+          "When to use the MASQUE proxy: direct (as failover), race (try both paths), bind (failover and public ports on the proxy) or require (always) (default: direct)")
   private @Nullable String policy;
 
   @Option(
@@ -82,7 +79,7 @@ final class MasqueOptions {
 
   @Option(
       names = "--config",
-      paramLabel = "F",
+      paramLabel = "FILE",
       description = "TOML configuration file with this command's table and [masque]")
   private @Nullable Path file;
 
@@ -184,7 +181,7 @@ final class MasqueOptions {
       ProxyVerdict verdict = node.awaitVerdict(PATIENCE_IF_REQUIRED);
       if (!verdict.isUsable()) {
         node.close();
-        throw new UserException("the MASQUE proxy is required, and " + verdict);
+        throw new UserException("cannot use the required MASQUE proxy: " + verdict);
       }
     }
     starting.set(false);

@@ -25,7 +25,7 @@ class MetricsOption implements Validated {
       names = "--metrics",
       paramLabel = "[ADDR:]PORT",
       description =
-          "Serve the dashboard, Prometheus metrics (/metrics) and health checks (/livez, /readyz) without authentication; ADDR defaults to 127.0.0.1")
+          "Serve the dashboard, /metrics, /livez and /readyz without authentication (default ADDR: 127.0.0.1)")
   private @Nullable String metrics;
 
   /// The addresses that were given, by option.

@@ -17,7 +17,7 @@ final class NodePortOptions {
       names = "--tvu-bind",
       paramLabel = "ADDR:PORT",
       description =
-          "UDP address of the TVU, which receives shreds (default 0.0.0.0:9004). A public cluster sends them to only one node per IP address")
+          "UDP address of the TVU; public clusters send shreds to only one node per IP address (default 0.0.0.0:9004)")
   private @Nullable String tvuBind;
 
   @Option(
@@ -37,7 +37,7 @@ final class NodePortOptions {
       names = "--dynamic-port-range",
       paramLabel = "MIN-MAX",
       description =
-          "Use the first free UDP ports from MIN to MAX - 1 for TVU, gossip, repair, retransmit and forwarding, unless they are set individually. Without it, ports that have no default come from 9020-9060")
+          "UDP ports for TVU, gossip, repair, retransmit, forwarding and the TPU client, unless set individually; MAX is excluded (default: ports without a default use 9020-9060)")
   private @Nullable String range;
 
   @Option(

@@ -20,7 +20,7 @@ final class ProxyAccessOptions {
 
   @Option(
       names = "--ca",
-      paramLabel = "F",
+      paramLabel = "FILE",
       description =
           "PEM file with the CAs of the proxy's certificate (default: the JVM's trust store)")
   private @Nullable Path ca;
@@ -33,21 +33,20 @@ final class ProxyAccessOptions {
 
   @Option(
       names = "--auth",
-      paramLabel = "F|NAME:PASSWORD",
+      paramLabel = "FILE|NAME:PASSWORD",
       description =
-          "Proxy credentials: a file with 'basic NAME PASSWORD' or 'bearer NAME TOKEN'; or "
-              + "NAME:PASSWORD or bearer:TOKEN, which other local users can see")
+          "Proxy credentials: a file with 'basic NAME PASSWORD' or 'bearer NAME TOKEN', or inline NAME:PASSWORD or bearer:TOKEN (visible in ps)")
   private @Nullable String auth;
 
   @Option(
       names = "--cert",
-      paramLabel = "F",
+      paramLabel = "FILE",
       description = "PEM file with the client certificate (mTLS)")
   private @Nullable Path cert;
 
   @Option(
       names = "--key",
-      paramLabel = "F",
+      paramLabel = "FILE",
       description = "PEM file with the private key for --cert (PKCS#8)")
   private @Nullable Path key;
 

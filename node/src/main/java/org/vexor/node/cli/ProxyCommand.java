@@ -61,11 +61,8 @@ import picocli.CommandLine.Spec;
     name = "proxy",
     description = {
       "Run a MASQUE proxy for UDP, TCP and IP over HTTP/3, HTTP/2 and HTTP/1.1.",
-      "Example:",
-      "  vexor proxy --listen 0.0.0.0:443 --self-signed pki --auth clients",
-      "Private and other special-purpose destinations are denied unless --allow lists them."
-          + " Prints its counters on exit.",
-      ""
+      "Example: vexor proxy --listen 0.0.0.0:443 --self-signed pki --auth clients",
+      "Private and other special-purpose destinations are denied unless --allow lists them. Prints its counters on exit."
     },
     mixinStandardHelpOptions = true)
 final class ProxyCommand implements Callable<Integer>, Validated {
@@ -120,7 +117,10 @@ final class ProxyCommand implements Callable<Integer>, Validated {
               upstream.map(next -> new Upstream(next.client())))) {
         serve(proxy, config, clients, certificate, new Outside(upstream, staked), out);
         log.filter(lost -> lost.dropped() > 0)
-            .ifPresent(lost -> print(out, "access log: " + lost.dropped() + " records dropped"));
+            .ifPresent(
+                lost ->
+                    print(
+                        messages(), "warning: access log: " + lost.dropped() + " records dropped"));
       } finally {
         // Restores the host even if the proxy failed to start.
         packets.ifPresent(service -> service.port().close());
@@ -133,7 +133,13 @@ final class ProxyCommand implements Callable<Integer>, Validated {
     return 0;
   }
 
-  /// On whom the proxy depends.
+  private PrintWriter messages() {
+    return proxyOptions.json() || LogOptions.hasDestination(spec)
+        ? spec.commandLine().getErr()
+        : spec.commandLine().getOut();
+  }
+
+  /// The external services that the proxy depends on.
   private record Outside(Optional<ProxyClient> upstream, Optional<StakedNodes> staked) {}
 
   private static Optional<AccessLogFile> accessLog(ProxyConfig config, PrintWriter out)
@@ -190,7 +196,8 @@ final class ProxyCommand implements Callable<Integer>, Validated {
           reload.ask();
           certificate.ask();
         });
-    PrintWriter messages = proxyOptions.json() ? spec.commandLine().getErr() : out;
+    PrintWriter messages = messages();
+    PrintWriter report = proxyOptions.json() ? out : messages;
     try (var _ = statusOptions.serve(components, () -> EngineStatus.of(engine, rates), messages);
         var _ =
             httpOptions.serve(
@@ -199,7 +206,7 @@ final class ProxyCommand implements Callable<Integer>, Validated {
                 components,
                 Map.of("proxy-packets", proxy.sockets().loops(), "proxy-tcp", proxy.tcpLoops()))) {
       checkFirewall(config, messages);
-      announce(proxy, config, certificate, out);
+      announce(proxy, config, certificate, report);
       long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(proxyOptions.seconds());
       for (int look = 1;
           !stop.isRequested() && (proxyOptions.seconds() == 0 || System.nanoTime() < endNs);
@@ -218,7 +225,7 @@ final class ProxyCommand implements Callable<Integer>, Validated {
         }
       }
       drain(proxy, config.drain(), messages);
-      last(proxy, out);
+      last(proxy, report);
     } finally {
       // After SIGINT the JVM halts as soon as this is finished, so restore the host first.
       proxy.ip().ifPresent(IpDesk::close);
@@ -283,7 +290,7 @@ final class ProxyCommand implements Callable<Integer>, Validated {
       out.println("  CA            " + ca);
     }
     out.println("  certificate   " + certificate);
-    certificate.trouble().ifPresent(why -> out.println("                " + why));
+    certificate.trouble().ifPresent(why -> out.println("warning: " + why));
     out.println(
         "  clients       "
             + (proxy.settings().access().isOpen()

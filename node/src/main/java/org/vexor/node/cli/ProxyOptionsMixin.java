@@ -35,19 +35,19 @@ final class ProxyOptionsMixin {
 
   @Option(
       names = "--cert",
-      paramLabel = "F",
+      paramLabel = "FILE",
       description = "PEM file with the proxy's certificate chain; reloaded when it changes")
   private @Nullable Path cert;
 
   @Option(
       names = "--key",
-      paramLabel = "F",
+      paramLabel = "FILE",
       description = "PEM file with the proxy's private key (default: the --cert file)")
   private @Nullable Path key;
 
   @Option(
       names = "--self-signed",
-      paramLabel = "FOLDER",
+      paramLabel = "DIR",
       description = "Create a CA and certificate in this directory; clients need its ca.pem")
   private @Nullable Path selfSigned;
 
@@ -59,7 +59,7 @@ final class ProxyOptionsMixin {
 
   @Option(
       names = "--auth",
-      paramLabel = "F",
+      paramLabel = "FILE",
       description =
           "Credentials file with lines 'basic NAME PASSWORD', 'bearer NAME TOKEN' or 'key NAME "
               + "ED25519_KEY'; a secret may be sha256:HEX; reloaded when it changes")
@@ -67,7 +67,7 @@ final class ProxyOptionsMixin {
 
   @Option(
       names = "--stakes",
-      paramLabel = "URL|F",
+      paramLabel = "URL|FILE",
       description =
           "Admit staked nodes by their identity, from an RPC URL or a stakes file; refreshed "
               + "every ten minutes")
@@ -82,7 +82,7 @@ final class ProxyOptionsMixin {
 
   @Option(
       names = "--client-ca",
-      paramLabel = "F",
+      paramLabel = "FILE",
       description = "PEM file with the CAs whose client certificates are admitted (mTLS)")
   private @Nullable Path clientCa;
 
@@ -110,7 +110,7 @@ final class ProxyOptionsMixin {
       names = "--bind-address",
       paramLabel = "ADDR[=PUBLIC]",
       description =
-          "Offer public UDP ports on this address for NAT traversal (bound UDP); LOCAL=PUBLIC "
+          "Offer public UDP ports on this address for NAT traversal (bound UDP); ADDR=PUBLIC "
               + "behind a one-to-one NAT; repeatable (default: disabled)")
   private List<String> bindAddresses = List.of();
 
@@ -134,8 +134,7 @@ final class ProxyOptionsMixin {
       names = "--ip-egress",
       paramLabel = "kernel|nat|none",
       description =
-          "Egress of IP tunnels: kernel (you configure forwarding), nat (the proxy configures "
-              + "forwarding and masquerading) or none (only between clients) (default: kernel)")
+          "Egress of IP tunnels: kernel (you configure forwarding), nat (automatic forwarding and masquerading) or none (only between clients) (default: kernel)")
   private @Nullable String ipEgress;
 
   @Option(
@@ -156,7 +155,7 @@ final class ProxyOptionsMixin {
 
   @Option(
       names = "--backend",
-      paramLabel = "B",
+      paramLabel = "BACKEND",
       description =
           "Packet I/O for HTTP/3: udp, io_uring, af_xdp (one core) or auto (default: udp)")
   private @Nullable String backend;
@@ -169,7 +168,7 @@ final class ProxyOptionsMixin {
 
   @Option(
       names = "--access-log",
-      paramLabel = "F",
+      paramLabel = "FILE",
       description = "File for one JSON line per completed request; - for standard output")
   private @Nullable String accessLog;
 
@@ -178,7 +177,7 @@ final class ProxyOptionsMixin {
 
   @Option(
       names = "--config",
-      paramLabel = "F",
+      paramLabel = "FILE",
       description = "TOML configuration file; reloaded when it changes and on SIGHUP")
   private @Nullable Path file;
 

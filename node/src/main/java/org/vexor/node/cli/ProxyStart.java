@@ -64,10 +64,10 @@ final class ProxyStart implements AutoCloseable {
       if (cause instanceof UserException) {
         throw new UserException(String.valueOf(cause.getMessage()), cause);
       }
-      throw new IllegalStateException("the client of the MASQUE proxy cannot start", cause);
+      throw new IllegalStateException("cannot start the MASQUE client", cause);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new UserException("interrupted while the MASQUE proxy was being connected to", e);
+      throw new UserException("interrupted while connecting to the MASQUE proxy", e);
     }
   }
 

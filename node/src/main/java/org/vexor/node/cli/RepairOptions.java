@@ -38,7 +38,7 @@ final class RepairOptions {
       paramLabel = "SLOTS",
       defaultValue = "10000",
       description =
-          "Maximum number of slots to repair after an outage, or after a restart with --ledger; older slots are reported as a gap (default ${DEFAULT-VALUE}, 35 minutes of mainnet)")
+          "Maximum number of slots to repair after an outage or restart; older slots are reported as a gap (default ${DEFAULT-VALUE}, 35 minutes of mainnet)")
   private int backfillSlots;
 
   @Option(
@@ -46,7 +46,7 @@ final class RepairOptions {
       paramLabel = "SECONDS",
       defaultValue = "20",
       description =
-          "How long finality waits for a block that no peer serves before it reports a gap and continues (default ${DEFAULT-VALUE} s)")
+          "Seconds to wait for a finalized block that no peer serves, before reporting a gap (default ${DEFAULT-VALUE})")
   private int timeoutSeconds;
 
   void configure(NodeConfig.Builder node) {

@@ -24,7 +24,10 @@ import picocli.CommandLine.Spec;
 /// `vexor shreds replay`: a capture, sent again by UDP.
 @Command(
     name = "replay",
-    description = "Send the datagrams of a capture by UDP, evenly paced.",
+    description = {
+      "Send a shred capture over UDP at a constant rate.",
+      "Example: vexor shreds replay shreds.pcap --to 127.0.0.1:9004 --loss 0.1"
+    },
     mixinStandardHelpOptions = true)
 final class ReplayCommand implements Callable<Integer> {
   /// Well below what a receiver with a default socket buffer takes without loss.
@@ -32,47 +35,47 @@ final class ReplayCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Parameters(index = "0", paramLabel = "FILE", description = "Capture to send.")
+  @Parameters(index = "0", paramLabel = "FILE", description = "Capture file to send")
   private Path file;
 
   @Option(
       names = "--to",
       required = true,
       paramLabel = "HOST:PORT",
-      description = "Where to send it, such as 127.0.0.1:9004.")
+      description = "Destination UDP address, such as 127.0.0.1:9004")
   private String to;
 
   @Option(
       names = "--rate",
       paramLabel = "PPS",
       defaultValue = DEFAULT_RATE,
-      description = "Datagrams a second; 0 for no limit. Default: ${DEFAULT-VALUE}.")
+      description = "Datagrams per second; 0 is unlimited (default ${DEFAULT-VALUE})")
   private int rate;
 
   @Option(
       names = "--loss",
-      paramLabel = "P",
+      paramLabel = "FRACTION",
       defaultValue = "0",
-      description = "Probability in 0..1 that a datagram is not sent. Default: ${DEFAULT-VALUE}.")
+      description = "Injected packet loss, 0 to 1 (default ${DEFAULT-VALUE})")
   private double loss;
 
-  @Option(names = "--shuffle", description = "Send in random order.")
+  @Option(names = "--shuffle", description = "Send the datagrams in random order")
   private boolean shuffle;
 
   @Option(
       names = "--seed",
       paramLabel = "N",
       defaultValue = "1",
-      description = "Seed of loss and order; the same gives the same. Default: ${DEFAULT-VALUE}.")
+      description = "Random seed for --loss and --shuffle (default ${DEFAULT-VALUE})")
   private long seed;
 
   @Override
   public Integer call() throws UserException {
     if (rate < 0) {
-      throw wrong("--rate is " + rate + "; it is 0 or more");
+      throw wrong("--rate " + rate + ": must not be negative");
     }
     if (!(loss >= 0 && loss <= 1)) {
-      throw wrong("--loss is " + loss + "; it lies between 0 and 1");
+      throw wrong("--loss " + loss + ": must be between 0 and 1");
     }
     Endpoint destination = destination();
     var datagrams = CaptureFiles.readAll(file, spec.commandLine().getErr());
@@ -83,7 +86,7 @@ final class ReplayCommand implements Callable<Integer> {
 
     PrintWriter out = spec.commandLine().getOut();
     out.printf(
-        "sent %d of %d datagrams to %s in %.2f s; lost by injection %d (seed %d)%n",
+        "sent %d of %d datagrams to %s in %.2f s; injected loss %d (seed %d)%n",
         counters.sent(), datagrams.size(), destination, seconds, plan.lost(), seed);
     counters.drops().forEach((reason, count) -> out.printf("dropped %s %d%n", reason, count));
     long unsent = plan.datagrams().size() - counters.sent();
@@ -101,7 +104,7 @@ final class ReplayCommand implements Callable<Integer> {
       throw wrong("--to: " + e.getMessage());
     }
     if (destination.port() == 0) {
-      throw wrong("--to " + to + " has port 0; give the port that the receiver listens on");
+      throw wrong("--to " + to + ": cannot send to port 0; use the receiver's port");
     }
     return destination;
   }

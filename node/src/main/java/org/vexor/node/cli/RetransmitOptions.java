@@ -10,8 +10,7 @@ final class RetransmitOptions {
   @Option(
       names = "--retransmit",
       description =
-          "Retransmit shreds to this node's children in the turbine tree. Bandwidth grows with stake;"
-              + " an unstaked node on a public cluster has no children (default: off)")
+          "Retransmit shreds to this node's children in the turbine tree; bandwidth grows with stake, and unstaked nodes on public clusters have no children")
   private boolean retransmit;
 
   @Option(

@@ -49,8 +49,8 @@ final class RulesOptions {
 
   @Option(
       names = "--kill-leader",
-      paramLabel = "S",
-      description = "Permanently disconnect the validator that is leader at second S")
+      paramLabel = "SECONDS",
+      description = "Permanently disconnect the validator that is leader after this many seconds")
   private List<Double> killed = List.of();
 
   @Option(
@@ -74,7 +74,8 @@ final class RulesOptions {
             : slotMs;
     if (ms < LEAST_SLOT_MS || ms > MOST_SLOT_MS) {
       throw new UserException(
-          "--slot-ms %d is out of range: give %d to %d".formatted(ms, LEAST_SLOT_MS, MOST_SLOT_MS));
+          "--slot-ms %d is out of range: must be %d to %d"
+              .formatted(ms, LEAST_SLOT_MS, MOST_SLOT_MS));
     }
     return ms * NS_PER_MS;
   }

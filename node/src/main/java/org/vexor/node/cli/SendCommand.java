@@ -31,18 +31,12 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "send",
     description = {
-      "Send signed transactions to the leaders of a cluster by QUIC, and wait until they are in a"
-          + " block, or too old. Those that are in a block already are not sent.",
-      "Where neither --rpc nor --entrypoint is given, the node counts that is set for Solana's own"
-          + " tools; the first line says which.",
-      "Without --rpc, by --entrypoint alone, they go to the leaders that --leader or"
-          + " --leader-schedule name, else to all nodes that vote or, where gossip has no votes, as on"
-          + " Alpenglow, that take transactions, at most 16. What has landed is then told by blocks"
-          + " that come here by turbine and whose leader is known: so named, or the only one that"
-          + " votes; else it stays unknown.",
-      "Exit code 1 when not all are known to be in a block, or some failed there.",
-      ""
+      "Send signed transactions to the leaders over QUIC until they land or expire.",
+      "Example: vexor send --rpc devnet --commitment finalized transaction.b64",
+      "Transactions that have already landed are skipped. Without --rpc or --entrypoint, the RPC URL comes from the Solana CLI configuration.",
+      "With only --entrypoint, the leaders come from --leader or --leader-schedule. Without those, transactions go to at most 16 voting nodes, or nodes with a TPU port if gossip carries no votes (Alpenglow). They are confirmed from turbine if the leader is configured or is the only voter; otherwise their status is unknown."
     },
+    exitCodeList = {"1:A transaction failed or was not confirmed"},
     mixinStandardHelpOptions = true)
 final class SendCommand implements Callable<Integer> {
   private static final long LOOK_NS = 5_000_000;
@@ -54,11 +48,12 @@ final class SendCommand implements Callable<Integer> {
       arity = "1..*",
       paramLabel = "FILE|TEXT|-",
       description =
-          "the transactions: each a file, - for standard input, or the text itself; as bytes, base64,"
-              + " base58, hex, or JSON of bytes")
+          "Signed transactions: a file, - for standard input, or inline text; binary, base64, base58, hex or a JSON byte array")
   private List<String> transactions = List.of();
 
-  @Option(names = "--json", description = "a JSON line for each with its way instead of text")
+  @Option(
+      names = "--json",
+      description = "Print one JSON line per transaction, with its delivery history")
   private boolean json;
 
   @Mixin private final IdentityOption identity = new IdentityOption();
@@ -87,7 +82,7 @@ final class SendCommand implements Callable<Integer> {
     }
     if (leaders.areGiven()) {
       throw new UserException(
-          "--leader and --leader-schedule are for sending without --rpc, which tells who leads");
+          "--leader and --leader-schedule cannot be combined with --rpc, which provides the leader schedule");
     }
     try (RpcClient client = cluster.rpc();
         MasqueOptions.Outward outward = masque.open(messages)) {
@@ -125,11 +120,11 @@ final class SendCommand implements Callable<Integer> {
       LandingReport report = new LandingReport(broadcast.history(), signatures);
       report(report, signatures, out);
       if (broadcast.seesBlocks() && !broadcast.bringsBlocks()) {
-        messages.println("turbine brought no whole block: they may be in one all the same");
+        messages.println(
+            "no complete block arrived from turbine; the transactions may still have landed");
       } else if (!broadcast.seesBlocks()) {
         messages.println(
-            "whether they are in a block nobody tells here: --rpc URL does, or --leader-schedule FILE"
-                + " where the blocks reach --tvu-bind");
+            "cannot confirm the transactions: set --rpc URL, or --leader-schedule FILE with a reachable --tvu-bind");
       }
       return report.isGood() ? 0 : 1;
     }

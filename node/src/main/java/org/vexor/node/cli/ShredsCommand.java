@@ -8,7 +8,10 @@ import picocli.CommandLine.Spec;
 /// `vexor shreds`: captured shreds, read or sent again.
 @Command(
     name = "shreds",
-    description = "Read captured shreds, or send them again.",
+    description = {
+      "Decode or replay shred captures.",
+      "Example: vexor shreds decode shreds.pcap --json"
+    },
     subcommands = {DecodeCommand.class, ReplayCommand.class},
     synopsisSubcommandLabel = "COMMAND",
     mixinStandardHelpOptions = true)
@@ -17,6 +20,6 @@ final class ShredsCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "shreds: no command given");
+    throw new ParameterException(spec.commandLine(), "missing subcommand: decode or replay");
   }
 }

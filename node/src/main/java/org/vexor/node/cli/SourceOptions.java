@@ -22,11 +22,10 @@ final class SourceOptions {
   @Option(
       names = "--source",
       paramLabel = "URL",
-      description =
-          "Additional shred source; repeatable. udp://ADDR:PORT for unicast,"
-              + " udp://GROUP:PORT?interface=IF for multicast such as DoubleZero, file:PATH for a"
-              + " capture, shredstream://HOST:PORT/REGION (deprecated). With the prefix"
-              + " private+ its shreds are never retransmitted or forwarded")
+      description = {
+        "Additional shred source: udp://ADDR:PORT, udp://GROUP:PORT?interface=IF (multicast) or file:PATH; repeatable.",
+        "Shreds of a source with the prefix private+ are never retransmitted or forwarded. shredstream://HOST:PORT/REGION is deprecated"
+      })
   private List<String> urls = List.of();
 
   @Option(
@@ -59,16 +58,18 @@ final class SourceOptions {
       throws UserException {
     if (urls.size() > ShredSources.MOST) {
       throw new UserException(
-          "--source: %d are given, but %d is the most".formatted(urls.size(), ShredSources.MOST));
+          "--source: %d sources exceed the maximum of %d"
+              .formatted(urls.size(), ShredSources.MOST));
     }
     if (urls.stream().filter(url -> url.contains("shredstream://")).count() > 1) {
-      throw new UserException("--source: of shredstream:// one is the most; it has many regions");
+      throw new UserException(
+          "--source: only one shredstream:// source is allowed; it may list several regions");
     }
     for (String url : urls) {
       try {
         SourceAddress address = SourceAddress.parse(url);
         if (address instanceof SourceAddress.CaptureFile(var file) && !Files.isReadable(file)) {
-          throw new UserException("--source " + url + ": no file that can be read");
+          throw new UserException("--source " + url + ": not a readable file");
         }
         addresses.add(address);
       } catch (IllegalArgumentException e) {
@@ -84,8 +85,7 @@ final class SourceOptions {
     boolean isWanted = addresses.stream().anyMatch(SourceAddress.Shredstream.class::isInstance);
     if (isWanted && key == null && identity.isEmpty()) {
       throw new UserException(
-          "--source shredstream://…: with which key? Give --shredstream-key FILE, one that the block"
-              + " engine knows");
+          "--source shredstream:// requires --shredstream-key FILE, a keypair approved by the block engine");
     }
     try {
       Keypair known = key == null ? identity.orElseGet(Keypair::generate) : KeypairFile.read(key);

@@ -33,12 +33,13 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "spy",
     description = {
-      "List the nodes of a cluster: join its gossip for a while, then print who is there.",
-      "The shred version is asked of the entrypoints, which must agree.",
-      ""
+      "List the nodes in a cluster's gossip.",
+      "Example: vexor spy --entrypoint entrypoint.testnet.solana.com:8001 --seconds 30",
+      "The entrypoints must all report the same shred version."
     },
+    exitCodeList = {"1:No node was discovered"},
     mixinStandardHelpOptions = true,
-    footer = {"", "Exit codes: 0 somebody was heard, 1 nobody, 2 the command line is wrong."})
+    footer = {"", "Exits with status 1 if no node was discovered."})
 final class SpyCommand implements Callable<Integer> {
   private static final int ECHO_TIMEOUT_MS = 3_000;
   private static final int WATCHED_ROWS = 30;
@@ -49,58 +50,60 @@ final class SpyCommand implements Callable<Integer> {
       names = "--entrypoint",
       paramLabel = "HOST:PORT",
       required = true,
-      description = "a node of the cluster, by its gossip address; may be given more than once")
+      description = "Gossip entrypoint of the cluster to join; repeatable")
   private List<String> entrypoints = List.of();
 
   @Option(
       names = "--shred-version",
-      paramLabel = "V",
+      paramLabel = "VERSION",
       defaultValue = "-1",
-      description = "of the cluster (default: what the entrypoints say)")
+      description =
+          "Shred version of the cluster (default: the version that the entrypoints report)")
   private int shredVersion;
 
   @Option(
       names = "--bind",
       paramLabel = "ADDR:PORT",
       defaultValue = "0.0.0.0:0",
-      description = "our gossip port, which others must reach (default: any that is free)")
+      description = "UDP address for gossip, which peers must reach (default: any free port)")
   private String bind = "";
 
   @Option(
       names = "--seconds",
       paramLabel = "N",
       defaultValue = "20",
-      description = "how long to listen before the list is printed (default ${DEFAULT-VALUE})")
+      description = "Duration of node discovery in seconds (default ${DEFAULT-VALUE})")
   private int seconds;
 
   @Option(
       names = "--until",
       paramLabel = "N",
       defaultValue = "0",
-      description = "stop listening once N nodes are known")
+      description = "Stop as soon as this many nodes are discovered (default: no limit)")
   private int until;
 
-  @Option(names = "--watch", description = "print the list every second meanwhile")
+  @Option(names = "--watch", description = "Print the node list every second during discovery")
   private boolean watch;
 
-  @Option(names = "--json", description = "print JSON")
+  @Option(names = "--json", description = "Print the node list as JSON")
   private boolean json;
 
-  @Option(names = "--csv", description = "print CSV")
+  @Option(names = "--csv", description = "Print the node list as CSV")
   private boolean csv;
 
   @Option(
       names = "--filter",
       paramLabel = "TEXT",
       defaultValue = "",
-      description = "only nodes with TEXT in identity, version, client or addresses")
+      description =
+          "List only nodes whose identity, version, client or addresses contain this text")
   private String filter = "";
 
   @Option(
       names = "--sort",
       paramLabel = "KEY",
       defaultValue = "IDENTITY",
-      description = "by ${COMPLETION-CANDIDATES} (default ${DEFAULT-VALUE})")
+      description = "Sort the nodes by one of ${COMPLETION-CANDIDATES} (default ${DEFAULT-VALUE})")
   private ContactRow.Order order = ContactRow.Order.IDENTITY;
 
   @Mixin private GossipNodeOptions nodeOptions = new GossipNodeOptions();
@@ -112,10 +115,10 @@ final class SpyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws UserException {
     if (json && csv) {
-      throw new ParameterException(spec.commandLine(), "--json and --csv: give one of them");
+      throw new ParameterException(spec.commandLine(), "--json and --csv are mutually exclusive");
     }
     if (seconds < 1) {
-      throw new UserException("--seconds " + seconds + " is out of range: give 1 or more");
+      throw new UserException("--seconds " + seconds + " is out of range: must be at least 1");
     }
     List<Endpoint> asked = GossipNodeOptions.entrypoints(entrypoints);
     OptionalInt wanted =
@@ -161,9 +164,7 @@ final class SpyCommand implements Callable<Integer> {
   private void sayNobody(Endpoint local, Endpoint seen) {
     PrintWriter messages = spec.commandLine().getErr();
     messages.println(
-        ("nobody was heard in %d s, though the entrypoints answer by TCP: UDP does not get through;"
-                + " to mend: let UDP port %d pass in firewalls and routers, both ways, and see that"
-                + " others reach this host at %s")
+        "no gossip response in %d s, although the entrypoints respond over TCP; allow UDP port %d in both directions in firewalls and NAT, and check that peers can reach this host at %s"
             .formatted(seconds, local.port(), seen.address().getHostAddress()));
     messages.flush();
   }
@@ -185,7 +186,7 @@ final class SpyCommand implements Callable<Integer> {
         if (watch) {
           messages.print("\u001b[H\u001b[J"); // home, erase to the end of the screen
           ContactTable.print(rows(service), WATCHED_ROWS, messages);
-          messages.println(second + " s of " + seconds + "; Ctrl-C ends");
+          messages.println(second + " s of " + seconds + "; press Ctrl-C to stop");
           messages.flush();
         }
       }

@@ -17,9 +17,14 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "status",
     description = {
-      "Show the state, measurements and problems of each component of a running node, proxy or tunnel. Run it as the same user.",
+      "Show the state of each component of a running node, proxy or tunnel.",
+      "Example: vexor status",
       "Example: vexor status --check --socket /run/vexor/status.sock",
-      ""
+      "Run it as the same user as that process."
+    },
+    exitCodeList = {
+      "1:With --check, a component is degraded, or off although it is needed",
+      "2:The process does not respond"
     },
     mixinStandardHelpOptions = true)
 final class StatusCommand implements Callable<Integer> {

@@ -38,10 +38,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "stream",
     description = {
-      "Print transactions as their shreds arrive, from 'vexor run --grpc' or any server with"
-          + " Yellowstone's SubscribeDeshred. Runs until Ctrl-C or until the server ends the call.",
-      "Example: vexor stream http://127.0.0.1:9010 --account PUBKEY",
-      ""
+      "Print transactions from a node's gRPC stream as their shreds arrive.",
+      "Example: vexor stream http://127.0.0.1:9010 --account PUBKEY --json",
+      "Works with 'vexor run --grpc' and any server with Yellowstone's SubscribeDeshred. Runs until Ctrl-C or until the server ends the call."
     },
     mixinStandardHelpOptions = true)
 final class StreamCommand implements Callable<Integer> {

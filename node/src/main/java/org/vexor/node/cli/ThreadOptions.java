@@ -16,7 +16,7 @@ final class ThreadOptions {
 
   @Option(
       names = "--threads",
-      paramLabel = "T",
+      paramLabel = "MODE",
       defaultValue = "auto",
       description =
           "TVU threading: shared (one thread receives and verifies), dedicated (one thread"
@@ -25,7 +25,7 @@ final class ThreadOptions {
 
   @Option(
       names = "--idle",
-      paramLabel = "I",
+      paramLabel = "STRATEGY",
       defaultValue = "sleep",
       description =
           "Idle strategy of the TVU threads: sleep, backoff, yield, or spin for the lowest"

@@ -8,7 +8,10 @@ import picocli.CommandLine.Spec;
 /// `vexor tpu`: transaction ports, without a node around them.
 @Command(
     name = "tpu",
-    description = "Send to transaction ports by QUIC, or be one.",
+    description = {
+      "Run a TPU QUIC client or server.",
+      "Example: vexor tpu serve --bind 127.0.0.1:8009"
+    },
     subcommands = {TpuSendCommand.class, TpuServeCommand.class},
     synopsisSubcommandLabel = "COMMAND",
     mixinStandardHelpOptions = true)
@@ -17,6 +20,6 @@ final class TpuCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "tpu: no command given");
+    throw new ParameterException(spec.commandLine(), "missing subcommand: send or serve");
   }
 }

@@ -41,10 +41,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "send",
     description = {
-      "Send signed transfers to transaction ports, and say what became of each.",
-      "Exit code 1 when not all were acknowledged.",
-      ""
+      "Load-test TPU ports with signed transfers over QUIC.",
+      "Example: vexor tpu send --to 127.0.0.1:8009 --count 1000 --rate 200"
     },
+    exitCodeList = {"1:A transaction was not acknowledged"},
     mixinStandardHelpOptions = true)
 final class TpuSendCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -55,41 +55,47 @@ final class TpuSendCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "[KEY@]HOST:PORT",
       description =
-          "transaction ports; each transaction goes to all of them. With KEY, the server must hold"
-              + " that key; without, any is believed")
+          "TPU QUIC addresses, each of which receives every transaction; KEY@ verifies the server's identity")
   private List<String> to = List.of();
 
-  @Option(names = "--count", paramLabel = "N", defaultValue = "1", description = "how many")
+  @Option(
+      names = "--count",
+      paramLabel = "N",
+      defaultValue = "1",
+      description = "Number of transactions to send (default ${DEFAULT-VALUE})")
   private int count;
 
   @Option(
       names = "--rate",
-      paramLabel = "R",
+      paramLabel = "TPS",
       defaultValue = "1000",
-      description = "a second; 0 for as fast as they are acknowledged (default ${DEFAULT-VALUE})")
+      description =
+          "Transactions per second; 0 sends as fast as they are acknowledged (default ${DEFAULT-VALUE})")
   private int rate;
 
   @Option(
       names = "--size",
-      paramLabel = "B",
+      paramLabel = "BYTES",
       defaultValue = "0",
-      description = "bytes of each, up to 4096 (default: what a transfer takes)")
+      description = "Transaction size in bytes, up to 4096 (default: the size of a plain transfer)")
   private int size;
 
   @Option(
       names = "--blockhash",
       paramLabel = "HASH",
-      description = "recent blockhash to name (default: none, so that no cluster executes them)")
+      description =
+          "Recent blockhash of the transactions (default: none, so that no cluster executes them)")
   private String blockhash = Hash.ZERO.toString();
 
   @Option(
       names = "--wait",
       paramLabel = "SECONDS",
       defaultValue = "10",
-      description = "for outcomes after the last one was handed over (default ${DEFAULT-VALUE})")
+      description =
+          "Seconds to wait for acknowledgements after the last transaction (default ${DEFAULT-VALUE})")
   private int waitSeconds;
 
-  @Option(names = "--json", description = "print one JSON object instead of text")
+  @Option(names = "--json", description = "Print one JSON object")
   private boolean json;
 
   @Mixin private final IdentityOption identity = new IdentityOption();
@@ -105,7 +111,7 @@ final class TpuSendCommand implements Callable<Integer> {
   public Integer call() throws UserException {
     if (count < 1 || rate < 0 || waitSeconds < 0) {
       throw new ParameterException(
-          spec.commandLine(), "--count is at least 1, --rate and --wait are not negative");
+          spec.commandLine(), "--count must be at least 1; --rate and --wait must not be negative");
     }
     List<TpuTarget> targets = targets();
     Keypair keypair = identity.keypair();
@@ -134,7 +140,11 @@ final class TpuSendCommand implements Callable<Integer> {
   private void connection(CacheEvent event, Target target, String detail) {
     String port = Endpoint.of(target.remote()).toString();
     if (event == CacheEvent.CONNECT_FAILED) {
-      unreached.put(port, detail.contains("TIMEOUT") ? "nobody answers there" : detail);
+      unreached.put(
+          port,
+          detail.contains("TIMEOUT")
+              ? "no response; check the address and that UDP is allowed"
+              : detail);
     } else if (event == CacheEvent.CONNECTED) {
       unreached.remove(port);
     }

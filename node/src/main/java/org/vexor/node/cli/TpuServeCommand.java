@@ -30,9 +30,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "serve",
     description = {
-      "Be a leader's transaction port, with the limits of Agave's; count what comes and drop it.",
-      "Runs until Ctrl-C or SIGTERM, or for --seconds; a line a second while something happens.",
-      ""
+      "Run a TPU QUIC server with Agave's stake-weighted QoS.",
+      "Example: vexor tpu serve --bind 127.0.0.1:8009",
+      "Counts and discards transactions, and prints a line per second while there is traffic. Runs until Ctrl-C or SIGTERM, or for --seconds."
     },
     mixinStandardHelpOptions = true)
 final class TpuServeCommand implements Callable<Integer> {
@@ -47,45 +47,46 @@ final class TpuServeCommand implements Callable<Integer> {
       names = "--bind",
       required = true,
       paramLabel = "ADDR:PORT",
-      description = "where to listen; port 0 for any")
+      description = "UDP listen address; port 0 selects a free port")
   private String bind = "";
 
   @Option(
       names = "--stakes",
       paramLabel = "FILE",
       description =
-          "clients with stake, as lines 'KEY LAMPORTS' or the JSON that 'run --stakes' takes; others are"
-              + " held to 200 transactions a second")
+          "Stake distribution, in any format of 'vexor run --stakes'; unstaked clients are limited to 200 transactions per second")
   private @Nullable Path stakesFile;
 
   @Option(
       names = "--seconds",
       paramLabel = "N",
       defaultValue = "0",
-      description = "how long to run (default: until it is stopped)")
+      description = "Exit after this many seconds (default: run until stopped)")
   private int seconds;
 
   @Option(
       names = "--connections-per-minute",
       paramLabel = "N",
       defaultValue = "8",
-      description = "new ones of one address (default ${DEFAULT-VALUE}, as Agave's)")
+      description =
+          "Rate limit for new connections per IP address and minute (default ${DEFAULT-VALUE}, as in Agave)")
   private int perMinute;
 
   @Option(
       names = "--connections-per-peer",
       paramLabel = "N",
       defaultValue = "0",
-      description = "at a time (default: 16 of a staked key, 8 of another address)")
+      description =
+          "Maximum concurrent connections per peer (default: 16 per staked identity, 8 per unstaked address)")
   private int perPeer;
 
   @Option(
       names = "--v1",
-      description = "changes nothing any more: transactions of version 1 are always taken")
+      description = "Deprecated and ignored: version 1 transactions are always accepted")
   @SuppressWarnings("UnusedVariable") // scripts give it
   private boolean versionOne;
 
-  @Option(names = "--json", description = "print JSON lines")
+  @Option(names = "--json", description = "Print one JSON object per line")
   private boolean json;
 
   @Mixin private final IdentityOption identity = new IdentityOption();
@@ -137,8 +138,7 @@ final class TpuServeCommand implements Callable<Integer> {
   private ServerLimits limits() throws UserException {
     if (perMinute < 1 || perPeer < 0 || seconds < 0) {
       throw new UserException(
-          "--connections-per-minute is at least 1; --connections-per-peer and --seconds are not"
-              + " negative");
+          "--connections-per-minute must be at least 1; --connections-per-peer and --seconds must not be negative");
     }
     ServerLimits limits =
         ServerLimits.DEFAULT

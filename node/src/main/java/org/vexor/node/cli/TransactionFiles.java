@@ -45,7 +45,7 @@ final class TransactionFiles {
       try (InputStream in = isFile ? Files.newInputStream(Path.of(given)) : standardInput) {
         byte[] content = in.readNBytes(MOST_BYTES + 1);
         if (content.length > MOST_BYTES) {
-          throw new UserException(name + " is longer than any transaction");
+          throw new UserException(name + " exceeds the maximum transaction size");
         }
         return TransactionText.read(content);
       }

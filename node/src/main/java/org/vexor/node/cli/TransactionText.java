@@ -51,12 +51,12 @@ final class TransactionText {
       if (refusal == TransactionRefusal.NONE) {
         return signed(view);
       }
-      faults.add("as %s it has %d bytes: %s".formatted(each.name(), bytes.length, refusal));
+      faults.add("decoded as %s (%d bytes): %s".formatted(each.name(), bytes.length, refusal));
     }
     throw new IllegalArgumentException(
-        "this is no transaction"
+        "not a valid transaction"
             + (faults.isEmpty()
-                ? ": neither its bytes nor base64, base58, hex or JSON of them"
+                ? ": expected binary, base64, base58, hex or a JSON byte array"
                 : "; " + faults.getFirst()));
   }
 
@@ -82,14 +82,14 @@ final class TransactionText {
 
   private static byte[] numbers(String text) {
     if (!text.startsWith("[") || !text.endsWith("]")) {
-      throw new IllegalArgumentException("no array");
+      throw new IllegalArgumentException("not a JSON array");
     }
     String[] numbers = text.substring(1, text.length() - 1).split(",", -1);
     byte[] bytes = new byte[numbers.length];
     for (int i = 0; i < bytes.length; i++) {
       int number = Integer.parseInt(numbers[i].strip());
       if (number < 0 || number > 255) {
-        throw new IllegalArgumentException("no byte");
+        throw new IllegalArgumentException("not a byte value");
       }
       bytes[i] = (byte) number;
     }

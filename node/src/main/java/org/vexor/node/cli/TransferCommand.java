@@ -36,12 +36,11 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "transfer",
     description = {
-      "Send transfers to the leaders of a cluster by QUIC, and wait until they are in a block.",
-      "Each carries a random reference key, as Solana Pay's do, so that two alike are two"
-          + " transfers, also within the life of one blockhash.",
-      "Exit code 1 when not all landed.",
-      ""
+      "Sign SOL transfers, send them to the leaders over QUIC and wait for confirmation.",
+      "Example: vexor transfer --rpc devnet --identity payer.json --to PUBKEY --lamports 1000000",
+      "Each transfer includes a random reference key, as in Solana Pay, so that equal transfers with the same blockhash are not deduplicated."
     },
+    exitCodeList = {"1:A transfer did not land"},
     mixinStandardHelpOptions = true)
 final class TransferCommand implements Callable<Integer> {
   private static final long NS_PER_SECOND = 1_000_000_000L;
@@ -56,38 +55,40 @@ final class TransferCommand implements Callable<Integer> {
   @Option(
       names = "--identity",
       paramLabel = "KEYPAIR",
-      description =
-          "key file of the account that pays (default: that of Solana's own tools, mostly"
-              + " ~/.config/solana/id.json)")
+      description = "Keypair file of the sender and fee payer (default: the Solana CLI's keypair)")
   private @Nullable Path identity;
 
-  @Option(names = "--to", paramLabel = "PUBKEY", required = true, description = "who gets it")
+  @Option(
+      names = "--to",
+      paramLabel = "PUBKEY",
+      required = true,
+      description = "Recipient's address")
   private String to = "";
 
   @Option(
       names = "--lamports",
       paramLabel = "N",
       required = true,
-      description = "how much each transfer moves")
+      description = "Amount of each transfer in lamports")
   private long lamports;
 
   @Option(
       names = "--count",
       paramLabel = "N",
       defaultValue = "1",
-      description = "transfers, 1 to 50000 (default ${DEFAULT-VALUE})")
+      description = "Number of transfers, 1 to 50000 (default ${DEFAULT-VALUE})")
   private int count;
 
   @Option(
       names = "--rate",
-      paramLabel = "R",
+      paramLabel = "TPS",
       defaultValue = "500",
-      description = "transfers a second (default ${DEFAULT-VALUE})")
+      description = "Transfers per second (default ${DEFAULT-VALUE})")
   private int rate;
 
   @Option(
       names = "--json",
-      description = "one JSON line for each transfer: its way, and the slot it landed in")
+      description = "Print one JSON line per transaction, with its delivery history")
   private boolean json;
 
   @Mixin private final LandingOptions cluster = new LandingOptions();
@@ -97,7 +98,7 @@ final class TransferCommand implements Callable<Integer> {
   public Integer call() throws UserException {
     if (count < 1 || count > MOST || rate < 1 || lamports < 0) {
       throw new UserException(
-          "--count is 1 to " + MOST + ", --rate at least 1, --lamports not negative");
+          "--count must be 1 to " + MOST + ", --rate at least 1, and --lamports at least 0");
     }
     SolanaConfig config = SolanaConfig.ofUser();
     PrintWriter messages = spec.commandLine().getErr();
@@ -139,9 +140,9 @@ final class TransferCommand implements Callable<Integer> {
             .orElseThrow(
                 () ->
                     new UserException(
-                        "who pays? Give --identity KEYPAIR: there is no key of Solana's own tools"));
-    messages.println("paid by the key of Solana's tools, " + file);
-    return TransactionFiles.keypair("its key file", file);
+                        "no fee payer: the Solana CLI has no default keypair; set --identity KEYPAIR"));
+    messages.println("fee payer: the Solana CLI's keypair " + file);
+    return TransactionFiles.keypair("Solana CLI keypair", file);
   }
 
   private List<Signature> send(Landing landing, ClusterRpc rpc, Keypair payer, Pubkey receiver)

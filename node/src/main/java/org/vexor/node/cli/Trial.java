@@ -36,10 +36,10 @@ final class Trial {
               .filter(line -> !line.startsWith("Program ") || line.startsWith("Program log"))
               .collect(Collectors.joining("; "));
       throw new UserException(
-          "not sent, as it would fail: "
+          "not sent, because the preflight simulation failed: "
               + TransactionErrorText.of(failure.get().path("err"))
               + (said.isEmpty() ? "" : " (" + said + ")")
-              + "; --skip-preflight sends it all the same");
+              + "; use --skip-preflight to send it anyway");
     }
   }
 }

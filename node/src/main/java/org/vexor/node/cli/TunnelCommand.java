@@ -8,7 +8,10 @@ import picocli.CommandLine.Spec;
 /// `vexor tunnel`: ports on this host that lead through a proxy.
 @Command(
     name = "tunnel",
-    description = "Tunnel local traffic through a MASQUE proxy.",
+    description = {
+      "Tunnel local traffic through a MASQUE proxy.",
+      "Example: vexor tunnel socks --proxy proxy.example:443 --auth credentials"
+    },
     subcommands = {
       TunnelUdpCommand.class,
       TunnelSocksCommand.class,
@@ -22,6 +25,7 @@ final class TunnelCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "tunnel: no command given");
+    throw new ParameterException(
+        spec.commandLine(), "missing subcommand: udp, socks, transparent or ip");
   }
 }

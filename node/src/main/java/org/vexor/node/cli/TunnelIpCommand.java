@@ -27,11 +27,8 @@ import picocli.CommandLine.Spec;
     name = "ip",
     description = {
       "Create a VPN interface through a proxy (CONNECT-IP).",
-      "Example:",
-      "  vexor tunnel ip --proxy proxy.example:443 --auth credentials",
-      "The LAN and inbound connections such as SSH stay direct. Needs CAP_NET_ADMIN; the "
-          + "interface and its routes are removed on exit.",
-      ""
+      "Example: vexor tunnel ip --proxy proxy.example:443 --auth credentials",
+      "The LAN and inbound connections such as SSH stay direct. Needs CAP_NET_ADMIN; the interface and its routes are removed on exit."
     },
     mixinStandardHelpOptions = true)
 final class TunnelIpCommand implements Callable<Integer> {
@@ -114,7 +111,7 @@ final class TunnelIpCommand implements Callable<Integer> {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
     if (mtu < 1_280) {
-      throw new UserException("--mtu " + mtu + " is below the 1280 that IPv6 needs");
+      throw new UserException("--mtu " + mtu + ": must be at least 1280, the minimum of IPv6");
     }
     return session.runMarked(
         spec.commandLine().getOut(),

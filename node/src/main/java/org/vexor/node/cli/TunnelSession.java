@@ -3,6 +3,7 @@ package org.vexor.node.cli;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -21,6 +22,7 @@ import org.vexor.masque.client.ClientStatus;
 import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.link.MarkedSockets;
 import org.vexor.masque.uri.UdpTarget;
+import org.vexor.node.log.ProcessLog;
 import org.vexor.node.run.StopSignal;
 import org.vexor.packet.PortException;
 import org.vexor.runtime.status.ComponentStatus;
@@ -31,7 +33,9 @@ import org.vexor.serve.metrics.ProxyMetrics;
 import org.vexor.serve.page.TrafficJson;
 import org.vexor.serve.page.Watched;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /// What the `vexor tunnel` commands have in common: a client that is kept, what is said of it, and
 /// an end.
@@ -43,6 +47,9 @@ final class TunnelSession {
 
   /// What is said of the client stands by this one.
   private static final UdpTarget EVERYWHERE = new UdpTarget("*", Optional.empty(), 1);
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
 
   @Mixin private ProxyAccessOptions accessOptions = new ProxyAccessOptions();
 
@@ -184,7 +191,14 @@ final class TunnelSession {
 
   private void proxy(ClientStatus now) {
     if (now.phase() != ClientStatus.Phase.CLOSED) {
-      say("proxy", Map.of("state", now.toString()), "proxy " + now);
+      boolean isDown =
+          now.phase() == ClientStatus.Phase.UNREACHABLE
+              || now.phase() == ClientStatus.Phase.DEGRADED;
+      say(
+          isDown ? Level.WARNING : Level.INFO,
+          "proxy",
+          Map.of("state", now.toString()),
+          "proxy " + now);
     }
   }
 
@@ -211,16 +225,15 @@ final class TunnelSession {
       return;
     }
     if (json) {
-      say(
+      printJson(
           "too_large",
           Map.of(
               "target", target.toString(),
               "bytes", Integer.toString(bytes),
-              "largest", Integer.toString(largestBytes)),
-          "");
-    } else {
-      err.println(DatagramSizes.dropped(target, bytes, largestBytes));
-      err.flush();
+              "largest", Integer.toString(largestBytes)));
+    }
+    if (!json || LogOptions.hasDestination(command)) {
+      ProcessLog.of(err).warn(DatagramSizes.dropped(target, bytes, largestBytes));
     }
   }
 
@@ -238,6 +251,7 @@ final class TunnelSession {
     }
     if (isNews(isAboutUs(state) ? EVERYWHERE : target, what)) {
       say(
+          Level.WARNING,
           "tunnel",
           Map.of("target", target.toString(), "state", what),
           "tunnel to " + target + ": " + what);
@@ -264,19 +278,33 @@ final class TunnelSession {
     return !what.equals(said.put(target, what));
   }
 
-  /// Says something in the form that was asked for.
-  ///
-  /// @param fields of the JSON object
-  /// @param line otherwise
-  synchronized void say(String event, Map<String, String> fields, String line) {
+  /// Reports an event at level INFO.
+  void say(String event, Map<String, String> fields, String line) {
+    say(Level.INFO, event, fields, line);
+  }
+
+  /// Reports an event: `fields` with `--json`, and `line` as text.
+  synchronized void say(Level level, String event, Map<String, String> fields, String line) {
     if (json) {
-      ObjectNode node = JsonNodeFactory.instance.objectNode().put("event", event);
-      new LinkedHashMap<>(fields).forEach(node::put);
-      out.println(node);
-    } else {
-      out.println(line);
+      printJson(event, fields);
     }
+    printText(level, line);
+  }
+
+  private void printJson(String event, Map<String, String> fields) {
+    ObjectNode node = JsonNodeFactory.instance.objectNode().put("event", event);
+    fields.forEach(node::put);
+    out.println(node);
     out.flush();
+  }
+
+  private void printText(Level level, String line) {
+    if (LogOptions.hasDestination(command)) {
+      ProcessLog.of(err).log(level, line);
+    } else if (!json) {
+      out.println(line);
+      out.flush();
+    }
   }
 
   private synchronized void summary(Map<String, Number> figures) {
@@ -285,7 +313,7 @@ final class TunnelSession {
       figures.forEach((name, value) -> node.put(name, value.longValue()));
       out.println(node);
     } else {
-      figures.forEach((name, value) -> out.println("  %-28s %s".formatted(name, value)));
+      figures.forEach((name, value) -> printText(Level.INFO, "  %-28s %s".formatted(name, value)));
     }
     out.flush();
   }

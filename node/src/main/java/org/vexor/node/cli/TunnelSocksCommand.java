@@ -22,10 +22,8 @@ import picocli.CommandLine.Spec;
     name = "socks",
     description = {
       "Run a local SOCKS5 and HTTP proxy that tunnels TCP and UDP.",
-      "Example:",
-      "  vexor tunnel socks --proxy proxy.example:443 --auth credentials",
-      "The MASQUE proxy resolves host names.",
-      ""
+      "Example: vexor tunnel socks --proxy proxy.example:443 --auth credentials",
+      "The MASQUE proxy resolves host names."
     },
     mixinStandardHelpOptions = true)
 final class TunnelSocksCommand implements Callable<Integer> {
@@ -40,7 +38,7 @@ final class TunnelSocksCommand implements Callable<Integer> {
 
   @Option(
       names = "--socks-auth",
-      paramLabel = "F|NAME:PASSWORD",
+      paramLabel = "FILE|NAME:PASSWORD",
       description =
           "Credentials required from SOCKS clients: a file with 'basic NAME PASSWORD', or "
               + "NAME:PASSWORD (default: none)")

@@ -1,5 +1,6 @@
 package org.vexor.node.cli;
 
+import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -26,11 +27,8 @@ import picocli.CommandLine.Spec;
     name = "transparent",
     description = {
       "Tunnel the TCP and UDP traffic of this host and its containers (TPROXY).",
-      "Example:",
-      "  vexor tunnel transparent --proxy proxy.example:443 --auth credentials",
-      "The LAN, the host's name servers, and inbound and open connections stay direct. "
-          + "Needs root and nft; the rules are removed on exit.",
-      ""
+      "Example: vexor tunnel transparent --proxy proxy.example:443 --auth credentials",
+      "The LAN, the host's name servers, and inbound and open connections stay direct. Needs root and nft; the rules are removed on exit."
     },
     mixinStandardHelpOptions = true)
 final class TunnelTransparentCommand implements Callable<Integer> {
@@ -104,19 +102,24 @@ final class TunnelTransparentCommand implements Callable<Integer> {
       if (!noContainers) {
         rules
             .captureBridges(traffic, front.udp())
-            .ifPresent(why -> say(told, "bridged containers bypass the proxy: " + why));
+            .ifPresent(
+                why -> say(told, Level.WARNING, "bridged containers bypass the proxy: " + why));
       }
       say(
           told,
+          Level.INFO,
           "%s to %s goes through %s"
               .formatted(
                   rules.leadsUdp() ? "TCP and UDP" : "TCP",
                   only.isEmpty() ? "all destinations" : String.join(", ", texts(only)),
                   run.client().options().template().authority()));
       if (!rules.leadsUdp()) {
-        say(told, "UDP bypasses the proxy: this kernel has no TPROXY; try `modprobe nft_tproxy`");
+        say(
+            told,
+            Level.WARNING,
+            "UDP bypasses the proxy: this kernel has no TPROXY; try `modprobe nft_tproxy`");
       }
-      rules.onLoss(() -> say(told, RULES_LOST));
+      rules.onLoss(() -> say(told, Level.WARNING, RULES_LOST));
       return new Led(front, rules);
     } catch (IllegalStateException e) {
       front.close();
@@ -140,8 +143,8 @@ final class TunnelTransparentCommand implements Callable<Integer> {
     return networks.stream().map(Network::toString).toList();
   }
 
-  private static void say(TunnelSession told, String line) {
-    told.say("rules", Map.of("state", line), line);
+  private static void say(TunnelSession told, Level level, String line) {
+    told.say(level, "rules", Map.of("state", line), line);
   }
 
   private record Led(TransparentFront front, TransparentRules rules)

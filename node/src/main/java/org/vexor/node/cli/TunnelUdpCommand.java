@@ -24,12 +24,8 @@ import picocli.CommandLine.Spec;
     name = "udp",
     description = {
       "Forward local UDP ports through a proxy (CONNECT-UDP).",
-      "Example:",
-      "  vexor tunnel udp --proxy proxy.example:443 --auth credentials \\",
-      "    --target 192.0.2.7:53 --listen 127.0.0.1:5353",
-      "Repeat --target and --listen for more ports. Each local sender gets its own tunnel, "
-          + "which reconnects automatically.",
-      ""
+      "Example: vexor tunnel udp --proxy proxy.example:443 --auth credentials --target 192.0.2.7:53 --listen 127.0.0.1:5353",
+      "Repeat --target and --listen for more ports. Each local sender gets its own tunnel, which reconnects automatically."
     },
     mixinStandardHelpOptions = true)
 final class TunnelUdpCommand implements Callable<Integer> {
@@ -71,7 +67,7 @@ final class TunnelUdpCommand implements Callable<Integer> {
   @Override
   public Integer call() throws UserException {
     if (tunnels < 1) {
-      throw new UserException("--tunnels " + tunnels + " is not positive");
+      throw new UserException("--tunnels " + tunnels + ": must be at least 1");
     }
     var ports = new ArrayList<Port>();
     for (Pair pair : pairs) {

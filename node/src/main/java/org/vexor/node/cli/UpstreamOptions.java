@@ -21,7 +21,7 @@ final class UpstreamOptions {
 
   @Option(
       names = "--upstream-ca",
-      paramLabel = "F",
+      paramLabel = "FILE",
       description =
           "PEM file with the CAs of the upstream proxy's certificate (default: the JVM's trust "
               + "store)")
@@ -29,10 +29,9 @@ final class UpstreamOptions {
 
   @Option(
       names = "--upstream-auth",
-      paramLabel = "F",
+      paramLabel = "FILE",
       description =
-          "Upstream proxy credentials: a file with 'basic NAME PASSWORD' or 'bearer NAME "
-              + "TOKEN'; or NAME:PASSWORD or bearer:TOKEN, which other local users can see")
+          "Upstream credentials: a file with 'basic NAME PASSWORD' or 'bearer NAME TOKEN', or inline NAME:PASSWORD or bearer:TOKEN (visible in ps)")
   private @Nullable String auth;
 
   Optional<ProxyClient> start() throws ConfigException {

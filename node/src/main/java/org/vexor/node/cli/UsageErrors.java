@@ -16,13 +16,7 @@ final class UsageErrors implements IParameterExceptionHandler {
     CommandLine command = error.getCommandLine();
     PrintWriter err = command.getErr();
     String message = PlainWords.of(String.valueOf(error.getMessage()));
-    err.println(
-        "vexor: "
-            + message
-            + nearest(error)
-            + "; see '"
-            + name(command)
-            + " --help' for what it takes");
+    err.println("vexor: " + message + nearest(error) + "; see '" + name(command) + " --help'");
     err.flush();
     return CommandLine.ExitCode.USAGE;
   }

@@ -12,12 +12,15 @@ import picocli.CommandLine.Spec;
 /// `vexor version`: which program, on which JVM and system.
 @Command(
     name = "version",
-    description = "Print the version of the program, the JVM and the system.",
+    description = {
+      "Print the versions of Vexor, the JVM and the kernel.",
+      "Example: vexor version --json"
+    },
     mixinStandardHelpOptions = true)
 final class VersionCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
-  @Option(names = "--json", description = "one JSON line: vexor, java, system")
+  @Option(names = "--json", description = "Print one JSON object")
   private boolean json;
 
   @Override

@@ -17,19 +17,20 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "vexor",
     description = {
-      "The network plane of a Solana node: shreds come in by UDP, complete and verified blocks go"
-          + " out. Each command below explains itself with --help.",
-      ""
+      "The networking stack of a Solana node: gossip, turbine, repair, TPU and MASQUE.",
+      "Example: vexor localnet",
+      "Example: vexor run --cluster testnet",
+      "Run 'vexor help COMMAND' for the options of a command."
+    },
+    exitCodeList = {
+      "0:Success, or a long-running command was stopped by SIGTERM",
+      "1:A check or transaction failed, or a service failed and should be restarted",
+      "2:Usage or configuration error",
+      "130:Interrupted by SIGINT (Ctrl-C)"
     },
     versionProvider = BuildVersion.class,
     synopsisSubcommandLabel = "COMMAND",
-    mixinStandardHelpOptions = true,
-    footer = {
-      "",
-      "Exit codes: 0 done, also when SIGTERM ended what runs until then; 1 a failure of the program"
-          + " itself; 2 something for you to mend (one line on stderr says what); 130 ended by"
-          + " Ctrl-C."
-    })
+    mixinStandardHelpOptions = true)
 public final class VexorCommand implements Runnable {
   /// Set by picocli before [#run].
   @Spec private CommandSpec spec;
@@ -65,7 +66,7 @@ public final class VexorCommand implements Runnable {
 
   /// Commands that run until they are stopped.
   private static final Set<String> RUN_ON =
-      Set.of("aggregate", "ip", "localnet", "proxy", "run", "serve", "socks", "udp");
+      Set.of("aggregate", "ip", "localnet", "proxy", "run", "serve", "socks", "transparent", "udp");
 
   /// Commands without settings.
   private static final Set<String> UNCONFIGURED =
@@ -138,7 +139,7 @@ public final class VexorCommand implements Runnable {
   private static void addFile(CommandSpec command) {
     command.addOption(
         OptionSpec.builder(OptionTable.FILE)
-            .paramLabel("F")
+            .paramLabel("FILE")
             .type(Path.class)
             .description("TOML configuration file; see 'vexor config'")
             .build());

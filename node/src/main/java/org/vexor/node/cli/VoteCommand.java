@@ -8,7 +8,10 @@ import picocli.CommandLine.Spec;
 /// `vexor vote`: what belongs to voting.
 @Command(
     name = "vote",
-    description = "Votes of a vote account.",
+    description = {
+      "Send votes for a vote account.",
+      "Example: vexor vote send --rpc localhost --entrypoint 127.0.0.1:8001 --identity identity.json --vote-account PUBKEY --guard votes --skip 1200"
+    },
     subcommands = VoteSendCommand.class,
     synopsisSubcommandLabel = "COMMAND",
     mixinStandardHelpOptions = true)
@@ -19,6 +22,6 @@ final class VoteCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "no command given");
+    throw new ParameterException(spec.commandLine(), "missing subcommand: send");
   }
 }

@@ -15,23 +15,22 @@ final class VoteContent {
   @Option(
       names = "--like",
       paramLabel = "FILE|BASE64",
-      description =
-          "Tower: the vote transaction whose content to send, a TowerSync of any vote account")
+      description = "Tower: vote transaction, of any vote account, whose TowerSync is copied")
   private @Nullable String like;
 
   @Option(
       names = "--notarize",
       paramLabel = "SLOT:BLOCK_ID",
-      description = "Alpenglow: this block is the slot's, as 'vexor run' names blocks")
+      description = "Alpenglow: vote to notarize this block; 'vexor run' prints block IDs")
   private @Nullable String notarize;
 
   @Option(
       names = "--finalize",
       paramLabel = "SLOT",
-      description = "Alpenglow: the slot's notarized block may be final")
+      description = "Alpenglow: vote to finalize the notarized block of this slot")
   private @Nullable Long finalize;
 
-  @Option(names = "--skip", paramLabel = "SLOT", description = "Alpenglow: the slot has no block")
+  @Option(names = "--skip", paramLabel = "SLOT", description = "Alpenglow: vote to skip this slot")
   private @Nullable Long skip;
 
   /// A statement of Alpenglow; empty when a Tower vote is to be copied.
@@ -47,7 +46,7 @@ final class VoteContent {
 
   private static long slot(String option, long slot) throws UserException {
     if (slot < 0) {
-      throw new UserException(option + " " + slot + " is no slot");
+      throw new UserException(option + " " + slot + " is not a valid slot");
     }
     return slot;
   }
@@ -70,6 +69,7 @@ final class VoteContent {
     if (VoteTransactions.read(view) instanceof VoteReading.Vote vote) {
       return vote;
     }
-    throw new UserException("--like is no vote that can be read: " + VoteTransactions.read(view));
+    throw new UserException(
+        "--like is not a valid vote transaction: " + VoteTransactions.read(view));
   }
 }

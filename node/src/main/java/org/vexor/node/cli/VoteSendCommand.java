@@ -39,18 +39,14 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "send",
     description = {
-      "Send a vote of a vote account. What it says is given: this program has no bank to know what to"
-          + " vote for.",
-      "Where the cluster goes by Alpenglow, name a block to notarize, or a slot to finalize or to skip:"
-          + " the vote goes to all who vote.",
-      "Where it goes by Tower, give a vote transaction whose content to copy: it goes to the leaders of"
-          + " the next slots by UDP, and the command waits until it is in a block.",
-      "Leaders put votes into blocks of accounts alone that have stake in this epoch and had it when"
-          + " the last one began.",
-      "A guard on disk refuses a second vote for a slot and a vote for a lower one. Exit code 1 when"
-          + " it refused, or the vote did not land.",
-      ""
+      "Send one vote, with double-vote protection.",
+      "Example: vexor vote send --rpc localhost --entrypoint 127.0.0.1:8001 --identity identity.json --vote-account PUBKEY --guard votes --skip 1200",
+      "Vexor does not replay blocks, so you specify the vote. On Alpenglow, use --notarize, --finalize or --skip; the vote is sent to the whole validator set.",
+      "On Tower, use --like; the vote is sent to the next leaders over UDP, and the command waits until it lands.",
+      "Leaders include votes only from accounts that are staked in this epoch and were staked at the start of the previous one.",
+      "The vote history in --guard rejects a second vote for a slot and a vote for a lower slot."
     },
+    exitCodeList = {"1:The vote was rejected or did not land"},
     mixinStandardHelpOptions = true)
 final class VoteSendCommand implements Callable<Integer> {
   private static final long LOOK_NS = 200_000_000;
@@ -62,20 +58,20 @@ final class VoteSendCommand implements Callable<Integer> {
       names = "--identity",
       paramLabel = "KEYPAIR",
       required = true,
-      description = "key file of who pays the fee")
+      description = "Keypair file of the validator identity, which pays the fee")
   private Path identity = Path.of("");
 
   @Option(
       names = "--authorized-voter",
       paramLabel = "KEYPAIR",
-      description = "key file of the vote account's voter (default: the identity)")
+      description = "Keypair file of the authorized voter (default: --identity)")
   private @Nullable Path authorizedVoter;
 
   @Option(
       names = "--vote-account",
       paramLabel = "PUBKEY",
       required = true,
-      description = "whose vote it is")
+      description = "Address of the vote account")
   private String voteAccount = "";
 
   @ArgGroup(exclusive = true, multiplicity = "1")
@@ -85,26 +81,24 @@ final class VoteSendCommand implements Callable<Integer> {
       names = "--guard",
       paramLabel = "DIR",
       required = true,
-      description = "folder in which the guard keeps the last vote of each account")
+      description = "Directory for the vote history, which prevents double votes")
   private Path guardFolder = Path.of("");
 
   @Option(
       names = "--no-vote-udp",
-      description = "do not send it by UDP, but by QUIC or gossip alone")
+      description = "Do not send the vote over UDP; requires --vote-quic or --vote-gossip")
   private boolean noUdp;
 
   @Option(
       names = "--vote-quic",
       description =
-          "also send it by QUIC where a leader tells of a port for that; needs --entrypoint, and"
-              + " leaders take it of identities with stake only")
+          "Also send the vote to the leaders' QUIC vote ports; requires --entrypoint and a staked identity")
   private boolean quic;
 
   @Option(
       names = "--vote-gossip",
       description =
-          "also tell it by gossip: joins by --entrypoint as the identity, which must not run"
-              + " elsewhere at the same time")
+          "Also push the vote to gossip; requires --entrypoint, and the identity must not be running elsewhere")
   private boolean gossip;
 
   @Mixin private final LandingOptions cluster = new LandingOptions();
@@ -134,7 +128,8 @@ final class VoteSendCommand implements Callable<Integer> {
       throw new UserException("--vote-quic and --vote-gossip need --entrypoint HOST:PORT");
     }
     if (noUdp && !quic && !gossip) {
-      throw new UserException("--no-vote-udp needs another way: --vote-quic or --vote-gossip");
+      throw new UserException(
+          "--no-vote-udp needs another transport: --vote-quic or --vote-gossip");
     }
     try (RpcClient client = cluster.rpc();
         MasqueOptions.Outward outward = masque.open(messages);
@@ -187,25 +182,25 @@ final class VoteSendCommand implements Callable<Integer> {
         for (VoteDelivery delivery : sent.deliveries()) {
           out.println(
               "  "
-                  + (delivery.taken() ? "sent to " : "no room to send to ")
+                  + (delivery.taken() ? "sent to " : "send queue full for ")
                   + delivery.leader()
                   + " at "
                   + delivery.address().getHostString()
                   + ":"
                   + delivery.address().getPort()
-                  + " by "
+                  + " over "
                   + delivery.way()
                   + " for slot "
                   + delivery.slot());
         }
         if (gossip) {
-          out.println(sent.gossiped() ? "  told by gossip" : "  gossip did not take it");
+          out.println(sent.gossiped() ? "  pushed to gossip" : "  could not be pushed to gossip");
         }
         out.flush();
         boolean isIn = landed(sent, rpc, out);
         if (!isIn && rpc.voteAccountStake(account).orElse(0) == 0) {
           out.println(
-              "  the vote account has no stake in this epoch: leaders drop its votes unsaid");
+              "  the vote account has no stake in this epoch, so leaders silently drop its votes");
           out.flush();
         }
         yield isIn ? 0 : 1;
@@ -223,13 +218,13 @@ final class VoteSendCommand implements Callable<Integer> {
         out.println(
             "landed in slot "
                 + status.get().slot()
-                + status.get().error().map(error -> ", and failed there: " + error).orElse(""));
+                + status.get().error().map(error -> ", but failed: " + error).orElse(""));
         out.flush();
         return status.get().error().isEmpty();
       }
       LockSupport.parkNanos(LOOK_NS);
     }
-    out.println("not seen in a block in time");
+    out.println("timed out waiting for the vote to land");
     out.flush();
     return false;
   }

@@ -37,7 +37,9 @@ public final class BlockText {
     out.printf(
         "slot %d  %s  parent %s  shred version %d%n",
         block.slot(),
-        block.complete() ? "complete" : block.lastInSlot() ? "incomplete" : "incomplete, no end",
+        block.complete()
+            ? "complete"
+            : block.lastInSlot() ? "incomplete" : "incomplete, last shred missing",
         block.parentSlot().isPresent() ? block.parentSlot().getAsLong() : "unknown",
         block.shredVersion());
     block.blockId().ifPresent(id -> out.printf("  block id      %s%n", id));
@@ -50,14 +52,14 @@ public final class BlockText {
         DecodedBlock.list(reported.rejected()));
     for (SetSummary set : block.fecSets()) {
       out.printf(
-          "  set %-9d %d data, %d code  root %s  after %s%s%s%n",
+          "  FEC set %-5d %d data, %d code  root %s  after %s%s%s%n",
           set.fecSetIndex(),
           set.data(),
           set.code(),
           brief(Optional.of(set.merkleRoot())),
           brief(set.chainedRoot()),
           set.resigned() ? "  resigned" : "",
-          set.discarded() ? "  discarded: what was recovered has another root" : "");
+          set.discarded() ? "  discarded: the recovered shreds have a different Merkle root" : "");
     }
     out.printf(
         "  entries       %d in %d batches, %d ticks, %d hashes, proof of history %s%n",
@@ -76,7 +78,7 @@ public final class BlockText {
     int taken = content.transactions() - content.liveTransactions();
     if (content.liveEntries() < content.entries()) {
       out.printf(
-          "  taken back    %d entries, %d transactions: the leader changed the parent after them%n",
+          "  discarded     %d entries, %d transactions: the leader then switched to another parent%n",
           content.entries() - content.liveEntries(), taken);
     }
     content.lastEntryHash().ifPresent(hash -> out.printf("  last entry    %s%n", hash));
@@ -90,7 +92,7 @@ public final class BlockText {
   private static void print(PrintWriter out, Footer footer) {
     long timeNs = footer.producerTimeNs();
     out.printf(
-        "  made by       %s at %s%n",
+        "  produced by   %s at %s%n",
         printable(footer.agent()),
         Instant.ofEpochSecond(timeNs / 1_000_000_000, timeNs % 1_000_000_000));
     footer
@@ -98,7 +100,7 @@ public final class BlockText {
         .ifPresent(
             certificate ->
                 out.printf(
-                    "  says final    slot %d, block %s, %s; not verified%n",
+                    "  finalizes     slot %d, block %s, %s; not verified%n",
                     certificate.slot(),
                     certificate.blockId(),
                     certificate.isFast() ? "in one round" : "in two rounds"));

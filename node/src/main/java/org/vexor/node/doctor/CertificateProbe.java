@@ -93,7 +93,7 @@ final class CertificateProbe implements BlockListener {
       report.problem(
           "certificate",
           rejection.orElse("no certificate in " + blocks + " complete blocks"),
-          "fix the problems above, and check that --rpc and --entrypoint are of one cluster");
+          "fix the problems above, and check that --rpc and --entrypoint belong to the same cluster");
     }
   }
 }

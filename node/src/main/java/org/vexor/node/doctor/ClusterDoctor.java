@@ -29,7 +29,7 @@ import org.vexor.solana.rpc.RpcUrl;
 /// a temporary identity, and its report contains no secrets. Not thread-safe.
 public final class ClusterDoctor {
   private static final Duration PORT_TIMEOUT = Duration.ofSeconds(2);
-  private static final String RPC_FIX = "check the URL, or give another RPC node with --rpc";
+  private static final String RPC_FIX = "check the URL, or set another RPC node with --rpc";
 
   private final ClusterConfig config;
   private final Endpoint tvu;
@@ -71,7 +71,7 @@ public final class ClusterDoctor {
       report.problem(
           "gossip",
           String.valueOf(e.getMessage()),
-          "stop the running node, or give free ports with --tvu-bind and --gossip-bind");
+          "stop the running node, or choose free ports with --tvu-bind and --gossip-bind");
       report.skipped("needs the ports", "shreds", "repair", "certificate");
     } finally {
       follower.ifPresent(EpochFollower::close);

@@ -29,7 +29,7 @@ public final class DiagnosisText {
     var lines = new FindingLines(out, diagnosis.surroundings().root());
     lines.print("process and host", "interface ", diagnosis.findings());
     out.println();
-    out.println("what would be chosen now");
+    out.println("backend selection");
     boolean chosen = false;
     for (Prospect prospect : diagnosis.prospects()) {
       String backend = prospect.backend().label();

@@ -16,17 +16,16 @@ public final class ProxyDiagnosisText {
     var lines = new FindingLines(out, AsRoot.DIRECTLY);
     lines.print("proxy " + diagnosis.proxy(), "over ", diagnosis.findings());
     out.println();
-    out.println("what would be used now");
+    out.println("HTTP version selection");
     for (HttpVersion version : diagnosis.versions()) {
       boolean chosen = diagnosis.choice().filter(version::equals).isPresent();
       if (diagnosis.usable().contains(version)) {
         lines.line(
             chosen ? "chosen" : "behind",
             version.label(),
-            chosen ? "the best that gets through" : "where nothing better gets through");
+            chosen ? "the newest version that works" : "fallback if newer versions fail");
       } else {
-        String why =
-            diagnosis.obstacle(version).map(Finding::fact).orElse("no tunnel goes through it");
+        String why = diagnosis.obstacle(version).map(Finding::fact).orElse("cannot open a tunnel");
         lines.line("not used", version.label(), why);
       }
     }

@@ -172,8 +172,7 @@ final class TrialNode {
       report.problem(
           "shreds",
           shreds,
-          "check the TVU port, that no other node has this IP address,"
-              + " and that --rpc and --entrypoint are of one cluster");
+          "check the TVU port, that no other node has this IP address, and that --rpc and --entrypoint belong to the same cluster");
     }
     String repairs =
         "%d of %d requests answered; %d peers serve repair"

@@ -56,7 +56,7 @@ final class LiveTable extends TextOutput {
     }
     rows.forEach(out::println);
     out.printf(
-        "%d slots, %d complete on all nodes; %d transactions; %d shreds recovered. Ctrl-C ends.%n",
+        "%d slots, %d complete on all nodes; %d transactions; %d shreds recovered. Ctrl-C to stop.%n",
         slots, complete, transactions, recovered);
     out.flush();
     drawnLines = rows.size() + 1;

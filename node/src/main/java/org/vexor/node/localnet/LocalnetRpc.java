@@ -78,7 +78,7 @@ public final class LocalnetRpc implements RpcSource {
   public Submitted submit(Signature signature, byte[] transaction) {
     return localnet.submit(signature, transaction)
         ? new Submitted.Accepted()
-        : new Submitted.Refused("too many transactions are pending, or the localnet has ended");
+        : new Submitted.Refused("too many transactions are pending, or the localnet has stopped");
   }
 
   @Override

@@ -1,6 +1,7 @@
 package org.vexor.node.manual;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,6 +11,8 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /// The commands of a program, and what its users are told of.
 public final class CommandTree {
+  private static final String EXAMPLE = "Example: ";
+
   private CommandTree() {}
 
   /// A command and all below it, each before its own.
@@ -39,11 +42,24 @@ public final class CommandTree {
         .toList();
   }
 
-  /// What a command does, in a sentence.
-  static String summary(CommandSpec of) {
-    String text = String.join(" ", of.usageMessage().description()).strip();
-    int end = text.replace(": ", ". ").indexOf(". ");
-    String first = end < 0 ? text : text.substring(0, end);
-    return first.endsWith(".") ? first.substring(0, first.length() - 1) : first;
+  /// The first paragraph of the description, without its period.
+  public static String summary(CommandSpec of) {
+    return of.usageMessage().description()[0].replaceFirst("\\.$", "");
+  }
+
+  /// The command lines in the paragraphs of the description that start with `Example: `.
+  public static List<String> examples(CommandSpec of) {
+    return Arrays.stream(of.usageMessage().description())
+        .filter(each -> each.startsWith(EXAMPLE))
+        .map(each -> each.substring(EXAMPLE.length()))
+        .toList();
+  }
+
+  /// The paragraphs of the description other than summary and examples.
+  public static List<String> details(CommandSpec of) {
+    return Arrays.stream(of.usageMessage().description())
+        .skip(1)
+        .filter(each -> !each.startsWith(EXAMPLE))
+        .toList();
   }
 }

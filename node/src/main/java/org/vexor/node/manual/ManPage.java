@@ -2,6 +2,7 @@ package org.vexor.node.manual;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -63,7 +64,21 @@ public final class ManPage {
     entries(
         "COMMANDS",
         below.stream().map(each -> new Entry(each.name(), CommandTree.summary(each))).toList());
-    section("EXIT STATUS", command.root().usageMessage().footer());
+    var statuses = new LinkedHashMap<>(command.root().usageMessage().exitCodeList());
+    command
+        .usageMessage()
+        .exitCodeList()
+        .forEach(
+            (code, meaning) ->
+                statuses.merge(
+                    code,
+                    meaning,
+                    (general, own) -> general.equals(own) ? own : general + ". " + own));
+    entries(
+        "EXIT STATUS",
+        statuses.entrySet().stream()
+            .map(each -> new Entry(each.getKey(), each.getValue()))
+            .toList());
     section("SEE ALSO", seeAlso(below));
     return text.toString();
   }

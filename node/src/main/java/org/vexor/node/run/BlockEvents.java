@@ -56,7 +56,7 @@ public final class BlockEvents implements NodeListener {
 
   private static String text(BlockSummary block, String state) {
     BlockSummary.Content content = block.content();
-    return "slot %d %s: %d shreds received, %d recovered, %d sets, %d entries, %d transactions%s%s"
+    return "slot %d %s: %d shreds received, %d recovered, %d FEC sets, %d entries, %d transactions%s%s"
         .formatted(
             block.slot(),
             state,

@@ -73,13 +73,13 @@ public final class FinalityEvents implements NodeListener {
         switch (block.how()) {
           case FAST -> "in one round, %.1f %% of stake".formatted(percent(block));
           case SLOW -> "in two rounds, %.1f %% of stake".formatted(percent(block));
-          case ANCESTOR -> "a later block builds on it";
-          case NAMED -> "named, not verified";
+          case ANCESTOR -> "ancestor of a finalized block";
+          case NAMED -> "certificate not verified";
         });
     block
         .afterNs()
         .ifPresent(ns -> text.append(", %.0f ms after its last shred".formatted(ns / NS_PER_MS)));
-    block.toldBy().ifPresent(slot -> text.append(", told by slot ").append(slot));
+    block.toldBy().ifPresent(slot -> text.append(", certificate in slot ").append(slot));
     return text.toString();
   }
 

@@ -20,7 +20,10 @@ public final class Ticker implements AutoCloseable {
               try {
                 tick.run();
               } catch (RuntimeException e) {
-                LOG.log(System.Logger.Level.WARNING, "the watch of the receiver failed once", e);
+                LOG.log(
+                    System.Logger.Level.WARNING,
+                    "a periodic monitoring task failed and will be retried",
+                    e);
               }
             },
             1,

@@ -4,88 +4,100 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// A key of the file, as its users are told of it.
+/// A key of the configuration file and its description.
 ///
-/// @param sample a value that shows the form
-record ConfigKey(String name, String sample, String says) {
-  /// Keys of tables that are read by their owners, where no option says the same.
-  static final Map<String, List<ConfigKey>> OF_OWNERS =
+/// @param sample the default, or an upper-case placeholder
+public record ConfigKey(String name, String sample, String says) {
+  /// By table, the keys that are not derived from an option.
+  public static final Map<String, List<ConfigKey>> OF_OWNERS =
       Map.of(
           "masque",
           List.of(
               new ConfigKey(
                   "enabled",
                   "false",
-                  "whether what sends (run, send, transfer, tpu send, vote send) has a MASQUE proxy"
-                      + " at hand; the keys below say which"),
-              new ConfigKey("proxy_host", "\"HOST\"", "the proxy's name or address"),
-              new ConfigKey("proxy_port", "443", "its port, of UDP and TCP"),
+                  "Use a MASQUE proxy for run, send, transfer, tpu send and vote send"),
+              new ConfigKey(
+                  "proxy_host", "\"HOST\"", "Host name or IP address of the MASQUE proxy"),
+              new ConfigKey("proxy_port", "443", "UDP and TCP port of the MASQUE proxy"),
               new ConfigKey(
                   "ca",
                   "\"FILE\"",
-                  "PEM file: authorities of the proxy's certificate (default: the JVM's)"),
+                  "PEM file with the CAs of the proxy's certificate (default: the JVM's trust store)"),
               new ConfigKey(
                   "proxy_key",
                   "\"HEX\"",
-                  "instead: the Ed25519 key of the proxy's certificate, and no authority"),
+                  "Pin the Ed25519 key of the proxy's certificate instead of using ca"),
               new ConfigKey(
                   "auth",
                   "\"FILE\"",
-                  "what the proxy knows you by: a file with 'basic NAME PASSWORD' or 'bearer NAME"
-                      + " TOKEN', or NAME:PASSWORD, or bearer:TOKEN"),
-              new ConfigKey(
-                  "http", "[\"3\", \"2\", \"1.1\"]", "versions of HTTP to use (default: all)"),
+                  "Proxy credentials: a file with 'basic NAME PASSWORD' or 'bearer NAME TOKEN', or inline NAME:PASSWORD or bearer:TOKEN"),
+              new ConfigKey("http", "[\"3\", \"2\", \"1.1\"]", "Allowed HTTP versions"),
               new ConfigKey(
                   "policy",
                   "\"direct\"",
-                  "direct: through the proxy to whom the straight way fails; race: both at once;"
-                      + " require: nothing past the proxy"),
+                  "When to use the proxy: direct (as failover), race (try both paths), bind (failover and public ports on the proxy) or require (always)"),
               new ConfigKey(
-                  "echo",
-                  "\"HOST:PORT\"",
-                  "verify the proxy by something behind it that sends back what it gets")),
+                  "echo", "\"HOST:PORT\"", "UDP echo server for the health check of the proxy")),
           "proxy",
           List.of(
               new ConfigKey(
                   "names",
                   "[\"HOST\"]",
-                  "names and addresses that clients know the proxy by, for self_signed"),
+                  "Additional host names and addresses for the self_signed certificate, like --name"),
               new ConfigKey(
-                  "ip_routes", "[]", "what clients of IP tunnels are to send here, as ip_route"),
-              new ConfigKey("transports", "[\"udp\", \"tcp\"]", "kinds of tunnels"),
+                  "ip_routes", "[]", "Routes to advertise to IP tunnel clients, like --ip-route"),
+              new ConfigKey(
+                  "transports", "[\"udp\", \"tcp\"]", "Protocols that clients may tunnel"),
               new ConfigKey(
                   "templates",
                   "[]",
-                  "URI templates of UDP tunnels besides the default one; only their paths count"),
+                  "Additional URI templates for CONNECT-UDP; only the path is matched"),
               new ConfigKey(
-                  "name", "\"vexor\"", "by which it speaks of itself in Proxy-Status and Via"),
-              new ConfigKey("packet_bytes", "1452", "largest QUIC packet"),
+                  "name", "\"vexor\"", "Name of the proxy in the Proxy-Status and Via headers"),
+              new ConfigKey("packet_bytes", "1452", "Maximum QUIC packet size in bytes"),
               new ConfigKey(
-                  "drain_seconds", "0", "how long tunnels may go on after it was told to stop")),
+                  "drain_seconds", "0", "Grace period for open tunnels at shutdown, in seconds")),
           "proxy.limits",
           List.of(
-              new ConfigKey("tunnels", "10000", "at a time"),
-              new ConfigKey("tunnels_per_client", "10000", "at a time"),
-              new ConfigKey("streams_per_connection", "1000", "QUIC's or HTTP/2's own limit"),
-              new ConfigKey("connections", "4000", "of each transport"),
-              new ConfigKey("connections_per_address", "1000", "of each transport"),
-              new ConfigKey("datagrams_per_second", "0", "of one client, both ways; 0: no limit"),
-              new ConfigKey("bytes_per_second", "0", "of one client, both ways; 0: no limit"),
+              new ConfigKey("tunnels", "10000", "Maximum number of open tunnels"),
               new ConfigKey(
-                  "unanswered", "0", "datagrams to a target that never answered; 0: no limit"),
+                  "tunnels_per_client", "10000", "Maximum number of open tunnels per client"),
               new ConfigKey(
-                  "early_datagrams", "32", "kept for a tunnel while its target is looked up"),
-              new ConfigKey("look_ups", "256", "of names, at a time"),
-              new ConfigKey("look_up_seconds", "5", "for one name"),
-              new ConfigKey("connect_seconds", "10", "for a TCP target to answer"),
+                  "streams_per_connection",
+                  "1000",
+                  "Maximum concurrent streams per QUIC or HTTP/2 connection"),
+              new ConfigKey(
+                  "connections", "4000", "Maximum number of connections, for QUIC and TCP each"),
+              new ConfigKey(
+                  "connections_per_address",
+                  "1000",
+                  "Maximum connections per IP address, for QUIC and TCP each"),
+              new ConfigKey(
+                  "datagrams_per_second",
+                  "0",
+                  "Datagram rate limit per client, both directions together; 0 is unlimited"),
+              new ConfigKey(
+                  "bytes_per_second",
+                  "0",
+                  "Bandwidth limit per client, both directions together; 0 is unlimited"),
+              new ConfigKey(
+                  "unanswered",
+                  "0",
+                  "Maximum datagrams to a destination that has never responded; 0 is unlimited"),
+              new ConfigKey(
+                  "early_datagrams",
+                  "32",
+                  "Maximum datagrams buffered per tunnel during DNS resolution"),
+              new ConfigKey("look_ups", "256", "Maximum concurrent DNS lookups"),
+              new ConfigKey("look_up_seconds", "5", "DNS lookup timeout in seconds"),
+              new ConfigKey("connect_seconds", "10", "TCP connect timeout in seconds"),
               new ConfigKey(
                   "silence_seconds",
                   "30",
-                  "after which an HTTP/3 client that acknowledges nothing is given up"),
+                  "Timeout in seconds for an HTTP/3 client that acknowledges nothing"),
               new ConfigKey(
-                  "idle_seconds",
-                  "300",
-                  "without a datagram after which a UDP tunnel ends, 120 or more")));
+                  "idle_seconds", "300", "Idle timeout of UDP tunnels in seconds, at least 120")));
 
   static ConfigKey of(String name, OptionSpec option) {
     return new ConfigKey(name, sample(option), String.join(" ", option.description()).strip());

@@ -13,8 +13,8 @@ public final class PlainWords {
         .replaceFirst("^Invalid value for (option|positional parameter at index \\S+) ", "")
         .replaceFirst("^'(-[^' ]+)'( \\([^)]*\\))?: ", "$1: ")
         .replaceFirst("^\\(([^)]*)\\): ", "$1: ")
-        .replaceFirst("is not an? (int|long)$", "is no whole number")
-        .replaceFirst("is not a (double|float)$", "is no number")
-        .replaceFirst("cannot convert ('.*') to \\S+ \\S+ \\(.*$", "$1 cannot be used here");
+        .replaceFirst("is not an? (int|long)$", "is not an integer")
+        .replaceFirst("is not a (double|float)$", "is not a number")
+        .replaceFirst("cannot convert ('.*') to \\S+ \\S+ \\(.*$", "$1 is not a valid value");
   }
 }

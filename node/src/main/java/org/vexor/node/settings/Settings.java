@@ -47,7 +47,9 @@ public final class Settings {
         all.take(option, said.getKey(), said.getValue());
       } else if (said.getKey().startsWith(table.prefix()) && !isServiceLink(said)) {
         throw new ConfigException(
-            said.getKey() + " is not known" + Nearest.of(said.getKey(), variables.keySet()));
+            said.getKey()
+                + " is not a known variable"
+                + Nearest.of(said.getKey(), variables.keySet()));
       }
     }
     return all;

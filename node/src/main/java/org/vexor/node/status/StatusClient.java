@@ -70,7 +70,12 @@ public final class StatusClient {
       throw new StatusException("invalid status response from " + socket + "; check --socket", e);
     } catch (IOException | IllegalArgumentException e) {
       throw new StatusException(
-          "no node answers at " + socket + ": " + e.getMessage() + "; is it running?", e);
+          "cannot connect to the status socket "
+              + socket
+              + ": "
+              + e.getMessage()
+              + "; is the node running?",
+          e);
     }
   }
 
@@ -85,7 +90,7 @@ public final class StatusClient {
         long leftNs = deadlineNs - System.nanoTime();
         if (leftNs <= 0 || !buffer.hasRemaining()) {
           throw new StatusException(
-              "the node at " + socket + " did not answer in time; it may be overloaded");
+              "the status request to " + socket + " timed out; the node may be overloaded");
         }
         selector.select(Math.max(1, leftNs / 1_000_000));
         selector.selectedKeys().clear();

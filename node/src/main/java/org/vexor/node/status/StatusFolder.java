@@ -77,7 +77,8 @@ final class StatusFolder {
     } catch (FileAlreadyExistsException e) {
       requirePrivate(folder);
     } catch (IOException | UnsupportedOperationException e) {
-      throw new StatusException("folder " + folder + " cannot be made: " + e, e);
+      throw new StatusException(
+          "cannot create the status socket directory " + folder + ": " + e, e);
     }
   }
 
@@ -89,11 +90,12 @@ final class StatusFolder {
       boolean ours = found.owner().equals(Files.getOwner(Path.of("/proc/self")));
       if (!found.isDirectory() || !ours || !found.permissions().equals(OWNER_ONLY)) {
         throw new StatusException(
-            "%s is not a folder that only you can enter; to mend: chmod 700 %s, or remove it"
+            "the status socket directory %s must be accessible only to this user; run chmod 700 %s, or remove it"
                 .formatted(folder, folder));
       }
     } catch (IOException | UnsupportedOperationException e) {
-      throw new StatusException("folder " + folder + " cannot be looked at: " + e, e);
+      throw new StatusException(
+          "cannot check the permissions of the status socket directory " + folder + ": " + e, e);
     }
   }
 
@@ -116,7 +118,7 @@ final class StatusFolder {
         }
       }
     } catch (IOException e) {
-      throw new StatusException("folder " + folder + " cannot be cleaned: " + e, e);
+      throw new StatusException("cannot remove stale status sockets from " + folder + ": " + e, e);
     }
   }
 
@@ -128,7 +130,7 @@ final class StatusFolder {
     try (DirectoryStream<Path> sockets = Files.newDirectoryStream(folder, "*" + SUFFIX)) {
       sockets.forEach(found::add);
     } catch (IOException | DirectoryIteratorException e) {
-      throw new StatusException("folder " + folder + " cannot be read: " + e, e);
+      throw new StatusException("cannot list the status socket directory " + folder + ": " + e, e);
     }
     found.sort(null);
     return found;

@@ -74,7 +74,7 @@ public final class StatusServer implements AutoCloseable {
       started.thread.start();
       return started;
     } catch (IOException | RuntimeException e) {
-      throw new StatusException("status socket " + socket + " cannot be made: " + e, e);
+      throw new StatusException("cannot bind the status socket " + socket + ": " + e, e);
     }
   }
 
@@ -136,7 +136,7 @@ public final class StatusServer implements AutoCloseable {
       Files.deleteIfExists(socket);
       thread.join(2 * PATIENCE_NS / 1_000_000);
     } catch (IOException e) {
-      LOG.log(System.Logger.Level.WARNING, "status socket " + socket + " is left behind: " + e);
+      LOG.log(System.Logger.Level.WARNING, "cannot remove the status socket " + socket + ": " + e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -44,7 +44,7 @@ public record LoadReport(
   public void print(PrintWriter out) {
     out.printf(
         Locale.ROOT,
-        "transactions  %d of %d bytes in %.2f s, %.0f a second%n",
+        "transactions  %d of %d bytes in %.2f s, %.0f per second%n",
         made(),
         transactionBytes,
         seconds,
@@ -78,7 +78,7 @@ public record LoadReport(
     if (histogram.getTotalCount() > 0) {
       out.printf(
           Locale.ROOT,
-          "%-13s p50 %.3f ms, p99 %.3f ms, p99.9 %.3f ms, most %.3f ms%n",
+          "%-13s p50 %.3f ms, p99 %.3f ms, p99.9 %.3f ms, max %.3f ms%n",
           name,
           histogram.getValueAtPercentile(50) / NS_PER_MS,
           histogram.getValueAtPercentile(99) / NS_PER_MS,

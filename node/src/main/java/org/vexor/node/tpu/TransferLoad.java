@@ -66,7 +66,12 @@ public final class TransferLoad {
     int smallest = transaction(1, -1).lengthBytes();
     if (bytes < smallest || bytes > LARGEST_BYTES) {
       throw new IllegalArgumentException(
-          "transfers have " + smallest + " to " + LARGEST_BYTES + " bytes, not " + bytes);
+          "the transaction size must be "
+              + smallest
+              + " to "
+              + LARGEST_BYTES
+              + " bytes, not "
+              + bytes);
     }
     int memo = bytes - transaction(1, 0).lengthBytes();
     // A longer memo may take a longer length.

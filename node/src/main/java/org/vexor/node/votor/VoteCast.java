@@ -74,13 +74,13 @@ public final class VoteCast {
       throws IOException {
     OptionalInt rank = ranks.rankOf(identity.publicKey());
     if (rank.isEmpty()) {
-      return new Outcome.Refused(identity.publicKey() + " does not vote in this epoch");
+      return new Outcome.Refused(identity.publicKey() + " is not in this epoch's validator set");
     }
     if (!ranks.validators().get(rank.getAsInt()).key().equals(key.publicKey())) {
       return new Outcome.Refused(
-          "the cluster knows another BLS key of "
+          "the BLS key registered for "
               + identity.publicKey()
-              + " than the one that follows from this authorized voter");
+              + " differs from the one derived from the authorized voter; check --authorized-voter");
     }
     PortLoops loops =
         PortLoops.start("votor-quic", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
@@ -114,11 +114,12 @@ public final class VoteCast {
     int reached = dialler.reachable();
     if (reached == 0) {
       return new Outcome.Refused(
-          "none of " + peers.size() + " nodes that take votes can be reached; not recorded");
+          "none of the " + peers.size() + " validators is reachable; the vote was not recorded");
     }
     Admission admission = history.admit(vote);
     if (admission != Admission.ADMITTED && admission != Admission.REPEATED) {
-      return new Outcome.Refused("the guard says " + admission + ": an earlier vote excludes it");
+      return new Outcome.Refused(
+          "double-vote protection (" + admission + "): the vote conflicts with an earlier one");
     }
     byte[] datagram =
         VotorDatagrams.write(vote, key.sign(vote.payload(shredVersion)), shredVersion);

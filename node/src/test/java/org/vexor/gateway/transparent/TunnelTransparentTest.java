@@ -140,7 +140,7 @@ final class TunnelTransparentTest {
             ProcessHandle.of(tunnel.pid()).filter(ProcessHandle::isAlive).isEmpty()
                 || (says(tunnel, "proxy ready") && says(tunnel, " goes through ")));
     tunnel.err().stream()
-        .filter(line -> line.contains("this kernel has neither") || line.contains("program nft"))
+        .filter(line -> line.contains("this kernel has neither") || line.contains("cannot run nft"))
         .findFirst()
         .ifPresent(Assumptions::abort);
     return tunnel;

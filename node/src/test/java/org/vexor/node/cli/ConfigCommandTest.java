@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,11 +53,18 @@ final class ConfigCommandTest {
   }
 
   @Test
-  void thePageHasTheFileThatInitWrites() throws Exception {
+  void theExamplesOfTheManualAreValid() throws Exception {
     String page = Files.readString(Path.of("..", "docs", "configuration.md"));
-    assertTrue(
-        page.endsWith("```toml\n" + CliRun.of("config", "init", "-").out() + "```\n"),
-        "docs/configuration.md is behind: it ends with what 'vexor config init -' prints");
+    List<String> examples =
+        Pattern.compile("(?s)```toml\n(.*?)```")
+            .matcher(page)
+            .results()
+            .map(each -> each.group(1))
+            .toList();
+    assertEquals(3, examples.size());
+    for (String example : examples) {
+      assertEquals("", CliRun.of("config", "check", file(example).toString()).err(), example);
+    }
   }
 
   @Test
@@ -90,7 +98,7 @@ final class ConfigCommandTest {
   void theEnvironmentSaysTheProxyOfWhatSendsToo() {
     var policy = Map.of("VEXOR_MASQUE_ENABLED", "true", "VEXOR_MASQUE_POLICY", "never");
     String told = run(policy, "run", "--shred-version", "1", "--tvu-bind", "127.0.0.1:0").err();
-    assertTrue(told.contains("'never' is none of"), told);
+    assertTrue(told.contains("'never' is not one of"), told);
     var misspelt = Map.of("VEXOR_RUN_TVU_BND", "x");
     assertTrue(run(misspelt, "run").err().contains("did you mean 'VEXOR_RUN_TVU_BIND'?"));
   }
@@ -100,8 +108,8 @@ final class ConfigCommandTest {
       delimiter = '|',
       textBlock =
           """
-          [run]\\ntvu_bnd = "x"            | run.tvu_bnd is not known; did you mean 'tvu_bind'?
-          [run]\\nshred_version = "five"   | run.shred_version: 'five' is no whole number
+          [run]\\ntvu_bnd = "x"            | run.tvu_bnd is not a known key; did you mean 'tvu_bind'?
+          [run]\\nshred_version = "five"   | run.shred_version: 'five' is not an integer
           [run]\\nbackend = "afxpd"        | afxpd
           [run]\\nentrypoint = ["h"]       | --entrypoint
           [run]\\nledger = "x"             | --cluster
@@ -110,12 +118,12 @@ final class ConfigCommandTest {
           [aggregate]\\nlisten="0.0.0.0:1" | requires authentication
           [run]\\ncheck_poh = 1            | run.check_poh is not true or false
           [run]\\ntvu_bind = ["a", "b"]    | run.tvu_bind takes one value, not 2
-          [tpu.sevre]\\nbind = "x"         | tpu.sevre is not known; did you mean 'serve'?
-          [tpu]\\nbind = "x"               | tpu.bind is not known
-          [runn]\\nseconds = 1             | runn is not known; did you mean 'run'?
-          [proxy]\\nlissten = "x"          | proxy.lissten is not known; did you mean 'listen'?
-          [proxy.limits]\\ntunnel = 1      | proxy.limits.tunnel is not known
-          [masque]\\npolicy = "never"      | masque policy 'never' is none of
+          [tpu.sevre]\\nbind = "x"         | tpu.sevre is not a known key; did you mean 'serve'?
+          [tpu]\\nbind = "x"               | tpu.bind is not a known key
+          [runn]\\nseconds = 1             | runn is not a known key; did you mean 'run'?
+          [proxy]\\nlissten = "x"          | proxy.lissten is not a known key; did you mean 'listen'?
+          [proxy.limits]\\ntunnel = 1      | proxy.limits.tunnel is not a known key
+          [masque]\\npolicy = "never"      | masque policy 'never' is not one of
           """)
   void whatIsWrongIsToldByCheckWithItsPlace(String text, String told) throws Exception {
     CliRun check = CliRun.of("config", "check", file(text).toString());
@@ -139,7 +147,7 @@ final class ConfigCommandTest {
     CliRun show = CliRun.of("config", "show", "--file", file.toString(), "tpu", "serve");
     assertTrue(show.out().contains("bind = 127.0.0.1:1   (" + file + ": tpu.serve.bind)"));
     assertTrue(show.out().contains("\nidentity: not set\n"), show.out());
-    assertTrue(CliRun.of("config", "show", "version").err().contains("these have: localnet"));
+    assertTrue(CliRun.of("config", "show", "version").err().contains("choose one of: localnet"));
   }
 
   @Test

@@ -168,6 +168,6 @@ final class RunCommandTest {
     CliRun run = CliRun.of("status", "--socket", temporary.resolve("none.sock").toString());
     assertEquals(2, run.exitCode());
     assertEquals(1, run.errLines().size(), run.err());
-    assertTrue(run.err().contains("no node answers at"), run.err());
+    assertTrue(run.err().contains("cannot connect to the status socket"), run.err());
   }
 }

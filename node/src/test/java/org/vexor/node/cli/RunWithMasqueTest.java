@@ -100,7 +100,7 @@ final class RunWithMasqueTest {
       List<String> said = required.err().stream().filter(line -> line.contains("MASQUE")).toList();
       assertEquals(1, said.size(), said::toString);
       assertTrue(
-          said.getFirst().startsWith("vexor: the MASQUE proxy is required, and unreachable"));
+          said.getFirst().startsWith("vexor: cannot use the required MASQUE proxy: unreachable"));
     }
   }
 }

@@ -58,7 +58,7 @@ final class SendCommandTest {
           3,
           run.out().lines().filter(line -> line.startsWith("acknowledged ")).count(),
           () -> run.out() + run.err());
-      assertTrue(run.err().contains("whether they are in a block nobody tells"), run.err());
+      assertTrue(run.err().contains("cannot confirm the transactions"), run.err());
       cluster.awaitBlockWith(signature);
     }
   }
@@ -76,7 +76,7 @@ final class SendCommandTest {
     }
     assertEquals(2, run.exitCode());
     assertEquals(
-        List.of("vexor: which cluster? Give --rpc URL, or --entrypoint HOST:PORT of its gossip"),
+        List.of("vexor: no cluster is configured: set --rpc URL or --entrypoint HOST:PORT"),
         run.errLines());
   }
 }

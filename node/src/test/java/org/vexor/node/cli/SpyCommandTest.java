@@ -85,7 +85,7 @@ final class SpyCommandTest {
     service.close();
     CliRun run = CliRun.of("spy", "--entrypoint", entrypoint.toString(), "--seconds", "1");
     assertEquals(1, run.exitCode(), run.err());
-    assertTrue(run.err().contains("UDP does not get through"), run.err());
+    assertTrue(run.err().contains("no gossip response"), run.err());
   }
 
   @Test

@@ -80,7 +80,7 @@ final class TransactionFilesTest {
   @Test
   void whatIsNoneIsNamedWithItsFile() throws Exception {
     Path text = Files.writeString(folder.resolve("note.txt"), "pay the rent");
-    assertTrue(refusal(text.toString()).startsWith(text + ": this is no transaction"));
+    assertTrue(refusal(text.toString()).startsWith(text + ": not a valid transaction"));
     assertTrue(refusal(folder.resolve("missing.txt").toString()).endsWith("no such file"));
     byte[] unsigned = transfer();
     Arrays.fill(unsigned, 1, 65, (byte) 0);

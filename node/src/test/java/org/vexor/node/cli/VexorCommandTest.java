@@ -7,7 +7,9 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.vexor.node.manual.CommandTree;
 import picocli.CommandLine;
@@ -114,6 +116,32 @@ final class VexorCommandTest {
       assertTrue(Files.readString(details).contains("at index 7"));
     } finally {
       Files.delete(details);
+    }
+  }
+
+  @Test
+  void helpStartsWithValidExamplesAndTheirOptions() {
+    CommandLine program = VexorCommand.typedAlone();
+    CommandTree.all(program.getCommandSpec()).forEach(each -> each.parser().collectErrors(true));
+    for (CommandSpec command : CommandTree.all(program.getCommandSpec())) {
+      String name = command.qualifiedName();
+      String help = command.commandLine().getUsageMessage(Help.Ansi.OFF);
+      List<String> sections =
+          Stream.of(help.split("\n\n", -1)).filter(each -> !each.startsWith("Arguments:")).toList();
+      assertTrue(sections.get(1).startsWith("Examples:\n  " + name), help);
+      // Besides --help, --version and --config.
+      assertTrue(
+          command.options().size() <= 3 || sections.get(2).startsWith("Common options:\n  -"),
+          help);
+      for (String example : CommandTree.examples(command)) {
+        var result = program.parseArgs(example.substring("vexor ".length()).split(" ", -1));
+        for (; result != null; result = result.subcommand()) {
+          // Files and placeholders of an example do not exist.
+          result
+              .errors()
+              .forEach(e -> assertTrue(e.toString().contains("Invalid value"), example + ": " + e));
+        }
+      }
     }
   }
 }

@@ -43,7 +43,7 @@ final class FinalityEventsTest {
     assertEquals(
         List.of(
             "gap in slots 12 to 20: no peer served the missing blocks in time",
-            "slot 11 final: named, not verified"),
+            "slot 11 final: certificate not verified"),
         lines(false).subList(1, 3));
   }
 }

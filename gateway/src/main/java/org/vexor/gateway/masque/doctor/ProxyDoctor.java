@@ -91,10 +91,10 @@ public final class ProxyDoctor implements AutoCloseable {
           Finding.of(
               "dns",
               State.OK,
-              all.equals(host) ? host : host + " is " + all,
+              all.equals(host) ? host : host + " resolves to " + all,
               all.equals(host)
-                  ? "an address, no name to look up"
-                  : "looked up in %.1f ms".formatted((System.nanoTime() - beganNs) / NS_A_MS)));
+                  ? "IP address; no DNS lookup needed"
+                  : "resolved in %.1f ms".formatted((System.nanoTime() - beganNs) / NS_A_MS)));
       return addresses;
     } catch (UnknownHostException _) {
       findings.add(
@@ -102,9 +102,10 @@ public final class ProxyDoctor implements AutoCloseable {
               "dns",
               State.PROBLEM,
               host + " does not resolve",
-              "the proxy cannot be found by that name",
-              Remedy.advice("correct the name in --proxy, or mend this host's resolver"),
-              Remedy.advice("give the proxy's address, with --ca or --proxy-key to know it by")));
+              "the DNS lookup of the proxy's host name failed",
+              Remedy.advice("correct the host name in --proxy, or fix this host's DNS resolver"),
+              Remedy.advice(
+                  "use the proxy's IP address, and authenticate it with --ca or --proxy-key")));
       return List.of();
     }
   }

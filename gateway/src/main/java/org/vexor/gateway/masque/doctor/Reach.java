@@ -36,10 +36,10 @@ final class Reach {
           return new Result(true, true, fact(to, ns), Optional.of(largest));
         }
         case QuicReach.Outcome.Refused() ->
-            facts.add(text(to) + " says that its UDP port is closed");
+            facts.add(text(to) + " reports that its UDP port is closed");
         case QuicReach.Outcome.Silent() -> {
           certain = false;
-          facts.add(text(to) + " does not answer by UDP");
+          facts.add(text(to) + " does not respond over UDP");
         }
         case QuicReach.Outcome.Unsent(String why) -> facts.add(text(to) + ": " + why);
       }
@@ -57,7 +57,7 @@ final class Reach {
         socket.connect(to, Math.toIntExact(patience.toMillis()));
         return new Result(true, true, fact(to, System.nanoTime() - beganNs), Optional.empty());
       } catch (ConnectException _) {
-        facts.add(text(to) + " says that its TCP port is closed");
+        facts.add(text(to) + " reports that its TCP port is closed");
       } catch (IOException e) {
         facts.add(text(to) + ": " + e.getMessage());
       }
@@ -66,7 +66,7 @@ final class Reach {
   }
 
   private static String fact(InetSocketAddress to, long ns) {
-    return "%s answers in %.1f ms".formatted(text(to), ns / NS_A_MS);
+    return "%s responds in %.1f ms".formatted(text(to), ns / NS_A_MS);
   }
 
   private static String text(InetSocketAddress to) {

@@ -65,7 +65,7 @@ final class TunnelCheck {
   boolean run(TunnelTrial trial, Optional<Integer> pathBytes) throws InterruptedException {
     return switch (trial.answer(PATIENCE)) {
       case Answer.Failed(String why) -> {
-        tell("tunnel", bad, "CONNECT-UDP: " + why, "no UDP goes through", otherServer());
+        tell("tunnel", bad, "CONNECT-UDP: " + why, "UDP cannot be tunneled", otherServer());
         yield false;
       }
       case Answer.Answered answered -> {
@@ -82,20 +82,21 @@ final class TunnelCheck {
       return; // it has none
     }
     if (version == HttpVersion.HTTP_2) {
-      tell("settings", State.OK, "Extended CONNECT", "tunnels of UDP are taken");
+      tell("settings", State.OK, "Extended CONNECT", "UDP tunnels are supported");
     } else if (datagrams) {
       tell(
           "settings",
           State.OK,
           "Extended CONNECT, datagrams",
-          "tunnels of UDP are taken, and lost packets hold up nothing");
+          "UDP tunnels are supported, without head-of-line blocking");
     } else {
       tell(
           "settings",
           State.WARN,
           "Extended CONNECT, no datagrams",
-          "payloads go as capsules, in order: a lost packet holds up all behind it",
-          Remedy.advice("switch on HTTP datagrams at the proxy (SETTINGS 0x33 and QUIC's own)"));
+          "payloads are sent as capsules on a stream, so packet loss causes head-of-line blocking",
+          Remedy.advice(
+              "enable HTTP datagrams on the proxy (SETTINGS_H3_DATAGRAM and max_datagram_frame_size)"));
     }
   }
 
@@ -103,14 +104,19 @@ final class TunnelCheck {
       throws InterruptedException {
     Optional<String> obstacle = answered.head().capsuleObstacle();
     if (obstacle.isPresent()) {
-      tell("tunnel", bad, obstacle.get(), "what the proxy grants is no tunnel", otherServer());
+      tell(
+          "tunnel",
+          bad,
+          obstacle.get(),
+          "the proxy's response does not establish a tunnel",
+          otherServer());
       return false;
     }
     tell(
         "tunnel",
         State.OK,
-        "CONNECT-UDP to %s granted in %.1f ms".formatted(target, answered.tookNs() / NS_A_MS),
-        "the proxy serves us");
+        "CONNECT-UDP to %s accepted in %.1f ms".formatted(target, answered.tookNs() / NS_A_MS),
+        "the proxy accepts this client");
     boolean through = !echoes || echo(trial);
     if (answered.datagrams()) {
       pathMtu(trial, pathBytes, echoes && through);
@@ -126,37 +132,38 @@ final class TunnelCheck {
           "tunnel",
           State.OK,
           refusal.reason(),
-          "the proxy serves us, and refuses " + target + " as nobody has that address");
+          "the proxy accepts this client; as expected, it refuses the unassigned test address "
+              + target);
       pathBytes.ifPresent(
           bytes ->
               tell(
                   "path_mtu",
                   bytes >= INNER_QUIC_BYTES ? State.OK : State.WARN,
                   "packets of %d bytes reach the proxy".formatted(bytes),
-                  "--echo HOST:PORT would show what goes through a tunnel"));
+                  "use --echo HOST:PORT to measure the maximum payload of a tunnel"));
       return true;
     }
     Remedy remedy =
         switch (meaning) {
           case ABOUT_US -> Remedy.advice("set valid proxy credentials: --auth FILE");
           case ABOUT_TARGET ->
-              Remedy.advice("allow the target at the proxy, or name another one with --echo");
+              Remedy.advice("allow the target on the proxy, or choose another one with --echo");
           case OTHER -> remedy(refusal.status());
         };
-    tell("tunnel", bad, refusal.reason(), "no UDP goes through", remedy);
+    tell("tunnel", bad, refusal.reason(), "UDP cannot be tunneled", remedy);
     return false;
   }
 
   private static Remedy remedy(int status) {
     return switch (status) {
       case BAD_REQUEST, NOT_FOUND, NOT_ALLOWED, NOT_IMPLEMENTED -> otherServer();
-      case UNAVAILABLE -> Remedy.advice("raise the limit that the proxy names, or try again later");
-      default -> Remedy.advice("look into the proxy's own log");
+      case UNAVAILABLE -> Remedy.advice("raise the limit that the proxy reports, or retry later");
+      default -> Remedy.advice("check the proxy's log");
     };
   }
 
   private static Remedy otherServer() {
-    return Remedy.advice("give the proxy's URI template as --proxy, if it has one of its own");
+    return Remedy.advice("if the proxy uses a custom URI template, pass it as --proxy");
   }
 
   private boolean echo(TunnelTrial trial) throws InterruptedException {
@@ -165,15 +172,16 @@ final class TunnelCheck {
       tell(
           "echo",
           State.OK,
-          "%s answers in %.1f ms".formatted(target, tookNs.get() / NS_A_MS),
-          "UDP goes through the proxy and back");
+          "%s responds in %.1f ms".formatted(target, tookNs.get() / NS_A_MS),
+          "UDP passes through the proxy in both directions");
     } else {
       tell(
           "echo",
           bad,
           "no echo response from " + target,
-          "UDP is lost at the proxy or behind it, or nothing echoes there",
-          Remedy.advice("try the echo without the proxy, then look at the proxy's counters"));
+          "UDP is dropped at or behind the proxy, or the target is not an echo server",
+          Remedy.advice(
+              "test the echo server without the proxy, then check the proxy's drop counters"));
     }
     return tookNs.isPresent();
   }
@@ -193,8 +201,8 @@ final class TunnelCheck {
     int back = trial.longestEcho(ECHO_BYTES, largest);
     String fact =
         back == largest
-            ? "payloads of %d bytes go through and back".formatted(back)
-            : "payloads of %d bytes go out, of %d come back".formatted(largest, back);
+            ? "payloads of %d bytes pass in both directions".formatted(back)
+            : "maximum payload: %d bytes outbound, %d inbound".formatted(largest, back);
     judge(Math.min(back, largest), fact + reach);
   }
 
@@ -204,18 +212,17 @@ final class TunnelCheck {
           "path_mtu",
           State.WARN,
           fact,
-          "QUIC cannot begin through the tunnel: its first packets have 1200 bytes",
+          "QUIC cannot connect through the tunnel: its Initial packets need 1200 bytes",
           Remedy.advice(
-              "let packets of 1350 bytes through between here and the proxy, and have it send such"));
+              "raise the path MTU and the proxy's packet size to allow packets of 1350 bytes"));
     } else if (payloadBytes < COMMON_QUIC_BYTES) {
       tell(
           "path_mtu",
           State.OK,
           fact,
-          "QUIC can begin through the tunnel; if its packets have 1350 bytes, as Chrome's, it needs"
-              + " larger ones on the way there and back (Vexor's proxy probes up to packet_bytes)");
+          "QUIC can connect through the tunnel; clients that send 1350-byte packets, such as Chrome, need a larger path MTU (Vexor's proxy probes up to packet_bytes)");
     } else {
-      tell("path_mtu", State.OK, fact, "QUIC goes through the tunnel");
+      tell("path_mtu", State.OK, fact, "the tunnel can carry QUIC");
     }
   }
 

@@ -61,9 +61,9 @@ final class TunnelTrial implements ResponseHandler, UdpFlowHandler, AutoCloseabl
     try {
       return answer.get(patience.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException _) {
-      return new Answer.Failed("no answer within " + patience.toSeconds() + " s");
+      return new Answer.Failed("no response within " + patience.toSeconds() + " s");
     } catch (ExecutionException e) {
-      throw new IllegalStateException("nobody fails this future", e);
+      throw new IllegalStateException("the tunnel check failed unexpectedly", e);
     }
   }
 

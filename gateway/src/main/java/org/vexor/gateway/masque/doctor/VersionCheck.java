@@ -62,7 +62,7 @@ final class VersionCheck {
       Reach.Result reach = Reach.byUdp(addresses, port, REACH_PATIENCE);
       pathBytes = reach.largestBytes();
       if (reach.works()) {
-        ok("udp_reach", reach.fact(), "UDP gets there and back, and QUIC is spoken there");
+        ok("udp_reach", reach.fact(), "the UDP port is reachable and serves QUIC");
       } else {
         doubt = Optional.of(udpTrouble(reach, port));
         if (reach.isCertain()) {
@@ -76,7 +76,7 @@ final class VersionCheck {
         findings.accept(tcpTrouble(reach, port));
         return false;
       }
-      ok("tcp_reach", reach.fact(), "TCP gets there and back");
+      ok("tcp_reach", reach.fact(), "the TCP port is reachable");
     }
     Optional<ProxyLink> link = dial(doubt);
     if (link.isEmpty()) {
@@ -95,17 +95,17 @@ final class VersionCheck {
             "udp_reach",
             bad,
             reach.fact(),
-            "HTTP/3 cannot be used: nothing takes UDP there",
+            "HTTP/3 is unavailable: nothing listens on the UDP port",
             Remedy.advice(
-                "correct the port in --proxy, or start the proxy's HTTP/3 on UDP " + port))
+                "correct the port in --proxy, or enable HTTP/3 on the proxy's UDP port " + port))
         : finding(
             "udp_reach",
             bad,
             reach.fact(),
-            "HTTP/3 cannot be used: UDP is blocked on the way, or nothing speaks QUIC there",
+            "HTTP/3 is unavailable: UDP is blocked, or the port does not serve QUIC",
             Remedy.advice(
-                "let UDP port " + port + " through on the firewalls between here and the proxy"),
-            Remedy.advice("start the proxy's HTTP/3 there"));
+                "allow UDP port " + port + " in the firewalls between this host and the proxy"),
+            Remedy.advice("enable HTTP/3 on the proxy"));
   }
 
   private Finding tcpTrouble(Reach.Result reach, int port) {
@@ -113,9 +113,11 @@ final class VersionCheck {
         "tcp_reach",
         bad,
         reach.fact(),
-        version.label() + " cannot be used, also not where UDP is blocked",
+        version.label() + " is unavailable, even as a fallback when UDP is blocked",
         Remedy.advice(
-            "let the proxy serve TCP port " + port + ", and the firewalls let it through"));
+            "make the proxy listen on TCP port "
+                + port
+                + ", and allow that port in the firewalls"));
   }
 
   private Optional<ProxyLink> dial(Optional<Finding> doubt) throws InterruptedException {
@@ -126,19 +128,20 @@ final class VersionCheck {
     try {
       ProxyLink link =
           dialer.dial().toCompletableFuture().get(patience.toNanos(), TimeUnit.NANOSECONDS);
-      String took = "done in %.1f ms".formatted((System.nanoTime() - beganNs) / NS_A_MS);
+      String took = "completed in %.1f ms".formatted((System.nanoTime() - beganNs) / NS_A_MS);
       if (doubt.isPresent()) {
         ok(
             "udp_reach",
-            "no answer to a packet of an unknown version, but to the handshake",
-            "UDP gets there and back");
+            "no Version Negotiation response, but the server responded to the handshake",
+            "the UDP port is reachable");
       }
-      ok("handshake", took, "the proxy is the one that it should be");
+      ok("handshake", took, "the proxy's certificate is verified");
       return Optional.of(link);
     } catch (ExecutionException e) {
       failed(DialException.stage(e), DialException.reason(e), doubt);
     } catch (TimeoutException _) {
-      failed(Optional.empty(), "no end of it within " + patience.toSeconds() + " s", doubt);
+      failed(
+          Optional.empty(), "the handshake timed out after " + patience.toSeconds() + " s", doubt);
     }
     return Optional.empty();
   }
@@ -151,15 +154,16 @@ final class VersionCheck {
       return;
     }
     if (settings) {
-      ok("handshake", "done", "the proxy is the one that it should be");
+      ok("handshake", "done", "the proxy's certificate is verified");
       findings.accept(
           finding(
               "settings",
               bad,
               why,
-              "this server takes no tunnels over " + version.label(),
-              Remedy.advice("switch on Extended CONNECT (SETTINGS 0x08) at the proxy"),
-              Remedy.advice("correct --proxy, if this is no MASQUE proxy")));
+              "the server does not support tunnels over " + version.label(),
+              Remedy.advice(
+                  "enable Extended CONNECT on the proxy (SETTINGS_ENABLE_CONNECT_PROTOCOL)"),
+              Remedy.advice("check that --proxy points to a MASQUE proxy")));
       return;
     }
     findings.accept(
@@ -169,24 +173,23 @@ final class VersionCheck {
   private Remedy trust(String why) {
     String words = why.toLowerCase(Locale.ROOT);
     if (words.contains("certificate required") || words.contains("0x174")) {
-      return Remedy.advice("show the proxy a certificate: --cert FILE --key FILE");
+      return Remedy.advice(
+          "the proxy requires a client certificate (mTLS): set --cert FILE --key FILE");
     }
     if (words.contains("pinned")) {
-      return Remedy.advice("give --proxy-key the key that the proxy has now, if it was to change");
+      return Remedy.advice("if the proxy's key was rotated, set --proxy-key to the new key");
     }
     boolean known =
         words.contains("cert") || words.contains("pkix") || words.contains("subject alternative");
     if (known && options.template().host().indexOf('_') >= 0) {
       return Remedy.advice(
-          "call the proxy by a name without _, such as a network alias, or by its address: no"
-              + " certificate holds for this one");
+          "use the proxy's IP address or a host name without _, such as a network alias: TLS rejects names with underscores");
     }
     return known
         ? Remedy.advice(
-            "know the proxy by --ca FILE or by --proxy-key HEX, under a name that its certificate has:"
-                + " 'vexor proxy' prints file and names at its start, and takes more by --name")
+            "trust the proxy with --ca FILE or --proxy-key HEX, and use a host name in its certificate; 'vexor proxy' prints the CA file and the names at start-up, and --name adds more")
         : Remedy.advice(
-            "look into the proxy's own log; it must speak " + version.label() + " here");
+            "check the proxy's log, and that it serves " + version.label() + " on this port");
   }
 
   private boolean tunnel(ProxyLink link, Optional<Integer> pathBytes) throws InterruptedException {

@@ -93,7 +93,8 @@ final class ProxyDoctorTest {
               .findFirst()
               .orElseThrow();
       // 34 bytes of QUIC and 2 of HTTP within packets of 1,452, the proxy's and ours.
-      assertTrue(mtu.fact().startsWith("payloads of 1416 bytes go through and back"), mtu::fact);
+      assertTrue(
+          mtu.fact().startsWith("payloads of 1416 bytes pass in both directions"), mtu::fact);
     }
   }
 
@@ -143,7 +144,7 @@ final class ProxyDoctorTest {
       assertEquals(List.of(), diagnosis.usable());
       Finding udp = diagnosis.obstacle(HttpVersion.HTTP_3).orElseThrow();
       assertEquals("udp_reach", udp.topic());
-      assertTrue(udp.fact().contains("does not answer"), udp::fact);
+      assertTrue(udp.fact().contains("does not respond"), udp::fact);
       Finding tcp = diagnosis.obstacle(HttpVersion.HTTP_2).orElseThrow();
       assertEquals(State.WARN, tcp.state());
       assertTrue(tcp.fact().contains("TCP port is closed"), tcp::fact);

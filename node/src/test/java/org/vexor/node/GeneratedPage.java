@@ -1,0 +1,57 @@
+package org.vexor.node;
+
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// The generated end of a page in `docs`. The text above its marker is written by hand.
+public final class GeneratedPage {
+  private static final String UPDATE = "vexor.docs.update";
+  private static final String MARKER = "<!-- Generated";
+
+  private final StringBuilder text = new StringBuilder();
+
+  public void paragraph(String markdown) {
+    text.append('\n').append(markdown).append('\n');
+  }
+
+  /// Appends a table, unless it has no rows.
+  public void table(List<String> header, List<List<String>> rows) {
+    if (!rows.isEmpty()) {
+      paragraph(row(header) + "\n|" + "---|".repeat(header.size()));
+      rows.forEach(cells -> text.append(row(cells)).append('\n'));
+    }
+  }
+
+  private static String row(List<String> cells) {
+    cells.forEach(cell -> assertTrue(cell.length() <= 160, "too long for a table cell: " + cell));
+    return cells.stream()
+        .map(cell -> cell.replace("|", "\\|"))
+        .collect(Collectors.joining(" | ", "| ", " |"));
+  }
+
+  /// Fails if the page differs; with `-Dvexor.docs.update=true` rewrites it instead.
+  public void verify(String name, Class<?> test) throws IOException {
+    Path file = Path.of("..", "docs", name);
+    String actual = Files.readString(file);
+    String fix = "run %s with -D%s=true".formatted(test.getSimpleName(), UPDATE);
+    String expected =
+        actual.substring(0, actual.indexOf(MARKER))
+            + MARKER
+            + " from here on; to update, "
+            + fix
+            + " -->\n"
+            + text;
+    if (Boolean.getBoolean(UPDATE)) {
+      Files.writeString(file, expected);
+    } else {
+      assertIterableEquals(
+          expected.lines().toList(), actual.lines().toList(), name + " is out of date: " + fix);
+    }
+  }
+}

@@ -1,0 +1,123 @@
+package org.vexor.node;
+
+import static org.vexor.node.InterfaceProbe.awaitField;
+import static org.vexor.node.InterfaceProbe.freePort;
+import static org.vexor.node.InterfaceProbe.start;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Checks and regenerates the tables of metrics, by scraping a node, a proxy and a tunnel.
+final class MetricsReferenceTest {
+  private static final Pattern FAMILY =
+      Pattern.compile("# HELP (\\w+) (.*)\n# TYPE \\1 (counter|gauge|histogram)");
+  private static final String NO_SOCKET = "--status-socket=none";
+
+  private final GeneratedPage page = new GeneratedPage();
+
+  @Test
+  void metrics(@TempDir Path directory) throws Exception {
+    List<List<String>> node = node();
+    int http = freePort();
+    try (var process =
+        start(
+            "proxy",
+            "--json",
+            "--listen=127.0.0.1:0",
+            "--self-signed=" + directory,
+            "--metrics=" + http,
+            NO_SOCKET)) {
+      String address = awaitField(process, "listen");
+      List<List<String>> proxy = scrape(http);
+      List<List<String>> tunnel = tunnel(address, directory.resolve("ca.pem"));
+      described("All commands", node.stream().filter(proxy::contains).toList());
+      described("Node", node.stream().filter(row -> !proxy.contains(row)).toList());
+      named("Proxy", "`vexor_proxy_", proxy);
+      named("UDP tunnel", "`vexor_tunnel_", tunnel);
+    }
+    page.verify("metrics.md", getClass());
+  }
+
+  private static List<List<String>> node() throws IOException {
+    int http = freePort();
+    try (var localnet =
+            start(
+                "localnet",
+                "--json",
+                "--nodes=2",
+                "--tps=0",
+                "--slot-ms=500",
+                "--rpc=" + freePort());
+        var node =
+            start(
+                "run",
+                "--entrypoint=" + awaitField(localnet, "gossip_entrypoint"),
+                "--rpc=" + awaitField(localnet, "http"),
+                "--tvu-bind=127.0.0.1:0",
+                "--backend=udp",
+                "--rpc-bind=127.0.0.1:0",
+                "--source=udp://127.0.0.1:" + freePort(),
+                "--events=-",
+                "--metrics=" + http,
+                NO_SOCKET)) {
+      node.awaitErr(line -> line.contains("/metrics"));
+      node.await(
+          () -> node.out().stream().filter(line -> line.contains("\"total_stake\"")).count() > 1);
+      return scrape(http);
+    }
+  }
+
+  private static List<List<String>> tunnel(String proxy, Path ca) throws Exception {
+    int http = freePort();
+    try (var tunnel =
+        start(
+            "tunnel",
+            "udp",
+            "--proxy=" + proxy,
+            "--ca=" + ca,
+            "--http=3",
+            "--target=" + proxy,
+            "--listen=127.0.0.1:0",
+            "--metrics=" + http,
+            NO_SOCKET)) {
+      tunnel.awaitErr(line -> line.contains("/metrics"));
+      return scrape(http);
+    }
+  }
+
+  private void described(String title, List<List<String>> rows) {
+    page.paragraph("## " + title);
+    page.table(List.of("Metric", "Type", "Description"), rows);
+  }
+
+  /// For metrics whose help text only repeats the name.
+  private void named(String title, String prefix, List<List<String>> rows) {
+    page.paragraph("## " + title);
+    page.table(
+        List.of("Metric", "Type"),
+        rows.stream()
+            .filter(row -> row.getFirst().startsWith(prefix))
+            .map(row -> row.subList(0, 2))
+            .toList());
+  }
+
+  private static List<List<String>> scrape(int port) throws IOException {
+    try (InputStream in =
+        URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
+      return FAMILY
+          .matcher(new String(in.readAllBytes(), StandardCharsets.UTF_8))
+          .results()
+          .map(each -> List.of("`" + each.group(1) + "`", each.group(3), each.group(2)))
+          .sorted(Comparator.comparing(List::getFirst))
+          .toList();
+    }
+  }
+}

@@ -1,0 +1,151 @@
+package org.vexor.node.cli;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.vexor.node.GeneratedPage;
+import org.vexor.node.manual.CommandTree;
+import org.vexor.node.settings.ConfigKey;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/// Checks and regenerates the tables of commands, exit codes and options.
+final class CommandReferenceTest {
+  private static final Pattern DEFAULT = Pattern.compile(" \\(default:? ([^)]*)\\)");
+  private static final Set<String> UNIVERSAL = Set.of("--help", "--version", "--config");
+
+  private final CommandSpec root = VexorCommand.commandLine().getCommandSpec();
+  private final List<CommandSpec> commands =
+      CommandTree.all(root).stream()
+          .filter(each -> each.subcommands().isEmpty())
+          .sorted(Comparator.comparing(each -> !each.name().equals("run")))
+          .toList();
+  private final GeneratedPage page = new GeneratedPage();
+
+  /// The command under which each option row is listed.
+  private final Map<List<String>, CommandSpec> listedUnder = new HashMap<>();
+
+  @Test
+  void commandsAndExitCodes() throws IOException {
+    page.table(
+        List.of("Command", "Purpose"),
+        commands.stream()
+            .map(each -> List.of(link("options.md", each), CommandTree.summary(each)))
+            .toList());
+    var rows = new ArrayList<List<String>>();
+    for (CommandSpec command : CommandTree.all(root)) {
+      String name = command.parent() == null ? "all" : code(command.qualifiedName());
+      command
+          .usageMessage()
+          .exitCodeList()
+          .forEach((code, meaning) -> rows.add(List.of(name, code, markdown(meaning))));
+    }
+    page.paragraph("## Exit codes");
+    page.table(List.of("Command", "Code", "Meaning"), rows);
+    page.verify("commands.md", getClass());
+  }
+
+  @Test
+  void options() throws IOException {
+    commands.forEach(this::command);
+    new TreeMap<>(ConfigKey.OF_OWNERS)
+        .forEach(
+            (table, keys) -> {
+              page.paragraph("## Keys of `[" + table + "]`");
+              page.table(
+                  List.of("Key", "Description", "Default"),
+                  keys.stream().map(CommandReferenceTest::keyRow).toList());
+            });
+    page.verify("options.md", getClass());
+  }
+
+  private void command(CommandSpec command) {
+    page.paragraph("## " + command.qualifiedName());
+    page.table(
+        List.of("Argument", "Description"),
+        command.positionalParameters().stream()
+            .map(each -> List.of(code(each.paramLabel()), markdown(each.description()[0])))
+            .toList());
+    var shared = new LinkedHashMap<CommandSpec, List<String>>();
+    var own = new ArrayList<OptionSpec>();
+    for (OptionSpec option : CommandTree.options(command)) {
+      if (UNIVERSAL.contains(option.longestName())) {
+        continue;
+      }
+      CommandSpec first = listedUnder.putIfAbsent(row(option), command);
+      if (first == null) {
+        own.add(option);
+      } else {
+        shared.computeIfAbsent(first, _ -> new ArrayList<>()).add(code(option.longestName()));
+      }
+    }
+    if (command.name().equals("run")) {
+      HelpPage.byTopic(command)
+          .forEach(
+              (topic, options) -> {
+                if (options.stream().anyMatch(own::contains)) {
+                  page.paragraph("### " + topic);
+                  table(options.stream().filter(own::contains).toList());
+                }
+              });
+    } else {
+      table(own);
+    }
+    shared.forEach(
+        (first, names) ->
+            page.paragraph("As for " + link("", first) + ": " + String.join(", ", names) + "."));
+  }
+
+  /// Further paragraphs of a description follow the table.
+  private void table(List<OptionSpec> options) {
+    page.table(
+        List.of("Option", "Description", "Default"),
+        options.stream().map(CommandReferenceTest::row).toList());
+    for (OptionSpec option : options) {
+      Stream.of(option.description())
+          .skip(1)
+          .forEach(
+              more -> page.paragraph(code(option.longestName()) + ": " + markdown(more) + "."));
+    }
+  }
+
+  private static List<String> row(OptionSpec option) {
+    String names = String.join(", ", option.names());
+    return row(
+        option.arity().max() == 0 ? names : names + " " + option.paramLabel(),
+        option.description()[0],
+        option.required() && option.group() == null ? "required" : "");
+  }
+
+  private static List<String> row(String name, String description, String otherwise) {
+    Matcher found = DEFAULT.matcher(description);
+    String value = found.find() ? markdown(found.group(1)) : otherwise;
+    return List.of(code(name), markdown(found.replaceFirst("")), value);
+  }
+
+  private static List<String> keyRow(ConfigKey key) {
+    return row(key.name(), key.says(), key.sample().matches(".*[A-Z].*") ? "" : code(key.sample()));
+  }
+
+  private static String link(String file, CommandSpec command) {
+    return "[%s](%s#%s)".formatted(code(command.qualifiedName()), file, command.qualifiedName("-"));
+  }
+
+  private static String markdown(String text) {
+    return text.replaceAll("(?<=^| )--[a-z-]+(?![^']*'(?!s))", "`$0`");
+  }
+
+  private static String code(String text) {
+    return "`" + text + "`";
+  }
+}
