@@ -121,7 +121,12 @@ final class UringReceiver {
     if (ring.available() == 0) {
       prepare();
     }
-    return ring.available() == 0 && !ring.needsEnter();
+    // IORING_SQ_TASKRUN can stay set without pending work until the next packet (seen on Linux
+    // 7.3), so waiting for it to clear would spin. Work queued after this enter ends the sleep.
+    if (ring.available() == 0 && ring.needsEnter() && !enter()) {
+      return false;
+    }
+    return ring.available() == 0;
   }
 
   /// Sleeps on the ring alone: one system call waits for datagrams and receives them.
