@@ -6,12 +6,12 @@ const SECONDS = 600, SMOOTHING = 3;
 const CHARTS = {
   'chart-transactions': [['transactions', 'in blocks', '--final']],
   'chart-shreds': [['repair', 'repair', '--recovered'], ['in', 'turbine', '--received']],
-  'chart-lag': [['lag', 'finalized to newest', '--recovered']],
+  'chart-lag': [['lag', 'behind the newest slot', '--recovered']],
   'chart-packets': [['in', 'in', '--received'], ['out', 'out', '--final'], ['dropped', 'dropped', '--missing']],
 };
 const plots = new Map();
 
-export function take(history) {
+export function update(history) {
   const known = name => (history[name] || []).filter(value => value !== null);
   const mean = name => known(name).slice(-SMOOTHING).reduce((sum, value, _, all) => sum + value / all.length, 0);
   if (known('transactions').length) headline('Transactions/s', brief(mean('transactions')));
@@ -19,9 +19,9 @@ export function take(history) {
     if (!known(series[0][0]).length) continue;
     show('charts');
     items(show(id).querySelector('ul'), series.map(([name, label, ink]) => {
-      const sign = el('i');
-      sign.style.color = `var(${ink})`;
-      return [sign, label + ' ', el('b', '', brief(mean(name)))];
+      const swatch = el('i');
+      swatch.style.color = `var(${ink})`;
+      return [swatch, label + ' ', el('b', '', brief(mean(name)))];
     }));
     const data = [history.time, ...series.map(([name]) => history[name])];
     if (plots.has(id)) plots.get(id).setData(data);
@@ -29,11 +29,11 @@ export function take(history) {
   }
 }
 
-function plot(place, series, data) {
-  const size = () => ({ width: place.clientWidth, height: place.clientHeight });
+function plot(container, series, data) {
+  const size = () => ({ width: container.clientWidth, height: container.clientHeight });
   const rem = parseFloat(getComputedStyle(document.documentElement).fontSize);
   const axis = { stroke: () => colour('--dim'), font: .8 * rem + 'px system-ui, sans-serif', grid: { stroke: () => colour('--line'), width: 1 }, ticks: { show: false } };
-  const clock = seconds => new Date(seconds * 1000).toTimeString().slice(0, seconds % 60 ? 8 : 5);
+  const clock = (seconds, _, ticks) => new Date(seconds * 1000).toTimeString().slice(0, ticks.some(tick => tick % 60) ? 8 : 5);
   const chart = new uPlot({
     ...size(), legend: { show: false }, cursor: { show: false },
     scales: {
@@ -41,12 +41,12 @@ function plot(place, series, data) {
       y: { range: (_, from, to) => [0, Math.max(10, to * 1.1)] },
     },
     axes: [
-      { ...axis, values: (_, at) => at.map(clock), space: 5 * rem, size: 1.6 * rem },
-      { ...axis, values: (_, at) => at.map(brief), size: 3 * rem },
+      { ...axis, values: (_, at) => at.map(clock), space: 4.5 * rem, size: 1.6 * rem },
+      { ...axis, values: (_, at) => at.map(brief), size: 3.2 * rem, space: 1.5 * rem },
     ],
     series: [{}, ...series.map(([, , ink]) => ({ stroke: () => colour(ink), width: 2, points: { show: false } }))],
-  }, data, place);
-  new ResizeObserver(() => chart.setSize(size())).observe(place);
+  }, data, container);
+  new ResizeObserver(() => chart.setSize(size())).observe(container);
   return chart;
 }
 

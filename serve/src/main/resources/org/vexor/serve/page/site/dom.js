@@ -1,17 +1,17 @@
-// What is shown of others is always text, never markup.
+// Untrusted data is always inserted as text, never as markup.
 export const $ = id => document.getElementById(id);
 
-export function el(tag, what, ...inside) {
-  const made = document.createElement(tag);
-  if (what) made.className = what;
-  made.append(...inside.filter(each => each !== undefined).map(each => each instanceof Node ? each : String(each)));
-  return made;
+export function el(tag, className, ...children) {
+  const element = document.createElement(tag);
+  if (className) element.className = className;
+  element.append(...children.filter(each => each !== undefined).map(each => each instanceof Node ? each : String(each)));
+  return element;
 }
 
-const whole = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
+const integer = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
 const short = new Intl.NumberFormat('en', { notation: 'compact', maximumFractionDigits: 1 });
-export const number = value => whole.format(value);
-export const brief = value => Math.abs(value) < 10000 ? whole.format(value) : short.format(value);
+export const number = value => integer.format(value);
+export const brief = value => Math.abs(value) < 10000 ? integer.format(value) : short.format(value);
 
 export const key = text => {
   const cell = el('span', 'key', text.length > 16 ? text.slice(0, 8) + '…' + text.slice(-4) : text);
@@ -19,15 +19,15 @@ export const key = text => {
   return cell;
 };
 
-// The rows of a table; those that say the same as before are left as they are, so that a selection and the reading of it stay.
+// Updates a table. Unchanged rows are kept, which preserves the selection and a screen reader's position.
 export function rows(body, list) {
-  const had = body.children;
+  const existing = body.children;
   list.forEach((cells, at) => {
     const row = el('tr', '', ...cells.map((cell, i) => cell instanceof HTMLTableCellElement ? cell : el('td', '', cell)));
-    if (at >= had.length) body.append(row);
-    else if (had[at].textContent !== row.textContent) had[at].replaceWith(row);
+    if (at >= existing.length) body.append(row);
+    else if (existing[at].textContent !== row.textContent) existing[at].replaceWith(row);
   });
-  while (had.length > list.length) body.lastChild.remove();
+  while (existing.length > list.length) body.lastChild.remove();
 }
 
 export const n = text => el('td', 'n', text);
@@ -40,7 +40,7 @@ export function items(list, texts) {
 
 export const show = id => { const panel = $(id); panel.hidden = false; return panel; };
 
-// What a variable of the style sheet is in the theme of now; canvases know no variables.
+// Resolves a CSS variable in the current theme, because a canvas cannot use variables.
 const colours = new Map(), probe = document.body.appendChild(el('i'));
 probe.hidden = true;
 export function colour(name) {

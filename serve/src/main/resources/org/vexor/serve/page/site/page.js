@@ -7,13 +7,13 @@ import * as panels from './panels.js';
 const topics = {
   about: panels.about,
   chain: panels.chain,
-  history: charts.take,
+  history: charts.update,
   parts: panels.parts,
-  slots: it => { slots.take(it); panels.slots(); },
+  slots: it => { slots.update(it); panels.slots(); },
   traffic: panels.traffic,
   transactions: panels.transactions,
   routes: panels.routes,
-  gossip: it => { slots.know(it); panels.gossip(it); },
+  gossip: it => { slots.setPeers(it); panels.gossip(it); },
   nodes: panels.nodes,
   node: it => {
     live(it.name + (it.live ? ', live' : ', down'));

@@ -5,18 +5,18 @@ import { state } from './slots.js';
 const SHOWN = 50;
 const OUTCOMES = new Map([['kept', 'accepted'], ['kept before', 'duplicate'], ['of complete slots', 'late']]);
 const body = id => $(id).querySelector('tbody');
-const figures = new Map();
+const headlines = new Map();
 
-// The few numbers that one reads from afar.
+// Sets one of the large numbers at the top.
 export function headline(name, value) {
-  if (figures.get(name) === value) return;
-  if (!figures.has(name)) {
+  if (headlines.get(name) === value) return;
+  if (!headlines.has(name)) {
     const cell = el('dd');
     $('headline').append(el('div', '', el('dt', '', name), cell));
-    figures.set(name, undefined);
+    headlines.set(name, undefined);
     cell.id = 'headline-' + name.replaceAll(' ', '-');
   }
-  figures.set(name, value);
+  headlines.set(name, value);
   $('headline-' + name.replaceAll(' ', '-')).textContent = value;
 }
 
@@ -24,7 +24,7 @@ export function slots() {
   const { newest, last } = state();
   if (newest < 0) return;
   headline('Slot', number(newest));
-  if (last >= 0) headline('Finality lag, slots', number(Math.max(0, newest - last)));
+  if (last >= 0) headline('Finality lag (slots)', number(Math.max(0, newest - last)));
 }
 
 let startedMs, position = {}, components = [], outage = '';
@@ -48,7 +48,7 @@ function facts() {
   items($('facts'), [
     ['Identity', identity], ['Cluster', cluster], ['Shred version', shredVersion],
     ['Epoch', epoch !== undefined && `${epoch} (${epochPercent} %)`],
-    ['Uptime', hours >= 24 ? `${Math.floor(hours / 24)} d ${hours % 24} h` : `${hours} h ${minutes % 60} min`],
+    ['Uptime', hours >= 24 ? `${Math.floor(hours / 24)} d ${hours % 24} h` : hours ? `${hours} h ${minutes % 60} min` : `${minutes} min`],
   ].filter(([, value]) => value).map(([name, value]) => [name + ' ', el('b', '', value)]));
 }
 setInterval(facts, 10000);
@@ -76,10 +76,10 @@ export function parts(list) {
   const sources = list.filter(part => part.name.startsWith('source '));
   $('sources').hidden = !sources.length;
   rows(body('sources'), sources.map(part => [th(part.name.slice('source '.length)), el('td', part.state, part.state), part.measured]));
-  const ways = list.filter(part => /masque|routes/i.test(part.name));
-  if (ways.length) {
+  const tunnels = list.filter(part => /masque|routes/i.test(part.name));
+  if (tunnels.length) {
     show('routes');
-    items($('ways'), ways.map(part => part.name + ' ' + part.state + ': ' + [part.why, part.measured].filter(Boolean).join('; ')));
+    items($('tunnels'), tunnels.map(part => part.name + ' ' + part.state + ': ' + [part.why, part.measured].filter(Boolean).join('; ')));
   }
 }
 
@@ -104,27 +104,27 @@ export function traffic(now) {
 export function transactions(now) {
   $('transactions').hidden = !now.steps.accepted && !now.steps.refused;
   const { last } = state(), steps = now.steps;
-  items($('steps'), [['accepted', steps.accepted], ['in blocks', steps.seen], ['expired', steps.expired], ['refused', steps.refused], ['open', now.open]]
+  items($('steps'), [['accepted', steps.accepted], ['in blocks', steps.seen], ['expired', steps.expired], ['rejected', steps.refused], ['pending', now.open]]
     .map(([name, count]) => [name + ' ', el('b', '', number(count))]));
   rows(body('transactions'), now.last.map(one => {
     const isFinal = one.commitment === 'finalized' || (one.seen && one.seen <= last);
-    const word = one.error ? 'failed: ' + one.error : isFinal ? 'finalized' : one.seen ? 'in a block' : one.reason ? one.stage + ': ' + one.reason : one.stage;
+    const status = one.error ? 'failed: ' + one.error : isFinal ? 'finalized' : one.seen ? 'in a block' : one.reason ? one.stage + ': ' + one.reason : one.stage;
     const landed = n(!one.seen ? '' : one.sent === undefined ? number(one.seen) : '+' + (one.seen - one.sent));
     if (one.seen) landed.title = 'in slot ' + number(one.seen);
-    return [key(one.signature), el('td', isFinal ? 'ready' : /refused|expired|failed/.test(word) ? 'lost' : '', word),
+    return [key(one.signature), el('td', isFinal ? 'ready' : /refused|expired|failed/.test(status) ? 'lost' : '', status),
       n(one.sent === undefined ? '' : number(one.sent)), landed, n(one.ms === undefined ? '' : number(one.ms) + ' ms')];
   }));
 }
 
-export function routes(turns) {
+export function routes(decisions) {
   show('routes');
-  rows(body('routes'), turns.map(([at, line]) => [new Date(at).toLocaleTimeString(), line]));
+  rows(body('routes'), decisions.map(([at, line]) => [new Date(at).toLocaleTimeString(), line]));
 }
 
-let everybody = [];
+let peers = [];
 export function gossip(nodes) {
   show('gossip');
-  everybody = nodes;
+  peers = nodes;
   const kinds = new Map();
   nodes.forEach(([, version, client]) => kinds.set(client + ' ' + version, (kinds.get(client + ' ' + version) || 0) + 1));
   items($('versions'), [...kinds].sort((a, b) => b[1] - a[1]).slice(0, 6).map(([name, count]) => [name + ' ', el('b', '', number(count))]));
@@ -132,9 +132,9 @@ export function gossip(nodes) {
 }
 
 function find() {
-  const wanted = $('search').value.toLowerCase();
-  const found = everybody.filter(node => node.join(' ').toLowerCase().includes(wanted));
-  $('found').textContent = (found.length > SHOWN ? 'the first ' + SHOWN + ' of ' : '') + number(found.length) + ' peers';
+  const query = $('search').value.toLowerCase();
+  const found = peers.filter(node => node.join(' ').toLowerCase().includes(query));
+  $('found').textContent = (found.length > SHOWN ? 'first ' + SHOWN + ' of ' : '') + number(found.length) + ' peers';
   rows(body('gossip'), found.slice(0, SHOWN).map(([identity, version, client, stake, address]) =>
     [key(identity), client + ' ' + version, n(number(stake)), address]));
 }

@@ -1,111 +1,111 @@
-// Four strips, a column for each slot: what came, what was rebuilt, what is missing, and whether it is final.
+// One column per slot, in four rows: received, recovered and missing shreds, and finality.
 import { $, colour, el, key, n, number, rows, show } from './dom.js';
 
 const SHOWN = 64, WINDOW = 4, FILLING = 0, COMPLETE = 1;
 const canvas = $('strips');
-let slots = new Map(), leaders = new Map(), clients = new Map(), newest = -1, last = -1, chosen = -1, pace = [];
+let slots = new Map(), leaders = new Map(), clients = new Map(), newest = -1, last = -1, selected = -1, samples = [];
 
 export const state = () => ({ newest, last });
 
-export function take(now) {
+export function update(now) {
   show('slots');
   slots = new Map(now.slots.map(each => [each[0], each]));
   leaders = new Map(now.leaders);
   last = now.final;
   newest = now.slots.length ? now.slots.at(-1)[0] : -1;
-  pace.push([performance.now(), newest]);
-  if (pace.length > 40) pace.shift();
+  samples.push([performance.now(), newest]);
+  if (samples.length > 40) samples.shift();
   draw();
-  tell();
-  lead();
+  showDetails();
+  showLeaders();
 }
 
-export function know(nodes) { clients = new Map(nodes.map(node => [node[0], node[2] + ' ' + node[1]])); }
+export function setPeers(nodes) { clients = new Map(nodes.map(node => [node[0], node[2] + ' ' + node[1]])); }
 
 const leader = slot => leaders.get(slot - slot % WINDOW);
 
 function draw() {
-  const wide = canvas.clientWidth, high = canvas.clientHeight, ratio = devicePixelRatio || 1;
-  if (!wide) return;
-  if (canvas.width !== Math.round(wide * ratio) || canvas.height !== Math.round(high * ratio)) {
-    canvas.width = Math.round(wide * ratio);
-    canvas.height = Math.round(high * ratio);
+  const width = canvas.clientWidth, height = canvas.clientHeight, ratio = devicePixelRatio || 1;
+  if (!width) return;
+  if (canvas.width !== Math.round(width * ratio) || canvas.height !== Math.round(height * ratio)) {
+    canvas.width = Math.round(width * ratio);
+    canvas.height = Math.round(height * ratio);
   }
-  const pen = canvas.getContext('2d'), step = wide / SHOWN, row = high / 4, gap = step > 6 ? 2 : 1;
-  const ink = ['--received', '--recovered', '--missing', '--final', '--line', '--ink'].map(colour);
-  pen.setTransform(ratio, 0, 0, ratio, 0, 0);
-  pen.clearRect(0, 0, wide, high);
+  const context = canvas.getContext('2d'), step = width / SHOWN, row = height / 4, gap = step > 6 ? 2 : 1;
+  const colours = ['--received', '--recovered', '--missing', '--final', '--line', '--ink'].map(colour);
+  context.setTransform(ratio, 0, 0, ratio, 0, 0);
+  context.clearRect(0, 0, width, height);
   for (let i = 0; i < SHOWN; i++) {
-    const number = newest - SHOWN + 1 + i, slot = slots.get(number), x = i * step, room = row - 6;
-    pen.fillStyle = ink[4];
-    for (let strip = 0; strip < 4; strip++) pen.fillRect(x, (strip + 1) * row - 3, step - gap, 1);
+    const number = newest - SHOWN + 1 + i, slot = slots.get(number), x = i * step, maxHeight = row - 6;
+    context.fillStyle = colours[4];
+    for (let strip = 0; strip < 4; strip++) context.fillRect(x, (strip + 1) * row - 3, step - gap, 1);
     if (!slot) continue;
     const all = Math.max(1, slot[1] + slot[2] + slot[3]);
     for (let strip = 0; strip < 3; strip++) {
       const part = slot[strip + 1];
       if (!part) continue;
-      const tall = Math.max(3, room * part / all);
-      pen.fillStyle = ink[strip];
-      pen.fillRect(x, (strip + 1) * row - 3 - tall, step - gap, tall);
+      const barHeight = Math.max(3, maxHeight * part / all);
+      context.fillStyle = colours[strip];
+      context.fillRect(x, (strip + 1) * row - 3 - barHeight, step - gap, barHeight);
     }
     if (slot[4] === COMPLETE && number <= last) {
-      pen.fillStyle = ink[3];
-      pen.fillRect(x, 3 * row + 3, step - gap, room);
+      context.fillStyle = colours[3];
+      context.fillRect(x, 3 * row + 3, step - gap, maxHeight);
     }
-    if (number === chosen) {
-      pen.strokeStyle = ink[5];
-      pen.strokeRect(x - .5, .5, step - gap + 1, high - 1);
+    if (number === selected) {
+      context.strokeStyle = colours[5];
+      context.strokeRect(x - .5, .5, step - gap + 1, height - 1);
     }
   }
 }
 
-function words(number_) {
-  const slot = slots.get(number_), who = leader(number_), by = who ? ', led by ' + (clients.get(who) || '') + ' ' + who.slice(0, 8) : '';
+function describe(number_) {
+  const slot = slots.get(number_), identity = leader(number_), by = identity ? ', leader ' + (clients.get(identity) || '') + ' ' + identity.slice(0, 8) : '';
   if (!slot) return 'slot ' + number(number_) + by + ': no shreds received';
   const [, received, recovered, missing, state, ms] = slot;
-  const how = state === COMPLETE ? 'complete after ' + ms + ' ms' + (number_ <= last ? ', finalized' : ', not finalized') : state === FILLING ? 'incomplete' : 'abandoned';
-  return `slot ${number(number_)}${by}: ${received} received, ${recovered} recovered, ${missing} missing; ${how}`;
+  const outcome = state === COMPLETE ? 'complete after ' + ms + ' ms' + (number_ <= last ? ', finalized' : ', not finalized') : state === FILLING ? 'incomplete' : 'abandoned';
+  return `slot ${number(number_)}${by}: ${received} received, ${recovered} recovered, ${missing} missing; ${outcome}`;
 }
 
-function tell() {
-  const at = chosen > newest - SHOWN ? chosen : newest - 1;
-  if (newest >= 0) $('slot').textContent = words(at);
+function showDetails() {
+  const at = selected >= 0 && selected > newest - SHOWN ? selected : Math.max(0, newest - 1);
+  if (newest >= 0) $('slot').textContent = describe(at);
 }
 
-function choose(slot) {
-  chosen = Math.min(newest, Math.max(newest - SHOWN + 1, slot));
+function select(slot) {
+  selected = Math.min(newest, Math.max(0, newest - SHOWN + 1, slot));
   canvas.setAttribute('aria-valuemin', newest - SHOWN + 1);
   canvas.setAttribute('aria-valuemax', newest);
-  canvas.setAttribute('aria-valuenow', chosen);
-  canvas.setAttribute('aria-valuetext', words(chosen));
+  canvas.setAttribute('aria-valuenow', selected);
+  canvas.setAttribute('aria-valuetext', describe(selected));
   draw();
-  tell();
+  showDetails();
 }
 
 const moves = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1, PageDown: -WINDOW, PageUp: WINDOW, Home: -1e9, End: 1e9 };
 canvas.addEventListener('keydown', event => {
-  if (event.key === 'Escape') { chosen = -1; draw(); tell(); }
+  if (event.key === 'Escape') { selected = -1; draw(); showDetails(); }
   if (!(event.key in moves)) return;
   event.preventDefault();
-  choose((chosen < 0 ? newest : chosen) + moves[event.key]);
+  select((selected < 0 ? newest : selected) + moves[event.key]);
 });
-canvas.addEventListener('pointermove', event => choose(newest - SHOWN + 1 + Math.floor(event.offsetX / canvas.clientWidth * SHOWN)));
-canvas.addEventListener('pointerleave', () => { chosen = -1; draw(); tell(); });
+canvas.addEventListener('pointermove', event => select(newest - SHOWN + 1 + Math.floor(event.offsetX / canvas.clientWidth * SHOWN)));
+canvas.addEventListener('pointerleave', () => { selected = -1; draw(); showDetails(); });
 new ResizeObserver(draw).observe(canvas);
 export { draw };
 
-// A slot's time, as the last ones were.
+// The mean duration of recent slots.
 function slotMs() {
-  const [from, to] = [pace[0], pace.at(-1)];
+  const [from, to] = [samples[0], samples.at(-1)];
   return to[1] > from[1] ? (to[0] - from[0]) / (to[1] - from[1]) : 400;
 }
 
-function lead() {
-  const who = leader(newest);
-  if (!who) return;
+function showLeaders() {
+  const identity = leader(newest);
+  if (!identity) return;
   show('leaders');
-  const client = clients.get(who);
-  $('leader').replaceChildren(key(who), ' ' + (client || '') + ', slot ' + (newest % WINDOW + 1) + ' of ' + WINDOW);
+  const client = clients.get(identity);
+  $('leader').replaceChildren(key(identity), ' ', el('small', 'dim', `${client ? client + ', ' : ''}slot ${newest % WINDOW + 1} of ${WINDOW}`));
   const ahead = [...leaders].filter(([slot]) => slot > newest).slice(0, 5);
   rows($('leaders').querySelector('tbody'), ahead.map(([slot, next]) =>
     ['in ' + Math.max(1, Math.round((slot - newest) * slotMs() / 1000)) + ' s', key(next), clients.get(next) || '']));
