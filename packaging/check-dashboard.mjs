@@ -16,8 +16,8 @@ const browser = spawn(process.env.CHROMIUM || 'chromium', [
 const replies = [], errors = [];
 let waitingFor = 'the browser', buffer = '', sessionId;
 browser.on('exit', async () => {
-  await rm(profile, { recursive: true, force: true, maxRetries: 10 });
-  if (waitingFor) errors.push('gave up waiting for ' + waitingFor);
+  await rm(profile, { recursive: true, force: true, maxRetries: 10 }).catch(error => console.warn(error.message));
+  if (waitingFor) errors.push('timeout or browser exit while waiting for ' + waitingFor);
   console.log(errors.join('\n') || 'dashboard: no console errors, and every chart has its colours');
   process.exit(errors.length ? 1 : 0);
 });
@@ -37,7 +37,7 @@ const call = (method, params) => new Promise(reply => browser.stdio[3].write(JSO
 // Runs in the page. Text and grid lines are grey, so saturated pixels are data.
 function chartsAreColoured() {
   const canvases = [...document.querySelectorAll('canvas')];
-  return canvases.length > 1 && canvases.every(canvas => canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data
+  return canvases.length > 1 && canvases.every(canvas => canvas.width && canvas.height && canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data
     .some((red, i, all) => i % 4 === 0 && all[i + 3] > 200 && Math.max(red, all[i + 1], all[i + 2]) - Math.min(red, all[i + 1], all[i + 2]) > 60));
 }
 
@@ -50,7 +50,7 @@ await call('Emulation.setEmulatedMedia', { features: [{ name: 'prefers-color-sch
 await call('Page.navigate', { url });
 waitingFor = 'coloured charts';
 do await new Promise(wake => setTimeout(wake, 4000));
-while (!errors.length && !(await call('Runtime.evaluate', { expression: `(${chartsAreColoured})()` })).result.value);
+while (!errors.length && !(await call('Runtime.evaluate', { expression: `(${chartsAreColoured})()` }))?.result.value);
 if (screenshot) writeFileSync(screenshot, (await call('Page.captureScreenshot')).data, 'base64');
 waitingFor = '';
 browser.kill();

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -20,10 +21,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.masque.proxy.request.Wanted.Transport;
 
-/// The dashboard and the alert rules that come with the program ask for metrics that it has.
+/// The packaged Grafana dashboard and alert rules query only metrics that Vexor exports.
 final class MonitoringFilesTest {
-  private static final Path FOLDER = Path.of("..", "packaging", "monitoring");
-  private static final Path PROMTOOL = Path.of("/usr/bin/promtool");
+  private static final Path DIRECTORY = Path.of("..", "packaging", "monitoring");
   private static final Pattern OURS = Pattern.compile("\\b(?:vexor|process|jvm)_[a-z_]+");
   private static final Pattern LITERAL = Pattern.compile("\"((?:vexor|process|jvm)_[a-z_]+)\"");
 
@@ -48,34 +48,43 @@ final class MonitoringFilesTest {
   @ParameterizedTest
   @ValueSource(strings = {"alerts.yml", "alerts.test.yml", "grafana.json"})
   void everyMetricIsOneOfOurs(String file) throws IOException {
-    Set<String> asked = names(OURS, Files.readString(FOLDER.resolve(file)));
+    Set<String> queried = names(OURS, Files.readString(DIRECTORY.resolve(file)));
     for (String name : names(LITERAL, sources())) {
-      asked.remove(name);
-      asked.remove(name + "_total");
+      queried.remove(name);
+      queried.remove(name + "_total");
     }
     Arrays.stream(Transport.values())
         .map(each -> "vexor_proxy_tunnels_" + each.name().toLowerCase(Locale.ROOT))
-        .forEach(asked::remove);
-    asked.remove("vexor_component_finality_behind_slots"); // a figure of FinalityRow
-    assertEquals(Set.of(), asked);
+        .forEach(queried::remove);
+    queried.remove("vexor_component_finality_behind_slots"); // a figure of FinalityRow
+    assertEquals(Set.of(), queried);
   }
 
   @Test
   void theDashboardIsJson() throws IOException {
     assertEquals(
         "Vexor",
-        new JsonMapper().readTree(FOLDER.resolve("grafana.json").toFile()).path("title").asText());
+        new JsonMapper()
+            .readTree(DIRECTORY.resolve("grafana.json").toFile())
+            .path("title")
+            .asText());
   }
 
   @Test
   void theAlertsFireWhenTheyAreMeantTo() throws Exception {
-    Assumptions.assumeTrue(Files.isExecutable(PROMTOOL), "Debian's prometheus is not installed");
+    Optional<Path> promtool =
+        Pattern.compile(":")
+            .splitAsStream(System.getenv().getOrDefault("PATH", ""))
+            .map(directory -> Path.of(directory, "promtool").toAbsolutePath())
+            .filter(Files::isExecutable)
+            .findFirst();
+    Assumptions.assumeTrue(promtool.isPresent(), "promtool is not on the PATH");
     Process check =
-        new ProcessBuilder(PROMTOOL.toString(), "test", "rules", "alerts.test.yml")
-            .directory(FOLDER.toFile())
+        new ProcessBuilder(promtool.orElseThrow().toString(), "test", "rules", "alerts.test.yml")
+            .directory(DIRECTORY.toFile())
             .redirectErrorStream(true)
             .start();
-    String said = new String(check.getInputStream().readAllBytes(), UTF_8);
-    assertEquals(0, check.waitFor(), said);
+    String output = new String(check.getInputStream().readAllBytes(), UTF_8);
+    assertEquals(0, check.waitFor(), output);
   }
 }
