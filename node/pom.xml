@@ -135,7 +135,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Packages with a Java runtime of their own, in target/dist: mvn -Pdist -pl node -am -Dexec.skip -Dmaven.test.skip=true package -->
+      <!-- Packages with a bundled Java runtime, in target/dist: mvn -Pdist -pl node -am -Dexec.skip -Dmaven.test.skip=true package -->
       <id>dist</id>
       <build>
         <plugins>
@@ -168,7 +168,7 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <!-- -Dexec.skip spares the check of the format. -->
+                  <!-- Runs despite -Dexec.skip, which is meant for static analysis. -->
                   <skip>false</skip>
                   <executable>sh</executable>
                   <arguments>

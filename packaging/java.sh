@@ -1,8 +1,8 @@
-# Read by the launcher and by the script that makes packages: where a JDK is, and how its starts are made quick.
+# Sourced by the launcher and the packaging scripts: JDK discovery, native libraries and the CDS archive.
 
 NEEDED=25
 
-# Does $1 hold a JDK that is new enough? Read from its release file: asking the JVM itself would cost a start of it.
+# Tests whether $1 is a recent enough JDK. Reading its release file avoids starting a JVM.
 is_jdk() {
   [ -x "$1/bin/java" ] && [ -x "$1/bin/javac" ] && [ -r "$1/release" ] || return 1
   major=$(sed -n 's/^JAVA_VERSION="\{0,1\}\([0-9]*\).*/\1/p' "$1/release")
@@ -51,8 +51,8 @@ unpack_native() (
     mv -T "$work/native" "$3"
 )
 
-# Loading code is most of what a start costs. A few commands run once, on loopback, and what they loaded is kept in an archive of class
-# data, which the JVM maps. Without the archive all works, and starts slower.
+# Class loading dominates start-up time. Runs a few commands on loopback and stores the classes that they load in a class data
+# sharing (CDS) archive. The archive is optional.
 #
 # archive_classes JAVA JAR ARCHIVE
 archive_classes() (
@@ -68,7 +68,7 @@ archive_classes() (
   }
   java=$1 jar=$2
   (loaded help help run) >/dev/null 2>&1 || true
-  # An account without lamports is enough: its transfer goes out, and ends with the cluster.
+  # The payer needs no funds: the transfer only has to be sent.
   (loaded keygen keygen "$work/payer.json") >/dev/null 2>&1 || true
   loaded localnet localnet --nodes 2 --seconds 120 >"$work/localnet.out" 2>&1 &
   node=$!
@@ -93,13 +93,13 @@ archive_classes() (
   fi
   kill $proxy $node 2>/dev/null || true
   wait
-  # Each list numbers its classes, and names some that no archive takes.
+  # Merge the lists, without their class IDs and the entries that cannot be archived.
   cat "$work"/*.list | sed -e '/ source: /d' -e '/^@cp /d' -e 's/ id: [0-9]*$//' | awk '!seen[$0]++' >"$work/classes"
   "$java" -Xshare:dump -XX:SharedClassListFile="$work/classes" -XX:SharedArchiveFile="$work/vexor.jsa" \
     -Xlog:disable -Xlog:all=error:stderr -cp "$jar" && mv "$work/vexor.jsa" "$3"
 )
 
-# What sed -n "$1" prints of file $2, as soon as it prints something; nothing after 60 s, or when process $3 is gone.
+# Waits for sed -n "$1" to match in file $2 and prints the result. Prints nothing after 60 s or once process $3 has exited.
 await_line() {
   for _ in $(seq 60); do
     line=$(sed -n "$1" "$2" 2>/dev/null | sed 1q)
