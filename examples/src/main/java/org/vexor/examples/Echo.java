@@ -11,7 +11,8 @@ public final class Echo {
             (port, datagram) ->
                 port.send(
                     datagram.segment(), datagram.offset(), datagram.length(), datagram.source()))) {
-      System.out.println("echo on " + udp.port().localEndpoint() + " by " + udp.report().backend());
+      System.out.println(
+          "echo on " + udp.port().localEndpoint() + " over " + udp.report().backend());
       udp.run();
     }
   }

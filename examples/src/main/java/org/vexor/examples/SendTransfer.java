@@ -25,7 +25,10 @@ public final class SendTransfer {
               .buildLegacy(blockhash);
       var story = cluster.send(Transaction.sign(message, List.of(payer))).join();
       System.out.println(
-          story.seen().map(in -> "landed in slot " + in.slot()).orElse("lost: " + story.reason()));
+          story
+              .seen()
+              .map(in -> "landed in slot " + in.slot())
+              .orElse("did not land: " + story.reason()));
     }
   }
 }

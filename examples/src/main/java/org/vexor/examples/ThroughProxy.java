@@ -25,7 +25,7 @@ public final class ThroughProxy {
           proxy.udp(
               arguments[2], payload -> answer.complete(payload.toString(StandardCharsets.UTF_8)));
       var _ = tunnel.send(Unpooled.copiedBuffer("hello", StandardCharsets.UTF_8));
-      System.out.println("back: " + answer.get(20, TimeUnit.SECONDS));
+      System.out.println("response: " + answer.get(20, TimeUnit.SECONDS));
     }
   }
 }

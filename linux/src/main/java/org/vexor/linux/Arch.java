@@ -25,7 +25,7 @@ public enum Arch {
       case "aarch64", "arm64" -> AARCH64;
       default ->
           throw new UnsupportedOperationException(
-              "system calls are known for x86_64 and aarch64, not for os.arch=" + osArch);
+              "unsupported architecture " + osArch + ": Vexor needs x86_64 or aarch64");
     };
   }
 }

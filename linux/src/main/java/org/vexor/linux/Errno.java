@@ -196,11 +196,11 @@ public final class Errno {
       case EPERM, EACCES ->
           "grant the process the capability, for example with AmbientCapabilities= in its systemd unit";
       case ENOSYS -> "run a newer kernel, or one whose seccomp profile allows the call";
-      case ENODEV, ENXIO -> "name an interface that exists in this network namespace";
-      case ENOBUFS, ENOMEM -> "raise the limit of locked memory (ulimit -l) or ask for less memory";
-      case EMFILE -> "raise the limit of open files (ulimit -n)";
-      case EADDRINUSE -> "choose another port, or stop the program that has this one";
-      case ENETDOWN -> "set the link up: ip link set dev IF up";
+      case ENODEV, ENXIO -> "choose an interface that exists in this network namespace";
+      case ENOBUFS, ENOMEM -> "raise the locked memory limit (ulimit -l) or request less memory";
+      case EMFILE -> "raise the open file limit (ulimit -n)";
+      case EADDRINUSE -> "choose another port, or stop the process that uses it";
+      case ENETDOWN -> "bring the interface up: ip link set dev IF up";
       default -> "";
     };
   }

@@ -22,7 +22,7 @@ public final class FileDescriptor implements AutoCloseable {
   /// @param what what it is, for messages: "AF_XDP socket of eth0 queue 0"
   public static FileDescriptor own(long number, String what) {
     if (number < 0) {
-      throw new IllegalArgumentException(what + " is no open descriptor: " + number);
+      throw new IllegalArgumentException(what + ": invalid file descriptor " + number);
     }
     return new FileDescriptor(Math.toIntExact(number), what);
   }

@@ -48,7 +48,7 @@ final class Native {
     try {
       result = (long) SYSCALL.invokeExact(state, number, a, b, c, d, e, f);
     } catch (Throwable t) {
-      throw new AssertionError("libc syscall(" + number + ") could not be entered", t);
+      throw new AssertionError("cannot call libc syscall(" + number + ")", t);
     }
     return result == -1 ? -state.get(JAVA_INT, ERRNO_OFFSET) : result;
   }

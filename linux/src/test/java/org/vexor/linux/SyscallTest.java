@@ -113,7 +113,7 @@ final class SyscallTest {
     assertEquals(Errno.EADDRINUSE, e.errno());
     assertEquals(
         "UDP socket on port 1: bind() failed: EADDRINUSE; fix: choose another port, or stop the"
-            + " program that has this one",
+            + " process that uses it",
         e.getMessage());
     assertEquals("errno 4000", Errno.name(4000));
     assertEquals("ENOBUFS", Errno.name(105));

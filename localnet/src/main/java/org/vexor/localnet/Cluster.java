@@ -99,10 +99,11 @@ public final class Cluster {
     Pubkey leader =
         schedule
             .leader(slot)
-            .orElseThrow(() -> new IllegalArgumentException("nobody leads slot " + slot));
+            .orElseThrow(() -> new IllegalArgumentException("slot " + slot + " has no leader"));
     Integer number = numbers.get(leader);
     if (number == null) {
-      throw new IllegalStateException("slot " + slot + " is led by a stranger, " + leader);
+      throw new IllegalStateException(
+          "the leader of slot " + slot + " is not a localnet node: " + leader);
     }
     return number;
   }

@@ -62,7 +62,8 @@ final class SlotRecord {
     return produced
         .map(SlotEvent.Produced::leader)
         .or(() -> skipped.map(SlotEvent.Skipped::leader))
-        .orElseThrow(() -> new IllegalStateException("slot " + slot + " is not known yet"));
+        .orElseThrow(
+            () -> new IllegalStateException("slot " + slot + " has not been recorded yet"));
   }
 
   OptionalLong skippedByNs() {
@@ -145,7 +146,7 @@ final class SlotRecord {
 
   private SlotEvent.Produced made() {
     return produced.orElseThrow(
-        () -> new IllegalStateException("slot " + slot + " was not made, or not yet"));
+        () -> new IllegalStateException("no block has been produced in slot " + slot));
   }
 
   SlotReport report() {

@@ -166,7 +166,7 @@ final class VoterAgent implements Agent {
               new VoteInstruction.Vote(tower, Optional.empty()), block.blockhash(), nowNs);
       (outcome instanceof VoteOutcome.Sent ? sent : unsent).increment();
     } catch (IOException e) {
-      throw new UncheckedIOException("a gate in memory cannot fail", e);
+      throw new UncheckedIOException("the in-memory vote history failed", e);
     }
   }
 

@@ -115,9 +115,7 @@ final class DatagramReader implements DatagramHandler {
 
   private PortUnreachableException refusal() {
     return new PortUnreachableException(
-        "no port is open at "
-            + peer.map(Endpoint::toString).orElse("the peer")
-            + ", as its host answered to an earlier datagram");
+        "ICMP port unreachable from " + peer.map(Endpoint::toString).orElse("the peer"));
   }
 
   private static boolean isFrom(Endpoint peer, Datagram datagram) {

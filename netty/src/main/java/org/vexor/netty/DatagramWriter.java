@@ -112,7 +112,7 @@ final class DatagramWriter {
               + port.localEndpoint()
               + " cannot send to "
               + to
-              + ": it takes a port number and an address of the same family");
+              + ": the destination needs a nonzero port and the same address family");
     }
     int length = content.readableBytes();
     do {
@@ -137,13 +137,13 @@ final class DatagramWriter {
   private static void check(long offset, int bytes, PacketPort port) throws IOException {
     if (offset == PacketPort.TOO_LARGE) {
       throw new IOException(
-          "datagram of "
+          "a datagram of "
               + bytes
-              + " bytes is longer than the "
+              + " bytes exceeds the maximum of "
               + port.maxPayloadBytes()
-              + " that port "
+              + " on port "
               + port.localEndpoint()
-              + " takes; write less, or open the engine with a larger maxPayloadBytes");
+              + "; send smaller datagrams, or raise the engine's maxPayloadBytes");
     }
     if (offset < 0) {
       throw new ClosedChannelException();

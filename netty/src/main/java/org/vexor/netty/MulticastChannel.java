@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// to one; and its addresses by their type.
 abstract class MulticastChannel extends AbstractChannel implements DatagramChannel {
   private static final String NO_SOURCES =
-      "packet ports join groups as a whole; filter by sender in a handler";
+      "source-specific multicast is not supported; filter by sender in a handler";
 
   MulticastChannel() {
     super(null);

@@ -112,7 +112,7 @@ public final class PacketChannelConfig extends DefaultChannelConfig
   }
 
   private static String refusal(PacketPort port, PortSetting setting) {
-    return "port " + port.localEndpoint() + " has no setting " + setting + " on its backend";
+    return "the backend of port " + port.localEndpoint() + " does not support " + setting;
   }
 
   private synchronized void set(PortSetting setting, int value) {
@@ -137,7 +137,7 @@ public final class PacketChannelConfig extends DefaultChannelConfig
 
   private void beforeBind(String option) {
     if (socket.port().isPresent()) {
-      throw new ChannelException(option + " takes effect when the port is opened: set it earlier");
+      throw new ChannelException(option + " must be set before the channel is bound");
     }
   }
 

@@ -100,7 +100,7 @@ public final class PacketDatagramChannel extends MulticastChannel {
 
   PacketRegistration registration() {
     return registration.orElseThrow(
-        () -> new IllegalStateException("channel is registered with no event loop"));
+        () -> new IllegalStateException("the channel is not registered with an event loop"));
   }
 
   PacketLoop loop() {
@@ -329,7 +329,9 @@ public final class PacketDatagramChannel extends MulticastChannel {
           join ? member.join(endpoint, on.getIndex()) : member.leave(endpoint, on.getIndex());
       if (!done) {
         throw new UnsupportedOperationException(
-            "no multicast on " + loop().engine().report().backend().label() + " ports");
+            "multicast is not supported on "
+                + loop().engine().report().backend().label()
+                + " ports");
       }
     } catch (PortException e) {
       throw new SocketException(e.getMessage(), e);
@@ -344,8 +346,7 @@ public final class PacketDatagramChannel extends MulticastChannel {
       chosen = NetworkInterface.getByInetAddress(address);
     }
     if (chosen == null) {
-      throw new SocketException(
-          "no interface for multicast: name one, or set option IP_MULTICAST_IF");
+      throw new SocketException("no multicast interface: pass one, or set IP_MULTICAST_IF");
     }
     return chosen;
   }

@@ -81,7 +81,7 @@ public final class PacketIoHandler implements IoHandler {
       busy = idleMode == IdleMode.MODERATE && handled >= BUSY && handled < FULL;
       return handled;
     } catch (RuntimeException e) {
-      LOG.log(System.Logger.Level.WARNING, "the packet engine failed; the event loop goes on", e);
+      LOG.log(System.Logger.Level.WARNING, "the packet engine failed; the event loop continues", e);
       LockSupport.parkNanos(FAILURE_PAUSE_NS);
       return 0;
     }

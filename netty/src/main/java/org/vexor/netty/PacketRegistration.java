@@ -73,7 +73,7 @@ final class PacketRegistration implements IoRegistration {
   @Override
   public long submit(IoOps ops) {
     throw new UnsupportedOperationException(
-        "a packet engine reports every datagram by itself; there are no operations to submit");
+        "a packet engine does not support submitting I/O operations");
   }
 
   @Override

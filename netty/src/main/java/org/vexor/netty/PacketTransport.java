@@ -41,7 +41,7 @@ public final class PacketTransport {
     Throwable cause = unavailabilityCause();
     if (cause != null) {
       throw (UnsatisfiedLinkError)
-          new UnsatisfiedLinkError("no packet engine opens here").initCause(cause);
+          new UnsatisfiedLinkError("cannot open a packet engine on this host").initCause(cause);
     }
   }
 }

@@ -120,7 +120,7 @@ public record Endpoint(long high, long low, int port) {
     try {
       return InetAddress.getByAddress(bytes);
     } catch (UnknownHostException e) {
-      throw new AssertionError("4 or 16 bytes are an address", e);
+      throw new AssertionError("invalid IP address length", e);
     }
   }
 

@@ -13,7 +13,7 @@ public record Subnet(long high, long low, int bits) {
 
   public Subnet {
     if (bits < 0 || bits > BITS) {
-      throw new IllegalArgumentException(bits + " bits are not between 0 and 128");
+      throw new IllegalArgumentException("prefix length " + bits + " is not between 0 and 128");
     }
     high &= mask(bits);
     low &= mask(bits - Long.SIZE);
@@ -35,14 +35,14 @@ public record Subnet(long high, long low, int bits) {
       address = InetAddress.ofLiteral(host);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "'" + text + "' is no address or network, as 192.0.2.7 or 10.0.0.0/8", e);
+          "'" + text + "' is not a valid address or network, such as 192.0.2.7 or 10.0.0.0/8", e);
     }
     Endpoint first = Endpoint.of(address, 0);
     int most = first.isIpv4() ? BITS - MAPPED_BITS : BITS;
     String length = slash < 0 ? Integer.toString(most) : text.substring(slash + 1);
     if (!length.matches("\\d{1,3}") || Integer.parseInt(length) > most) {
       throw new IllegalArgumentException(
-          "'" + text + "': the number after the slash is between 0 and " + most);
+          "'" + text + "': the prefix length must be between 0 and " + most);
     }
     return new Subnet(first.high(), first.low(), Integer.parseInt(length) + BITS - most);
   }

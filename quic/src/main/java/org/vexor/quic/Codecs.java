@@ -61,8 +61,8 @@ final class Codecs {
     try {
       Files.createDirectories(folder);
     } catch (IOException e) {
-      throw new UncheckedIOException("qlog folder " + folder + " cannot be created", e);
+      throw new UncheckedIOException("cannot create the qlog directory " + folder, e);
     }
-    return new QLogConfiguration(folder.toString(), "vexor", "QUIC connection of Vexor");
+    return new QLogConfiguration(folder.toString(), "vexor", "Vexor QUIC connection");
   }
 }

@@ -7,7 +7,7 @@ public final class ConnectException extends RuntimeException {
   private final transient CloseReason reason;
 
   ConnectException(InetSocketAddress remote, CloseReason reason) {
-    super("no QUIC connection to " + remote + ": " + reason);
+    super("QUIC connection to " + remote + " failed: " + reason);
     this.reason = reason;
   }
 

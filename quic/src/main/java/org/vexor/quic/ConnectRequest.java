@@ -27,7 +27,7 @@ public record ConnectRequest(
           "host name " + remote.getHostString() + " is not resolved");
     }
     if (timeout.isNegative() || timeout.isZero()) {
-      throw new IllegalArgumentException("connect time-out " + timeout + " is not positive");
+      throw new IllegalArgumentException("the connect timeout must be positive, got " + timeout);
     }
   }
 

@@ -64,7 +64,7 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
     SSLEngine engine = ((QuicChannel) context.channel()).sslEngine();
     Optional<PeerIdentity> peer = engine == null ? Optional.empty() : guard.verify(engine);
     if (peer.isEmpty()) {
-      refuse(BAD_CERTIFICATE, "the peer's key is not the pinned one");
+      refuse(BAD_CERTIFICATE, "the peer's key does not match the pinned key");
       return;
     }
     if (!guard.establish()) {
@@ -196,7 +196,7 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
           established ? CloseReason.Kind.IDLE_TIMEOUT : CloseReason.Kind.HANDSHAKE_TIMEOUT, 0, "");
     }
     boolean slow = failure.filter(ConnectTimeoutException.class::isInstance).isPresent();
-    String text = slow ? "no answer in time" : failure.map(Throwable::toString).orElse("");
+    String text = slow ? "handshake timeout" : failure.map(Throwable::toString).orElse("");
     CloseReason.Kind kind =
         slow ? CloseReason.Kind.HANDSHAKE_TIMEOUT : CloseReason.Kind.HANDSHAKE_FAILED;
     return established

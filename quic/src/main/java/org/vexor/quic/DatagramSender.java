@@ -145,7 +145,7 @@ final class DatagramSender {
 
   private boolean admit(int length) {
     if (length == 0) {
-      throw new IllegalArgumentException("an empty datagram cannot be sent: put a byte into it");
+      throw new IllegalArgumentException("empty QUIC datagrams are not supported");
     }
     offered.incrementAndGet();
     int maximum = limit.maxBytes();

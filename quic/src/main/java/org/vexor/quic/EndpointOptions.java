@@ -81,7 +81,7 @@ public record EndpointOptions(
 
   public EndpointOptions {
     if (idleTimeout.isNegative() || idleTimeout.isZero()) {
-      throw new IllegalArgumentException("idle time-out " + idleTimeout + " is not positive");
+      throw new IllegalArgumentException("the idle timeout must be positive, got " + idleTimeout);
     }
     if (maxUdpPayloadBytes < SMALLEST_MTU || maxUdpPayloadBytes > 0xffff) {
       throw new IllegalArgumentException(
@@ -98,7 +98,8 @@ public record EndpointOptions(
         || bidirectionalStreams < 0
         || unidirectionalStreams < 0
         || datagramQueue < 0) {
-      throw new IllegalArgumentException("windows, streams and queues cannot be negative");
+      throw new IllegalArgumentException(
+          "flow control windows, stream limits and queue sizes must not be negative");
     }
   }
 

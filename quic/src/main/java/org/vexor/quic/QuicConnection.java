@@ -206,7 +206,7 @@ public final class QuicConnection {
   ///
   /// @param type of a unidirectional stream that the peer's application throws away
   public void watchPath(byte[] type) {
-    new PathWatch(channel, type, () -> gone("the way there carries only small packets")).begin();
+    new PathWatch(channel, type, () -> gone("the path MTU is too small")).begin();
   }
 
   /// Runs a task on the connection's event loop.

@@ -140,7 +140,8 @@ public final class QuicServer extends QuicEndpoint {
     @Override
     protected void initChannel(QuicChannel channel) {
       AdmissionControl.Ticket ticket =
-          gate.claim().orElseThrow(() -> new IllegalStateException("a connection nobody let in"));
+          gate.claim()
+              .orElseThrow(() -> new IllegalStateException("the connection was not admitted"));
       var remote = (InetSocketAddress) channel.remoteSocketAddress();
       var connection = new QuicConnection(channel, false, remote, pass, options);
       counters().addStarted();
@@ -182,7 +183,7 @@ public final class QuicServer extends QuicEndpoint {
     private void expire() {
       ticket.giveBackTimedOut();
       connection.closeAs(
-          false, 0, new CloseReason(CloseReason.Kind.HANDSHAKE_TIMEOUT, 0, "handshake too slow"));
+          false, 0, new CloseReason(CloseReason.Kind.HANDSHAKE_TIMEOUT, 0, "handshake timeout"));
     }
 
     @Override

@@ -39,7 +39,9 @@ final class StreamDesk {
     if (!mayOpen(kind)) {
       result.completeExceptionally(
           new IOException(
-              channel.isOpen() ? "the peer allows no more streams" : "the connection is over"));
+              channel.isOpen()
+                  ? "the peer's stream limit is reached"
+                  : "the connection is closed"));
       return;
     }
     channel

@@ -142,7 +142,7 @@ final class ForwardService implements Service {
                 "to "
                     + String.join(
                         ", ", targets.stream().map(each -> each.address().toString()).toList()),
-                "%,d shreds sent, %,d not".formatted(packets.get(), lost),
+                "%,d shreds sent, %,d not sent".formatted(packets.get(), lost),
                 "",
                 figures),
             "check the link, or use fewer --forward addresses"));

@@ -118,7 +118,8 @@ public final class NodeConfig {
   private void validate() throws ConfigException {
     require(
         joins() || shredVersion.isPresent(),
-        "which cluster? Give --cluster NAME, --entrypoint HOST:PORT or --shred-version V");
+        "no cluster specified: set --cluster NAME, --entrypoint HOST:PORT or"
+            + " --shred-version V");
     int version = shredVersion.orElse(1);
     require(
         version >= 0 && version <= 0xffff,

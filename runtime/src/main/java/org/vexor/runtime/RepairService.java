@@ -68,7 +68,7 @@ final class RepairService extends ReportingService {
     return new ComponentStatus(
         "repair",
         works ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
-        "%,d peers serve repair, %d in use respond"
+        "%,d peers serve repair, %d active peers respond"
             .formatted(client.peers(), client.responsivePeers()),
         "%,d requests, %,d shreds received".formatted(client.asked(), client.answered()),
         works ? "" : "check the Gossip row, and that the firewall passes responses to outgoing UDP",

@@ -154,7 +154,7 @@ final class RetransmitService extends ReportingService {
         },
         "%,d shreds retransmitted in %,d packets, %,d not sent"
             .formatted(retransmitter.shreds(), retransmitter.packets(), retransmitter.unsent()),
-        lacksStakes ? "check the RPC node (--rpc), or give --stakes" : "",
+        lacksStakes ? "check the RPC node (--rpc), or set --stakes" : "",
         figures);
   }
 }

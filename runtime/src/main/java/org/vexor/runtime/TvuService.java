@@ -75,7 +75,8 @@ final class TvuService extends ReportingService {
     if (node.leaders().isEmpty()) {
       node.log()
           .warn(
-              "leader signatures are NOT checked: give --leader, --leader-schedule or --rpc to check them");
+              "leader signatures are NOT checked: set --leader, --leader-schedule or --rpc"
+                  + " to verify them");
     }
     node.supervisor().everySecond(watch::tick);
     rows.add(new BackendRows(watch::status));

@@ -43,7 +43,7 @@ public final class Base58 {
   public static String encode(byte[] bytes, int offset, int length) {
     if (length > MAX_BYTES) {
       throw new IllegalArgumentException(
-          "base58 of at most " + MAX_BYTES + " bytes, got " + length);
+          "base58 input must not exceed " + MAX_BYTES + " bytes, got " + length);
     }
     int zeros = 0;
     while (zeros < length && bytes[offset + zeros] == 0) {
@@ -101,7 +101,7 @@ public final class Base58 {
   public static byte[] decode(String text, int length) {
     if (text.length() > MAX_CHARS) {
       throw new IllegalArgumentException(
-          "not base58: " + text.length() + " characters, at most " + MAX_CHARS + " are read");
+          "base58 text of " + text.length() + " characters exceeds the maximum of " + MAX_CHARS);
     }
     int zeros = 0;
     while (zeros < text.length() && text.charAt(zeros) == '1') {
@@ -130,7 +130,7 @@ public final class Base58 {
     int significant = significantBytes(words);
     if (length >= 0 && zeros + significant != length) {
       throw new IllegalArgumentException(
-          "\"" + text + "\" is base58 of " + (zeros + significant) + " bytes, not " + length);
+          "\"" + text + "\" decodes to " + (zeros + significant) + " bytes, expected " + length);
     }
     byte[] bytes = new byte[zeros + significant];
     for (int i = 0; i < significant; i++) {

@@ -16,7 +16,7 @@ public abstract sealed class FixedBytes permits Pubkey, Hash, Signature {
 
   static byte[] copy(byte[] source, int length) {
     if (source.length != length) {
-      throw new IllegalArgumentException("need " + length + " bytes, got " + source.length);
+      throw new IllegalArgumentException("expected " + length + " bytes, got " + source.length);
     }
     return source.clone();
   }

@@ -106,7 +106,9 @@ public final class ClusterSender implements AutoCloseable {
       if (System.nanoTime() - startNs > PATIENCE_NS) {
         landing.close();
         throw new IOException(
-            landing.rpcTrouble().orElse(url + " does not tell who leads: " + landing.plan()));
+            landing
+                .rpcTrouble()
+                .orElse("cannot get the upcoming leaders from " + url + ": " + landing.plan()));
       }
       LockSupport.parkNanos(LOOK_NS);
     }
@@ -131,7 +133,7 @@ public final class ClusterSender implements AutoCloseable {
     TransactionRefusal refusal = view.parseExact(transaction, 0, transaction.length);
     if (refusal != TransactionRefusal.NONE) {
       throw new IllegalArgumentException(
-          "these %d bytes are no transaction: %s".formatted(transaction.length, refusal));
+          "invalid transaction (%d bytes): %s".formatted(transaction.length, refusal));
     }
     Signature signature = Signature.of(transaction, view.signatureOffset(0));
     var ending = new CompletableFuture<TransactionStory>();

@@ -71,7 +71,7 @@ public final class Blocks {
               }
             });
     if (read instanceof Capture.NotRecognised nothing) {
-      throw new IOException(capture + " is no capture of shreds: " + nothing.message());
+      throw new IOException(capture + " is not a shred capture: " + nothing.message());
     }
     assembler.finish();
     blocks.sort(Comparator.comparingLong(BlockSummary::slot));

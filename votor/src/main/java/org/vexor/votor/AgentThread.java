@@ -73,7 +73,7 @@ public final class AgentThread implements AutoCloseable {
     try {
       task.accept(agent);
     } catch (RuntimeException e) {
-      LOG.log(System.Logger.Level.ERROR, "votor goes on without one message or block", e);
+      LOG.log(System.Logger.Level.ERROR, "Votor skipped a message or block after an exception", e);
     }
   }
 

@@ -45,13 +45,13 @@ final class TextFileTest {
     assertRefused(
         "line 2: byte 0xfc is no UTF-8; save the file as UTF-8",
         file("a = 1\nb = \"ü\"", StandardCharsets.ISO_8859_1));
-    assertRefused("line 1: no text", file("a = 1", StandardCharsets.UTF_16LE));
+    assertRefused("line 1: not a text file", file("a = 1", StandardCharsets.UTF_16LE));
   }
 
   @Test
   void aFileThatIsNotThereIsSaidToBeSo() {
-    assertRefused("none.toml cannot be read: no such file", folder.resolve("none.toml"));
-    assertRefused("cannot be read: Is a directory", folder);
+    assertRefused("none.toml: no such file", folder.resolve("none.toml"));
+    assertRefused(": Is a directory", folder);
   }
 
   private static void assertRefused(String told, Path file) {

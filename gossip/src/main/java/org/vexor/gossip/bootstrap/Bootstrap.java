@@ -42,7 +42,7 @@ public final class Bootstrap {
       }
     }
     if (answers.isEmpty()) {
-      return new Outcome.Unanswered("no entrypoint answers by TCP: " + failures(outcomes));
+      return new Outcome.Unanswered("no entrypoint answers over TCP: " + failures(outcomes));
     }
     List<Integer> versions =
         answers.values().stream()
@@ -53,20 +53,21 @@ public final class Bootstrap {
             .toList();
     IpAddress address = answers.values().iterator().next().address();
     if (versions.size() > 1) {
-      return new Outcome.Failed("entrypoints are of different clusters: " + byVersion(answers));
+      return new Outcome.Failed(
+          "the entrypoints report different shred versions: " + byVersion(answers));
     }
     if (wanted.isPresent()) {
       boolean fits = versions.isEmpty() || versions.getFirst() == wanted.getAsInt();
       return fits
           ? new Outcome.Learned(address, wanted.getAsInt())
           : new Outcome.Failed(
-              "shred version "
+              "expected shred version "
                   + wanted.getAsInt()
-                  + " was asked for, but the cluster has "
+                  + ", but the cluster has "
                   + versions.getFirst());
     }
     return versions.isEmpty()
-        ? new Outcome.Failed("no entrypoint tells its shred version; give it with --shred-version")
+        ? new Outcome.Failed("no entrypoint reports a shred version; set --shred-version")
         : new Outcome.Learned(address, versions.getFirst());
   }
 
@@ -106,7 +107,7 @@ public final class Bootstrap {
 
   private static String byVersion(Map<Endpoint, EchoAnswer> answers) {
     return answers.entrySet().stream()
-        .map(entry -> entry.getKey() + " says " + entry.getValue().shredVersion().orElse(0))
+        .map(entry -> entry.getKey() + " reports " + entry.getValue().shredVersion().orElse(0))
         .collect(Collectors.joining(", "));
   }
 }

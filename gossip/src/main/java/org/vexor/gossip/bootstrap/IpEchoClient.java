@@ -42,7 +42,8 @@ public final class IpEchoClient {
       return answer.isPresent()
           ? new Outcome.Answered(entrypoint, answer.get())
           : new Outcome.Failed(
-              entrypoint, "answered " + response.length + " bytes that are no IP echo");
+              entrypoint,
+              "the response (" + response.length + " bytes) is not a valid IP echo response");
     } catch (IOException e) {
       return new Outcome.Failed(entrypoint, String.valueOf(e.getMessage()));
     }

@@ -101,7 +101,8 @@ public final class IpEchoServer implements AutoCloseable {
         try (var socket = new Socket()) {
           socket.connect(new InetSocketAddress(from, port), PROBE_TIMEOUT_MS);
         } catch (IOException e) {
-          LOG.log(System.Logger.Level.DEBUG, "IP echo: TCP {0} of {1} not open", port, from);
+          LOG.log(
+              System.Logger.Level.DEBUG, "IP echo: TCP port {0} of {1} is unreachable", port, from);
         }
       }
     }
@@ -110,7 +111,8 @@ public final class IpEchoServer implements AutoCloseable {
         try (var socket = new DatagramSocket()) {
           socket.send(new DatagramPacket(new byte[1], 1, from, port));
         } catch (IOException e) {
-          LOG.log(System.Logger.Level.DEBUG, "IP echo: UDP {0} of {1} not reached", port, from);
+          LOG.log(
+              System.Logger.Level.DEBUG, "IP echo: cannot send to UDP port {0} of {1}", port, from);
         }
       }
     }
@@ -136,7 +138,7 @@ public final class IpEchoServer implements AutoCloseable {
     try {
       server.close();
     } catch (IOException e) {
-      LOG.log(System.Logger.Level.WARNING, "IP echo did not close: {0}", e.getMessage());
+      LOG.log(System.Logger.Level.WARNING, "cannot close the IP echo server: {0}", e.getMessage());
     }
   }
 }

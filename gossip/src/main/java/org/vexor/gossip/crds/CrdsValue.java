@@ -47,13 +47,13 @@ public final class CrdsValue {
   public static CrdsValue sign(CrdsData data, GossipSigner signer) {
     if (!data.owner().equals(signer.publicKey())) {
       throw new IllegalArgumentException(
-          signer.publicKey() + " cannot sign what belongs to " + data.owner());
+          signer.publicKey() + " cannot sign a CRDS value owned by " + data.owner());
     }
     var writer = new WireWriter(new byte[MAXIMUM_BYTES - SIGNATURE_BYTES]);
     CrdsWriter.write(data, writer);
     if (!writer.ok()) {
       throw new IllegalArgumentException(
-          data.kind() + " of " + data.owner() + " does not fit " + MAXIMUM_BYTES + " bytes");
+          data.kind() + " of " + data.owner() + " exceeds " + MAXIMUM_BYTES + " bytes");
     }
     byte[] message = writer.toByteArray();
     byte[] whole = new byte[SIGNATURE_BYTES + message.length];
@@ -118,7 +118,7 @@ public final class CrdsValue {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
     }
   }
 

@@ -18,7 +18,7 @@ public final class DecodedValues {
   /// @param places a power of two
   public DecodedValues(int places) {
     if (Integer.bitCount(places) != 1) {
-      throw new IllegalArgumentException(places + " places are not a power of two");
+      throw new IllegalArgumentException("the capacity must be a power of two, got " + places);
     }
     this.places = new CrdsValue[places];
   }

@@ -27,7 +27,7 @@ final class RemovedReader {
           case LEGACY_VERSION -> version(in, 0);
           case VERSION -> version(in, 4);
           case NODE_INSTANCE -> nodeInstance(in);
-          default -> throw new IllegalArgumentException(kind + " was not removed");
+          default -> throw new IllegalArgumentException(kind + " is not a deprecated CRDS type");
         };
     int length = in.ok() ? (int) (in.segmentOffset() - start) : 0;
     byte[] body = new byte[length];

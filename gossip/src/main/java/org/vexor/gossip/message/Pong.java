@@ -27,7 +27,7 @@ public record Pong(Pubkey from, Hash hash, Signature signature) implements Gossi
       digest.update(token.bytes());
       return Hash.of(digest.digest());
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
     }
   }
 

@@ -33,7 +33,7 @@ public record GossipOptions(
   public GossipOptions {
     if (!sockets.containsKey(SocketKey.GOSSIP)) {
       throw new IllegalArgumentException(
-          "a node without a gossip socket cannot be answered, got " + sockets);
+          "the contact info must include a gossip socket, got " + sockets);
     }
     sockets = new EnumMap<>(sockets);
     entrypoints = List.copyOf(entrypoints);

@@ -99,7 +99,8 @@ final class Outbox {
     MessageWriter.write(message, writer);
     if (!writer.ok()) {
       port.cancel();
-      throw new IllegalStateException("a message of our own does not fit a datagram: " + message);
+      throw new IllegalStateException(
+          "an outgoing gossip message exceeds the packet size: " + message);
     }
     port.commit(writer.length(), to.high(), to.low(), to.port());
     counters.count(count);

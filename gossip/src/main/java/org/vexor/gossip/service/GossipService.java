@@ -168,14 +168,14 @@ public final class GossipService implements AutoCloseable {
         case ContactFile.Reading.Refused refused ->
             LOG.log(
                 System.Logger.Level.WARNING,
-                "contacts of the last run are not used: {0} is damaged, reason={1}",
+                "ignoring the saved gossip contacts: {0} is corrupt, reason={1}",
                 contactFile.get(),
                 refused.why());
       }
     } catch (IOException e) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "contacts of the last run are not used: {0}",
+          "cannot read the saved gossip contacts: {0}",
           e.getMessage());
     }
   }
@@ -241,7 +241,7 @@ public final class GossipService implements AutoCloseable {
     try {
       ContactFile.write(contactFile.get(), node.toSave());
     } catch (IOException e) {
-      LOG.log(System.Logger.Level.WARNING, "contacts not saved: {0}", e.getMessage());
+      LOG.log(System.Logger.Level.WARNING, "cannot save the gossip contacts: {0}", e.getMessage());
     }
   }
 

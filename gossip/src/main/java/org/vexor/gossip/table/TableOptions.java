@@ -15,14 +15,17 @@ public record TableOptions(Pubkey self, int shredVersion, int maximumOwners, int
   public TableOptions {
     if (shredVersion < 1 || shredVersion > 0xffff) {
       throw new IllegalArgumentException(
-          "shred version " + shredVersion + " is not between 1 and 65535; an entrypoint knows it");
+          "shred version "
+              + shredVersion
+              + " is not between 1 and 65535; query it from an entrypoint");
     }
     if (maximumOwners < 1 || maximumDropped < 1) {
       throw new IllegalArgumentException(
-          "a table needs room for 1 owner at least, got "
+          "maximumOwners ("
               + maximumOwners
-              + ", and for 1 dropped hash, got "
-              + maximumDropped);
+              + ") and maximumDropped ("
+              + maximumDropped
+              + ") must be at least 1");
     }
   }
 

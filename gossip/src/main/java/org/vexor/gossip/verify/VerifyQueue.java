@@ -49,7 +49,7 @@ public final class VerifyQueue {
 
   void finish(Verified verified) {
     if (!done.offer(verified)) {
-      throw new IllegalStateException("room was there, and only this thread takes it");
+      throw new IllegalStateException("the verification queue is full despite a capacity check");
     }
   }
 }

@@ -51,7 +51,7 @@ final class BootstrapTest {
           assertInstanceOf(
               Bootstrap.Outcome.Failed.class,
               learn(OptionalInt.empty(), one.localEndpoint(), other.localEndpoint()));
-      assertTrue(failed.why().contains("different clusters"), failed.why());
+      assertTrue(failed.why().contains("different shred versions"), failed.why());
       assertInstanceOf(
           Bootstrap.Outcome.Failed.class, learn(OptionalInt.of(7), one.localEndpoint()));
       assertInstanceOf(

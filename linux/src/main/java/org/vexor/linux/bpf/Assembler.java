@@ -25,7 +25,7 @@ public final class Assembler {
   /// Names the next instruction.
   public Assembler label(String name) {
     if (labels.put(name, slots.size()) != null) {
-      throw new IllegalStateException("label " + name + " is there twice");
+      throw new IllegalStateException("duplicate label " + name);
     }
     return this;
   }
@@ -180,7 +180,7 @@ public final class Assembler {
       if (!slot.target.isEmpty()) {
         Integer target = labels.get(slot.target);
         if (target == null) {
-          throw new IllegalStateException("no label " + slot.target);
+          throw new IllegalStateException("undefined label " + slot.target);
         }
         offset = target - (i + 1);
       }

@@ -17,8 +17,8 @@ import org.vexor.linux.Syscall;
 /// gives up our hold; a loaded program keeps its own.
 public final class BpfMap implements AutoCloseable {
   private static final String REMEDY =
-      "run as root or with CAP_BPF (or sysctl kernel.unprivileged_bpf_disabled=0); before kernel"
-          + " 5.11 also raise the limit of locked memory (ulimit -l)";
+      "run as root or with CAP_BPF (or sysctl kernel.unprivileged_bpf_disabled=0);"
+          + " before Linux 5.11 also raise the locked memory limit (ulimit -l)";
 
   /// The kinds that are used here.
   public enum Type {

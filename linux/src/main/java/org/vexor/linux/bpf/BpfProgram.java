@@ -77,7 +77,7 @@ public final class BpfProgram implements AutoCloseable {
     attribute.set(JAVA_LONG, Bpf.Load.LOG_BUF, log.address());
     long again = load(attribute);
     if (!Syscall.isError(again)) {
-      FileDescriptor.own(again, "XDP program loaded for its log").close();
+      FileDescriptor.own(again, "XDP program loaded for the verifier log").close();
     }
     String text = log.getString(0).strip();
     return text.isEmpty()

@@ -41,7 +41,7 @@ public record ProgramInfo(int id, String name, int compiledBytes, int instructio
       attribute.set(JAVA_INT, Bpf.ObjectInfo.BPF_FD, program.number());
       attribute.set(JAVA_INT, Bpf.ObjectInfo.INFO_LEN, Bpf.ObjectInfo.PROG_INFO_BYTES);
       attribute.set(JAVA_LONG, Bpf.ObjectInfo.INFO, info.address());
-      Syscall.BPF.check(Bpf.call(Bpf.BPF_OBJ_GET_INFO_BY_FD, attribute), "asking about " + program);
+      Syscall.BPF.check(Bpf.call(Bpf.BPF_OBJ_GET_INFO_BY_FD, attribute), "querying " + program);
       return new ProgramInfo(
           info.get(JAVA_INT, Bpf.ObjectInfo.PROG_ID),
           info.getString(Bpf.ObjectInfo.PROG_NAME),

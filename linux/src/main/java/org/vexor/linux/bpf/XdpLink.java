@@ -54,19 +54,19 @@ public final class XdpLink implements AutoCloseable {
                             + ProgramInfo.byId(xdp.programId())
                                 .map(info -> " (" + info.name() + ")")
                                 .orElse("")
-                            + " is attached there, "
+                            + " is already attached, "
                             + xdp.mode())
-                .orElse("another program is attached there");
+                .orElse("another XDP program is already attached");
         yield new KernelException(
             "bpf",
             errno,
             what + ": " + who,
             "bpftool prog show id "
                 + foreign.map(AttachedXdp::programId).orElse(0)
-                + " tells whose it is; stop that program, or use another interface");
+                + " shows its owner; stop that program, or use another interface");
       }
       case Errno.EOPNOTSUPP ->
-          new KernelException("bpf", errno, what, "use the generic mode, the driver has no XDP");
+          new KernelException("bpf", errno, what, "use generic mode: the driver has no native XDP");
       case Errno.ERANGE ->
           new KernelException(
               "bpf",

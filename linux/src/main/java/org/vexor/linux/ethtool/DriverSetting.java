@@ -102,6 +102,9 @@ record DriverSetting<T>(
 
   private KernelException fixed(String name) {
     return new KernelException(
-        "ioctl", Errno.EOPNOTSUPP, "changing the " + what + " of " + name, "the driver has none");
+        "ioctl",
+        Errno.EOPNOTSUPP,
+        "changing the " + what + " of " + name,
+        "the driver does not support this setting");
   }
 }

@@ -20,7 +20,7 @@ final class EthtoolSocket implements AutoCloseable {
   private final FileDescriptor socket;
 
   EthtoolSocket() {
-    String what = "socket to ask drivers with";
+    String what = "ethtool socket";
     socket =
         FileDescriptor.own(
             Syscall.SOCKET.check(Syscall.SOCKET.call(AF_INET, SOCK_DGRAM_CLOEXEC, 0), what), what);
@@ -43,7 +43,7 @@ final class EthtoolSocket implements AutoCloseable {
     if (result == -Errno.EOPNOTSUPP || result == -Errno.EINVAL) {
       return false;
     }
-    Syscall.IOCTL.check(result, "asking for the " + what + " of interface " + name);
+    Syscall.IOCTL.check(result, "querying the " + what + " of interface " + name);
     return true;
   }
 

@@ -27,24 +27,24 @@ public record ContainerSigns(List<String> signs, Optional<Boolean> ownUserNamesp
   public static ContainerSigns read(HostFiles files) {
     List<String> signs = new ArrayList<>();
     if (files.has(".dockerenv")) {
-      signs.add("/.dockerenv is there");
+      signs.add("/.dockerenv exists");
     }
     if (files.has("run/.containerenv")) {
-      signs.add("/run/.containerenv is there");
+      signs.add("/run/.containerenv exists");
     }
     files
         .read("run/systemd/container")
         .value()
-        .ifPresent(kind -> signs.add("/run/systemd/container says " + kind));
+        .ifPresent(kind -> signs.add("/run/systemd/container contains " + kind));
     for (String line : files.read("proc/self/cgroup").value().orElse("").lines().toList()) {
       Matcher matcher = CGROUP.matcher(line);
       if (matcher.matches()) {
-        signs.add("the control group names " + matcher.group(1));
+        signs.add("the cgroup path contains " + matcher.group(1));
         break;
       }
     }
     if (files.read("proc/self/mounts").value().orElse("").lines().anyMatch(ContainerSigns::root)) {
-      signs.add("/ is an overlay");
+      signs.add("/ is an overlay file system");
     }
     Optional<Boolean> mapped =
         files.read("proc/self/uid_map").value().map(map -> !WHOLE.matcher(map).matches());

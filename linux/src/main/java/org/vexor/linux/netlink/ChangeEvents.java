@@ -64,7 +64,7 @@ public final class ChangeEvents implements AutoCloseable {
         changes = Change.ALL;
         continue;
       }
-      long _ = Syscall.RECVFROM.check(length, "events of route netlink");
+      long _ = Syscall.RECVFROM.check(length, "rtnetlink events");
       for (Message message : socket.messages((int) length)) {
         changes |= Change.of(message);
       }

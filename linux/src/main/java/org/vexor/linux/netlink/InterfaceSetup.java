@@ -167,7 +167,7 @@ public final class InterfaceSetup implements AutoCloseable {
             .put(7, (byte) RTN_UNICAST)
             .array();
     return new Request(
-            "a route by " + name, NetworkReader.RTM_NEWROUTE + change, ACKNOWLEDGED | flags)
+            "a route via " + name, NetworkReader.RTM_NEWROUTE + change, ACKNOWLEDGED | flags)
         .header(header)
         .address(RTA_DST, high, low)
         .attribute(RTA_OIF, index);

@@ -43,7 +43,7 @@ public final class NeighbourResolver implements AutoCloseable {
     header[10] = NTF_USE;
     Request request =
         new Request(
-            "search for a neighbour on interface " + interfaceIndex,
+            "neighbour resolution on interface " + interfaceIndex,
             NetworkReader.RTM_NEWNEIGH,
             NetlinkSocket.NLM_F_ACK | NetlinkSocket.NLM_F_CREATE);
     try {

@@ -89,9 +89,7 @@ public record NetdevFeatures(long xdp, int zeroCopyMaxSegments, long xsk) {
   static int family(NetlinkSocket socket) {
     Request request =
         new Request(
-                "number of the generic netlink family netdev",
-                GENL_ID_CTRL,
-                NetlinkSocket.NLM_F_ACK)
+                "id of the generic netlink family netdev", GENL_ID_CTRL, NetlinkSocket.NLM_F_ACK)
             .header(CTRL_CMD_GETFAMILY, (byte) 1, (byte) 0, (byte) 0)
             .attribute(CTRL_ATTR_FAMILY_NAME, "netdev\0".getBytes(US_ASCII));
     try {

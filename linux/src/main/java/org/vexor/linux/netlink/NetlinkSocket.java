@@ -115,8 +115,8 @@ final class NetlinkSocket implements AutoCloseable {
     throw new KernelException(
         "netlink",
         Errno.EINTR,
-        request + " changed under way each of " + DUMP_ATTEMPTS + " times",
-        "find out with `ip monitor` who changes it so often, or read it later");
+        request + " was interrupted by concurrent changes " + DUMP_ATTEMPTS + " times",
+        "retry later; `ip monitor` shows the changes");
   }
 
   private Answers exchange(Request request) {

@@ -20,7 +20,7 @@ public final class Affinity {
   /// @throws org.vexor.linux.KernelException EINVAL when none of them may be used
   public static void set(BitSet processors) {
     if (processors.length() > MASK_BYTES * 8) {
-      throw new IllegalArgumentException("no such processor: " + (processors.length() - 1));
+      throw new IllegalArgumentException("no such CPU: " + (processors.length() - 1));
     }
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment mask = arena.allocate(MASK_BYTES, Long.BYTES);
@@ -28,8 +28,8 @@ public final class Affinity {
       MemorySegment.copy(words, 0, mask, JAVA_LONG, 0, words.length);
       Syscall.SCHED_SETAFFINITY.check(
           Syscall.SCHED_SETAFFINITY.call(0, MASK_BYTES, mask.address()),
-          "binding thread " + Thread.currentThread().getName() + " to processors " + processors,
-          "name processors that are online and in this cgroup (cpuset)");
+          "pinning thread " + Thread.currentThread().getName() + " to CPUs " + processors,
+          "choose CPUs that are online and in this cgroup's cpuset");
     }
   }
 
@@ -38,7 +38,8 @@ public final class Affinity {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment mask = arena.allocate(MASK_BYTES, Long.BYTES);
       Syscall.SCHED_GETAFFINITY.check(
-          Syscall.SCHED_GETAFFINITY.call(0, MASK_BYTES, mask.address()), "reading the affinity");
+          Syscall.SCHED_GETAFFINITY.call(0, MASK_BYTES, mask.address()),
+          "reading the CPU affinity");
       return BitSet.valueOf(mask.toArray(JAVA_LONG));
     }
   }

@@ -34,7 +34,7 @@ public final class NetworkNamespace implements AutoCloseable {
   /// @throws KernelException when there is none, or without CAP_SYS_ADMIN
   public static NetworkNamespace enter(Path path) {
     if (Thread.currentThread().isVirtual()) {
-      throw new IllegalStateException("a virtual thread has no network namespace of its own");
+      throw new IllegalStateException("a virtual thread cannot enter a network namespace");
     }
     FileDescriptor home = open(OWN);
     try (FileDescriptor target = open(path)) {
@@ -70,7 +70,8 @@ public final class NetworkNamespace implements AutoCloseable {
       return;
     }
     if (Thread.currentThread() != visitor) {
-      throw new IllegalStateException("only " + visitor + ", which entered, can come back");
+      throw new IllegalStateException(
+          "only " + visitor + ", which entered the network namespace, can leave it");
     }
     move(home);
     home.close();

@@ -92,7 +92,7 @@ public final class SocketAddress {
       // The JDK turns mapped addresses into IPv4 by itself.
       return new InetSocketAddress(InetAddress.getByAddress(bytes), port);
     } catch (UnknownHostException e) {
-      throw new AssertionError("16 bytes are an address", e);
+      throw new AssertionError("invalid IP address length", e);
     }
   }
 }

@@ -84,7 +84,7 @@ public final class UdpSocket implements AutoCloseable {
       // All zero: family AF_UNSPEC (connect(2)).
       MemorySegment name = arena.allocate(SocketAddress.MAX_BYTES, 8);
       long result = Syscall.CONNECT.call(number(), name.address(), SocketAddress.MAX_BYTES);
-      long _ = Syscall.CONNECT.check(result, descriptor + " to nobody");
+      long _ = Syscall.CONNECT.check(result, "disconnecting " + descriptor);
     }
   }
 
@@ -185,7 +185,7 @@ public final class UdpSocket implements AutoCloseable {
             ? (join ? IP_ADD_MEMBERSHIP : IP_DROP_MEMBERSHIP)
             : (join ? IPV6_ADD_MEMBERSHIP : IPV6_DROP_MEMBERSHIP);
     String what =
-        (join ? "join of " : "leave of ")
+        (join ? "joining multicast group " : "leaving multicast group ")
             + SocketAddress.text(high, low, 0)
             + " on interface "
             + interfaceIndex;

@@ -47,7 +47,7 @@ public final class TunDevice implements AutoCloseable {
     byte[] bytes = wanted.getBytes(StandardCharsets.US_ASCII);
     if (bytes.length == 0 || bytes.length >= NAME_BYTES) {
       throw new IllegalArgumentException(
-          "interface name '" + wanted + "' is not of 1 to " + (NAME_BYTES - 1) + " characters");
+          "interface name '" + wanted + "' must have 1 to " + (NAME_BYTES - 1) + " characters");
     }
     String what = "TUN interface " + wanted;
     try (Arena arena = Arena.ofConfined()) {
@@ -56,7 +56,7 @@ public final class TunDevice implements AutoCloseable {
               Syscall.OPENAT.call(
                   AT_FDCWD, arena.allocateFrom("/dev/net/tun").address(), O_RDWR_NONBLOCK_CLOEXEC),
               what,
-              "let the kernel have tun: modprobe tun; a container needs --device /dev/net/tun");
+              "load the module: modprobe tun; a container needs --device /dev/net/tun");
       FileDescriptor file = FileDescriptor.own(number, what);
       MemorySegment request = arena.allocate(REQUEST_BYTES, Long.BYTES);
       MemorySegment.copy(bytes, 0, request, JAVA_BYTE, 0, bytes.length);
@@ -75,7 +75,7 @@ public final class TunDevice implements AutoCloseable {
   private static String remedy(long result) {
     return switch ((int) -result) {
       case Errno.EPERM -> "run as root or with CAP_NET_ADMIN";
-      case Errno.EBUSY -> "another program has it: give another name";
+      case Errno.EBUSY -> "another process uses this interface; choose another name";
       default -> "";
     };
   }

@@ -50,13 +50,13 @@ public sealed interface UringProbe {
       boolean armed = new MultishotReceive(arena).arm(ring, socket.number(), buffers, 1);
       int entered = ring.enter();
       if (!armed || entered != 1) {
-        return refused("io_uring_enter gave " + describe(entered));
+        return refused("io_uring_enter returned " + describe(entered));
       }
       var batch = new SendBatch(arena, 1, AddressFamily.INET);
       boolean named = batch.set(0, memory, 0, 8, 0, socket.localLow(), socket.localPort());
       int sent = batch.send(socket.number(), 0, 1);
       if (!named || sent != 1) {
-        return new Unknown("sending over the loopback interface gave " + describe(sent));
+        return new Unknown("sending over the loopback interface returned " + describe(sent));
       }
       int waited = ring.enter(1, second);
       UringProbe found = judge(ring, waited);
@@ -69,14 +69,14 @@ public sealed interface UringProbe {
 
   private static UringProbe judge(IoUring ring, int waited) {
     if (ring.available() == 0) {
-      return new Unknown("nothing came within a second; io_uring_enter gave " + describe(waited));
+      return new Unknown("no completion within 1 s; io_uring_enter returned " + describe(waited));
     }
     int result = ring.result(0);
     if (result != MultishotReceive.PAYLOAD + 8) {
-      return refused("a multishot recvmsg gave " + describe(result));
+      return refused("multishot recvmsg returned " + describe(result));
     }
     return (ring.flags(0) & IoUring.CQE_F_MORE) == 0
-        ? refused("a multishot recvmsg ended after one datagram")
+        ? refused("multishot recvmsg stopped after one datagram")
         : new Supported(ring.mode());
   }
 

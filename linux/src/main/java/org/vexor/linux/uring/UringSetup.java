@@ -48,7 +48,8 @@ record UringSetup(
       UringLayout.FEAT_SINGLE_MMAP | UringLayout.FEAT_NODROP | UringLayout.FEAT_EXT_ARG;
 
   static UringSetup create(int submissions, int completions) {
-    String what = "io_uring of " + submissions + " requests and " + completions + " results";
+    String what =
+        "io_uring with " + submissions + " submission and " + completions + " completion entries";
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment params = arena.allocate(UringLayout.PARAMS_BYTES, 8);
       long result = -Errno.EINVAL;
@@ -99,7 +100,7 @@ record UringSetup(
           "sysctl -w kernel.io_uring_disabled=0, or allow io_uring_setup, io_uring_enter and"
               + " io_uring_register in the container's seccomp profile";
       case Errno.ENOSYS -> "run Linux 6.0 or newer with CONFIG_IO_URING";
-      case Errno.ENOMEM -> "raise the limit of locked memory (ulimit -l)";
+      case Errno.ENOMEM -> "raise the locked memory limit (ulimit -l)";
       default -> "";
     };
   }

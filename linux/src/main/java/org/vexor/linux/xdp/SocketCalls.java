@@ -24,7 +24,7 @@ final class SocketCalls {
               "run as root or with CAP_NET_RAW in the user namespace that owns this network"
                   + " namespace";
           case Errno.EAFNOSUPPORT ->
-              "run a kernel built with CONFIG_XDP_SOCKETS; as a service of systemd, name AF_XDP in"
+              "run a kernel built with CONFIG_XDP_SOCKETS; under systemd, add AF_XDP to"
                   + " RestrictAddressFamilies=";
           default -> "";
         };
@@ -66,19 +66,21 @@ final class SocketCalls {
       request.set(JAVA_INT, XdpLayouts.offset(layout, "chunk_size"), umem.frameBytes());
       Syscall.SETSOCKOPT.check(
           set(socket, XdpLayouts.SOL_XDP, XdpLayouts.XDP_UMEM_REG, request),
-          "registering " + bytes + " bytes of packet memory",
-          "allow locked memory: ulimit -l "
+          "registering a UMEM of " + bytes + " bytes",
+          "raise the locked memory limit: ulimit -l "
               + (bytes / 1024 + 1024)
-              + " (LimitMEMLOCK= of systemd), or give CAP_IPC_LOCK; or use fewer frames");
+              + " (systemd: LimitMEMLOCK=), grant CAP_IPC_LOCK, or use fewer frames");
     }
   }
 
   static String bindRemedy(int errno) {
     return switch (errno) {
-      case Errno.EBUSY -> "another AF_XDP socket has this queue: stop that program, or use another";
+      case Errno.EBUSY ->
+          "another AF_XDP socket is bound to this queue; stop its process, or use"
+              + " another queue";
       case Errno.EINVAL ->
           "use a queue that the interface has (ethtool -l IF); zero-copy also needs an MTU of at most 3000";
-      case Errno.EOPNOTSUPP -> "use copy mode, the driver has no zero-copy";
+      case Errno.EOPNOTSUPP -> "use copy mode: the driver does not support zero-copy";
       default -> "";
     };
   }

@@ -83,7 +83,9 @@ public final class XdpSocket implements AutoCloseable {
   private static XdpSocket open(Umem umem, XdpSocketOptions options, boolean register) {
     if (options.frames() != umem.frames() || options.frameBytes() != umem.frameBytes()) {
       throw new IllegalArgumentException(
-          options + " is not for %d frames of %d".formatted(umem.frames(), umem.frameBytes()));
+          options
+              + " does not match %d frames of %d bytes"
+                  .formatted(umem.frames(), umem.frameBytes()));
     }
     FileDescriptor file = SocketCalls.socket();
     try {
@@ -123,7 +125,7 @@ public final class XdpSocket implements AutoCloseable {
         queue,
         XdpLayouts.XDP_SHARED_UMEM,
         first.file.number(),
-        "beside " + first.file);
+        "sharing the UMEM of " + first.file);
   }
 
   private void bind(int interfaceIndex, int queue, int flags, int sharedFile, String how) {

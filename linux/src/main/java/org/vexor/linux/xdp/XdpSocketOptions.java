@@ -29,19 +29,21 @@ public record XdpSocketOptions(
       power("transmitEntries", transmitEntries);
     }
     if (receiveEntries == 0 && transmitEntries == 0) {
-      throw new IllegalArgumentException("a socket has a receive ring, a transmit ring or both");
+      throw new IllegalArgumentException(
+          "an AF_XDP socket needs a receive ring, a transmit ring or both");
     }
     if (frameBytes < 2048 || frameBytes > 4096) {
-      throw new IllegalArgumentException("frameBytes is 2048 or 4096, not " + frameBytes);
+      throw new IllegalArgumentException("frameBytes must be 2048 or 4096, not " + frameBytes);
     }
     if (fillEntries >= frames) {
       throw new IllegalArgumentException(
-          "fillEntries (%d) must be fewer than frames (%d): some are always on their way"
+          ("fillEntries (%d) must be less than frames (%d), because some frames are"
+                  + " always in use")
               .formatted(fillEntries, frames));
     }
     if (completionEntries < transmitEntries) {
       throw new IllegalArgumentException(
-          "completionEntries (%d) must be no fewer than transmitEntries (%d)"
+          "completionEntries (%d) must be at least transmitEntries (%d)"
               .formatted(completionEntries, transmitEntries));
     }
   }

@@ -113,7 +113,8 @@ final class HostTest {
     write("proc/self/uid_map", "         0     100000      65536\n");
     ContainerSigns docker = ContainerSigns.read(files());
     assertEquals(
-        List.of("/.dockerenv is there", "the control group names docker", "/ is an overlay"),
+        List.of(
+            "/.dockerenv exists", "the cgroup path contains docker", "/ is an overlay file system"),
         docker.signs());
     assertEquals(Optional.of(true), docker.ownUserNamespace());
   }

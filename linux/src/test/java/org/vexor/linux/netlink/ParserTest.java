@@ -296,7 +296,8 @@ final class ParserTest {
                     new Request("dump of routes", 26, 0),
                     () -> attempt(attempts.incrementAndGet(), true)));
     assertEquals(Errno.EINTR, e.errno());
-    assertTrue(e.toString().contains("dump of routes changed under way each of 8 times"));
+    assertTrue(
+        e.toString().contains("dump of routes was interrupted by concurrent changes 8 times"));
     assertEquals(8, attempts.get());
   }
 

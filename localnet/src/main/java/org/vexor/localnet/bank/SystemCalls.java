@@ -46,7 +46,7 @@ final class SystemCalls {
         case TRANSFER -> transfer(trial, first, trial.key(instruction, 1), data.getLong());
         case ALLOCATE -> allocate(trial, first, data.getLong());
         default -> {
-          trial.log("system instruction " + call + " is not known to this localnet");
+          trial.log("the localnet does not support system instruction " + call);
           throw invalidData();
         }
       }

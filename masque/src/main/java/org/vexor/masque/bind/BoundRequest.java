@@ -105,7 +105,8 @@ public final class BoundRequest {
       case BindCapsule.Ack ack -> ack.context() == CONTEXT;
       case BindCapsule.Close close -> {
         if (close.context() == CONTEXT) {
-          flow.abort(StreamError.CANCELLED, "the proxy takes no datagrams of all peers");
+          flow.abort(
+              StreamError.CANCELLED, "the proxy rejected the uncompressed context of bound UDP");
         }
         yield close.context() != 0;
       }

@@ -41,11 +41,16 @@ public record ClientOptions(
   public ClientOptions {
     versions = versions.stream().distinct().sorted().toList();
     if (versions.isEmpty()) {
-      throw new IllegalArgumentException("no HTTP version may be used: allow at least one");
+      throw new IllegalArgumentException("at least one HTTP version must be enabled");
     }
     if (links < 1 || queue < 1 || initialQueue < 0) {
       throw new IllegalArgumentException(
-          "links " + links + ", queue " + queue + ", initial queue " + initialQueue);
+          "invalid client limits: links "
+              + links
+              + ", queue "
+              + queue
+              + ", initial queue "
+              + initialQueue);
     }
   }
 

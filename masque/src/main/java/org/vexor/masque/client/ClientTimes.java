@@ -48,7 +48,7 @@ public record ClientTimes(
             probeInterval,
             deadAfter)) {
       if (each.isNegative() || each.isZero()) {
-        throw new IllegalArgumentException("a time of the client is " + each + ", not positive");
+        throw new IllegalArgumentException("client timeouts must be positive, got " + each);
       }
     }
   }

@@ -18,7 +18,8 @@ public sealed interface Credentials {
   record Basic(String user, String password) implements Credentials {
     public Basic {
       if (user.indexOf(':') >= 0) {
-        throw new IllegalArgumentException("a user name of Basic cannot have a colon in it");
+        throw new IllegalArgumentException(
+            "a Basic authentication user name must not contain a colon");
       }
     }
 
@@ -38,7 +39,8 @@ public sealed interface Credentials {
   record Bearer(String token) implements Credentials {
     public Bearer {
       if (token.isEmpty() || !token.chars().allMatch(c -> c > ' ' && c <= '~')) {
-        throw new IllegalArgumentException("a bearer token is one word of printable characters");
+        throw new IllegalArgumentException(
+            "a bearer token must consist of printable ASCII characters without spaces");
       }
     }
 

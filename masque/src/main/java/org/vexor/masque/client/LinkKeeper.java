@@ -249,7 +249,7 @@ final class LinkKeeper {
     boolean worse =
         !links.isEmpty() && links.getFirst().link.version().compareTo(link.version()) <= 0;
     if (worse) {
-      link.close("another one came first");
+      link.close("another connection was established first");
       return;
     }
     cancelRace();

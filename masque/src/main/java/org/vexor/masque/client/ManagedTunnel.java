@@ -291,11 +291,11 @@ final class ManagedTunnel implements UdpTunnel {
   /// Why a flow that ended did, in words.
   static String reason(FlowEnd end) {
     return switch (end.kind()) {
-      case FINISHED -> "the proxy ended the tunnel";
+      case FINISHED -> "the proxy closed the tunnel";
       case ABORTED -> "the proxy reset the tunnel, code 0x" + Long.toHexString(end.code());
       case MALFORMED -> "the proxy sent " + end.text();
       case LOCAL -> "closed";
-      case CONNECTION_LOST -> "the connection to the proxy is lost";
+      case CONNECTION_LOST -> "the connection to the proxy was lost";
     };
   }
 

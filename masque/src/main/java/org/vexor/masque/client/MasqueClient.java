@@ -63,9 +63,9 @@ public final class MasqueClient implements AutoCloseable {
     streams.ifPresent(dialers::add);
     if (dialers.isEmpty()) {
       throw new IllegalArgumentException(
-          "HTTP versions "
+          "no transport for HTTP versions "
               + options.versions()
-              + " cannot be had: give a transport of datagrams for HTTP/3, of TCP for the others");
+              + ": HTTP/3 needs a UDP transport, the others a TCP transport");
     }
     control =
         udp.map(DatagramTransport::loops)

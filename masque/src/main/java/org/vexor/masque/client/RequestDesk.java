@@ -68,7 +68,7 @@ final class RequestDesk {
       } else if (linked) {
         handler.failed(
             new RequestFailure(
-                RequestFailure.Kind.NO_STREAM, 0, "the proxy allows no more streams"));
+                RequestFailure.Kind.NO_STREAM, 0, "the proxy's stream limit is reached"));
       } else {
         handler.failed(
             new RequestFailure(

@@ -54,7 +54,7 @@ final class StatusBoard {
       String why =
           Optional.ofNullable(dialFailures.get(best.label()))
               .map(reason -> best.label() + ": " + reason)
-              .orElse(best.label() + ": no answer yet");
+              .orElse(best.label() + ": no response yet");
       change(Phase.DEGRADED, Optional.of(version), why);
     }
   }

@@ -17,13 +17,12 @@ public record EarlyLimits(int datagrams, int bytes, Duration age) {
   public EarlyLimits {
     if (datagrams < 0 || bytes < 0 || age.isNegative()) {
       throw new IllegalArgumentException(
-          "early datagrams: "
+          "early datagram limits must not be negative: "
               + datagrams
               + " datagrams, "
               + bytes
               + " bytes, "
-              + age
-              + ": none may be negative");
+              + age);
     }
   }
 }

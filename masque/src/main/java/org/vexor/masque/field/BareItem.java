@@ -26,7 +26,7 @@ public sealed interface BareItem {
       for (int i = 0; i < value.length(); i++) {
         if (value.charAt(i) < ' ' || value.charAt(i) > '~') {
           throw new IllegalArgumentException(
-              "a string of a structured field cannot hold character " + (int) value.charAt(i));
+              "a structured field string cannot contain character " + (int) value.charAt(i));
         }
       }
     }

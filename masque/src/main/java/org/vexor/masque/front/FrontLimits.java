@@ -15,11 +15,11 @@ public record FrontLimits(int tunnels, int connections, Duration idle) {
   public FrontLimits {
     if (tunnels < 1 || connections < 1 || idle.isNegative() || idle.isZero()) {
       throw new IllegalArgumentException(
-          "limits of a front are positive, not "
+          "listener limits must be positive: "
               + tunnels
               + " tunnels, "
               + connections
-              + " connections, idle "
+              + " connections, idle timeout "
               + idle);
     }
   }

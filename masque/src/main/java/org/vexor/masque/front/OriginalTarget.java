@@ -55,7 +55,7 @@ final class OriginalTarget {
     try {
       return new InetSocketAddress(InetAddress.getByAddress(address), name.getShort(2) & 0xffff);
     } catch (UnknownHostException e) {
-      throw new AssertionError("4 or 16 bytes are an address", e);
+      throw new AssertionError("invalid IP address length", e);
     }
   }
 }

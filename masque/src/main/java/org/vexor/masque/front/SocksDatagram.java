@@ -63,7 +63,7 @@ final class SocksDatagram {
     try {
       return UdpTarget.of(InetAddress.getByAddress(address), port);
     } catch (UnknownHostException e) {
-      throw new AssertionError("4 or 16 bytes are an address", e);
+      throw new AssertionError("invalid IP address length", e);
     }
   }
 

@@ -61,7 +61,7 @@ public final class SocksFront implements AutoCloseable {
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
       throw new IllegalStateException(
-          listen + " cannot be bound: " + bound.cause().getMessage(), bound.cause());
+          "cannot bind " + listen + ": " + bound.cause().getMessage(), bound.cause());
     }
     server = bound.channel();
   }

@@ -64,11 +64,11 @@ public final class TransparentFront implements AutoCloseable {
   public static TransparentFront start(
       MasqueClient client, FrontLimits limits, FrontListener listener) {
     if (!isLoopbackUp()) {
-      throw new IllegalStateException("the loopback is down: ip link set lo up");
+      throw new IllegalStateException("the loopback interface is down: ip link set lo up");
     }
     if (!Epoll.isAvailable()) {
       throw new IllegalStateException(
-          "Netty's epoll is not available here: " + Epoll.unavailabilityCause().getMessage());
+          "Netty's epoll transport is not available: " + Epoll.unavailabilityCause().getMessage());
     }
     var front = new TransparentFront(client, limits, listener);
     try {
@@ -109,7 +109,7 @@ public final class TransparentFront implements AutoCloseable {
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
       throw new IllegalStateException(
-          address + " cannot be bound: " + bound.cause().getMessage(), bound.cause());
+          "cannot bind " + address + ": " + bound.cause().getMessage(), bound.cause());
     }
     servers.add(bound.channel());
   }

@@ -36,7 +36,7 @@ public final class UdpFront implements AutoCloseable {
     var bound = LocalPort.bind(transport, listen, new FromPrograms()).awaitUninterruptibly();
     if (!bound.isSuccess()) {
       throw new IllegalStateException(
-          listen + " cannot be bound: " + bound.cause().getMessage(), bound.cause());
+          "cannot bind " + listen + ": " + bound.cause().getMessage(), bound.cause());
     }
     channel = bound.channel();
     tunnels = new TunnelTable<>(channel.eventLoop(), limits, counters);

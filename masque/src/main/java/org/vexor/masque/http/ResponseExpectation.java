@@ -30,7 +30,7 @@ public final class ResponseExpectation {
                             stream,
                             RequestFailure.Kind.STREAM,
                             0,
-                            "nothing for " + PATIENCE_SECONDS + " s"),
+                            "timeout after " + PATIENCE_SECONDS + " s"),
                     PATIENCE_SECONDS,
                     TimeUnit.SECONDS));
   }
@@ -52,7 +52,7 @@ public final class ResponseExpectation {
     if (head.isEmpty()) {
       stream.abort(StreamError.MESSAGE);
       handler.failed(
-          new RequestFailure(RequestFailure.Kind.MALFORMED, 0, "a response without a status"));
+          new RequestFailure(RequestFailure.Kind.MALFORMED, 0, "the response has no status"));
       return Optional.empty();
     }
     return Optional.of(handler.response(stream, head.get()));

@@ -37,12 +37,12 @@ public record ResponseHead(int status, FieldLines fields) {
   /// Why a success cannot be the beginning of capsules; empty when it can.
   public Optional<String> capsuleObstacle() {
     if (WITHOUT_CAPSULES.contains(status)) {
-      return Optional.of("status " + status + " has no place for capsules");
+      return Optional.of("status " + status + " is not allowed with the Capsule Protocol");
     }
     return CONTENT_FIELDS.stream()
         .filter(fields::contains)
         .findFirst()
-        .map(name -> "field " + name + " has no place in front of capsules");
+        .map(name -> "header field " + name + " is not allowed with the Capsule Protocol");
   }
 
   /// What proxies said on the way.

@@ -50,7 +50,7 @@ final class ClientHandler extends TunnelHandler {
         boolean interim = status < FIRST_FINAL && status != SWITCHING_PROTOCOLS;
         response = interim ? Optional.empty() : Optional.of(begun);
         if (response.isPresent() && !begun.decoderResult().isSuccess()) {
-          malformed("a response that is none");
+          malformed("malformed HTTP response");
         } else if (response.isPresent() && !isTunnel(begun)) {
           // What its body says is of no interest.
           answer(Heads.response(begun, head));
@@ -72,7 +72,7 @@ final class ClientHandler extends TunnelHandler {
 
   private void answer(Optional<ResponseHead> answer) {
     if (answer.isEmpty()) {
-      malformed("an answer to an Upgrade that does not switch protocols");
+      malformed("the response to the Upgrade request does not switch protocols");
       return;
     }
     boolean tunnel = answer.get().isSuccess();
@@ -110,6 +110,6 @@ final class ClientHandler extends TunnelHandler {
   void endedUnheard() {
     // A proxy that gives up a handshake closes after the request: it may be sent again.
     expectation.ended(
-        stream, RequestFailure.Kind.CONNECTION, 0, "the connection ended without an answer");
+        stream, RequestFailure.Kind.CONNECTION, 0, "the connection closed without a response");
   }
 }

@@ -121,7 +121,7 @@ final class ServerHandler extends TunnelHandler {
     @Override
     public void respond(ResponseHead head, boolean last) {
       if (responded) {
-        throw new IllegalStateException("the request has its response already");
+        throw new IllegalStateException("the response was already sent");
       }
       responded = true;
       if (page.isPresent() && !last) {

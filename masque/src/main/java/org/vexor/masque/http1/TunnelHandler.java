@@ -79,7 +79,7 @@ abstract class TunnelHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    LOG.log(System.Logger.Level.DEBUG, () -> "on " + context.channel(), cause);
+    LOG.log(System.Logger.Level.DEBUG, () -> "exception on " + context.channel(), cause);
     var _ = context.close();
   }
 

@@ -124,16 +124,19 @@ public final class Http2Connection {
         settings.whenCompleteAsync(
             (peer, failure) -> {
               if (failure != null || !channel.isActive()) {
-                fail(handler, RequestFailure.Kind.CONNECTION, "the connection is over");
+                fail(handler, RequestFailure.Kind.CONNECTION, "the connection is closed");
               } else if (head.protocol().isPresent() && !peer.extendedConnect()) {
                 fail(
                     handler,
                     RequestFailure.Kind.UNSUPPORTED,
                     "the proxy's SETTINGS do not offer Extended CONNECT (0x08)");
               } else if (goAway.isDone()) {
-                fail(handler, RequestFailure.Kind.CONNECTION, "the proxy takes no more requests");
+                fail(
+                    handler,
+                    RequestFailure.Kind.CONNECTION,
+                    "the proxy accepts no new requests (GOAWAY)");
               } else if (openStreams.get() >= streamsAllowed) {
-                fail(handler, RequestFailure.Kind.NO_STREAM, "the proxy allows no more streams");
+                fail(handler, RequestFailure.Kind.NO_STREAM, "the proxy's stream limit is reached");
               } else {
                 open(head, handler);
               }
@@ -271,7 +274,7 @@ public final class Http2Connection {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
       settings.completeExceptionally(
-          new IllegalStateException("the connection ended before the peer's SETTINGS came"));
+          new IllegalStateException("the connection closed before the peer sent SETTINGS"));
       context.fireChannelInactive();
     }
   }

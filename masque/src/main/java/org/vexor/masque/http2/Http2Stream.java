@@ -59,7 +59,7 @@ final class Http2Stream implements ServerStream {
   @Override
   public void respond(ResponseHead head, boolean last) {
     if (responded) {
-      throw new IllegalStateException("the request has its response already");
+      throw new IllegalStateException("the response was already sent");
     }
     responded = true;
     if (sending && channel.isActive()) {

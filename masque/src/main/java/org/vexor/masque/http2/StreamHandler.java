@@ -67,7 +67,10 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
       @Override
       void notWorkedOn() {
         expectation.ended(
-            stream(), RequestFailure.Kind.CONNECTION, 0, "the proxy takes no more requests");
+            stream(),
+            RequestFailure.Kind.CONNECTION,
+            0,
+            "the proxy accepts no new requests (GOAWAY)");
       }
 
       @Override
@@ -137,7 +140,8 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
       stream
           .listener()
           .ifPresentOrElse(
-              StreamListener::finished, () -> endedUnheard(0, "the stream ended without it"));
+              StreamListener::finished,
+              () -> endedUnheard(0, "the stream ended before the response headers"));
     }
   }
 
@@ -148,7 +152,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
           .listener()
           .ifPresentOrElse(
               listener -> listener.aborted(code),
-              () -> endedUnheard(code, "the stream was given up"));
+              () -> endedUnheard(code, "the stream was aborted"));
     }
   }
 
@@ -178,7 +182,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    LOG.log(System.Logger.Level.DEBUG, () -> "on stream " + context.channel(), cause);
+    LOG.log(System.Logger.Level.DEBUG, () -> "exception on stream " + context.channel(), cause);
     var _ = context.close();
   }
 
@@ -187,7 +191,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
     connection.streamClosed();
     stream
         .listener()
-        .ifPresentOrElse(StreamListener::closed, () -> endedUnheard(0, "the connection is over"));
+        .ifPresentOrElse(StreamListener::closed, () -> endedUnheard(0, "the connection is closed"));
     context.fireChannelInactive();
   }
 }

@@ -45,7 +45,7 @@ final class ClientStreamHandler extends StreamHandler {
   /// The proxy said that it will not work on it (GOAWAY, RFC 9114 §5.2): it can be sent again.
   void notWorkedOn() {
     expectation.ended(
-        stream(), RequestFailure.Kind.CONNECTION, 0, "the proxy takes no more requests");
+        stream(), RequestFailure.Kind.CONNECTION, 0, "the proxy accepts no new requests (GOAWAY)");
   }
 
   @Override

@@ -37,7 +37,7 @@ final class ControlStreamHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     if (cause.getCause() instanceof IllegalArgumentException) {
-      connection.quic().close(Http3Connection.SETTINGS_ERROR, "a setting has an impossible value");
+      connection.quic().close(Http3Connection.SETTINGS_ERROR, "invalid SETTINGS value");
     } else {
       LOG.log(System.Logger.Level.DEBUG, () -> "control stream of " + connection.quic(), cause);
     }

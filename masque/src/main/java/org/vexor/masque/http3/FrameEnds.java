@@ -73,9 +73,7 @@ final class FrameEnds extends ChannelInboundHandlerAdapter {
         event instanceof ChannelInputShutdownEvent
             || event instanceof ChannelInputShutdownReadComplete;
     if (end && !isBetweenFrames()) {
-      connection
-          .quic()
-          .close(Http3Connection.FRAME_ERROR, "a frame is cut off by the end of its stream");
+      connection.quic().close(Http3Connection.FRAME_ERROR, "the stream ended within a frame");
     } else {
       context.fireUserEventTriggered(event);
     }

@@ -160,16 +160,19 @@ public final class Http3Connection {
         settings.whenCompleteAsync(
             (peer, failure) -> {
               if (failure != null || !quic.isOpen()) {
-                fail(handler, RequestFailure.Kind.CONNECTION, "the connection is over");
+                fail(handler, RequestFailure.Kind.CONNECTION, "the connection is closed");
               } else if (head.protocol().isPresent() && !peer.extendedConnect()) {
                 fail(
                     handler,
                     RequestFailure.Kind.UNSUPPORTED,
                     "the proxy's SETTINGS do not offer Extended CONNECT (0x08)");
               } else if (goAway.isDone()) {
-                fail(handler, RequestFailure.Kind.CONNECTION, "the proxy takes no more requests");
+                fail(
+                    handler,
+                    RequestFailure.Kind.CONNECTION,
+                    "the proxy accepts no new requests (GOAWAY)");
               } else if (!quic.mayOpenStream(StreamKind.BIDIRECTIONAL)) {
-                fail(handler, RequestFailure.Kind.NO_STREAM, "the proxy allows no more streams");
+                fail(handler, RequestFailure.Kind.NO_STREAM, "the proxy's stream limit is reached");
               } else {
                 open(head, handler);
               }
@@ -201,7 +204,7 @@ public final class Http3Connection {
                 fail(
                     handler,
                     open ? RequestFailure.Kind.NO_STREAM : RequestFailure.Kind.CONNECTION,
-                    open ? "the proxy allows no more streams" : "the connection is over");
+                    open ? "the proxy's stream limit is reached" : "the connection is closed");
               }
             });
   }
@@ -327,7 +330,7 @@ public final class Http3Connection {
   private void closed() {
     if (!settings.isDone()) {
       settings.completeExceptionally(
-          new IllegalStateException("the connection ended before the peer's SETTINGS came"));
+          new IllegalStateException("the connection closed before the peer sent SETTINGS"));
     }
     registry.close();
   }

@@ -81,7 +81,7 @@ final class Http3Stream implements ServerStream {
   @Override
   public void respond(ResponseHead head, boolean last) {
     if (responded) {
-      throw new IllegalStateException("stream " + id() + " has its response already");
+      throw new IllegalStateException("the response on stream " + id() + " was already sent");
     }
     responded = true;
     var _ =

@@ -77,7 +77,8 @@ abstract class StreamHandler extends Http3RequestStreamInboundHandler {
       stream
           .listener()
           .ifPresentOrElse(
-              StreamListener::finished, () -> endedUnheard(0, "the stream ended without it"));
+              StreamListener::finished,
+              () -> endedUnheard(0, "the stream ended before the response headers"));
     }
   }
 
@@ -100,12 +101,12 @@ abstract class StreamHandler extends Http3RequestStreamInboundHandler {
             .listener()
             .ifPresentOrElse(
                 listener -> listener.aborted(code),
-                () -> endedUnheard(code, "the stream was given up"));
+                () -> endedUnheard(code, "the stream was aborted"));
       }
     } else if (cause instanceof ChannelOutputShutdownException) {
       stream.listener().ifPresent(StreamListener::stopped);
     } else {
-      LOG.log(System.Logger.Level.DEBUG, () -> "on stream " + stream.id(), cause);
+      LOG.log(System.Logger.Level.DEBUG, () -> "exception on stream " + stream.id(), cause);
     }
   }
 
@@ -114,7 +115,7 @@ abstract class StreamHandler extends Http3RequestStreamInboundHandler {
     connection.streamClosed(stream);
     stream
         .listener()
-        .ifPresentOrElse(StreamListener::closed, () -> endedUnheard(0, "the connection is over"));
+        .ifPresentOrElse(StreamListener::closed, () -> endedUnheard(0, "the connection is closed"));
     context.fireChannelInactive();
   }
 }

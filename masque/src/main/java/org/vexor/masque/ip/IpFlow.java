@@ -41,7 +41,7 @@ public final class IpFlow implements StreamListener {
   public void data(ByteBuf bytes) {
     // What holds for packets comes before them.
     if (packets.isOpen() && !capsules.parse(bytes.duplicate())) {
-      packets.abort(StreamError.MESSAGE, "a malformed capsule of addresses or routes");
+      packets.abort(StreamError.MESSAGE, "a malformed address or route capsule");
     }
     packets.data(bytes);
   }

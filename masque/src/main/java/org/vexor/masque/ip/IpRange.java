@@ -18,7 +18,7 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
   public IpRange {
     boolean oneFamily = Endpoint.isIpv4(startHigh, startLow) == Endpoint.isIpv4(endHigh, endLow);
     if (!oneFamily || compare(startHigh, startLow, endHigh, endLow) > 0) {
-      throw new IllegalArgumentException("a range that ends before it begins");
+      throw new IllegalArgumentException("the start of the IP range is after its end");
     }
     if (protocol < 0 || protocol > 0xff) {
       throw new IllegalArgumentException("IP protocol " + protocol + " is not between 0 and 255");

@@ -25,7 +25,9 @@ final class Http2Link implements ProxyLink {
         .closeFuture()
         .addListener(_ -> closed.complete("the connection was closed"));
     var _ =
-        connection.goAway().thenAccept(_ -> closed.complete("the proxy takes no more requests"));
+        connection
+            .goAway()
+            .thenAccept(_ -> closed.complete("the proxy accepts no new requests (GOAWAY)"));
     return this;
   }
 

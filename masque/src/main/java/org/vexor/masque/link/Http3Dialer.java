@@ -60,7 +60,7 @@ public final class Http3Dialer implements Dialer {
         .thenCompose(
             addresses ->
                 AddressRace.run(
-                    addresses, this::begin, link -> link.close("another address was quicker")));
+                    addresses, this::begin, link -> link.close("another address connected first")));
   }
 
   /// Never on an event loop, where binding an endpoint could not be waited for.
@@ -131,7 +131,7 @@ public final class Http3Dialer implements Dialer {
                   result.completeExceptionally(
                       new DialException(
                           DialException.Stage.HANDSHAKE,
-                          "the connection ended at once: " + reason));
+                          "the connection closed right after the handshake: " + reason));
                 });
     var _ =
         connection
@@ -143,7 +143,7 @@ public final class Http3Dialer implements Dialer {
                     result.completeExceptionally(
                         new DialException(
                             DialException.Stage.SETTINGS,
-                            "the proxy's SETTINGS offer no Extended CONNECT (0x08)"));
+                            "the proxy's SETTINGS do not offer Extended CONNECT (0x08)"));
                     connection.close();
                   } else {
                     result.complete(new Http3Link(connection).watch());

@@ -32,7 +32,9 @@ final class Http3Link implements ProxyLink {
     var _ = connection.quic().execute(() -> connection.watchSilence(SILENCE));
     var _ = connection.quic().closed().thenAccept(reason -> closed.complete(reason.toString()));
     var _ =
-        connection.goAway().thenAccept(_ -> closed.complete("the proxy takes no more requests"));
+        connection
+            .goAway()
+            .thenAccept(_ -> closed.complete("the proxy accepts no new requests (GOAWAY)"));
     return this;
   }
 

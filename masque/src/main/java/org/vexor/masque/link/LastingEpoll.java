@@ -99,7 +99,7 @@ public final class LastingEpoll implements IoHandler {
       try {
         return epoll.register(handle);
       } catch (Exception e) {
-        throw new IllegalStateException("a connection cannot wait for its output any more", e);
+        throw new IllegalStateException("cannot register a connection for write readiness", e);
       }
     }
 

@@ -93,7 +93,7 @@ public final class LinkRace {
 
   private void arrived(ProxyLink link) {
     if (cancelled) {
-      link.close("no longer wanted");
+      link.close("cancelled");
     } else if (winner.isEmpty()) {
       winner = Optional.of(link);
       outcome.won(link);
@@ -101,7 +101,7 @@ public final class LinkRace {
       winner = Optional.of(link);
       outcome.better(link);
     } else {
-      link.close("another one came first");
+      link.close("another connection was established first");
     }
   }
 

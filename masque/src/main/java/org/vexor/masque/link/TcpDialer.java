@@ -111,7 +111,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
   }
 
   private static void drop(CompletionStage<ProxyLink> link) {
-    var _ = link.thenAccept(made -> made.close("another address was quicker"));
+    var _ = link.thenAccept(made -> made.close("another address connected first"));
   }
 
   /// @param ready makes something of a channel when its handshake is done, on its event loop and at
@@ -174,7 +174,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
       } else if (context.verify(handler.engine()).isEmpty()) {
         result.completeExceptionally(
             new DialException(
-                DialException.Stage.HANDSHAKE, "the proxy's key is not the pinned one"));
+                DialException.Stage.HANDSHAKE, "the proxy's key does not match the pinned key"));
         var _ = done.getNow().close();
       } else {
         result.complete(ready.apply(done.getNow()));
@@ -204,7 +204,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
     }
     var _ = channel.close();
     return CompletableFuture.failedStage(
-        new DialException(DialException.Stage.HANDSHAKE, "the proxy does not speak HTTP/2"));
+        new DialException(DialException.Stage.HANDSHAKE, "the proxy does not support HTTP/2"));
   }
 
   private CompletionStage<ProxyLink> http2(Channel channel) {
@@ -234,7 +234,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
                     result.completeExceptionally(
                         new DialException(
                             DialException.Stage.SETTINGS,
-                            "the connection ended before the proxy's SETTINGS"));
+                            "the connection closed before the proxy sent SETTINGS"));
                   } else if (peer.extendedConnect()) {
                     result.complete(new Http2Link(connection).watch());
                   } else {
@@ -250,7 +250,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
       result.completeExceptionally(
           new DialException(
               DialException.Stage.SETTINGS,
-              "the proxy's HTTP/2 offers no Extended CONNECT (0x08)"));
+              "the proxy does not offer Extended CONNECT (0x08) over HTTP/2"));
       return;
     }
     TcpTlsContext older = context(List.of(HttpVersion.HTTP_1_1));

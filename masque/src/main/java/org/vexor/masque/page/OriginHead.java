@@ -69,13 +69,13 @@ public final class OriginHead {
     List<String> lengths = head.fields().values(LENGTH);
     List<String> codings = head.fields().values(CODING);
     if (!lengths.isEmpty() && !codings.isEmpty()) {
-      return Optional.of("both a length and a transfer coding");
+      return Optional.of("the request has both Content-Length and Transfer-Encoding");
     }
     if (lengths.size() > 1 || !lengths.stream().allMatch(OriginHead::isLength)) {
       return Optional.of("invalid content-length");
     }
     if (codings.size() > 1 || !codings.stream().allMatch("chunked"::equalsIgnoreCase)) {
-      return Optional.of("a transfer coding other than chunked");
+      return Optional.of("only the chunked transfer coding is supported");
     }
     boolean clean =
         isToken(head.method())

@@ -79,7 +79,7 @@ public final class PageStream implements ServerStream {
   @Override
   public void abort(StreamError error) {
     if (!over && error == StreamError.CONNECT) {
-      broken("the origin broke the connection");
+      broken("the connection to the origin server failed");
     } else if (!over) {
       over = true;
       client.abort(error);
@@ -152,7 +152,7 @@ public final class PageStream implements ServerStream {
 
     @Override
     public void broken() {
-      PageStream.this.broken("the origin's answer is none, or was cut short");
+      PageStream.this.broken("the origin server's response is malformed or truncated");
       endTunnel();
     }
   }
@@ -195,7 +195,9 @@ public final class PageStream implements ServerStream {
       if (answered) {
         client.abort(StreamError.MESSAGE);
       } else {
-        refuse(ProxyError.HTTP_REQUEST_ERROR, "the request's body is not as it was announced");
+        refuse(
+            ProxyError.HTTP_REQUEST_ERROR,
+            "the request body does not match its declared length or encoding");
       }
       tunnel.aborted(StreamError.MESSAGE.http3());
     }

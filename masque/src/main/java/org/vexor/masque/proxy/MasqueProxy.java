@@ -181,7 +181,8 @@ public final class MasqueProxy implements AutoCloseable {
       try {
         return new MasqueProxy(options, settings, resolver, log, packets, ports, upstream);
       } catch (IllegalStateException e) {
-        LOG.log(System.Logger.Level.DEBUG, "no port for both UDP and TCP", e);
+        LOG.log(
+            System.Logger.Level.DEBUG, "cannot find a port that is free for both UDP and TCP", e);
       }
     }
     return new MasqueProxy(options, settings, resolver, log, packets, ports, upstream);

@@ -57,18 +57,19 @@ public record ProxyOptions(
   public ProxyOptions {
     if (name.isEmpty() || !name.chars().allMatch(c -> c > ' ' && c < 0x7f && c != ',')) {
       throw new IllegalArgumentException(
-          "proxy name '" + name + "' is not a word of printable characters without commas");
+          "proxy name '"
+              + name
+              + "' must consist of printable characters without spaces or commas");
     }
     if (cores < 1) {
       throw new IllegalArgumentException("a proxy needs at least one core, not " + cores);
     }
     if (cores > 1 && packets.wanted() == Wanted.AF_XDP) {
       throw new IllegalArgumentException(
-          "AF_XDP takes the queues of its interface for one core, and %d are asked for"
-              .formatted(cores));
+          "the proxy supports AF_XDP on one core only, but %d were requested".formatted(cores));
     }
     if (!http3 && !tcp) {
-      throw new IllegalArgumentException("a proxy that serves neither UDP nor TCP");
+      throw new IllegalArgumentException("the proxy must listen on UDP, TCP or both");
     }
   }
 

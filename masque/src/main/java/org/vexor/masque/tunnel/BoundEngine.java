@@ -94,8 +94,11 @@ public final class BoundEngine implements PacketEngine {
         String why = why(tunnel);
         tunnel.close();
         throw new PortException(
-            "the proxy " + client.options().template().authority() + " gave no port: " + why,
-            "start it with --bind-address, and see there what it says");
+            "the proxy "
+                + client.options().template().authority()
+                + " did not allocate a bound UDP port: "
+                + why,
+            "start the proxy with --bind-address, and check its log");
       }
       LockSupport.parkNanos(LOOK_NS);
     }
@@ -113,9 +116,9 @@ public final class BoundEngine implements PacketEngine {
     return switch (tunnel.state()) {
       case TunnelState.Refused refused -> refused.reason();
       case TunnelState.Lost lost -> lost.reason();
-      case TunnelState.Open _ -> "it grants plain tunnels only";
+      case TunnelState.Open _ -> "it does not support bound UDP";
       case TunnelState.Opening _, TunnelState.Closed _ ->
-          "no answer within " + patience.toSeconds() + " s; it is " + client.status();
+          "no response within " + patience.toSeconds() + " s; connection state: " + client.status();
     };
   }
 
@@ -181,7 +184,7 @@ public final class BoundEngine implements PacketEngine {
     ClientStatus status = client.status();
     return new BackendReport(
         Backend.TUNNEL,
-        "ports at " + client.options().template().authority() + ", " + status,
+        "bound UDP at " + client.options().template().authority() + ", " + status,
         status.since(),
         List.of(Attempt.inUse(Backend.TUNNEL)));
   }

@@ -74,8 +74,8 @@ public final class TunnelEngine implements PacketEngine {
     int number = wanted.port() == 0 ? freeNumber() : wanted.port();
     if (!numbers.add(number)) {
       throw new PortException(
-          "port " + wanted + " not opened: another port of this tunnel engine has its number",
-          "take another number, or 0");
+          "port " + wanted + " not opened: the port number is in use on this tunnel engine",
+          "choose another port, or 0");
     }
     var port =
         new TunnelPort(
@@ -92,7 +92,7 @@ public final class TunnelEngine implements PacketEngine {
         return number;
       }
     }
-    throw new PortException("no port opened: this tunnel engine has no number left");
+    throw new PortException("port not opened: all port numbers of this tunnel engine are in use");
   }
 
   /// A tunnel for a port; null when there are as many as there may be.
@@ -190,7 +190,7 @@ public final class TunnelEngine implements PacketEngine {
     ClientStatus status = client.status();
     return new BackendReport(
         Backend.TUNNEL,
-        "CONNECT-UDP by " + client.options().template().authority() + ", " + status,
+        "CONNECT-UDP via " + client.options().template().authority() + ", " + status,
         status.since(),
         List.of(Attempt.inUse(Backend.TUNNEL)));
   }

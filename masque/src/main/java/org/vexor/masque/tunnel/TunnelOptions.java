@@ -15,10 +15,12 @@ public record TunnelOptions(int tunnels, Duration idle, int arrivalBytes) {
 
   public TunnelOptions {
     if (tunnels < 1 || idle.isNegative() || idle.isZero()) {
-      throw new IllegalArgumentException(tunnels + " tunnels, idle for " + idle);
+      throw new IllegalArgumentException(
+          "the tunnel limit (" + tunnels + ") and idle timeout (" + idle + ") must be positive");
     }
     if (Integer.bitCount(arrivalBytes) != 1) {
-      throw new IllegalArgumentException(arrivalBytes + " bytes for arrivals; give a power of two");
+      throw new IllegalArgumentException(
+          "arrivalBytes must be a power of two, got " + arrivalBytes);
     }
   }
 

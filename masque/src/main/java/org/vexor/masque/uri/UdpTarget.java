@@ -131,7 +131,7 @@ public record UdpTarget(String host, Optional<InetAddress> address, int port) {
     }
     return fine
         ? new Parsed.Valid(new UdpTarget(host, Optional.of(address(bytes)), port))
-        : new Parsed.Invalid("target host is not an IPv4 address of four decimal numbers");
+        : new Parsed.Invalid("target host is not a dotted-decimal IPv4 address");
   }
 
   private static int octet(String text) {
@@ -176,7 +176,7 @@ public record UdpTarget(String host, Optional<InetAddress> address, int port) {
     try {
       return InetAddress.getByAddress(bytes);
     } catch (UnknownHostException e) {
-      throw new AssertionError("4 or 16 bytes are an address", e);
+      throw new AssertionError("invalid IP address length", e);
     }
   }
 

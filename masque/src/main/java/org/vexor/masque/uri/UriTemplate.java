@@ -73,7 +73,7 @@ public final class UriTemplate {
     }
     String base = url.endsWith("/") ? url.substring(0, url.length() - 1) : url;
     if (isSecure(base) && base.indexOf('/', START.length()) >= 0) {
-      throw refused(url, "a path without {target_host} and {target_port}");
+      throw refused(url, "the path lacks {target_host} and {target_port}");
     }
     return parse(base + DEFAULT_UDP_PATH);
   }
@@ -95,7 +95,7 @@ public final class UriTemplate {
   private static UriTemplate parse(String text, Set<String> needed) {
     for (int i = 0; i < text.length(); i++) {
       if (text.charAt(i) <= ' ' || text.charAt(i) > '~') {
-        throw refused(text, "character " + (int) text.charAt(i) + " at " + i);
+        throw refused(text, "invalid character " + (int) text.charAt(i) + " at index " + i);
       }
     }
     if (!isSecure(text)) {
@@ -148,7 +148,7 @@ public final class UriTemplate {
             + hidden(text)
             + "' is not a valid proxy URI template: "
             + why
-            + "; give https://HOST:PORT or https://HOST:PORT/PATH/{target_host}/{target_port}/");
+            + "; use https://HOST:PORT or https://HOST:PORT/PATH/{target_host}/{target_port}/");
   }
 
   /// The proxy's host, without brackets.

@@ -265,7 +265,7 @@ final class MasqueClientTest extends ClientLab {
     flow.stream().eventLoop().execute(flow::close);
     MasqueLab.await("the second opening", () -> tunnel.counters().opened() == 2);
     echoes(tunnel, box, 20);
-    assertTrue(box.states.contains(new TunnelState.Lost("the proxy ended the tunnel")));
+    assertTrue(box.states.contains(new TunnelState.Lost("the proxy closed the tunnel")));
   }
 
   @Test

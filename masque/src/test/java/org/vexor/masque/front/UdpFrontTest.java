@@ -149,7 +149,7 @@ final class UdpFrontTest {
                       taken,
                       FrontLimits.DEFAULT,
                       FrontListener.NONE));
-      assertTrue(refused.toString().contains("cannot be bound"), refused::toString);
+      assertTrue(refused.toString().contains("cannot bind"), refused::toString);
     }
   }
 }

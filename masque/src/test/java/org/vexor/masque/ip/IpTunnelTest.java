@@ -131,7 +131,7 @@ final class IpTunnelTest {
       var other = lab.host(HttpVersion.HTTP_2, IpScope.ALL);
       MasqueLab.await(
           () -> "the refusal, not " + other.losses,
-          () -> other.losses.stream().anyMatch(why -> why.contains("no more addresses")));
+          () -> other.losses.stream().anyMatch(why -> why.contains("pool is exhausted")));
       one.tunnel.close();
       assertEquals("10.9.0.2", other.address());
     }

@@ -180,7 +180,7 @@ final class BoundEngineTest {
     MasqueProxy proxy = proxy(Optional.empty(), Rule.parse("127.0.0.0/8"));
     PacketEngine engine = bound(proxy, HttpVersion.HTTP_3, Duration.ofSeconds(1));
     PortException refused = assertThrows(PortException.class, () -> port(engine));
-    assertTrue(refused.toString().contains("gave no port"), refused.toString());
+    assertTrue(refused.toString().contains("did not allocate"), refused.toString());
     assertEquals(List.of(), engine.ports());
   }
 }

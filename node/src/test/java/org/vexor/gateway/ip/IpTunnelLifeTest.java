@@ -150,7 +150,7 @@ final class IpTunnelLifeTest {
         VexorProcess alice = client("alice")) {
       alice.await(() -> has("alice"));
       try (VexorProcess bob = client("bob")) {
-        awaitLine(bob, "no more addresses");
+        awaitLine(bob, "pool is exhausted");
         assertTrue(kill(alice));
         bob.await(() -> has("bob") && pings(1_400));
         assertEquals(0, bob.terminate());

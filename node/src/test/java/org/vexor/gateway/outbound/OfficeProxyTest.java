@@ -107,7 +107,7 @@ final class OfficeProxyTest {
                 "--lamports=5")) {
       assertEquals(2, sender.awaitEnd(), () -> sender.out() + " " + sender.err());
       String said = sender.err().getLast();
-      assertTrue(said.contains("the proxy on the way wants other credentials"), said);
+      assertTrue(said.contains("proxy authentication failed"), said);
       assertEquals(List.of(), office.served());
     }
   }

@@ -49,7 +49,7 @@ final class ConfigCommandTest {
     assertEquals("", CliRun.of("config", "check", file.toString()).err());
     CliRun again = CliRun.of("config", "init", file.toString());
     assertEquals(2, again.exitCode());
-    assertTrue(again.err().contains("it is there already"), again.err());
+    assertTrue(again.err().contains("file exists"), again.err());
   }
 
   @Test

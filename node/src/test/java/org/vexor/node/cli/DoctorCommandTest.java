@@ -82,7 +82,7 @@ final class DoctorCommandTest {
     CliRun run = CliRun.of("doctor", "--json", "--interface", "gone7");
     assertEquals(1, run.exitCode());
     JsonNode finding = find(new ObjectMapper().readTree(run.out()), "interface").orElseThrow();
-    assertEquals("there is no interface gone7", finding.path("fact").asText());
+    assertEquals("interface gone7 does not exist", finding.path("fact").asText());
   }
 
   @Test

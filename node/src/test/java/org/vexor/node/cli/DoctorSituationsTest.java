@@ -94,7 +94,7 @@ final class DoctorSituationsTest {
     assertEquals("ok", state(found, "capabilities"));
     assertEquals("problem", state(found, "seccomp"));
     String fact = fact(found, "seccomp");
-    assertTrue(fact.contains("bpf() failed: EPERM though"), fact);
+    assertTrue(fact.contains("bpf() failed: EPERM although"), fact);
     assertTrue(fact.contains("io_uring_setup() failed: ENOSYS"), fact);
     assertEquals("problem", state(found, "bpf_program"));
     assertEquals("problem", state(found, "io_uring"));

@@ -81,7 +81,7 @@ final class JoinTest {
       }
       arguments.addAll(List.of("--shred-version", Integer.toString(VERSION)));
       try (VexorProcess again = VexorProcess.start(arguments.toArray(String[]::new))) {
-        again.awaitErr(line -> line.endsWith("going on with what was given"));
+        again.awaitErr(line -> line.endsWith("continuing with the configured values"));
         again.awaitErr("gossip: 1 peers"::equals);
         assertEquals(0, again.terminate());
       }

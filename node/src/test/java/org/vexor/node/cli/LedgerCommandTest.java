@@ -103,6 +103,6 @@ final class LedgerCommandTest {
     }
     CliRun run = CliRun.of("ledger", "verify", ledger);
     assertEquals(2, run.exitCode());
-    assertEquals("vexor: " + file + ": 1219 bytes are damaged\n", run.err());
+    assertEquals("vexor: " + file + ": 1219 bytes are corrupt\n", run.err());
   }
 }

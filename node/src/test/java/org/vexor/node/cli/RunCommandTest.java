@@ -55,14 +55,14 @@ final class RunCommandTest {
       node.await(() -> node.out().size() == 5);
       JsonNode status = status(socket);
       CliRun text = CliRun.of("status", "--socket", socket);
-      assertTrue(text.out().contains("not tried, udp was asked for"), text.out());
+      assertTrue(text.out().contains("not tried, udp was requested"), text.out());
       String metrics = fetch(node.awaitErr(line -> line.startsWith("  metrics ")));
       assertTrue(metrics.contains("\nvexor_tvu_blocks_complete_total 5\n"), metrics);
       assertEquals(0, node.terminate());
 
       assertEquals("TVU started with UDP", node.err().getFirst());
       assertTrue(
-          node.err().contains("  not AF_XDP    not tried, udp was asked for"), message(node));
+          node.err().contains("  not AF_XDP    not tried, udp was requested"), message(node));
       assertTrue(node.out().stream().allMatch(line -> line.contains(" complete: ")), message(node));
       assertEquals(
           List.of(

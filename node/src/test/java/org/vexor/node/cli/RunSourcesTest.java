@@ -62,7 +62,7 @@ final class RunSourcesTest {
       String said =
           node.awaitErr(line -> line.startsWith("source file:")).replaceAll("by .* ms", "by T ms");
       assertEquals(
-          "source file:%s: %d shreds, first %d times, by T ms in the median"
+          "source file:%s: %d shreds, first %d times, median lead T ms"
               .formatted(made.file(), made.shreds(), made.shreds()),
           said.replace(",0", "0"));
     }

@@ -70,9 +70,9 @@ final class SendThroughWallTest {
       leader.await(() -> !leader.out().isEmpty() || !leader.err().isEmpty());
       try (VexorProcess sender = sender(hosts)) {
         String over = sender.awaitErr(line -> line.contains(": tunnel by 10.77.0.2:" + PROXY));
-        assertTrue(over.contains("as direct failed"), over);
+        assertTrue(over.contains("because the direct path failed"), over);
         hosts.right().run("nft", "delete", "table", "inet", "wall");
-        sender.awaitErr(line -> line.endsWith(": direct, which has recovered"));
+        sender.awaitErr(line -> line.endsWith(": direct, because the direct path has recovered"));
         assertEquals(0, sender.awaitEnd(), () -> sender.out() + " " + sender.err());
         assertTrue(
             sender.out().contains("  delivered       " + COUNT), () -> sender.out().toString());

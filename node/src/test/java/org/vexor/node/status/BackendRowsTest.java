@@ -60,7 +60,7 @@ final class BackendRowsTest {
     assertEquals(4L, rows.get(0).figures().get("kernel_rx_ring_full"));
     assertEquals("switched off", rows.get(1).why());
     assertEquals(State.OFF, rows.get(2).state());
-    assertEquals("AF_XDP does its work", rows.get(2).why());
+    assertEquals("AF_XDP is used instead", rows.get(2).why());
     assertEquals("", rows.get(2).action());
   }
 

@@ -142,7 +142,7 @@ final class DroppedForkTest {
         assertEquals(List.of(story.seen().orElseThrow().slot()), slots, story.toString());
       } else {
         assertEquals(Stage.EXPIRED, story.stage(), story.toString());
-        assertTrue(story.reason().contains("its blockhash is too old"), story.reason());
+        assertTrue(story.reason().contains("its blockhash expired"), story.reason());
         assertEquals(List.of(), slots, story.toString());
       }
       dropped += story.dropped().isEmpty() ? 0 : 1;

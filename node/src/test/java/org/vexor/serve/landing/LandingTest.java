@@ -111,7 +111,7 @@ final class LandingTest {
       LandingReport report =
           new LandingReport(landing.history(), List.of(landed, landed), landing::wasBefore);
       assertTrue(report.isGood());
-      assertTrue(text(report).contains("2 doubles, not sent"), text(report));
+      assertTrue(text(report).contains("2 duplicates not sent"), text(report));
     }
   }
 
@@ -125,8 +125,8 @@ final class LandingTest {
                 Duration.ofSeconds(10));
         Landing landing = landing(new ClusterRpc(asked), said::add)) {
       leaving.close();
-      await(() -> said.stream().anyMatch(line -> line.contains("does not answer")));
-      await(() -> said.stream().anyMatch(line -> line.contains("counted on by time")));
+      await(() -> said.stream().anyMatch(line -> line.contains("RPC request failed")));
+      await(() -> said.stream().anyMatch(line -> line.contains("estimated from the clock")));
       List<Signature> signatures = send(landing, rpc);
       await(
           () ->

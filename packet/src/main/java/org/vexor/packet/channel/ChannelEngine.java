@@ -61,7 +61,8 @@ public final class ChannelEngine implements PacketEngine {
       this.selector = Selector.open();
     } catch (IOException e) {
       throw new PortException(
-          "no selector: " + e.getMessage() + "; raise the limit of open files (ulimit -n)", e);
+          "cannot open a selector: " + e.getMessage() + "; raise the open file limit (ulimit -n)",
+          e);
     }
   }
 

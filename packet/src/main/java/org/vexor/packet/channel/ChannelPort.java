@@ -109,7 +109,8 @@ final class ChannelPort extends RingPort {
     try {
       return setting == PortSetting.UNFRAGMENTED && channels.unfragmented(value != 0);
     } catch (IOException e) {
-      throw new PortException(local + " cannot be set not to fragment: " + e.getMessage(), e);
+      throw new PortException(
+          "cannot disable fragmentation on " + local + ": " + e.getMessage(), e);
     }
   }
 

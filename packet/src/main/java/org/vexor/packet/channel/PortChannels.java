@@ -62,11 +62,11 @@ final class PortChannels {
       return channels;
     } catch (IOException | UnsupportedOperationException e) {
       throw new PortException(
-          "UDP port "
+          "cannot bind UDP port "
               + options.bind()
-              + " cannot be bound: "
+              + ": "
               + e.getMessage()
-              + "; choose another port, or end the program that has it (ss -ulpn)",
+              + "; choose another port, or stop the process that uses it (ss -ulpn)",
           e);
     }
   }
@@ -111,7 +111,7 @@ final class PortChannels {
       }
     }
     if (joined == 0) {
-      throw new IOException("no interface that is up has multicast");
+      throw new IOException("no active interface supports multicast");
     }
   }
 

@@ -51,7 +51,7 @@ public final class ConnectedSockets implements AutoCloseable {
   ///   says so
   public ConnectedSocket open(Endpoint peer, PeerHandler handler) {
     if (closed) {
-      throw new PortException("no socket to " + peer + ": the engine is closed");
+      throw new PortException("cannot open a socket to " + peer + ": the engine is closed");
     }
     UdpSocket socket = null;
     try {

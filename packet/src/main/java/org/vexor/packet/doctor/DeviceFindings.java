@@ -54,7 +54,7 @@ final class DeviceFindings {
       return on(
           "link",
           State.OK,
-          "the loopback",
+          "loopback interface",
           "generic XDP only; carries no traffic from other hosts");
     }
     if (!device.link().isUp()) {
@@ -64,16 +64,16 @@ final class DeviceFindings {
           "down",
           "no backend can receive on it",
           Remedy.command("ip link set dev " + name + " up", "ip link set dev " + name + " down")
-              .thatDisturbs("it may be down for a reason"));
+              .thatDisturbs("check first that it is not down on purpose"));
     }
     return device.link().isRunning()
-        ? on("link", State.OK, "up, with carrier", "packets can pass")
+        ? on("link", State.OK, "up, with carrier", "the link is usable")
         : on(
             "link",
             State.PROBLEM,
             "up, without carrier",
             "no backend can receive on it",
-            Remedy.advice("plug in the cable, or set the other end up"));
+            Remedy.advice("check the cable and the link partner"));
   }
 
   private Finding driver() {
@@ -150,11 +150,12 @@ final class DeviceFindings {
             "mtu",
             State.WARN,
             fact,
-            "over %d, too much for native XDP: generic mode".formatted(DeviceProbe.NATIVE_MTU),
+            "exceeds the native XDP maximum of %d: generic mode is used"
+                .formatted(DeviceProbe.NATIVE_MTU),
             Remedy.command(
                     "ip link set dev " + name + " mtu 1500",
                     "ip link set dev " + name + " mtu " + device.link().mtu())
-                .thatDisturbs("every host of the segment must agree on it"))
+                .thatDisturbs("all hosts on the network segment must use the same MTU"))
         : on("mtu", State.OK, fact, "fits");
   }
 
@@ -182,13 +183,13 @@ final class DeviceFindings {
         ? on(
             "queues",
             State.WARN,
-            fact + " for " + processors + " processors",
+            fact + " for " + processors + " CPUs",
             "each queue needs an AF_XDP socket and memory; more queues than CPUs add no throughput",
             Remedy.command(
                     "ethtool -L " + name + " combined " + processors,
                     "ethtool -L " + name + " combined " + queues)
                 .thatDisturbs("briefly resets the link on some NICs"))
-        : on("queues", State.OK, fact, "an AF_XDP socket for each");
+        : on("queues", State.OK, fact, "one AF_XDP socket per queue");
   }
 
   private static int most(Channels channels) {
@@ -202,12 +203,16 @@ final class DeviceFindings {
           device.receiveQueues() > 1 ? State.UNKNOWN : State.OK,
           "no RSS table reported",
           device.receiveQueues() > 1
-              ? "packets may come in by any queue"
-              : "one queue, nothing to spread");
+              ? "packets may arrive on any queue"
+              : "one queue, so RSS does not apply");
     }
     String queues =
         device.rssQueues().stream().map(String::valueOf).collect(Collectors.joining(", "));
-    return on("rss", State.OK, "RSS spreads over queues " + queues, "all of them need a socket");
+    return on(
+        "rss",
+        State.OK,
+        "RSS spreads over queues " + queues,
+        "each of these queues needs an AF_XDP socket");
   }
 
   private Finding merging() {
@@ -219,13 +224,13 @@ final class DeviceFindings {
       wrong.add("rx-lro");
     }
     if (wrong.isEmpty()) {
-      return on("offloads", State.OK, "no merging of received datagrams", "as it should be");
+      return on("offloads", State.OK, "receive coalescing is off", "XDP sees individual datagrams");
     }
     return on(
         "offloads",
         State.WARN,
         String.join(" and ", wrong) + " on",
-        "datagrams are merged before they reach a program, and LRO keeps native XDP from attaching",
+        "datagrams are coalesced before XDP sees them, and LRO prevents native XDP",
         Remedy.command(toggle(wrong, "off"), toggle(wrong, "on")));
   }
 
@@ -244,10 +249,9 @@ final class DeviceFindings {
             "vlan",
             State.WARN,
             "VLAN interfaces " + String.join(", ", device.vlans()) + " and rxvlan on",
-            "the NIC takes the tag off before XDP sees the packet: one for a VLAN looks like one"
-                + " for "
-                + name
-                + ", told apart by its address alone",
+            "the NIC strips VLAN tags before XDP runs, so only the destination address"
+                + " distinguishes VLAN traffic from that of "
+                + name,
             Remedy.command(
                 "ethtool -K " + name + " rxvlan off", "ethtool -K " + name + " rxvlan on")));
   }

@@ -101,7 +101,11 @@ public final class Doctor {
     List<Finding> findings = new ArrayList<>();
     if (!up.isEmpty() && !down.isEmpty()) {
       findings.add(
-          Finding.of("interfaces", State.OK, "down: " + names(down), "not examined unless named"));
+          Finding.of(
+              "interfaces",
+              State.OK,
+              "down: " + names(down),
+              "not checked unless selected with --interface"));
     }
     (up.isEmpty() ? down : up).forEach(link -> findings.addAll(device(link)));
     return findings;
@@ -116,9 +120,9 @@ public final class Doctor {
         name,
         "interface",
         State.PROBLEM,
-        "there is no interface " + name,
-        "it is gone, or in another network namespace",
-        Remedy.advice("name one of: " + names(links)));
+        "interface " + name + " does not exist",
+        "it was removed, or is in another network namespace",
+        Remedy.advice("choose one of: " + names(links)));
   }
 
   private List<Finding> device(Link link) {

@@ -12,11 +12,11 @@ final class FirewallFindings {
 
   static Finding of(int port, Optional<FirewallRules> rules) {
     if (rules.isEmpty()) {
-      return Finding.of(TOPIC, State.UNKNOWN, "its rules cannot be read by this user", PAST);
+      return Finding.of(TOPIC, State.UNKNOWN, "this user cannot read the firewall rules", PAST);
     }
     List<String> naming = rules.get().naming(port);
     if (naming.isEmpty()) {
-      return Finding.of(TOPIC, State.OK, "no rule names UDP port " + port, PAST);
+      return Finding.of(TOPIC, State.OK, "no rule matches UDP port " + port, PAST);
     }
     return Finding.of(
         TOPIC,
@@ -24,7 +24,7 @@ final class FirewallFindings {
         "%d %s UDP port %d: %s"
             .formatted(
                 naming.size(),
-                naming.size() == 1 ? "rule names" : "rules name",
+                naming.size() == 1 ? "rule matches" : "rules match",
                 port,
                 naming.getFirst()),
         PAST,

@@ -9,9 +9,9 @@ public final class FixScript {
   private static final String HEAD =
       """
       #!/bin/sh
-      # What 'vexor doctor' would fix here. Read it, then run it as root: sh fix.sh
-      # Each command can be taken back by the line 'undo' above it. Lines that may interrupt
-      # traffic are comments: take the # off to have them.
+      # Fixes suggested by 'vexor doctor'. Review them, then run as root: sh fix.sh
+      # The 'undo' line above each command reverts it. Commands that may interrupt
+      # traffic are commented out: remove the # to apply them.
 
       if [ "$(id -u)" -ne 0 ]; then
         echo "run this as root" >&2

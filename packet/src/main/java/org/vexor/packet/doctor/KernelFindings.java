@@ -46,7 +46,7 @@ final class KernelFindings {
     findings.add(probed("af_xdp_socket", "an AF_XDP socket", socket));
     findings.add(probed("bpf_program", "an XDP program", program));
     findings.add(probed("io_uring", "io_uring multishot receive", uring));
-    findings.add(probed("udp_batches", "UDP in batches", batches));
+    findings.add(probed("udp_batches", "batched UDP", batches));
     findings.add(seccomp(Stream.of(socket, program, uring, batches)));
     findings.add(lockdown());
     findings.add(uringSwitch());
@@ -65,7 +65,7 @@ final class KernelFindings {
     Optional<KernelVersion> kernel = here.privileges().kernel();
     if (kernel.isEmpty()) {
       return Finding.of(
-          "kernel", State.UNKNOWN, "the kernel does not tell its version", "no /proc?");
+          "kernel", State.UNKNOWN, "the kernel version is unknown", "check that /proc is mounted");
     }
     KernelVersion version = kernel.get();
     String fact = "Linux " + version.release();
@@ -74,16 +74,16 @@ final class KernelFindings {
           "kernel",
           State.PROBLEM,
           fact,
-          "AF_XDP is not used before 5.10: its sockets cannot share packet memory there",
+          "AF_XDP needs Linux 5.10 to share a UMEM between queues",
           Remedy.advice("run Linux 6.1 or newer"));
     }
     return version.isAtLeast(MULTISHOT[0], MULTISHOT[1])
-        ? Finding.of("kernel", State.OK, fact, "new enough for everything")
+        ? Finding.of("kernel", State.OK, fact, "supports all backends")
         : Finding.of(
             "kernel",
             State.WARN,
             fact,
-            "io_uring cannot receive in multishot mode before 6.0",
+            "io_uring multishot receive needs Linux 6.0",
             Remedy.advice("run Linux 6.1 or newer"));
   }
 
@@ -98,12 +98,12 @@ final class KernelFindings {
               Optional.empty(),
               State.PROBLEM,
               why,
-              what + " is not possible; cause: " + cause.word(),
+              what + " is unavailable; cause: " + cause.word(),
               remedy.isEmpty() || cause == Cause.CAPABILITY
                   ? List.of()
                   : List.of(Remedy.advice(remedy)));
       case Probe.Unknown(String why) ->
-          Finding.of(topic, State.UNKNOWN, why, what + " could not be tried");
+          Finding.of(topic, State.UNKNOWN, why, what + " could not be tested");
     };
   }
 
@@ -115,20 +115,20 @@ final class KernelFindings {
             .filter(found -> found.cause() == Cause.SECCOMP)
             .toList();
     return switch (mode) {
-      case OFF -> Finding.of("seccomp", State.OK, "no seccomp filter", "no call is filtered");
+      case OFF ->
+          Finding.of("seccomp", State.OK, "no seccomp filter", "no system call is filtered");
       case STRICT, FILTER ->
           refused.isEmpty()
               ? Finding.of(
                   "seccomp",
                   State.OK,
-                  "a seccomp filter is in force",
-                  "it refuses none of the calls that were tried; a refused one looks like EPERM or"
-                      + " ENOSYS")
+                  "a seccomp filter is active",
+                  "it allows all tested system calls; a blocked call fails with EPERM or ENOSYS")
               : new Finding(
                   "seccomp",
                   Optional.empty(),
                   State.PROBLEM,
-                  "a seccomp filter is in force and refuses: "
+                  "a seccomp filter is active and blocks: "
                       + refused.stream()
                           .map(Probe.Unsupported::why)
                           .collect(Collectors.joining("; ")),
@@ -136,7 +136,10 @@ final class KernelFindings {
                   List.of(Remedy.advice(refused.getFirst().remedy())));
       case UNKNOWN ->
           Finding.of(
-              "seccomp", State.UNKNOWN, "the kernel does not tell", "built without seccomp?");
+              "seccomp",
+              State.UNKNOWN,
+              "the seccomp mode is unknown",
+              "the kernel may be built without seccomp");
     };
   }
 
@@ -147,15 +150,15 @@ final class KernelFindings {
               "lockdown",
               State.OK,
               "kernel lockdown: " + text,
-              "AF_XDP and its program need nothing that lockdown forbids");
+              "lockdown does not restrict AF_XDP");
       case Reading.Absent() ->
           Finding.of(
               "lockdown",
               State.OK,
-              "no lockdown to be seen",
-              "built without, or /sys/kernel/security is not mounted here");
+              "no kernel lockdown detected",
+              "the kernel is built without it, or /sys/kernel/security is not mounted");
       case Reading.Refused(String why) ->
-          Finding.of("lockdown", State.UNKNOWN, why, "it forbids nothing that AF_XDP needs");
+          Finding.of("lockdown", State.UNKNOWN, why, "lockdown does not restrict AF_XDP");
     };
   }
 
@@ -163,22 +166,25 @@ final class KernelFindings {
     String name = "kernel.io_uring_disabled";
     return switch (files.sysctl(name)) {
       case Reading.Value(String value) when value.equals("0") ->
-          Finding.of("io_uring_disabled", State.OK, name + "=0", "open to every process");
+          Finding.of(
+              "io_uring_disabled", State.OK, name + "=0", "io_uring is enabled for all processes");
       case Reading.Value(String value) ->
           Finding.of(
               "io_uring_disabled",
               State.PROBLEM,
               name + "=" + value,
               value.equals("1")
-                  ? "io_uring is closed to processes without CAP_SYS_ADMIN that are not in the group"
-                      + " kernel.io_uring_group"
-                  : "io_uring is closed to every process",
+                  ? "io_uring requires CAP_SYS_ADMIN or membership in kernel.io_uring_group"
+                  : "io_uring is disabled for all processes",
               setting(name, "0", value));
       case Reading.Absent() ->
           Finding.of(
-              "io_uring_disabled", State.OK, name + " is not there", "no such switch before 6.6");
+              "io_uring_disabled",
+              State.OK,
+              name + " does not exist",
+              "this sysctl was added in Linux 6.6");
       case Reading.Refused(String why) ->
-          Finding.of("io_uring_disabled", State.UNKNOWN, why, "the probe of io_uring counts");
+          Finding.of("io_uring_disabled", State.UNKNOWN, why, "see the io_uring check");
     };
   }
 
@@ -191,14 +197,16 @@ final class KernelFindings {
               State.OK,
               name + "=" + value,
               value.equals("0")
-                  ? "maps need no capability, the XDP program does all the same"
-                  : "bpf() takes CAP_BPF, as it should");
+                  ? "BPF maps need no capability, but the XDP program does"
+                  : "bpf() requires CAP_BPF, as recommended");
       case Reading.Absent() ->
           Finding.of(
-              "unprivileged_bpf_disabled", State.OK, name + " is not there", "no such switch");
+              "unprivileged_bpf_disabled",
+              State.OK,
+              name + " does not exist",
+              "this kernel lacks the sysctl");
       case Reading.Refused(String why) ->
-          Finding.of(
-              "unprivileged_bpf_disabled", State.UNKNOWN, why, "the probe of the program counts");
+          Finding.of("unprivileged_bpf_disabled", State.UNKNOWN, why, "see the XDP program check");
     };
   }
 
@@ -206,7 +214,7 @@ final class KernelFindings {
     String name = "net.core.bpf_jit_enable";
     return switch (files.sysctl(name)) {
       case Reading.Value(String value) when value.equals("1") ->
-          Finding.of("bpf_jit_enable", State.OK, name + "=1", "the XDP program is machine code");
+          Finding.of("bpf_jit_enable", State.OK, name + "=1", "the XDP program is JIT-compiled");
       case Reading.Value(String value) ->
           Finding.of(
               "bpf_jit_enable",
@@ -214,13 +222,13 @@ final class KernelFindings {
               name + "=" + value,
               value.equals("0")
                   ? "the XDP program is interpreted for every packet of the interface"
-                  : "made for debugging: the kernel logs every program",
+                  : "debug mode: the kernel logs every compiled program",
               setting(name, "1", value));
       case Reading.Absent() ->
           Finding.of(
               "bpf_jit_enable",
               State.UNKNOWN,
-              name + " is not there",
+              name + " does not exist",
               "visible only in the initial network namespace, or always on");
       case Reading.Refused(String why) ->
           Finding.of("bpf_jit_enable", State.UNKNOWN, why, "on by default in distributions");
@@ -240,7 +248,7 @@ final class KernelFindings {
                 topic,
                 State.OK,
                 name + "=" + value,
-                enough ? "bursts can wait in sockets" : "lifted by CAP_NET_ADMIN")
+                enough ? "socket receive buffers can absorb bursts" : "lifted by CAP_NET_ADMIN")
             : Finding.of(
                 topic,
                 State.WARN,
@@ -252,7 +260,7 @@ final class KernelFindings {
           Finding.of(
               topic,
               State.UNKNOWN,
-              name + " is not there",
+              name + " does not exist",
               "visible only in the initial network namespace");
       case Reading.Refused(String why) ->
           Finding.of(topic, State.UNKNOWN, why, "it limits the receive buffers of sockets");
@@ -262,6 +270,7 @@ final class KernelFindings {
   /// A setting until the next boot; the note says how to keep it.
   private static Remedy setting(String name, String wanted, String now) {
     return Remedy.command("sysctl -w " + name + "=" + wanted, "sysctl -w " + name + "=" + now)
-        .withNote("to keep it after a boot put " + name + "=" + wanted + " into " + SETTINGS_FILE);
+        .withNote(
+            "to persist it across reboots, add " + name + "=" + wanted + " to " + SETTINGS_FILE);
   }
 }

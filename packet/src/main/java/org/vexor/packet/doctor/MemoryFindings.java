@@ -39,7 +39,7 @@ final class MemoryFindings {
   private Finding lockedMemory() {
     ResourceLimit limit = privileges.lockedMemory();
     String soft = limit.soft() == ResourceLimit.INFINITY ? "none" : mebibytes(limit.soft());
-    String fact = "limit of locked memory: " + soft;
+    String fact = "locked memory limit: " + soft;
     if (privileges.status().has(Capability.CAP_IPC_LOCK)) {
       return Finding.of("memlock", State.OK, fact, "lifted by CAP_IPC_LOCK");
     }
@@ -56,7 +56,7 @@ final class MemoryFindings {
     } else if (privileges.missingForXdp().isEmpty()) {
       ways.addAll(capabilityRemedies);
     } else {
-      ways.add(Remedy.advice("fix the finding 'capabilities': CAP_IPC_LOCK comes with it"));
+      ways.add(Remedy.advice("apply the fix for 'capabilities', which includes CAP_IPC_LOCK"));
     }
     ways.add(Remedy.advice("start it with LimitMEMLOCK=infinity (systemd)"));
     return new Finding(
@@ -64,7 +64,9 @@ final class MemoryFindings {
         Optional.empty(),
         State.PROBLEM,
         fact,
-        "AF_XDP wants " + mebibytes(wantedBytes) + " of locked packet memory, or CAP_IPC_LOCK",
+        "AF_XDP needs "
+            + mebibytes(wantedBytes)
+            + " of locked memory for its UMEM, or CAP_IPC_LOCK",
         ways);
   }
 
@@ -75,7 +77,7 @@ final class MemoryFindings {
           "huge_pages",
           State.UNKNOWN,
           "the kernel reports no huge pages of 2 MiB",
-          "packet memory uses regular pages");
+          "the UMEM uses regular pages");
     }
     HugePages pages = found.get();
     long wanted = (wantedBytes + HUGE_PAGE_BYTES - 1) / HUGE_PAGE_BYTES;
@@ -86,14 +88,14 @@ final class MemoryFindings {
                 pages.total(),
                 pages.transparent().isEmpty() ? "unknown" : pages.transparent());
     if (pages.free() >= wanted) {
-      return Finding.of("huge_pages", State.OK, fact, "packet memory will use them");
+      return Finding.of("huge_pages", State.OK, fact, "the UMEM will use huge pages");
     }
     long total = pages.total() + wanted - pages.free();
     return Finding.of(
         "huge_pages",
         State.WARN,
         fact,
-        "packet memory ("
+        "the UMEM ("
             + mebibytes(wantedBytes)
             + ") will use regular pages, which is slightly slower",
         Remedy.command(
@@ -105,10 +107,10 @@ final class MemoryFindings {
     int usable = Runtime.getRuntime().availableProcessors();
     if (topology.cpus().isEmpty()) {
       return Finding.of(
-          "cpu", State.UNKNOWN, usable + " processors usable", "the CPU topology is unavailable");
+          "cpu", State.UNKNOWN, usable + " usable CPUs", "the CPU topology is unavailable");
     }
     String fact =
-        "processors %d (usable %d), cores %d, packages %d, NUMA nodes %d"
+        "CPUs %d (usable %d), cores %d, packages %d, NUMA nodes %d"
             .formatted(
                 topology.cpus().size(),
                 usable,
@@ -120,8 +122,12 @@ final class MemoryFindings {
             "cpu",
             State.WARN,
             fact,
-            "receiving and verifying share one processor",
-            Remedy.advice("give the process two processors or more (taskset, cpuset)"))
-        : Finding.of("cpu", State.OK, fact, "one to receive, the others to verify");
+            "packet reception and signature verification share one CPU",
+            Remedy.advice("give the process at least two CPUs (taskset, cpuset)"))
+        : Finding.of(
+            "cpu",
+            State.OK,
+            fact,
+            "packet reception and signature verification can run in parallel");
   }
 }

@@ -98,7 +98,9 @@ final class PrivilegeFindings {
         .prefix(gid(here.files()))
         .ifPresent(
             prefix ->
-                ways.add(Remedy.prefix(prefix, true).withNote("for one start, nothing stays")));
+                ways.add(
+                    Remedy.prefix(prefix, true)
+                        .withNote("applies to a single start and changes nothing on the host")));
     ways.add(
         remedy.outOfReach().isEmpty()
             ? Remedy.advice(
@@ -137,17 +139,18 @@ final class PrivilegeFindings {
       return Finding.of(
           topic,
           State.OK,
-          path + " gives no capabilities",
-          "they come from the user or the service that starts it");
+          path + " has no file capabilities",
+          "it inherits capabilities from the user or service that starts it");
     }
-    String fact = path + " gives " + names(java.capabilities().get().permitted());
+    String fact =
+        path + " has the file capabilities " + names(java.capabilities().get().permitted());
     if (!java.findable()) {
       return Finding.of(
           topic,
           State.PROBLEM,
           fact,
-          "other users than root cannot start it: a program with capabilities ignores its own"
-              + " library path ($ORIGIN), so libjli.so is not found",
+          "only root can start it: with file capabilities the loader ignores $ORIGIN,"
+              + " so libjli.so is not found",
           removal(path));
     }
     if (remedy.isGivenInVain() && !privileges.missingForXdp().isEmpty()) {
@@ -155,7 +158,7 @@ final class PrivilegeFindings {
           topic,
           State.PROBLEM,
           fact + (java.nosuid() ? ", on a file system mounted nosuid" : ""),
-          "and yet this process has not got them",
+          "but this process did not receive them",
           removal(path));
     }
     return Finding.of(
@@ -180,23 +183,25 @@ final class PrivilegeFindings {
     boolean mapped = privileges.container().ownUserNamespace().orElse(false);
     List<String> signs = privileges.container().signs();
     String fact =
-        (signs.isEmpty() ? "no sign of a container" : String.join(", ", signs))
-            + (mapped ? "; users are mapped (a user namespace of its own)" : "");
+        (signs.isEmpty() ? "no container detected" : String.join(", ", signs))
+            + (mapped ? "; running in a user namespace" : "");
     if (mapped) {
       return Finding.of(
           "container",
           State.PROBLEM,
           fact,
-          "capabilities count only inside of it: the kernel refuses to load BPF programs",
+          "capabilities apply only inside the user namespace, so BPF programs cannot"
+              + " be loaded",
           Remedy.advice("start it outside of the user namespace (rootful, no userns-remap)"));
     }
     if (privileges.container().ownUserNamespace().isEmpty()) {
       return Finding.of(
-          "container", State.UNKNOWN, fact, "user namespace unknown, is /proc there?");
+          "container", State.UNKNOWN, fact, "user namespace unknown; check that /proc is mounted");
     }
-    String meaning = "interfaces, seccomp profile and capabilities are what its runtime gives";
+    String meaning =
+        "the container runtime determines interfaces, seccomp profile and capabilities";
     if (signs.isEmpty()) {
-      return Finding.of("container", State.OK, fact, "the host's own view");
+      return Finding.of("container", State.OK, fact, "the checks apply to the host itself");
     }
     return remedy.outOfReach().isEmpty()
         ? Finding.of("container", State.OK, fact, meaning)

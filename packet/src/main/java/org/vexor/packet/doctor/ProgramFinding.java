@@ -28,12 +28,12 @@ final class ProgramFinding {
       return Finding.of(
           TOPIC,
           State.UNKNOWN,
-          named.map(path -> "there is no " + path).orElse("no " + names() + " in PATH"),
+          named.map(path -> path + " does not exist").orElse("no " + names() + " in PATH"),
           "cannot read its capabilities",
-          Remedy.advice("name its file: --program PATH"));
+          Remedy.advice("specify the executable: --program PATH"));
     }
     if (validator.capabilities().isEmpty()) {
-      return Finding.of(TOPIC, State.OK, found.get().toString(), "root starts it");
+      return Finding.of(TOPIC, State.OK, found.get().toString(), "it is started as root");
     }
     return capabilities(found.get());
   }
@@ -43,7 +43,7 @@ final class ProgramFinding {
     try {
       given = FileCapabilities.of(program.toRealPath()).map(FileCapabilities::permitted).orElse(0L);
     } catch (java.io.IOException | KernelException e) {
-      return Finding.of(TOPIC, State.UNKNOWN, program + ": " + e.getMessage(), "not looked at");
+      return Finding.of(TOPIC, State.UNKNOWN, program + ": " + e.getMessage(), "not checked");
     }
     List<Capability> missing =
         validator.capabilities().stream().filter(one -> !one.in(given)).toList();
@@ -52,16 +52,17 @@ final class ProgramFinding {
             .map(one -> one.name().toLowerCase(Locale.ROOT))
             .collect(Collectors.joining(","));
     return missing.isEmpty()
-        ? Finding.of(TOPIC, State.OK, program + " gives " + list, "enough for AF_XDP")
+        ? Finding.of(
+            TOPIC, State.OK, program + " has the file capabilities " + list, "enough for AF_XDP")
         : Finding.of(
             TOPIC,
             State.PROBLEM,
             program
                 + " lacks "
                 + missing.stream().map(Capability::name).collect(Collectors.joining(", ")),
-            "unless root runs it, or its service has them as AmbientCapabilities=, AF_XDP is refused",
+            "AF_XDP fails unless it runs as root or its service sets AmbientCapabilities=",
             Remedy.command("setcap " + list + "=p " + program, "setcap -r " + program)
-                .withNote("again after each update of the file"));
+                .withNote("repeat after each upgrade of the executable"));
   }
 
   private Optional<Path> inPath() {

@@ -46,14 +46,14 @@ final class ValidatorFindings {
           ? on(
               "driver",
               State.WARN,
-              driver + ": a bond",
-              "zero-copy works on its members only, each for what it sends itself",
-              Remedy.advice("name the member that sends: --xdp-interface IF"))
+              driver + ": bond interface",
+              "zero-copy works only on the bond's member interfaces",
+              Remedy.advice("select the transmitting member: --xdp-interface IF"))
           : on(
               "driver",
               State.WARN,
-              driver + ": a bond",
-              "attaching resets its members, which the bond takes for a failure",
+              driver + ": bond interface",
+              "attaching XDP resets the members, which the bond treats as a link failure",
               Remedy.advice("set net.xdp.native_bond, and let 'fdctl configure' raise miimon"));
     }
     if (device.features().isEmpty()) {
@@ -81,8 +81,8 @@ final class ValidatorFindings {
         ? on(
             "driver",
             State.OK,
-            driver + ": no sound zero-copy",
-            "it can send in copy mode: leave --xdp-zero-copy out")
+            driver + ": no reliable zero-copy",
+            "the validator can transmit in copy mode: omit --xdp-zero-copy")
         : on(
             "driver",
             inDriver ? State.OK : State.WARN,
@@ -104,29 +104,29 @@ final class ValidatorFindings {
         "xdp_program",
         State.PROBLEM,
         who + " is attached",
-        "an interface has room for one: "
+        "an interface can have only one XDP program: "
             + (validator == Validator.AGAVE
-                ? "only copy mode works beside it"
-                : "it cannot start on this interface"),
+                ? "the validator can use only copy mode"
+                : "the validator cannot start on this interface"),
         Remedy.advice(
             device.programName().startsWith("vexor")
-                ? "run vexor beside it on sockets (--backend io_uring), or on another interface"
-                : "stop the program that has it: bpftool prog show id "
+                ? "run Vexor on kernel sockets (--backend io_uring), or on another interface"
+                : "stop the process that attached it: bpftool prog show id "
                     + device.program().get().programId()));
   }
 
   private Finding queues() {
     if (device.takenQueues().isEmpty()) {
-      return on("queues", State.OK, "no AF_XDP socket has one", "all are free");
+      return on("queues", State.OK, "no queue has an AF_XDP socket", "all queues are available");
     }
     String taken =
         device.takenQueues().stream().map(String::valueOf).collect(Collectors.joining(", "));
     return on(
         "queues",
         State.PROBLEM,
-        "AF_XDP sockets have queue " + taken,
+        "AF_XDP sockets are bound to queue " + taken,
         "only one process can bind AF_XDP to a queue",
-        Remedy.advice("stop the program that has them, or give it others (vexor: --queues)"));
+        Remedy.advice("stop their process, or move it to other queues (vexor: --queues)"));
   }
 
   /// One for each of its net tiles, which 'fdctl configure init ethtool-channels' sees to.
@@ -140,8 +140,8 @@ final class ValidatorFindings {
         queues == 1 || settable ? State.OK : State.WARN,
         fact,
         queues == 1 || settable
-            ? "it sets as many as it has net tiles (layout.net_tile_count)"
-            : "their number cannot be set: layout.net_tile_count must be " + queues);
+            ? "Firedancer configures one channel per net tile (layout.net_tile_count)"
+            : "the channel count is fixed: layout.net_tile_count must be " + queues);
   }
 
   private Finding merging() {
@@ -150,10 +150,10 @@ final class ValidatorFindings {
             "offloads",
             State.WARN,
             "rx-udp-gro-forwarding on",
-            "datagrams are merged before its program sees them",
+            "datagrams are coalesced before the validator's XDP program sees them",
             Remedy.command(
                 "ethtool -K " + name + " rx-udp-gro-forwarding off",
                 "ethtool -K " + name + " rx-udp-gro-forwarding on"))
-        : on("offloads", State.OK, "no merging of received datagrams", "as it should be");
+        : on("offloads", State.OK, "receive coalescing is off", "XDP sees individual datagrams");
   }
 }

@@ -38,7 +38,7 @@ public final class FrameLedger {
   public FrameLedger(int frames, int reserve) {
     if (frames < 1 || reserve < 0 || reserve >= frames) {
       throw new IllegalArgumentException(
-          "reserve " + reserve + " must be below the frames " + frames);
+          "the reserve (" + reserve + ") must be less than the frame count (" + frames + ")");
     }
     this.free = new int[frames];
     this.holders = new AtomicIntegerArray(frames);

@@ -72,7 +72,7 @@ public final class FrameQueue {
   /// @param start where both indexes begin, so that a test need not count to 2^32
   FrameQueue(PacketEngine engine, int places, int start) {
     if (places < 1 || Integer.bitCount(places) != 1) {
-      throw new IllegalArgumentException(places + " places; give a power of two");
+      throw new IllegalArgumentException("the capacity must be a power of two, got " + places);
     }
     this.engine = engine;
     mask = places - 1;

@@ -59,7 +59,7 @@ public final class MemoryNetwork {
     Endpoint endpoint = wanted.port() == 0 ? ephemeral(wanted) : wanted;
     if (bound.putIfAbsent(endpoint, port) != null) {
       throw new PortException(
-          "memory port " + endpoint + " cannot be bound: it is in use; choose another");
+          "cannot bind simulated port " + endpoint + ": Address already in use");
     }
     return endpoint;
   }
@@ -71,7 +71,7 @@ public final class MemoryNetwork {
       }
     }
     throw new PortException(
-        "memory port " + wanted + ": all ephemeral ports of the address are in use");
+        "cannot bind simulated port " + wanted + ": all ephemeral ports are in use");
   }
 
   synchronized void unbind(Endpoint endpoint) {

@@ -46,6 +46,6 @@ public final class BatchSupport {
   }
 
   private static KernelException refused(String call, int errno) {
-    return new KernelException(call, errno, "moving UDP datagrams in batches", "");
+    return new KernelException(call, errno, "batched UDP I/O", "");
   }
 }

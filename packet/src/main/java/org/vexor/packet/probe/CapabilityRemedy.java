@@ -102,12 +102,12 @@ public final class CapabilityRemedy {
   public String line() {
     if (!outOfReach().isEmpty()) {
       return privileges.container().isContainer()
-          ? "start the container with them: "
+          ? "add the capabilities to the container: "
               + wanted().stream()
                   .map(capability -> "--cap-add " + shortName(capability))
                   .collect(Collectors.joining(" "))
-          : "start it from a service or shell whose bounding set has them (CapabilityBoundingSet= of"
-              + " its systemd unit)";
+          : "add the capabilities to the bounding set of the service or shell (systemd:"
+              + " CapabilityBoundingSet=)";
     }
     return setcap()
         .map(root::line)

@@ -55,8 +55,8 @@ public final class DeviceProbe {
     String numbers = taken.stream().map(String::valueOf).collect(Collectors.joining(", "));
     return new Probe.Unsupported(
         Cause.QUEUE_TAKEN,
-        "another AF_XDP socket has queue " + numbers + " of " + device.link().name(),
-        "stop the program that has it, or use other queues: --queues");
+        "another AF_XDP socket is bound to queue " + numbers + " of " + device.link().name(),
+        "stop its process, or select other queues with --queues");
   }
 
   private Probe foreign(String name, AttachedXdp program, String programName) {
@@ -76,7 +76,7 @@ public final class DeviceProbe {
   public Probe nativeMode(DeviceFacts device) {
     String driver = device.driver().map(info -> "driver " + info.driver()).orElse("this interface");
     if (device.link().isLoopback()) {
-      return new Probe.Unsupported(Cause.DRIVER, "the loopback has no native XDP", "");
+      return new Probe.Unsupported(Cause.DRIVER, "the loopback interface has no native XDP", "");
     }
     if (device.features().isEmpty()) {
       return new Probe.Unknown("XDP features are reported only from Linux 6.3");
@@ -90,7 +90,7 @@ public final class DeviceProbe {
     return device.link().mtu() > NATIVE_MTU && !multiBuffer
         ? new Probe.Unsupported(
             Cause.MTU,
-            "MTU %d of %s is over %d, too much for native XDP"
+            "MTU %d of %s exceeds the native XDP maximum of %d"
                 .formatted(device.link().mtu(), device.link().name(), NATIVE_MTU),
             root.line("ip link set dev " + device.link().name() + " mtu 1500"))
         : new Probe.Supported("native");

@@ -42,9 +42,7 @@ final class Refusals {
   private static Probe byVerifier(KernelException refused) {
     String last = refused.failure().lines().reduce("", (_, line) -> line);
     return new Probe.Unsupported(
-        Cause.KERNEL,
-        "the kernel's verifier refuses the XDP program: " + last,
-        "run a newer kernel");
+        Cause.KERNEL, "the BPF verifier rejected the XDP program: " + last, "run a newer kernel");
   }
 
   private Probe forbidden(KernelException refused, List<Capability> missing) {
@@ -64,24 +62,25 @@ final class Refusals {
       return new Probe.Unsupported(
           Cause.LOCKED_MEMORY,
           refused.failure()
-              + ": before Linux 5.11 maps count against the limit of locked memory (%d KiB), also for root"
+              + (": before Linux 5.11 BPF maps count against the locked memory limit (%d"
+                      + " KiB), even for root")
                   .formatted(privileges.lockedMemory().soft() >> 10),
           "ulimit -l unlimited (systemd: LimitMEMLOCK=infinity)");
     }
-    String has = refused.failure() + " though the process has every capability that it takes";
+    String has = refused.failure() + " although the process has all required capabilities";
     if (privileges.isFiltered()) {
-      return filtered(refused, has + ", and a seccomp filter is in force");
+      return filtered(refused, has + ", and a seccomp filter is active");
     }
     if (privileges.container().ownUserNamespace().orElse(false)) {
       return new Probe.Unsupported(
           Cause.USER_NAMESPACE,
-          has + ", but only inside a user namespace of its own",
+          has + ", but only inside a user namespace",
           "start it outside of that user namespace (containers: rootful, without userns-remap)");
     }
     return new Probe.Unsupported(
         Cause.SECURITY_MODULE,
-        has + ": a security module refuses",
-        "look for the refusal in: journalctl -k --grep 'audit|apparmor|lockdown'");
+        has + ": denied by a Linux security module",
+        "find the denial with: journalctl -k --grep 'audit|apparmor|lockdown'");
   }
 
   /// kernel/bpf/syscall.c, bpf_charge_memlock; ours take some 2 MiB.
@@ -93,10 +92,11 @@ final class Refusals {
   private Probe unknownCall(KernelException refused) {
     // Both calls are in every kernel that this program starts on, if it was built with them.
     return privileges.isFiltered()
-        ? filtered(refused, refused.failure() + ", and a seccomp filter is in force")
+        ? filtered(refused, refused.failure() + ", and a seccomp filter is active")
         : new Probe.Unsupported(
             Cause.KERNEL,
-            refused.failure() + " and no seccomp filter is in force: the kernel was built without",
+            refused.failure()
+                + " and no seccomp filter is active: the kernel was built without this feature",
             refused.remedy());
   }
 
@@ -105,9 +105,9 @@ final class Refusals {
     return privileges.isFiltered()
         ? new Probe.Unsupported(
             Cause.SECCOMP,
-            refused.failure() + ", and a seccomp filter is in force: it seems to leave out AF_XDP",
-            "name AF_XDP in RestrictAddressFamilies= of its systemd unit, beside AF_INET AF_INET6"
-                + " AF_UNIX AF_NETLINK")
+            refused.failure() + ", and a seccomp filter is active that appears to block AF_XDP",
+            "set RestrictAddressFamilies=AF_XDP AF_INET AF_INET6 AF_UNIX AF_NETLINK in"
+                + " the systemd unit")
         : new Probe.Unsupported(Cause.KERNEL, refused.failure(), refused.remedy());
   }
 
@@ -120,6 +120,6 @@ final class Refusals {
     String allow = "allow " + call + " in the seccomp profile ";
     return privileges.container().isContainer()
         ? allow + "of the container (docker run --security-opt seccomp=PROFILE.json)"
-        : allow + "that starts this program (SystemCallFilter= of its systemd unit)";
+        : allow + "of this process (systemd: SystemCallFilter=)";
   }
 }

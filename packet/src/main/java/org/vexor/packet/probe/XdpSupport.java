@@ -59,7 +59,8 @@ public final class XdpSupport {
     }
     return new Probe.Unsupported(
         Cause.LOCKED_MEMORY,
-        "packet memory of %d KiB is over the limit of locked memory, %d KiB, and the process lacks CAP_IPC_LOCK"
+        ("a UMEM of %d KiB exceeds the locked memory limit of %d KiB, and the process"
+                + " lacks CAP_IPC_LOCK")
             .formatted(bytes >> 10, privileges.lockedMemory().soft() >> 10),
         memoryRemedy(bytes));
   }

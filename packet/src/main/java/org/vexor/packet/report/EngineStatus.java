@@ -83,13 +83,13 @@ public record EngineStatus(
     if (on.isPresent()) {
       Device device = on.get();
       line(text, "interface", device.networkInterface() + ", " + queues(device));
-      line(text, "mode", device.modeObtained() + " (asked for: " + device.modeAsked() + ")");
+      line(text, "mode", device.modeObtained() + " (requested: " + device.modeAsked() + ")");
       line(
           text,
           "driver",
           (device.driver().isEmpty() ? "unknown" : device.driver()) + ", kernel " + kernel);
     } else {
-      line(text, "interface", "any, by the kernel's sockets");
+      line(text, "interface", "any, through kernel sockets");
       line(text, "mode", backend.mode());
       line(text, "driver", "none, kernel " + kernel);
     }

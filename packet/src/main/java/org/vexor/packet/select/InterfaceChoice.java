@@ -57,10 +57,10 @@ sealed interface InterfaceChoice {
     for (Link link : links) {
       if (link.name().equals(name)) {
         // The loopback interface has Ethernet headers.
-        return link.isLoopback() ? new Chosen(link, "asked for") : fit(link, "asked for");
+        return link.isLoopback() ? new Chosen(link, "as requested") : fit(link, "as requested");
       }
     }
-    return new None("there is no interface " + name, "name one that exists: " + names(links));
+    return new None("interface " + name + " does not exist", "choose one of: " + names(links));
   }
 
   private static InterfaceChoice byAddress(
@@ -78,7 +78,8 @@ sealed interface InterfaceChoice {
           boolean there = link.index() == address.interfaceIndex();
           if (there && byDefault.isPresent() && isOnNoWire(link)) {
             return fit(
-                byDefault.get(), "the default route leaves by it, and " + host + " is on no wire");
+                byDefault.get(),
+                "it has the default route, and " + host + " is not on an Ethernet interface");
           }
           if (there) {
             return fit(link, "it has the address " + host);
@@ -93,19 +94,19 @@ sealed interface InterfaceChoice {
   private static InterfaceChoice byDefaultRoute(
       List<Link> links, Optional<Link> byDefault, Endpoint bind) {
     if (byDefault.isPresent()) {
-      return fit(byDefault.get(), "the default route leaves by it");
+      return fit(byDefault.get(), "it has the default route");
     }
     List<Link> able = links.stream().filter(one -> isEthernet(one) && one.isRunning()).toList();
     if (able.size() == 1) {
-      return fit(able.getFirst(), "no other is up");
+      return fit(able.getFirst(), "the only interface that is up");
     }
     return new None(
         "the port is bound to all addresses, and there is no default "
             + (bind.isIpv4() ? "IPv4" : "IPv6")
             + " route to select the interface",
         able.isEmpty()
-            ? "set an interface up: ip link set dev IF up"
-            : "name one with --interface: " + names(able));
+            ? "bring an interface up: ip link set dev IF up"
+            : "select one with --interface: " + names(able));
   }
 
   private static InterfaceChoice fit(Link link, String why) {

@@ -40,11 +40,11 @@ final class Ladder {
     }
     throw failure
         .map(last -> refusal(selection, last))
-        .orElseThrow(() -> new IllegalStateException("no candidate for " + selection));
+        .orElseThrow(() -> new IllegalStateException("no backend matches " + selection));
   }
 
   private static Attempt notAskedFor(Backend backend, Selection selection) {
-    return new Attempt(backend, "not tried, " + selection.wanted().word() + " was asked for", "");
+    return new Attempt(backend, "not tried, " + selection.wanted().word() + " was requested", "");
   }
 
   private static PortException refusal(Selection selection, PortException last) {

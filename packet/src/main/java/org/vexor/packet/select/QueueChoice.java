@@ -17,7 +17,7 @@ public sealed interface QueueChoice {
   record First(int count) implements QueueChoice {
     public First {
       if (count < 1) {
-        throw new IllegalArgumentException(count + " queues; at least one is needed");
+        throw new IllegalArgumentException("the queue count must be at least 1, got " + count);
       }
     }
   }

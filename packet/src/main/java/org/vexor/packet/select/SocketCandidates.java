@@ -51,7 +51,8 @@ final class SocketCandidates {
         case Probe.Supported(String how) -> new Prospect.Open(Backend.IO_URING, how);
         case Probe.Unsupported(Cause _, String why, String remedy) ->
             new Prospect.Closed(Backend.IO_URING, why, remedy);
-        case Probe.Unknown(String why) -> new Prospect.Open(Backend.IO_URING, "not sure: " + why);
+        case Probe.Unknown(String why) ->
+            new Prospect.Open(Backend.IO_URING, "support is unknown: " + why);
       };
     }
 
@@ -92,7 +93,8 @@ final class SocketCandidates {
         case Probe.Supported(String how) -> new Prospect.Open(Backend.UDP, how);
         case Probe.Unsupported(Cause _, String why, String remedy) ->
             new Prospect.Closed(Backend.UDP, why, remedy);
-        case Probe.Unknown(String why) -> new Prospect.Open(Backend.UDP, "not sure: " + why);
+        case Probe.Unknown(String why) ->
+            new Prospect.Open(Backend.UDP, "support is unknown: " + why);
       };
     }
 

@@ -188,7 +188,7 @@ final class XdpCandidate implements Candidate {
   }
 
   private SocketEngine beneath(Selection selection, List<Attempt> within) {
-    PortException last = new PortException("AF_XDP has nothing to be built around", "");
+    PortException last = new PortException("AF_XDP needs a socket backend to fall back on", "");
     for (OfSockets candidate : beneath) {
       try {
         return candidate.sockets(selection.engine());
@@ -224,7 +224,8 @@ final class XdpCandidate implements Candidate {
     boolean listed = !(choice instanceof QueueChoice.All || choice instanceof QueueChoice.Auto);
     if (listed && there > 0 && wanted.getLast() >= there) {
       throw new PortException(
-          "queue %d of %s does not exist, there are %d".formatted(wanted.getLast(), name, there),
+          "queue %d of %s does not exist; the interface has %d"
+              .formatted(wanted.getLast(), name, there),
           there == 1 ? "--queues 1" : "choose from --queues 0-" + (there - 1));
     }
     return wanted;

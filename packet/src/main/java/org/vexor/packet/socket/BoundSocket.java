@@ -80,7 +80,10 @@ public final class BoundSocket implements AutoCloseable {
       }
       String host = group.address().getHostAddress();
       throw new KernelException(
-          e.call(), e.errno(), "joining the group " + host, "ip route add " + host + " dev IF");
+          e.call(),
+          e.errno(),
+          "joining multicast group " + host,
+          "ip route add " + host + " dev IF");
     }
   }
 
@@ -123,7 +126,7 @@ public final class BoundSocket implements AutoCloseable {
   }
 
   private PortException refused(String what, KernelException e) {
-    return new PortException("UDP port " + local + ": " + what + " refused: " + e.getMessage(), e);
+    return new PortException("UDP port " + local + ": " + what + " failed: " + e.getMessage(), e);
   }
 
   /// As [org.vexor.packet.PacketPort#connect].
@@ -183,7 +186,7 @@ public final class BoundSocket implements AutoCloseable {
     try {
       socket.joinMulticast(group.high(), group.low(), interfaceIndex);
     } catch (KernelException e) {
-      throw refused("join of " + group, e);
+      throw refused("joining multicast group " + group, e);
     }
   }
 
@@ -192,7 +195,7 @@ public final class BoundSocket implements AutoCloseable {
     try {
       socket.leaveMulticast(group.high(), group.low(), interfaceIndex);
     } catch (KernelException e) {
-      throw refused("leave of " + group, e);
+      throw refused("leaving multicast group " + group, e);
     }
   }
 

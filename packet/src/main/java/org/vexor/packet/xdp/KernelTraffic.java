@@ -142,7 +142,8 @@ final class KernelTraffic {
     }
     return Optional.of(
         new Note(
-            "most datagrams (%d of the last %d) come by the kernel's sockets, not by AF_XDP: %s"
+            ("most datagrams (%d of the last %d) arrive through kernel sockets instead of"
+                    + " AF_XDP: %s")
                 .formatted(sum, sum + byRings, cause(most)),
             most.remedy,
             true));
@@ -153,8 +154,8 @@ final class KernelTraffic {
       return "they arrive on receive queues that Vexor does not use (see --queues)";
     }
     if (why == Why.NONE && device.isGeneric()) {
-      return "programs or virtual machines of this host send them, perhaps several as one, which the"
-          + " kernel alone can cut apart";
+      return "local processes or virtual machines send them, possibly with GSO, which"
+          + " only the kernel can segment";
     }
     return String.format(
         Locale.ROOT,

@@ -132,7 +132,7 @@ final class QueueCare {
     still = moves ? 0 : still + 1;
     if (still == STALLED_TICKS) {
       device.suspect(
-          "queue %d of %s sent nothing for %d s"
+          "transmit queue %d of %s has been stalled for %d s"
               .formatted(queue.number(), device.name(), STALLED_TICKS));
     }
   }

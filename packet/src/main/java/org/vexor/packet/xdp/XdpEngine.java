@@ -182,7 +182,7 @@ public final class XdpEngine implements PacketEngine {
       device.take(port.localEndpoint(), queues, portOptions);
     } catch (KernelException e) {
       port.close();
-      throw PortException.of("port " + portOptions.bind() + " by AF_XDP", e);
+      throw PortException.of("AF_XDP port " + portOptions.bind(), e);
     }
     return port;
   }
@@ -294,7 +294,10 @@ public final class XdpEngine implements PacketEngine {
       care.tick(seen.carrying());
     }
     if (traffic.tick()) {
-      device.missing("datagrams for open ports of " + device.name() + " all come by the kernel");
+      device.missing(
+          "all datagrams for the open ports of "
+              + device.name()
+              + " arrive through kernel sockets");
     }
     if (ticks % HOPS_TICKS == 0) {
       device.inUse(hops, destinations.takeUsed(hops));

@@ -34,14 +34,14 @@ public record XdpOptions(
   public XdpOptions {
     queues = List.copyOf(queues);
     if (queues.isEmpty() || queues.stream().distinct().count() != queues.size()) {
-      throw new IllegalArgumentException("an engine drives one queue or several, not " + queues);
+      throw new IllegalArgumentException("an engine needs at least one valid queue, got " + queues);
     }
     power("receiveEntries", receiveEntries);
     power("fillEntries", fillEntries);
     power("transmitEntries", transmitEntries);
     if (fillEntries < receiveEntries) {
       throw new IllegalArgumentException(
-          "fillEntries %d must be no fewer than receiveEntries %d"
+          "fillEntries %d must be at least receiveEntries %d"
               .formatted(fillEntries, receiveEntries));
     }
     if (busyPollMicros < 0 || confirmSeconds < 0) {

@@ -111,10 +111,10 @@ final class HostFindingsTest {
     assertEquals(State.OK, memory(ALL).state());
     Finding low = memory(NET_RAW_ADMIN_BPF);
     assertEquals(State.PROBLEM, low.state());
-    assertEquals("limit of locked memory: 8 MiB", low.fact());
+    assertEquals("locked memory limit: 8 MiB", low.fact());
     assertTrue(low.remedies().getFirst().text().contains("+ipc_lock"), low::toString);
     assertEquals(
-        "fix the finding 'capabilities': CAP_IPC_LOCK comes with it",
+        "apply the fix for 'capabilities', which includes CAP_IPC_LOCK",
         memory(0).remedies().getFirst().text(),
         "one command is not given twice");
   }
@@ -150,7 +150,7 @@ final class HostFindingsTest {
         State.WARN, privilege(status(ALL), java(Optional.of(all), true), "java_launcher").state());
     Finding vain = privilege(status(0), java(Optional.of(all), true), "java_launcher");
     assertEquals(State.PROBLEM, vain.state());
-    assertTrue(vain.meaning().contains("has not got them"), vain.meaning());
+    assertTrue(vain.meaning().contains("did not receive them"), vain.meaning());
   }
 
   @Test

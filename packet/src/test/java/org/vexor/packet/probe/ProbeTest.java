@@ -100,8 +100,7 @@ final class ProbeTest {
             .orElseThrow();
     assertEquals(Cause.KERNEL, found.cause());
     assertEquals(
-        "the kernel's verifier refuses the XDP program: 2: bad): bpf() failed: EACCES",
-        found.why());
+        "the BPF verifier rejected the XDP program: 2: bad): bpf() failed: EACCES", found.why());
   }
 
   @Test
@@ -123,7 +122,7 @@ final class ProbeTest {
         new XdpSupport(user, remedy(user, true)).memory(40 << 20).obstacle().orElseThrow();
     assertEquals(Cause.LOCKED_MEMORY, low.cause());
     assertEquals(
-        "packet memory of 40960 KiB is over the limit of locked memory, 8192 KiB, and the process"
+        "a UMEM of 40960 KiB exceeds the locked memory limit of 8192 KiB, and the process"
             + " lacks CAP_IPC_LOCK",
         low.why());
   }
@@ -153,7 +152,7 @@ final class ProbeTest {
     CapabilityRemedy remedy = remedy(bound, true);
     assertEquals(Optional.empty(), remedy.setcap());
     assertEquals(
-        "start the container with them: --cap-add NET_ADMIN --cap-add NET_RAW --cap-add IPC_LOCK"
+        "add the capabilities to the container: --cap-add NET_ADMIN --cap-add NET_RAW --cap-add IPC_LOCK"
             + " --cap-add BPF",
         remedy.line());
   }

@@ -43,7 +43,7 @@ final class EngineStatusTest {
         """
           port          0.0.0.0:9004
           interface     v0, queues 0-1
-          mode          native, copy (asked for: auto)
+          mode          native, copy (requested: auto)
           driver        veth, kernel 6.18.0
         """,
         status(report).toText());
@@ -63,7 +63,7 @@ final class EngineStatusTest {
     assertEquals(
         """
           port          0.0.0.0:9004
-          interface     any, by the kernel's sockets
+          interface     any, through kernel sockets
           mode          recvmmsg/sendmmsg
           driver        none, kernel 6.18.0
           not AF_XDP    no CAP_NET_RAW

@@ -64,7 +64,7 @@ final class InterfaceChoiceTest {
   void withoutDefaultRouteOnlyWhereThereIsNoOther() {
     assertEquals(ETH0, chosen(choose("[::]:9004", Optional.empty(), List.of(LO, ETH0, DOWN, TUN))));
     InterfaceChoice.None several = none(choose("0.0.0.0:9004", Optional.empty(), ALL));
-    assertEquals("name one with --interface: eth0, eth1", several.remedy());
+    assertEquals("select one with --interface: eth0, eth1", several.remedy());
   }
 
   @Test
@@ -85,8 +85,8 @@ final class InterfaceChoiceTest {
         chosen(InterfaceChoice.of(ALL, ADDRESSES, Optional.of(ETH0), any, Optional.of("eth1"))));
     InterfaceChoice.None absent =
         none(InterfaceChoice.of(ALL, ADDRESSES, Optional.of(ETH0), any, Optional.of("eth9")));
-    assertEquals("there is no interface eth9", absent.outcome());
-    assertEquals("name one that exists: lo, eth0, eth1, eth2, tun0", absent.remedy());
+    assertEquals("interface eth9 does not exist", absent.outcome());
+    assertEquals("choose one of: lo, eth0, eth1, eth2, tun0", absent.remedy());
   }
 
   @Test

@@ -93,7 +93,7 @@ final class LadderTest {
     assertEquals("buy IO_URING", refused.remedy());
     assertEquals(List.of(Backend.IO_URING), opened);
     try (PacketEngine engine = ladder.open(AUTO.withWanted(Wanted.UDP))) {
-      assertEquals("not tried, udp was asked for", engine.report().attempts().getFirst().outcome());
+      assertEquals("not tried, udp was requested", engine.report().attempts().getFirst().outcome());
     }
   }
 

@@ -318,7 +318,7 @@ final class MachinesTest {
   }
 
   private static boolean says(BackendReport report) {
-    return report.notes().toString().contains("come by the kernel's sockets");
+    return report.notes().toString().contains("arrive through kernel sockets");
   }
 
   /// Datagrams that the host's sockets got so far.

@@ -70,7 +70,7 @@ final class XdpAddressesTest {
         }
         lab.await(() -> near.counters().received() >= goal, "datagrams by the kernel");
       }
-      lab.await(() -> said(lab).contains("come by the kernel"), "a note");
+      lab.await(() -> said(lab).contains("arrive through kernel sockets"), "a note");
       assertTrue(said(lab).contains("v0 does not have, such as " + SERVICE), said(lab));
       assertEquals(program, program(lab), "the program stays where it is");
     }

@@ -58,7 +58,7 @@ final class XdpFaultTest {
       lab.exchange(far, "answer", nearAddress);
       lab.hosts().cut();
       lab.await(() -> !carries(lab), "the device is gone");
-      assertEquals("interface v0 is gone", lab.xdp().report().attempts().getFirst().outcome());
+      assertEquals("interface v0 was removed", lab.xdp().report().attempts().getFirst().outcome());
       lab.hosts().join();
       lab.await(() -> carries(lab), "the device is back");
       assertTrue(near.isOpen());
@@ -122,7 +122,7 @@ final class XdpFaultTest {
                     .getFirst()
                     .outcome()
                     .contains("program id " + foreign.id()),
-            "whose it is");
+            "shows its owner");
         lab.exchange(near, "forth by sockets", far.localEndpoint());
         lab.exchange(far, "back", lab.at(lab.hosts().left().ipv4(), near));
       }
@@ -144,7 +144,7 @@ final class XdpFaultTest {
       assertEquals(0, lab.beneath().counters().received());
       lab.await(() -> !carries(lab), "nobody confirms");
       BackendReport.Attempt attempt = lab.xdp().report().attempts().getFirst();
-      assertTrue(attempt.outcome().contains("nobody confirmed within 1 s"), attempt.outcome());
+      assertTrue(attempt.outcome().contains("not confirmed within 1 s"), attempt.outcome());
       int index = lab.hosts().left().interfaceIndex();
       assertTrue(XdpLab.in(lab.hosts().left(), () -> AttachedXdp.query(index)).isEmpty());
       lab.exchange(far, "meanwhile", to);

@@ -73,7 +73,7 @@ final class XdpRefusalTest {
 
   @Test
   void aQueueThatIsNotThere() {
-    says(refused(XdpLab.rings().withQueues(List.of(5))), "no queue 5", "0 to 0");
+    says(refused(XdpLab.rings().withQueues(List.of(5))), "queue 5 does not exist", "0 to 0");
   }
 
   @Test
@@ -121,9 +121,9 @@ final class XdpRefusalTest {
       PortException queue =
           assertThrows(
               PortException.class, () -> open(XdpLab.rings().withMode(DeviceMode.GENERIC)).close());
-      says(queue, "queue 0", "queues of its own");
+      says(queue, "queue 0", "different queues");
       PortException mode = assertThrows(PortException.class, () -> open(XdpLab.rings()).close());
-      says(mode, "in use as generic");
+      says(mode, "attached in mode generic");
       assertTrue(first.report().toText().startsWith("AF_XDP"));
     }
   }

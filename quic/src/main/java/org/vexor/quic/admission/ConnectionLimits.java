@@ -53,7 +53,7 @@ public record ConnectionLimits(
         || handshakeTimeout.isZero()
         || tokenLifetime.isNegative()
         || tokenLifetime.isZero()) {
-      throw new IllegalArgumentException("limits and times must be positive");
+      throw new IllegalArgumentException("connection limits and timeouts must be positive");
     }
   }
 

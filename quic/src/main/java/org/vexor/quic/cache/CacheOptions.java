@@ -35,7 +35,9 @@ public record CacheOptions(
         || firstPause.isNegative()
         || firstPause.isZero()
         || longestPause.compareTo(firstPause) < 0) {
-      throw new IllegalArgumentException("capacity and times must be positive, pauses in order");
+      throw new IllegalArgumentException(
+          "capacity and timeouts must be positive, and the initial backoff must not"
+              + " exceed the maximum");
     }
   }
 

@@ -324,7 +324,7 @@ public final class ConnectionCache implements AutoCloseable {
         }
       }
       if (late) {
-        routed.connection().close(CLOSED_BY_CACHE, "no longer wanted");
+        routed.connection().close(CLOSED_BY_CACHE, "cancelled");
         waiting.completeExceptionally(new IllegalStateException(target.remote() + ": evicted"));
         return;
       }

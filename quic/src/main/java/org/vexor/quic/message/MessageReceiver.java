@@ -29,7 +29,11 @@ public final class MessageReceiver {
   public MessageReceiver(QuicChannel channel, int maxBytes, long patienceNs, MessageSink sink) {
     if (maxBytes < 1 || maxBytes >= Scratch.CAPACITY_BYTES) {
       throw new IllegalArgumentException(
-          "messages of " + maxBytes + " bytes; it is 1 to " + (Scratch.CAPACITY_BYTES - 1));
+          "the maximum message size "
+              + maxBytes
+              + " is not between 1 and "
+              + (Scratch.CAPACITY_BYTES - 1)
+              + " bytes");
     }
     this.channel = channel;
     this.connection = QuicheCalls.connection(channel);

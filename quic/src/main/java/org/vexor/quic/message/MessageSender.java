@@ -189,7 +189,7 @@ public final class MessageSender<T> {
   /// @throws IllegalStateException when there is none; [#underWay] tells
   public T abandon() {
     if (head == tail) {
-      throw new IllegalStateException("nothing is under way");
+      throw new IllegalStateException("no message is in flight");
     }
     return takeFirst();
   }

@@ -52,7 +52,7 @@ public record RouteDecision(
   @Override
   public String toString() {
     var line = new StringBuilder();
-    line.append(remote).append(": ").append(route.orElse("not reached")).append(", ");
+    line.append(remote).append(": ").append(route.orElse("unreachable")).append(", ");
     line.append(reason).append(" (policy ").append(policy).append(")");
     for (RouteAttempt attempt : attempts) {
       line.append("; ").append(attempt.route()).append(' ').append(attempt.outcome());

@@ -48,7 +48,7 @@ public final class Sockaddr {
       return new InetSocketAddress(
           InetAddress.getByAddress(address.toArray(ValueLayout.JAVA_BYTE)), port);
     } catch (UnknownHostException e) {
-      throw new AssertionError("4 and 16 bytes are valid address lengths", e);
+      throw new AssertionError("invalid IP address length", e);
     }
   }
 

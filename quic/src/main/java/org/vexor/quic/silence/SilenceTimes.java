@@ -17,11 +17,12 @@ public record SilenceTimes(Duration first, Duration longest, Duration lost) {
 
   public SilenceTimes {
     if (first.isNegative() || first.isZero() || longest.compareTo(first) < 0) {
-      throw new IllegalArgumentException("silence from " + first + " up to " + longest);
+      throw new IllegalArgumentException(
+          "invalid liveness probe intervals: initial " + first + ", maximum " + longest);
     }
     if (lost.compareTo(first) < 0) {
       throw new IllegalArgumentException(
-          "a peer cannot be lost after " + lost + ", before it is asked after " + first);
+          "the peer timeout " + lost + " must be longer than the first probe interval " + first);
     }
   }
 

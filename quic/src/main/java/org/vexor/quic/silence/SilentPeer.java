@@ -89,7 +89,7 @@ public final class SilentPeer {
     }
     long silentNs = nowNs - heardNs;
     if (asked && silentNs >= times.lost().toNanos()) {
-      connection.gone("no answer for " + Duration.ofNanos(silentNs).toSeconds() + " s");
+      connection.gone("no response for " + Duration.ofNanos(silentNs).toSeconds() + " s");
     } else if (asked ? refused && nowNs - askedNs >= BETWEEN_REFUSALS_NS : silentNs >= pauseNs) {
       ask(nowNs);
     }
@@ -112,7 +112,7 @@ public final class SilentPeer {
       refused = true;
       refusals++;
       if (refusals == REFUSALS) {
-        connection.gone("its port is closed");
+        connection.gone("the peer's port is closed");
       }
     }
   }

@@ -68,7 +68,7 @@ final class CertificateExtension {
       sha1.update(encoded, encoded.length - POINT_BYTES, POINT_BYTES);
       return sha1.digest();
     } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("every JDK has SHA-1", e);
+      throw new AssertionError("SHA-1 is not available in this JDK", e);
     }
   }
 

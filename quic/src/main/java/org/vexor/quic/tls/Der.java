@@ -37,7 +37,7 @@ final class Der {
       length += part.length;
     }
     if (length > 0xffff) {
-      throw new IllegalArgumentException(length + " bytes do not fit two length bytes");
+      throw new IllegalArgumentException("a DER value of " + length + " bytes is too long");
     }
     var bytes = new ByteArrayOutputStream(length + 4);
     bytes.write(tag);
@@ -89,7 +89,7 @@ final class Der {
     } catch (BufferUnderflowException | IndexOutOfBoundsException | ArithmeticException _) {
       // Said below.
     }
-    throw new IllegalArgumentException("damaged DER: no whole value of tag " + tag);
+    throw new IllegalArgumentException("malformed DER: expected a complete value with tag " + tag);
   }
 
   /// A bit string of whole bytes.

@@ -24,10 +24,9 @@ final class KeyLogFile implements BoringSSLKeylog {
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("key log " + file + " cannot be created", e);
+      throw new UncheckedIOException("cannot create the TLS key log " + file, e);
     }
-    LOG.log(
-        System.Logger.Level.WARNING, "TLS secrets of all connections go to a file file={0}", file);
+    LOG.log(System.Logger.Level.WARNING, "writing the TLS secrets of all connections to {0}", file);
   }
 
   @Override
@@ -35,7 +34,7 @@ final class KeyLogFile implements BoringSSLKeylog {
     try {
       Files.writeString(file, line + "\n", StandardOpenOption.APPEND);
     } catch (IOException e) {
-      LOG.log(System.Logger.Level.ERROR, "key log not written file=" + file, e);
+      LOG.log(System.Logger.Level.ERROR, "cannot write the TLS key log " + file, e);
     }
   }
 }

@@ -80,7 +80,7 @@ public final class LocalAuthority {
                   CertificateExtension.ofAuthority(root.getPublic()));
       return of(top, root.getPrivate(), names, addresses, now, random);
     } catch (GeneralSecurityException e) {
-      throw new AssertionError("the JDK signs with ECDSA", e);
+      throw new AssertionError("cannot sign with ECDSA", e);
     }
   }
 
@@ -138,7 +138,7 @@ public final class LocalAuthority {
     try {
       return Optional.of(of(authority, authorityKey.get(), allNames, allAddresses, now, random));
     } catch (GeneralSecurityException e) {
-      throw new AssertionError("the JDK signs with ECDSA", e);
+      throw new AssertionError("cannot sign with ECDSA", e);
     }
   }
 
@@ -186,7 +186,7 @@ public final class LocalAuthority {
       write(folder, KEY, "PRIVATE KEY", server.privateKey().getEncoded());
       write(folder, CERTIFICATE, "CERTIFICATE", server.certificates().getFirst().getEncoded());
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("a certificate cannot be encoded", e);
+      throw new IllegalStateException("cannot encode the certificate", e);
     }
   }
 

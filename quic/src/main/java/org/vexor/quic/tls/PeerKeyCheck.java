@@ -103,7 +103,7 @@ final class PeerKeyCheck extends X509ExtendedTrustManager {
   private static void check(X509Certificate[] chain, Optional<Ed25519Key> pin)
       throws CertificateException {
     if (chain.length == 0) {
-      throw new CertificateException("the peer shows no certificate");
+      throw new CertificateException("the peer presented no certificate");
     }
     Ed25519Key key =
         Ed25519Key.of(chain[0])

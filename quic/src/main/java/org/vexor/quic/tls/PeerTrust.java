@@ -22,7 +22,7 @@ public sealed interface PeerTrust {
     public Authorities {
       roots = List.copyOf(roots);
       if (roots.isEmpty()) {
-        throw new IllegalArgumentException("no authority is trusted: name at least one");
+        throw new IllegalArgumentException("at least one trusted CA certificate is required");
       }
     }
   }

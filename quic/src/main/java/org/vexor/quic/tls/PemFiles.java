@@ -38,11 +38,11 @@ final class PemFiles {
             .forEach(certificates::add);
       }
       if (certificates.isEmpty()) {
-        throw new IllegalArgumentException(file + " holds no certificate; expected PEM text");
+        throw new IllegalArgumentException(file + " contains no PEM certificate");
       }
       return List.copyOf(certificates);
     } catch (CertificateException e) {
-      throw new IllegalArgumentException(file + " holds a damaged certificate", e);
+      throw new IllegalArgumentException(file + " contains a malformed certificate", e);
     }
   }
 
@@ -71,7 +71,7 @@ final class PemFiles {
           .orElseThrow(
               () ->
                   new IllegalArgumentException(
-                      sections.isEmpty() ? "it is no PEM text" : "no private key is in it"));
+                      sections.isEmpty() ? "not a PEM file" : "no private key found"));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
           file + ": " + e.getMessage() + "; to convert it: openssl pkey -in " + file, e);

@@ -40,7 +40,7 @@ record PemSection(String label, boolean encrypted, String text) {
     try {
       return Base64.getMimeDecoder().decode(text);
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("damaged base64 in its " + label, e);
+      throw new IllegalArgumentException("invalid base64 in the " + label + " block", e);
     }
   }
 
@@ -66,19 +66,19 @@ record PemSection(String label, boolean encrypted, String text) {
     try (var in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(LONGEST_FILE + 1);
       if (bytes.length > LONGEST_FILE) {
-        throw new IllegalArgumentException(file + " is too long for certificates and keys");
+        throw new IllegalArgumentException(file + " is too large for a PEM file");
       }
       return bytes;
     } catch (IOException e) {
-      throw new UncheckedIOException(file + " cannot be read: " + reason(e), e);
+      throw new UncheckedIOException("cannot read " + file + ": " + reason(e), e);
     }
   }
 
   /// In words, as the message of some is the file's name alone.
   private static String reason(IOException e) {
     return switch (e) {
-      case NoSuchFileException _ -> "there is no such file";
-      case AccessDeniedException _ -> "no permission";
+      case NoSuchFileException _ -> "no such file";
+      case AccessDeniedException _ -> "permission denied";
       default -> String.valueOf(e.getMessage());
     };
   }

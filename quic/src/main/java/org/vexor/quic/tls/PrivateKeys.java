@@ -37,7 +37,7 @@ final class PrivateKeys {
     for (PemSection each : sections) {
       if (each.label().endsWith(PKCS8)) {
         if (each.encrypted()) {
-          throw new IllegalArgumentException("its private key is encrypted");
+          throw new IllegalArgumentException("the private key is encrypted");
         }
         return Optional.of(decode(pkcs8(each)));
       }
@@ -51,8 +51,7 @@ final class PrivateKeys {
       case PKCS1 -> wrap(value(Der.SEQUENCE, RSA, NULL), section.content());
       case SEC1 -> wrap(value(Der.SEQUENCE, ELLIPTIC, curve(section.content())), section.content());
       default ->
-          throw new IllegalArgumentException(
-              "'" + section.label() + "' is a form that TLS has not");
+          throw new IllegalArgumentException("unsupported key format '" + section.label() + "'");
     };
   }
 
@@ -79,9 +78,10 @@ final class PrivateKeys {
       } catch (InvalidKeySpecException e) {
         last = e;
       } catch (NoSuchAlgorithmException e) {
-        throw new AssertionError("the JDK has keys of kind " + kind, e);
+        throw new AssertionError(kind + " keys are not available in this JDK", e);
       }
     }
-    throw new IllegalArgumentException("its private key is none of " + KINDS, last);
+    throw new IllegalArgumentException(
+        "unsupported private key type; expected one of " + KINDS, last);
   }
 }

@@ -68,7 +68,7 @@ final class SolanaCertificate {
           CertificateFactory.getInstance("X.509")
               .generateCertificate(new ByteArrayInputStream(encode(publicKey)));
     } catch (CertificateException e) {
-      throw new AssertionError("the certificate built here is well-formed", e);
+      throw new AssertionError("cannot parse the generated certificate", e);
     }
   }
 

@@ -50,7 +50,9 @@ public final class TcpTlsContext {
         options
             .identity()
             .orElseThrow(
-                () -> new IllegalArgumentException("a TLS server needs a TLS identity: give one"));
+                () ->
+                    new IllegalArgumentException(
+                        "a TLS server needs a TLS identity (certificate and key)"));
     return build(
         SslContextBuilder.forServer(new SingleIdentity(own))
             .clientAuth(options.clientCertificate().netty()),
@@ -81,7 +83,7 @@ public final class TcpTlsContext {
               .build();
       return new TcpTlsContext(context, keys);
     } catch (SSLException e) {
-      throw new IllegalArgumentException("no TLS can be had with these options: " + e, e);
+      throw new IllegalArgumentException("cannot create the TLS context: " + e, e);
     }
   }
 

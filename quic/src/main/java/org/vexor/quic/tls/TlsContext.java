@@ -68,7 +68,9 @@ public final class TlsContext {
         options
             .identity()
             .orElseThrow(
-                () -> new IllegalArgumentException("a QUIC server needs a TLS identity: give one"));
+                () ->
+                    new IllegalArgumentException(
+                        "a QUIC server needs a TLS identity (certificate and key)"));
     Optional<PeerKeyCheck> keys = PeerKeyCheck.ofServer(options.trust());
     QuicSslContextBuilder builder =
         QuicSslContextBuilder.forServer(new SingleIdentity(own), null)
@@ -118,9 +120,9 @@ public final class TlsContext {
         keys.orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "key "
+                    "cannot pin key "
                         + pin.get()
-                        + " cannot be pinned: this endpoint trusts authorities; give it PeerTrust.AnyKey"));
+                        + " on an endpoint that verifies against CAs; use PeerTrust.AnyKey"));
     QuicSslEngine engine = context.newEngine(allocator, sessionHost(pin.get()), port);
     manager.pin(engine, pin.get());
     return engine;

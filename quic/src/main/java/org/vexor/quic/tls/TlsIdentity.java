@@ -53,7 +53,7 @@ public final class TlsIdentity {
             .orElseThrow(
                 () ->
                     new IllegalArgumentException(
-                        "the private key of %s belongs to no certificate of %s"
+                        "the private key in %s does not match any certificate in %s"
                             .formatted(privateKey, certificates)));
     return new TlsIdentity(key, chain);
   }
@@ -111,7 +111,7 @@ public final class TlsIdentity {
       byte[] publicKey = Ed25519Key.of(pair.getPublic()).orElseThrow().bytes();
       return new TlsIdentity(pair.getPrivate(), List.of(SolanaCertificate.of(publicKey)));
     } catch (NoSuchAlgorithmException | InvalidAlgorithmParameterException e) {
-      throw new AssertionError("the JDK makes Ed25519 keys", e);
+      throw new AssertionError("Ed25519 is not available in this JDK", e);
     }
   }
 

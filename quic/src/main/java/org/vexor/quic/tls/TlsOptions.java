@@ -32,10 +32,11 @@ public record TlsOptions(
   public TlsOptions {
     applicationProtocols = List.copyOf(applicationProtocols);
     if (applicationProtocols.isEmpty()) {
-      throw new IllegalArgumentException("QUIC needs an application protocol (ALPN): name one");
+      throw new IllegalArgumentException("QUIC needs at least one application protocol (ALPN)");
     }
     if (earlyData && !resumption) {
-      throw new IllegalArgumentException("0-RTT data needs resumption: switch both on, or neither");
+      throw new IllegalArgumentException(
+          "0-RTT data requires session resumption; enable both or neither");
     }
   }
 

@@ -130,7 +130,7 @@ final class SilentPeerTest {
     assertEquals(9, connection.asked);
     assertEquals(Optional.empty(), connection.gone, "a router may have given it another port");
     refuse(ID);
-    assertEquals(Optional.of("its port is closed"), connection.gone);
+    assertEquals(Optional.of("the peer's port is closed"), connection.gone);
   }
 
   @Test
@@ -138,7 +138,7 @@ final class SilentPeerTest {
     connection.known = false;
     pass(600);
     refusedFor(9);
-    assertEquals(Optional.of("its port is closed"), connection.gone);
+    assertEquals(Optional.of("the peer's port is closed"), connection.gone);
   }
 
   @Test
@@ -188,7 +188,7 @@ final class SilentPeerTest {
     refusedFor(10);
     assertEquals(Optional.empty(), connection.gone);
     pass(6_900);
-    assertEquals(Optional.of("no answer for 10 s"), connection.gone);
+    assertEquals(Optional.of("no response for 10 s"), connection.gone);
   }
 
   @Test
@@ -201,7 +201,7 @@ final class SilentPeerTest {
     watch.undelivered(before, packet(0x40, ID));
     assertEquals(Optional.empty(), connection.gone);
     refusedFor(9);
-    assertEquals(Optional.of("its port is closed"), connection.gone);
+    assertEquals(Optional.of("the peer's port is closed"), connection.gone);
   }
 
   @Test

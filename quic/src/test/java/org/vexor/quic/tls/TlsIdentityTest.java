@@ -71,13 +71,13 @@ final class TlsIdentityTest {
   @Test
   void whatDoesNotBelongTogetherIsRefused() {
     String told = refused(resource("ec.pem"), resource("ed25519.key"));
-    assertTrue(told.contains("belongs to no certificate"), told);
+    assertTrue(told.contains("does not match any certificate"), told);
     told = refused(resource("ec.pem"), resource("encrypted.key"));
     assertTrue(told.contains("encrypted") && told.contains("openssl pkey -in"), told);
     told = refused(resource("ec.pem"), resource("ec.pem"));
     assertTrue(told.contains("no private key"), told);
     told = refused(resource("ec.key"), resource("ec.key"));
-    assertTrue(told.contains("holds no certificate"), told);
+    assertTrue(told.contains("contains no PEM certificate"), told);
   }
 
   @Test

@@ -110,7 +110,7 @@ public final class ClusterStartup {
         return survey;
       }
       if (knowsVersion && knowsAddress && !survey.resolved().isEmpty()) {
-        log.info(survey.problem() + "; going on with what was given");
+        log.info(survey.problem() + "; continuing with the configured values");
         return survey;
       }
       backOff(attempt, "waiting for the cluster (--entrypoint): " + survey.problem());

@@ -85,7 +85,7 @@ public final class ConsensusWatch implements ComponentSource {
       case Consensus.Tower _ -> "Tower";
       case Consensus.Alpenglow(long since) -> {
         if (!(told() instanceof Consensus.Alpenglow)) {
-          yield "Alpenglow, as its blocks show";
+          yield "Alpenglow, detected from blocks";
         }
         yield since == 0 ? "Alpenglow from the first slot" : "Alpenglow since slot " + since;
       }
@@ -108,7 +108,7 @@ public final class ConsensusWatch implements ComponentSource {
             isKnown ? State.READY : State.OFF,
             text(),
             slotMs.isPresent() ? "slots of " + slotMs.getAsLong() + " ms" : "",
-            isKnown ? "" : "wait for a block, or give --rpc URL",
+            isKnown ? "" : "wait for a block, or set --rpc URL",
             figures));
   }
 }

@@ -62,7 +62,7 @@ public record Entrypoints(List<String> names) {
         return "no entrypoint answers over TCP: " + String.join(", ", failures);
       }
       return versions().isEmpty()
-          ? "no entrypoint reports a shred version; give --shred-version"
+          ? "no entrypoint reports a shred version; set --shred-version"
           : "the entrypoints report different shred versions: " + versions();
     }
   }

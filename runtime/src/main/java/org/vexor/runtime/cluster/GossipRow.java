@@ -30,8 +30,8 @@ public final class GossipRow implements ComponentSource {
     Optional<ReceiveHealth.Trouble> diagnosis = membership.diagnosis();
     if (!membership.isRunning()) {
       state = State.OFF;
-      why = "it ended by a fault, which the log names";
-      action = "start the node anew";
+      why = "the gossip service failed; see the log";
+      action = "restart the node";
     } else if (diagnosis.isPresent()) {
       state = State.DEGRADED;
       why += ", " + diagnosis.get().why();
@@ -43,7 +43,7 @@ public final class GossipRow implements ComponentSource {
     }
     why += RejectedSources.clause(membership.node().counters()::topRejectedSources);
     String performance =
-        "%d peers, %d of them with stake, %d that answer pings"
+        "%d peers, %d staked, %d responding to pings"
             .formatted(contacts.size(), staked, membership.node().peerCount());
     return List.of(
         new ComponentStatus("Gossip", state, why, performance, action, figures(contacts, staked)));

@@ -67,7 +67,7 @@ public final class LeadersRow implements ComponentSource {
             "epoch %d, leaders known to slot %d%s"
                 .formatted(known.epoch(), known.lastSlot(), detail),
             performance,
-            problem.isEmpty() ? "" : "check " + follower.source() + ", or give another --rpc",
+            problem.isEmpty() ? "" : "check " + follower.source() + ", or use another --rpc",
             figures));
   }
 

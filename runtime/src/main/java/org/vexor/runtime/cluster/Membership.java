@@ -209,7 +209,7 @@ public final class Membership implements AutoCloseable {
       now.put(key, reached);
       sockets = Map.copyOf(now);
       boolean _ = service.node().sockets(now);
-      log.info("gossip: others reach %s at %s now".formatted(key.text(), reached));
+      log.info("gossip: now advertising %s at %s".formatted(key.text(), reached));
     }
   }
 
@@ -351,7 +351,7 @@ public final class Membership implements AutoCloseable {
     service.close();
     GossipCounters counters = service.node().counters();
     log.info(
-        "gossip datagrams %d, unreadable %d, bad signatures %d, values refused %d"
+        "gossip datagrams %d, malformed %d, bad signatures %d, values rejected %d"
             .formatted(
                 counters.get(GossipCount.DATAGRAMS),
                 counters.get(GossipCount.UNREADABLE),
@@ -381,9 +381,9 @@ public final class Membership implements AutoCloseable {
       }
       seen = true;
       ousted.accept(
-          "gossip: another process runs with our identity, since later, at "
+          "gossip: duplicate instance: a newer node at "
               + other.socket(SocketKey.GOSSIP).map(Endpoint::toString).orElse("no address")
-              + "; this one ends");
+              + " uses the same identity; exiting");
     }
   }
 }

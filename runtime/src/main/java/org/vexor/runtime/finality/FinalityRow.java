@@ -22,7 +22,7 @@ public final class FinalityRow implements ComponentSource {
   private static final double NS_PER_MS = 1e6;
   private static final String NEEDS_RANKS =
       "use --rpc URL of a node that has getVatActiveSetRankMap (Agave 4.5 or later), or --rank-map FILE of this cluster and epoch";
-  private static final String NEEDS_SHREDS = "if it lasts, check the rows TVU and repair";
+  private static final String NEEDS_SHREDS = "if it persists, check the TVU and repair rows";
 
   private record Problem(String why, String action) {}
 
@@ -66,8 +66,7 @@ public final class FinalityRow implements ComponentSource {
     if (figures.last().filter(block -> block.how() == FinalBlock.How.NAMED).isPresent()) {
       return Optional.of(
           new Problem(
-              "named, not verified" + ranks.failure().map(why -> ": " + why).orElse(""),
-              NEEDS_RANKS));
+              "unverified" + ranks.failure().map(why -> ": " + why).orElse(""), NEEDS_RANKS));
     }
     if (figures.last().isEmpty() && figures.refusals() > 0) {
       return Optional.of(
@@ -141,7 +140,7 @@ public final class FinalityRow implements ComponentSource {
     String what =
         last.map(
                 block ->
-                    "slot %d is final, %d behind the newest"
+                    "slot %d is finalized, finality lag %d slots"
                         .formatted(block.block().slot(), lagSlots()))
             .orElse("no block is finalized yet");
     ComponentStatus.State healthy =

@@ -33,7 +33,7 @@ public interface RankSource extends LongFunction<Optional<RankMap>> {
         return rpc.isPresent()
             ? rpc.get().ranksFailure()
             : Optional.of(
-                file.map(map -> "--rank-map holds only for epoch " + map.epoch())
+                file.map(map -> "--rank-map covers only epoch " + map.epoch())
                     .orElse("neither --rpc nor --rank-map is set"));
       }
     };

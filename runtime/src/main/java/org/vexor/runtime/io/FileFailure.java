@@ -14,8 +14,8 @@ public final class FileFailure {
   public static String why(IOException failure) {
     return switch (failure) {
       case NoSuchFileException _ -> "no such file";
-      case AccessDeniedException _ -> "no permission";
-      case FileAlreadyExistsException _ -> "it is there already";
+      case AccessDeniedException _ -> "permission denied";
+      case FileAlreadyExistsException _ -> "file exists";
       case FileSystemException system when system.getReason() != null ->
           String.valueOf(system.getReason());
       default -> String.valueOf(failure.getMessage());

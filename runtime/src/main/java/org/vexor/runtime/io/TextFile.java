@@ -35,10 +35,11 @@ public final class TextFile {
     try (InputStream in = Files.newInputStream(file)) {
       bytes = in.readNBytes(MOST_BYTES + 1);
     } catch (IOException e) {
-      throw new ConfigException(file + " cannot be read: " + FileFailure.why(e), e);
+      throw new ConfigException("cannot read " + file + ": " + FileFailure.why(e), e);
     }
     if (bytes.length > MOST_BYTES) {
-      throw new ConfigException(file + " is longer than " + MOST_BYTES + " bytes: is it the one?");
+      throw new ConfigException(
+          file + " exceeds the maximum of " + MOST_BYTES + " bytes; check the path");
     }
     return decode(file.toString(), bytes);
   }
@@ -74,13 +75,16 @@ public final class TextFile {
     String text = out.flip().toString();
     if (result.isError()) {
       throw new ConfigException(
-          "%s, line %d: byte 0x%02x is no %s; save the file as UTF-8"
+          "%s, line %d: byte 0x%02x is not valid %s; save the file as UTF-8"
               .formatted(name, line(text), bytes[in.position()], charset));
     }
     int zero = text.indexOf('\0');
     if (zero >= 0) {
       throw new ConfigException(
-          name + ", line " + line(text.substring(0, zero)) + ": no text; save the file as UTF-8");
+          name
+              + ", line "
+              + line(text.substring(0, zero))
+              + ": not a text file; save the file as UTF-8");
     }
     return (text.indexOf(MARK) == 0 ? text.substring(1) : text)
         .replace("\r\n", "\n")

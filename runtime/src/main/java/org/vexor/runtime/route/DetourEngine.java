@@ -56,14 +56,14 @@ final class DetourEngine implements PacketEngine {
     byTunnel = only;
     tunnel = proxy.engine(options);
     told.turned(
-        role, only ? proxy.name() : "direct", only ? "as the policy requires" : "preferred");
+        role, only ? proxy.name() : "direct", only ? "required by the route policy" : "preferred");
   }
 
   @Override
   public PacketPort open(PortOptions portOptions, DatagramHandler handler) {
     if (port.isPresent()) {
       throw new PortException(
-          "port " + portOptions.bind() + " not opened: this engine has one port, and it is open");
+          "port " + portOptions.bind() + " not opened: this engine supports only one port");
     }
     var inbound = new Inbound(handler);
     PacketPort straight = direct.open(portOptions, inbound.from(false));
@@ -109,9 +109,9 @@ final class DetourEngine implements PacketEngine {
     int work = direct.doWork() + tunnel.doWork();
     switch (detour.judge(clockNs.getAsLong(), proxy.isUsable())) {
       case NONE -> {}
-      case TO_TUNNEL -> turn(proxy.name(), "as direct requests get no response");
-      case TO_DIRECT -> turn("direct", "which has recovered");
-      case PROXY_LOST -> turn("direct", "as the proxy cannot be used now");
+      case TO_TUNNEL -> turn(proxy.name(), "because direct requests get no response");
+      case TO_DIRECT -> turn("direct", "because the direct path has recovered");
+      case PROXY_LOST -> turn("direct", "because the proxy is unavailable");
     }
     return work + (port.isPresent() ? port.get().flush() : 0);
   }

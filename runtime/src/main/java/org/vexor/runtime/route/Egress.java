@@ -37,7 +37,7 @@ public record Egress(Optional<ProxyPath> proxy, RouteListener told) {
   public PacketEngine engine(String role, EngineOptions options) {
     Optional<PacketEngine> bound = proxy.flatMap(path -> path.publicPorts(options));
     if (bound.isPresent()) {
-      told.turned(role, proxy.get().name(), "where others reach it");
+      told.turned(role, proxy.get().name(), "which provides its public address");
       return bound.get();
     }
     PacketEngine direct = PacketEngines.local(options);

@@ -69,7 +69,7 @@ public final class RouteBook implements RouteListener, ComponentSource {
   @Override
   public void turned(String role, String route, String why) {
     String line =
-        role + " goes " + (route.equals(DIRECT) ? "directly" : "by " + route) + ", " + why;
+        role + " is routed " + (route.equals(DIRECT) ? "directly" : "via " + route) + ", " + why;
     synchronized (this) {
       roles.put(role, route);
       remember(line);
@@ -104,15 +104,15 @@ public final class RouteBook implements RouteListener, ComponentSource {
     line.append(": ").append(decision.route().orElse("none")).append(", ");
     line.append(
         switch (decision.reason()) {
-          case POLICY -> "as the policy requires";
+          case POLICY -> "required by the route policy";
           case DIRECT_PREFERRED -> "preferred";
-          case DIRECT_FAILED -> "as direct failed";
-          case DIRECT_FAILED_RECENTLY -> "as direct failed a short while ago";
-          case DIRECT_DOWN -> "as direct failed to all that were tried lately";
-          case DIRECT_AGAIN -> "which has recovered";
-          case WON_RACE -> "the faster one";
-          case NO_TUNNEL -> "and the proxy cannot be used now";
-          case NOTHING_CAME_THROUGH -> "nothing came through";
+          case DIRECT_FAILED -> "because the direct path failed";
+          case DIRECT_FAILED_RECENTLY -> "because the direct path failed recently";
+          case DIRECT_DOWN -> "because all recent direct connections failed";
+          case DIRECT_AGAIN -> "because the direct path has recovered";
+          case WON_RACE -> "because it connected first";
+          case NO_TUNNEL -> "because the proxy is unavailable";
+          case NOTHING_CAME_THROUGH -> "all routes failed";
         });
     for (RouteAttempt attempt : decision.attempts()) {
       if (attempt.outcome() == RouteAttempt.Outcome.FAILED) {
@@ -145,9 +145,9 @@ public final class RouteBook implements RouteListener, ComponentSource {
             straight
                 + " direct, "
                 + tunnelled
-                + " by tunnel, "
+                + " tunnelled, "
                 + nowhere
-                + " not reached"
+                + " unreachable"
                 + String.join(
                     "",
                     roles.entrySet().stream()

@@ -52,7 +52,7 @@ public final class BackendRows implements ComponentSource {
     }
     String why =
         backend.compareTo(report.backend()) > 0
-            ? report.backend().label() + " does its work"
+            ? report.backend().label() + " is used instead"
             : "not tried";
     return new ComponentStatus(backend.label(), State.OFF, why, "", "");
   }
@@ -92,7 +92,7 @@ public final class BackendRows implements ComponentSource {
                     .lastMinute()
                     .map(
                         minute ->
-                            "in %s (minute %.0f, %.1f), out %.0f packets/s"
+                            "in %s (1 min average %.0f, %.1f), out %.0f packets/s"
                                 .formatted(
                                     second.receivedText(),
                                     minute.receivedPackets(),

@@ -22,8 +22,7 @@ record DropAdvice(boolean isLoss, String what, String action) {
 
   private static DropAdvice of(DropReason most) {
     return switch (most) {
-      case RECEIVE_NOT_ALLOWED ->
-          new DropAdvice(false, "refused, as --tvu-allow does not name their senders,", "");
+      case RECEIVE_NOT_ALLOWED -> new DropAdvice(false, "rejected by --tvu-allow", "");
       case RECEIVE_TRUNCATED ->
           new DropAdvice(true, "dropped as oversized", "restrict senders with --tvu-allow");
       case RECEIVE_MALFORMED ->

@@ -105,46 +105,47 @@ public final class ReceiveHealth {
             .max(Map.Entry.comparingByValue())
             .map(Map.Entry::getKey)
             .orElse("");
-    String what = "of the last %d datagrams none was of use (%s): ".formatted(came, most);
+    String what = "dropped the last %d packets (%s): ".formatted(came, most);
     return switch (most) {
       case "wrong_version" ->
           new Trouble(
-              what + "they are shreds of another shred version than this node was given",
-              "give the --shred-version of the cluster, or --entrypoint, which tells it");
+              what + "their shred version differs from this node's",
+              "set the cluster's --shred-version, or use --entrypoint to detect it");
       case "bad_signature", "other_root", "signature_budget" ->
           new Trouble(
-              what + "none is signed by who leads its slot",
-              "the schedule is another cluster's, or of another epoch: see --rpc, --leader and"
-                  + " --leader-schedule");
+              what + "they are not signed by the slot leader",
+              "the leader schedule is for another cluster or epoch: check --rpc, --leader"
+                  + " and --leader-schedule");
       case "unknown_leader" ->
           new Trouble(
-              what + "who leads their slots is not known",
-              "see that the node of --rpc answers, and that --leader-schedule is of this epoch");
+              what + "the leader schedule does not cover their slots",
+              "check that the RPC node (--rpc) responds, or that --leader-schedule is for"
+                  + " this epoch");
       case "slot_too_old", "slot_too_far_ahead", "parent_too_old" ->
           new Trouble(
-              what + "their slots are far from those that came before",
-              "if the cluster was started anew, start this node anew");
+              what + "their slots are too far from the current slot",
+              "if the cluster was restarted, restart this node");
       default ->
           new Trouble(
-              what + "they are no shreds of today",
-              "see who else sends to port " + receiver.port().localEndpoint().port());
+              what + "they are not valid Merkle shreds",
+              "check what else sends to UDP port " + receiver.port().localEndpoint().port());
     };
   }
 
   private Trouble silent(long seconds) {
     int port = receiver.port().localEndpoint().port();
-    String what = "no shred has come for %d s: ".formatted(seconds);
+    String what = "no shreds received for %d s: ".formatted(seconds);
     long refused = receiver.engine().counters().dropped(DropReason.RECEIVE_NOT_ALLOWED);
     if (refused > 0) {
       return new Trouble(
-          what + "%d datagrams came from senders that are not allowed".formatted(refused),
-          "see --tvu-allow");
+          what + "%d packets came from senders outside the allowlist".formatted(refused),
+          "check --tvu-allow");
     }
     Optional<Company> cluster = company;
     if (cluster.isEmpty()) {
       return new Trouble(
-          what + "nobody was told of this port",
-          "join a cluster with --entrypoint, or have somebody send to port " + port);
+          what + "the TVU port is not advertised in gossip",
+          "join a cluster with --entrypoint, or forward shreds to port " + port);
     }
     Company others = cluster.get();
     Optional<Trouble> known = others.diagnosis();
@@ -154,23 +155,21 @@ public final class ReceiveHealth {
     Optional<String> twin = others.twin();
     if (twin.isPresent()) {
       return new Trouble(
-          what + "node " + twin.get() + " tells the same address, " + others.address(),
-          "give each node a port of its own: --tvu-bind");
+          what + "node " + twin.get() + " advertises the same address, " + others.address(),
+          "use a different --tvu-bind port for each node");
     }
     return others.peers() == 0
         ? new Trouble(
-            what + "nobody in the cluster knows this node's address",
-            "see that UDP passes both ways between the gossip port and the entrypoints")
+            what + "no gossip peer knows this node's address",
+            "check that UDP passes both ways between the gossip port and the entrypoints")
         : new Trouble(
             String.format(
                 Locale.ROOT,
-                "%s%d peers were told to send to %s",
+                "%s%d gossip peers, advertised TVU address %s",
                 what,
                 others.peers(),
                 others.address()),
-            "see that this is the address that others reach, and that firewalls and routers let UDP"
-                + " port "
-                + port
-                + " through");
+            "check that peers can reach this address, and that firewalls and NAT pass UDP port "
+                + port);
   }
 }

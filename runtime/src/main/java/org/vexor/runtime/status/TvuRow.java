@@ -54,7 +54,7 @@ public final class TvuRow implements ComponentSource {
     if (report.backend().compareTo(first) > 0) {
       state = State.DEGRADED;
       Attempt lost = attempt(report, first);
-      why += ", " + first.label() + " was lost: " + lost.outcome();
+      why += ", fell back from " + first.label() + ": " + lost.outcome();
       action = lost.remedy();
     } else if (trouble.get().isPresent()) {
       state = State.DEGRADED;
@@ -76,7 +76,7 @@ public final class TvuRow implements ComponentSource {
     return report.attempts().stream()
         .filter(attempt -> attempt.backend() == of)
         .findFirst()
-        .orElse(new Attempt(of, "it does not say why", ""));
+        .orElse(new Attempt(of, "cause unknown", ""));
   }
 
   private String performance(EngineStatus now) {

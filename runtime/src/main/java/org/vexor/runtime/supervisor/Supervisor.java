@@ -272,7 +272,7 @@ public final class Supervisor implements ComponentSource, AutoCloseable {
             "%d supervised, %d exceptions".formatted(heartbeats.size(), errors),
             problems.isEmpty()
                 ? ""
-                : "see the log; if it lasts, take a thread dump (kill -QUIT) and restart",
+                : "see the log; if it persists, take a thread dump (kill -QUIT) and restart",
             figures));
   }
 

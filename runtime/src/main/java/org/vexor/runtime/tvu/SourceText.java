@@ -9,14 +9,14 @@ public final class SourceText {
 
   private SourceText() {}
 
-  /// As `1,200 shreds, first 800 times, by 1.25 ms in the median`.
+  /// As `1,200 shreds, first 800 times, median lead 1.25 ms`.
   public static String of(Standing standing) {
     String lead =
         standing.medianLeadNs().isEmpty()
             ? ""
             : String.format(
                 Locale.ROOT,
-                ", by %.2f ms in the median",
+                ", median lead %.2f ms",
                 standing.medianLeadNs().getAsLong() / NS_PER_MS);
     String lost = standing.lost() == 0 ? "" : ", %,d lost".formatted(standing.lost());
     return "%,d shreds, first %,d times".formatted(standing.shreds(), standing.first())

@@ -28,7 +28,7 @@ final class TvuText {
   static String unheeded(List<String> rules, int port) {
     return rules.isEmpty()
         ? ""
-        : "  %-13s the firewall's rule '%s' does not hold for port %d: AF_XDP comes before it%n"
+        : "  %-13s firewall rule '%s' does not apply to port %d: AF_XDP bypasses netfilter%n"
             .formatted("note", rules.getFirst(), port);
   }
 

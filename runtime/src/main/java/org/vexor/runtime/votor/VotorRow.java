@@ -44,9 +44,9 @@ public final class VotorRow implements ComponentSource {
       return List.of(
           row(
               State.OFF,
-              "it is not known who votes, so nobody is let in",
+              "the validator set is unknown, so all connections are rejected",
               "",
-              "give --rpc URL of a node that has getVatActiveSetRankMap, or --rank-map FILE",
+              "use --rpc URL of a node that has getVatActiveSetRankMap, or --rank-map FILE",
               figures));
     }
     VoterTable.Attendance now = watch.voters().attendance(map.get(), System.nanoTime());
@@ -54,14 +54,15 @@ public final class VotorRow implements ComponentSource {
     figures.put("heard", now.heard());
     figures.put("heard_stake_percent", percent);
     String heard =
-        "heard %d of %d who vote, %.0f %% of stake"
+        "votes from %d of %d validators, %.0f %% of stake"
             .formatted(now.heard(), map.get().validators().size(), percent);
     String silent =
         now.silent().stream()
             .limit(NAMED)
             .map(each -> each.identity().toString())
             .collect(Collectors.joining(", "));
-    String more = now.silent().size() > NAMED ? " and " + (now.silent().size() - NAMED) : "";
+    String more =
+        now.silent().size() > NAMED ? " and " + (now.silent().size() - NAMED) + " more" : "";
     String age =
         watch.voters().medianAgeNs().isPresent()
             ? "votes %.0f ms after the last shred"
@@ -70,7 +71,7 @@ public final class VotorRow implements ComponentSource {
     return List.of(
         row(
             peers > 0 ? State.READY : State.DEGRADED,
-            silent.isEmpty() ? heard : heard + "; silent: " + silent + more,
+            silent.isEmpty() ? heard : heard + "; no votes from: " + silent + more,
             age,
             peers > 0 ? "" : remedy(),
             figures));
@@ -78,8 +79,8 @@ public final class VotorRow implements ComponentSource {
 
   private String remedy() {
     return node.server().received() == 0
-        ? "ask a validator's operator to name this node's identity as a peer"
-        : "who sent votes has gone: see whether those nodes run, and still reach UDP port "
+        ? "ask a validator operator to add this node's identity as a Votor peer"
+        : "the voting peers disconnected: check that they are running and can reach UDP port "
             + node.server().localAddress().getPort();
   }
 

@@ -43,7 +43,7 @@ final class ConsensusWatchTest {
     newestAlpenglow = 432_010;
     watch.tick();
     watch.tick();
-    assertEquals("ready: Alpenglow, as its blocks show", row(watch));
+    assertEquals("ready: Alpenglow, detected from blocks", row(watch));
     assertEquals(1, lines.toString().lines().count());
     assertFalse(watch.isWholeEpoch(), "this one may have begun with Tower");
     newestAlpenglow = 864_000;

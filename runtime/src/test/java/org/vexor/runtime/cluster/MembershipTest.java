@@ -81,7 +81,7 @@ final class MembershipTest {
     join(identity, entrypoints, Map.of());
     assertTrue(ousted.await(60, TimeUnit.SECONDS), said.toString());
     assertTrue(old.isOusted());
-    assertTrue(said.toString().contains("; this one ends"), said.toString());
+    assertTrue(said.toString().contains("duplicate instance"), said.toString());
   }
 
   private static void await(BooleanSupplier so) {

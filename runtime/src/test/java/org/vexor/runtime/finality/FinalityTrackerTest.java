@@ -282,8 +282,7 @@ final class FinalityTrackerTest {
     receive(12, 12);
     assertEquals(List.of("10 NAMED", "11 NAMED"), seen);
     assertEquals(List.of(), verified);
-    assertEquals(
-        "slot 11 is final, 1 behind the newest; named, not verified: too old", row().why());
+    assertEquals("slot 11 is finalized, finality lag 1 slots; unverified: too old", row().why());
     known = Optional.of(ranks);
     pass(1_000);
     assertEquals(List.of("10 ANCESTOR", "11 FAST"), seen.subList(2, 4));

@@ -43,9 +43,9 @@ final class RouteBookTest {
     assertEquals(
         List.of(
             "route to 127.0.0.1:1: direct, preferred",
-            "route to 127.0.0.1:1: tunnel by p:443, as direct failed; direct failed after 2001 ms:"
+            "route to 127.0.0.1:1: tunnel by p:443, because the direct path failed; direct failed after 2001 ms:"
                 + " no answer in time",
-            "route to 127.0.0.1:1: direct, which has recovered"),
+            "route to 127.0.0.1:1: direct, because the direct path has recovered"),
         lines);
   }
 
@@ -53,14 +53,15 @@ final class RouteBookTest {
   void theRowCountsPeersByTheirLastRoute() {
     decide(1, Optional.of("direct"), Reason.DIRECT_PREFERRED);
     decide(2, Optional.of("tunnel by p:443"), Reason.DIRECT_FAILED);
-    book.turned("gossip", "tunnel by p:443", "as direct requests get no response");
+    book.turned("gossip", "tunnel by p:443", "because direct requests get no response");
     ComponentStatus row = book.status().getFirst();
     assertEquals(ComponentStatus.State.READY, row.state());
-    assertEquals("1 direct, 1 by tunnel, 0 not reached; gossip tunnel by p:443", row.performance());
+    assertEquals("1 direct, 1 tunnelled, 0 unreachable; gossip tunnel by p:443", row.performance());
     decide(2, Optional.empty(), Reason.NOTHING_CAME_THROUGH);
     assertEquals(ComponentStatus.State.DEGRADED, book.status().getFirst().state());
     assertEquals(1L, book.status().getFirst().figures().get("peers_unreached_now"));
     assertTrue(
-        lines.contains("gossip goes by tunnel by p:443, as direct requests get no response"));
+        lines.contains(
+            "gossip is routed via tunnel by p:443, because direct requests get no response"));
   }
 }

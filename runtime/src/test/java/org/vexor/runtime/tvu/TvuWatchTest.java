@@ -97,7 +97,7 @@ final class TvuWatchTest {
     List<String> lines =
         said.toString().lines().filter(line -> line.startsWith("warning: TVU:")).toList();
     assertEquals(1, lines.size(), said::toString);
-    assertTrue(lines.getFirst().contains("(unknown_variant): they are no shreds"), lines::toString);
+    assertTrue(lines.getFirst().contains("(unknown_variant): they are not valid"), lines::toString);
     assertTrue(watch.hearing().trouble().isPresent());
   }
 
@@ -112,7 +112,7 @@ final class TvuWatchTest {
     watch.hearing().joined(new Known(3, Optional.empty()));
     second(0);
     Trouble unreached = watch.hearing().trouble().orElseThrow();
-    assertTrue(unreached.why().contains("3 peers were told to send to 192.0.2.1:9004"));
+    assertTrue(unreached.why().contains("3 gossip peers, advertised TVU address 192.0.2.1:9004"));
     assertTrue(unreached.action().contains("firewalls"), unreached::action);
     watch.hearing().joined(new Known(3, Optional.of("Twin")));
     second(0);

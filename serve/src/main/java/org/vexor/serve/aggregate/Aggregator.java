@@ -71,7 +71,7 @@ public final class Aggregator {
       String up = "vexor_node_up";
       all.add(
           node.name(),
-          "# HELP %s whether the node is connected\n# TYPE %s gauge\n%s %d\n"
+          "# HELP %s 1 if the node is connected\n# TYPE %s gauge\n%s %d\n"
               .formatted(up, up, up, node.isLive() ? 1 : 0));
       if (node.isLive()) {
         all.add(node.name(), node.metrics());
@@ -132,11 +132,11 @@ public final class Aggregator {
         return Optional.of("reports from browsers are not accepted");
       }
       if (!NodeRegistry.NAME.matcher(name).matches()) {
-        return Optional.of("--report-as takes 1 to 64 letters, digits, blanks or .:@_-");
+        return Optional.of("--report-as takes 1 to 64 letters, digits, spaces or .:@_-");
       }
       NodeView known = nodes.get(name);
       if (known != null && known.isTaken(parameter(call, "run").orElse(""))) {
-        return Optional.of("another node reports as " + name + "; give one --report-as NAME");
+        return Optional.of("another node reports as " + name + "; set a unique --report-as NAME");
       }
       if (nodes.size() >= NodeRegistry.MAX_NODES && !nodes.containsKey(name)) {
         nodes.values().removeIf(node -> !node.isLive());

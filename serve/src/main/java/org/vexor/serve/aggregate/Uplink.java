@@ -132,9 +132,9 @@ public final class Uplink implements AutoCloseable {
       pause = Math.clamp(2L * pause, SHORTEST_PAUSE, LONGEST_PAUSE);
       say(
           System.Logger.Level.WARNING,
-          "cannot report to " + address.getAuthority() + ", trying again: " + end.get());
+          "cannot report to " + address.getAuthority() + ", retrying: " + end.get());
     } else if (open.isWelcome()) {
-      say(System.Logger.Level.INFO, "reports to " + address.getAuthority() + " as " + to.name());
+      say(System.Logger.Level.INFO, "reporting to " + address.getAuthority() + " as " + to.name());
       pause = 0;
       report(open);
     }

@@ -30,9 +30,9 @@ record ClientRow(Landing landing, FrontSource source) {
         "TPU client",
         isAble ? able : ComponentStatus.State.OFF,
         trouble.orElseGet(() -> where(plan)),
-        "%d transactions, %d in blocks, %d open"
+        "%d transactions, %d landed, %d pending"
             .formatted(counts.of(Step.ACCEPTED), counts.of(Step.SEEN), counts.open()),
-        trouble.isPresent() ? "see to it that the node of --rpc answers" : "",
+        trouble.isPresent() ? "check that the RPC node (--rpc) responds" : "",
         figures);
   }
 
@@ -40,7 +40,7 @@ record ClientRow(Landing landing, FrontSource source) {
     return plan.estimate()
         .map(
             estimate ->
-                "slot %d by %s, %d leaders next"
+                "slot %d from %s, %d upcoming leaders"
                     .formatted(estimate.slot(), estimate.basis(), plan.targets().size()))
         .orElse("");
   }

@@ -87,10 +87,10 @@ final class UpstreamFeed implements AutoCloseable {
       end.run();
       throw e.getCause() instanceof RpcException refused
           ? refused
-          : new RpcException("the node behind ended the subscription", e);
+          : new RpcException("the upstream RPC node closed the subscription", e);
     } catch (TimeoutException e) {
       end.run();
-      throw new RpcException("its WebSocket grants no subscription", e);
+      throw new RpcException("the WebSocket subscription to the upstream RPC node timed out", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       end.run();
@@ -131,7 +131,7 @@ final class UpstreamFeed implements AutoCloseable {
     try {
       request.set("params", mapper.readTree(subscription.topic.parameters()));
     } catch (JacksonException e) {
-      throw new IllegalStateException("what was written as JSON is read as such", e);
+      throw new IllegalStateException("cannot parse generated JSON", e);
     }
     asked.put(ids, subscription);
     send(request);

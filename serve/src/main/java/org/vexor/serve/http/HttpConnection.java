@@ -71,7 +71,7 @@ final class HttpConnection extends SerialHandler {
     try {
       answer = site.responder(call.method(), call.path()).answer(call);
     } catch (IOException | RuntimeException e) {
-      LOG.log(Level.WARNING, e, () -> call.method() + ' ' + call.path() + " cannot be answered");
+      LOG.log(Level.WARNING, e, () -> "cannot handle " + call.method() + ' ' + call.path());
       answer = HttpAnswer.FAILED;
     }
     send(context, answer, call.method().equals("HEAD"));

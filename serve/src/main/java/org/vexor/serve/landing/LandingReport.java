@@ -141,17 +141,17 @@ public final class LandingReport {
         signatures.size(),
         landed,
         landed == 0 ? "" : " in slots " + first + " to " + last,
-        failed == 0 ? "" : ", " + failed + " of them failed there");
+        failed == 0 ? "" : ", " + failed + " of them with an execution error");
     if (doubles > 0) {
-      out.println("  " + doubles + " doubles, not sent: in a block before, or given again");
+      out.println(
+          "  " + doubles + " duplicates not sent: already in a block, or repeated in the input");
     }
     long dropped =
         told.stream()
             .filter(each -> history.find(each).filter(s -> !s.dropped().isEmpty()).isPresent())
             .count();
     if (dropped > 0) {
-      out.println(
-          "  " + dropped + " were in blocks before that the cluster dropped, and sent again");
+      out.println("  " + dropped + " resent after their fork was dropped");
     }
     stages.forEach(
         (stage, count) -> {

@@ -74,7 +74,7 @@ public final class ComponentMetrics {
     }
     families.forEach(
         (name, samples) -> {
-          out.untyped(name, "Component figure of 'vexor status --json'");
+          out.untyped(name, "Component value, as in 'vexor status --json'");
           samples.forEach((labels, value) -> out.sample(name, value, labels));
         });
     return out.text();

@@ -30,13 +30,13 @@ final class FinalityMetrics implements MetricsSource {
     out.counter(refused, "Certificates that failed verification")
         .sample(refused, figures.refusals(), Map.of());
     String gaps = "vexor_final_gaps_total";
-    out.counter(gaps, "gaps reported in the finalized chain")
+    out.counter(gaps, "Gaps reported in the finalized chain")
         .sample(gaps, figures.gaps(), Map.of());
     String gapSlots = "vexor_final_gap_slots_total";
-    out.counter(gapSlots, "slots in gaps of the finalized chain")
+    out.counter(gapSlots, "Slots in gaps of the finalized chain")
         .sample(gapSlots, figures.gapSlots(), Map.of());
     String median = "vexor_finality_seconds";
-    out.gauge(median, "from complete to final, median of the last blocks");
+    out.gauge(median, "Median time from block completion to finalization, over recent blocks");
     figures.medianNs().ifPresent(ns -> out.sample(median, ns / NS_PER_SECOND, Map.of()));
   }
 }

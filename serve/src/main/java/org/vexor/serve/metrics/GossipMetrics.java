@@ -14,8 +14,7 @@ final class GossipMetrics implements MetricsSource {
   @Override
   public void write(Exposition out) {
     String peers = "vexor_gossip_peers";
-    out.gauge(peers, "nodes of the cluster that are known")
-        .sample(peers, node.contacts().size(), Map.of());
+    out.gauge(peers, "Known gossip peers").sample(peers, node.contacts().size(), Map.of());
     String events = "vexor_gossip_events_total";
     out.counter(events, "Gossip counters by name");
     node.counters().all().forEach((name, count) -> out.sample(events, count, Map.of("name", name)));

@@ -92,7 +92,7 @@ public final class NodeMetrics implements Supplier<String> {
         "Payload bytes sent from the TVU port",
         status.totals().sentBytes());
     String dropped = "vexor_dropped_packets_total";
-    out.counter(dropped, "datagrams lost between wire and handler, by reason");
+    out.counter(dropped, "Packets dropped before the shred filter, by reason");
     status
         .drops()
         .forEach(
@@ -107,7 +107,8 @@ public final class NodeMetrics implements Supplier<String> {
   }
 
   private void tvu(Exposition out, IntakeCounters counters) {
-    count(out, "vexor_tvu_datagrams", "datagrams that reached the filter", counters.datagrams());
+    count(
+        out, "vexor_tvu_datagrams", "Packets that reached the shred filter", counters.datagrams());
     count(out, "vexor_tvu_kept", "Shreds accepted", counters.kept());
     count(out, "vexor_tvu_duplicates", "Duplicate shreds", counters.duplicates());
     count(
@@ -116,9 +117,10 @@ public final class NodeMetrics implements Supplier<String> {
         "Shreds that arrived after their slot was complete",
         counters.surplus());
     String dropped = "vexor_tvu_dropped_total";
-    out.counter(dropped, "datagrams dropped by filter and verification, by reason");
+    out.counter(
+        dropped, "Packets dropped by the shred filter or signature verification, by reason");
     counters.drops().forEach((name, value) -> out.sample(dropped, value, Map.of("reason", name)));
-    count(out, "vexor_tvu_blocks_complete", "blocks complete", receiver.finishedBlocks());
+    count(out, "vexor_tvu_blocks_complete", "Blocks completed", receiver.finishedBlocks());
     count(out, "vexor_tvu_slots_abandoned", "Slots abandoned", receiver.abandonedSlots());
   }
 

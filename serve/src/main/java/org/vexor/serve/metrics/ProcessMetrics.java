@@ -26,20 +26,20 @@ public final class ProcessMetrics implements MetricsSource {
   public void write(Exposition out) {
     ProcessHandle.Info info = ProcessHandle.current().info();
     String cpu = "process_cpu_seconds_total";
-    out.counter(cpu, "user and system time spent");
+    out.counter(cpu, "User and system CPU time");
     info.totalCpuDuration().ifPresent(spent -> out.sample(cpu, spent.toMillis() / 1e3, Map.of()));
     String start = "process_start_time_seconds";
-    out.gauge(start, "Unix time at which the process began");
+    out.gauge(start, "Process start time as Unix time");
     info.startInstant().ifPresent(at -> out.sample(start, at.getEpochSecond(), Map.of()));
     String resident = "process_resident_memory_bytes";
-    out.gauge(resident, "memory that is in use, heap and native");
+    out.gauge(resident, "Resident memory, heap and native");
     resident().ifPresent(bytes -> out.sample(resident, bytes, Map.of()));
     String files = "process_open_fds";
-    out.gauge(files, "open file descriptors");
+    out.gauge(files, "Open file descriptors");
     descriptors().ifPresent(count -> out.sample(files, count, Map.of()));
     String heap = "jvm_memory_used_bytes";
     Runtime jvm = Runtime.getRuntime();
-    out.gauge(heap, "memory of the JVM that is in use, garbage included")
+    out.gauge(heap, "JVM memory in use, including garbage")
         .sample(heap, jvm.totalMemory() - jvm.freeMemory(), Map.of("area", "heap"));
     out.gauge("jvm_memory_max_bytes", "Heap limit")
         .sample("jvm_memory_max_bytes", jvm.maxMemory(), Map.of("area", "heap"));

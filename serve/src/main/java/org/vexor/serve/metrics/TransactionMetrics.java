@@ -30,14 +30,14 @@ public final class TransactionMetrics implements MetricsSource, Supplier<String>
   public void write(Exposition out) {
     HistoryCounts counts = history.counts();
     String steps = "vexor_transaction_steps_total";
-    out.counter(steps, "steps of transactions, by name: accepted, sent, seen in a block");
+    out.counter(steps, "Transaction events by stage, such as accepted, sent or seen in a block");
     for (Step step : Step.values()) {
       out.sample(steps, counts.of(step), Map.of("step", step.name().toLowerCase(Locale.ROOT)));
     }
-    gauge(out, "vexor_transactions_open", "transactions that are not over", counts.open());
-    gauge(out, "vexor_transactions_kept", "transactions that can be asked for", counts.kept());
+    gauge(out, "vexor_transactions_open", "Pending transactions", counts.open());
+    gauge(out, "vexor_transactions_kept", "Transactions in the status history", counts.kept());
     String forgotten = "vexor_transactions_forgotten_total";
-    out.counter(forgotten, "transactions dropped from memory for room")
+    out.counter(forgotten, "Transactions evicted from the status history")
         .sample(forgotten, counts.forgotten(), Map.of());
     leaders(out, history.leaders());
   }
@@ -48,20 +48,20 @@ public final class TransactionMetrics implements MetricsSource, Supplier<String>
 
   private static void leaders(Exposition out, List<LeaderStatistics> leaders) {
     String name = "vexor_leader_transactions_total";
-    out.counter(name, "transactions of a leader: sent to it, acknowledged, landed in its blocks");
+    out.counter(name, "Transactions by leader: sent, acknowledged and landed");
     for (LeaderStatistics each : leaders) {
       sample(out, name, each, "sent", each.sent());
       sample(out, name, each, "acknowledged", each.acknowledged());
       sample(out, name, each, "landed", each.landed());
     }
     String rate = "vexor_leader_landing_ratio";
-    out.gauge(rate, "landed in a leader's blocks of sent to it");
+    out.gauge(rate, "Ratio of landed to sent transactions, by leader");
     leaders.forEach(each -> out.sample(rate, each.landingRate(), label(each)));
     String acknowledged = "vexor_leader_acknowledge_seconds";
-    out.histogram(acknowledged, "from queued to acknowledged by a leader");
+    out.histogram(acknowledged, "Time from queueing to the leader's acknowledgement");
     leaders.forEach(each -> out.buckets(acknowledged, each.acknowledgeTimes(), label(each)));
     String landed = "vexor_leader_landing_seconds";
-    out.histogram(landed, "from accepted to seen in a leader's block");
+    out.histogram(landed, "Time from acceptance to inclusion in the leader's block");
     leaders.forEach(each -> out.buckets(landed, each.landTimes(), label(each)));
   }
 

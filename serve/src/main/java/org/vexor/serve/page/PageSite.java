@@ -85,7 +85,7 @@ public final class PageSite {
     try {
       return Base64.getEncoder().encodeToString(MessageDigest.getInstance("SHA-256").digest(of));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JVM has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
     }
   }
 
@@ -108,7 +108,7 @@ public final class PageSite {
   private static byte[] read(String name) throws IOException {
     try (InputStream in = PageSite.class.getResourceAsStream("site/" + name)) {
       if (in == null) {
-        throw new IOException("the build left out " + name + "; build again");
+        throw new IOException("resource " + name + " is missing from the jar; rebuild Vexor");
       }
       return in.readAllBytes();
     }

@@ -122,7 +122,7 @@ final class PubSub {
     open.decrementAndGet();
     return RpcAnswer.refused(
         RpcAnswer.INTERNAL,
-        "too many subscriptions: at most " + PubSubClient.MOST + " of a client");
+        "too many subscriptions: the limit is " + PubSubClient.MOST + " per client");
   }
 
   private RpcAnswer unsubscribe(PubSubClient client, RpcParams params) {

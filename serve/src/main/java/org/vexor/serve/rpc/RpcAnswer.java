@@ -59,11 +59,11 @@ sealed interface RpcAnswer {
       long seconds = failure.retryAfter().get().plusMillis(999).toSeconds();
       return new Refused(
           TOO_MANY_REQUESTS,
-          "the node behind this one has too many requests; try again in " + seconds + " s",
+          "the upstream RPC node is rate limiting requests; retry in " + seconds + " s",
           Optional.of(JsonNodeFactory.instance.objectNode().put("retryAfter", seconds)));
     }
     return failure.code() == RpcException.NO_ANSWER
-        ? refused(INTERNAL, "the node behind this one does not answer: " + failure.said())
+        ? refused(INTERNAL, "the upstream RPC node is unavailable: " + failure.said())
         : new Refused(failure.code(), failure.said(), failure.data().flatMap(ErrorJson::read));
   }
 

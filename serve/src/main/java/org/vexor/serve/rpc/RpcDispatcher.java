@@ -58,7 +58,7 @@ final class RpcDispatcher {
     } catch (JacksonException e) {
       return fault(RpcAnswer.PARSE_ERROR, "Parse error");
     } catch (IOException e) {
-      throw new IllegalStateException("bytes in memory cannot fail to be read", e);
+      throw new IllegalStateException("cannot read the request buffer", e);
     }
     if (!root.isArray()) {
       return one(root, methods);
@@ -66,7 +66,7 @@ final class RpcDispatcher {
     if (root.isEmpty() || root.size() > MOST_IN_BATCH) {
       return fault(
           RpcAnswer.INVALID_REQUEST,
-          "a batch has 1 to " + MOST_IN_BATCH + " calls, this one " + root.size());
+          "a batch must have 1 to " + MOST_IN_BATCH + " requests, got " + root.size());
     }
     List<String> answers = new ArrayList<>();
     OptionalLong retryAfter = OptionalLong.empty();

@@ -74,7 +74,8 @@ final class RpcMethods implements RpcDispatcher.Methods {
   private RpcAnswer elsewhere(String method, RpcParams params) throws IOException {
     if (method.endsWith("Subscribe") || method.endsWith("Unsubscribe")) {
       return RpcAnswer.refused(
-          RpcAnswer.METHOD_NOT_FOUND, "Method not found: subscriptions are for the WebSocket");
+          RpcAnswer.METHOD_NOT_FOUND,
+          "Method not found: subscriptions require a WebSocket connection");
     }
     Optional<JsonNode> answer = source.elsewhere(method, params.list());
     if (answer.isPresent()) {
@@ -83,7 +84,8 @@ final class RpcMethods implements RpcDispatcher.Methods {
     return switch (method) {
       case "simulateTransaction", "getBalance", "getAccountInfo", "getTokenAccountBalance" ->
           RpcAnswer.refused(
-              RpcAnswer.METHOD_NOT_FOUND, method + ": this node keeps no accounts; ask another");
+              RpcAnswer.METHOD_NOT_FOUND,
+              method + ": this node has no account state; use a full RPC node");
       default -> RpcAnswer.refused(RpcAnswer.METHOD_NOT_FOUND, "Method not found");
     };
   }

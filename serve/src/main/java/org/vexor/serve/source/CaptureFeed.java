@@ -35,7 +35,7 @@ final class CaptureFeed implements Feed, DatagramSink {
     this.file = file;
     this.source = source;
     this.wakeup = wakeup;
-    condition = Condition.ready("plays " + file);
+    condition = Condition.ready("replaying " + file);
     thread = Thread.ofPlatform().name("source-file").daemon().start(this::play);
   }
 
@@ -45,13 +45,13 @@ final class CaptureFeed implements Feed, DatagramSink {
           switch (CaptureReader.read(file, this)) {
             case Capture.Recognised whole ->
                 Condition.ready(
-                    "%s was played, %,d datagrams%s"
+                    "replayed %s, %,d datagrams%s"
                         .formatted(
                             file,
                             datagrams,
-                            whole.endsShort().map(how -> "; it ends short: " + how).orElse("")));
+                            whole.endsShort().map(how -> "; truncated: " + how).orElse("")));
             case Capture.NotRecognised nothing ->
-                failed("not a capture of shreds: " + nothing.message());
+                failed("not a shred capture: " + nothing.message());
           };
     } catch (IOException e) {
       condition = failed(String.valueOf(e.getMessage()));
@@ -59,7 +59,7 @@ final class CaptureFeed implements Feed, DatagramSink {
   }
 
   private Condition failed(String why) {
-    return new Condition(State.OFF, file + ": " + why, "give a file that 'vexor shreds' reads");
+    return new Condition(State.OFF, file + ": " + why, "use a file that 'vexor shreds' can read");
   }
 
   @Override

@@ -109,7 +109,7 @@ final class MulticastMembership {
             ? Feed.Condition.ready(where)
             : new Feed.Condition(
                 ComponentStatus.State.DEGRADED,
-                where + ", but nothing arrives",
+                where + ", but no packets arrive",
                 "check the feed and the group's route, or add ?interface=NAME to the source");
   }
 

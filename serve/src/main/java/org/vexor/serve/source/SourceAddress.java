@@ -48,7 +48,8 @@ public sealed interface SourceAddress {
       case "shredstream" -> shredstream(text, authority(text, rest));
       default ->
           throw new IllegalArgumentException(
-              "'%s' is none of udp://ADDR:PORT, file:PATH and shredstream://HOST:PORT/REGION"
+              ("'%s' is not a valid source; use udp://ADDR:PORT, file:PATH or"
+                      + " shredstream://HOST:PORT/REGION")
                   .formatted(text));
     };
   }
@@ -102,7 +103,7 @@ public sealed interface SourceAddress {
   private static SourceAddress file(String text, String rest) {
     String path = rest.startsWith("///") ? rest.substring(2) : rest; // file:///PATH is a URL, too
     if (path.isEmpty()) {
-      throw new IllegalArgumentException("'%s' names no file".formatted(text));
+      throw new IllegalArgumentException("'%s' has no file path".formatted(text));
     }
     return new CaptureFile(Path.of(path));
   }

@@ -62,7 +62,7 @@ public final class Sources implements Service {
     for (String url : urls) {
       if (SourceAddress.isPrivate(url) && node.config().servesRepair()) {
         throw new ConfigException(
-            "--source %s: --ledger would give its shreds to other nodes; add --no-serve-repair"
+            "--source %s: --ledger would serve its shreds to other nodes; add --no-serve-repair"
                 .formatted(url));
       }
       sources.add(new ShredSource(url, SourceAddress.isPrivate(url)));

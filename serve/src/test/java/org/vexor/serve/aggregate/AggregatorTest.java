@@ -145,9 +145,9 @@ final class AggregatorTest {
   @Test
   void twoNodesOfOneNameDoNotPushEachOtherOut() throws Exception {
     try (var _ = report("one")) {
-      line("reports to");
+      line("reporting to");
       try (var _ = report("one")) {
-        line("another node reports as one; give one --report-as NAME");
+        line("another node reports as one; set a unique --report-as NAME");
       }
       assertTrue(lines.isEmpty(), lines.toString());
     }
@@ -156,12 +156,12 @@ final class AggregatorTest {
   @Test
   void reportsAgainWhenTheAggregatorIsBack() throws Exception {
     try (var _ = report("one")) {
-      line("reports to");
+      line("reporting to");
       port.close();
-      line("trying again");
+      line("retrying");
       HttpPort again = start(port.address().getPort());
       try {
-        line("reports to");
+        line("reporting to");
       } finally {
         again.close();
       }
@@ -172,7 +172,7 @@ final class AggregatorTest {
   void goesThroughAnHttpProxy() throws Exception {
     try (var proxy = new ConnectProxy();
         var _ = report("one", REPORT_TOKEN, Optional.of(proxy.address()))) {
-      line("reports to");
+      line("reporting to");
       assertEquals("CONNECT " + address.getAuthority() + " HTTP/1.1", proxy.request());
     }
   }

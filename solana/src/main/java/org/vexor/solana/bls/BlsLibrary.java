@@ -24,7 +24,7 @@ public final class BlsLibrary {
   /// @throws IllegalStateException naming the fault, when there is one
   static void load() {
     if (FAULT.isPresent()) {
-      throw new IllegalStateException("no BLS signatures here: " + FAULT.get());
+      throw new IllegalStateException("cannot load the BLS library: " + FAULT.get());
     }
   }
 

@@ -47,7 +47,8 @@ public final class BlsPublicKey implements Comparable<BlsPublicKey> {
   /// @throws IllegalArgumentException naming the text, when it is no key
   public static BlsPublicKey fromBase58(String text) {
     return parse(Base58.decode(text, LENGTH))
-        .orElseThrow(() -> new IllegalArgumentException("\"" + text + "\" is no BLS key"));
+        .orElseThrow(
+            () -> new IllegalArgumentException("\"" + text + "\" is not a valid BLS public key"));
   }
 
   /// A copy of the compressed form.

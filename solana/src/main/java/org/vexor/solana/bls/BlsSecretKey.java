@@ -31,7 +31,7 @@ public final class BlsSecretKey {
   public static BlsSecretKey generate(byte[] secret) {
     if (secret.length < LENGTH) {
       throw new IllegalArgumentException(
-          "a BLS key follows from " + LENGTH + " secret bytes at least, got " + secret.length);
+          "a BLS key needs at least " + LENGTH + " bytes of key material, got " + secret.length);
     }
     var scalar = new SecretKey();
     scalar.keygen(secret);

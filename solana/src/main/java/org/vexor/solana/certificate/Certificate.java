@@ -22,7 +22,7 @@ public record Certificate(
   public Certificate {
     if (kind.isOfBlock() != blockId.isPresent()) {
       throw new IllegalArgumentException(
-          kind + (kind.isOfBlock() ? " needs a block id" : " is about a slot, not a block"));
+          kind + (kind.isOfBlock() ? " needs a block id" : " must not have a block id"));
     }
   }
 
@@ -40,7 +40,8 @@ public record Certificate(
     BlsSignature sum =
         BlsSignature.sum(
                 Stream.concat(votes.values().stream(), fallbacks.values().stream()).toList())
-            .orElseThrow(() -> new IllegalArgumentException("a certificate of no votes"));
+            .orElseThrow(
+                () -> new IllegalArgumentException("a certificate needs at least one vote"));
     return new Certificate(kind, slot, blockId, sum, Signers.of(ranks(votes), ranks(fallbacks)));
   }
 

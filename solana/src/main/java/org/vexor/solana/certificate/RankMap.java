@@ -28,7 +28,8 @@ public final class RankMap {
 
   private RankMap(long epoch, List<RankedValidator> validators) {
     if (validators.isEmpty() || validators.size() > MOST) {
-      throw new IllegalArgumentException("a rank map of " + validators.size() + " validators");
+      throw new IllegalArgumentException(
+          "invalid rank map size: " + validators.size() + " validators");
     }
     this.epoch = epoch;
     this.validators = List.copyOf(validators);

@@ -37,13 +37,14 @@ public final class RankMapJson {
     JsonNode map = result.has("value") ? result.path("value") : result;
     if (!map.path("epoch").canConvertToLong() || !map.path("validators").isArray()) {
       throw new IllegalArgumentException(
-          "no rank map: need {\"epoch\", \"validators\": [...]}, as getRankMap answers");
+          "not a rank map: expected {\"epoch\", \"validators\": [...]}, as returned by"
+              + " getRankMap");
     }
     List<RankedValidator> validators = new ArrayList<>();
     for (JsonNode each : map.path("validators")) {
       if (each.path("rank").asInt(-1) != validators.size()) {
         throw new IllegalArgumentException(
-            "rank " + each.path("rank") + " where " + validators.size() + " comes next");
+            "found rank " + each.path("rank") + ", expected " + validators.size());
       }
       validators.add(
           new RankedValidator(

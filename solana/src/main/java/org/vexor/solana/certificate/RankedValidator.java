@@ -11,7 +11,8 @@ public record RankedValidator(Pubkey voteAccount, Pubkey identity, BlsPublicKey 
   /// @throws IllegalArgumentException when there is no stake
   public RankedValidator {
     if (stake <= 0) {
-      throw new IllegalArgumentException("vote account " + voteAccount + " has stake " + stake);
+      throw new IllegalArgumentException(
+          "vote account " + voteAccount + " has invalid stake " + stake);
     }
   }
 }

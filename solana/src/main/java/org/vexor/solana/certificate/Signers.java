@@ -33,7 +33,7 @@ public final class Signers {
   public static Signers of(BitSet votes, BitSet fallbacks) {
     int length = Math.max(votes.length(), fallbacks.length());
     if (votes.intersects(fallbacks) || length > 0xffff) {
-      throw new IllegalArgumentException("no signers: " + votes + " and " + fallbacks);
+      throw new IllegalArgumentException("invalid signer sets: " + votes + " and " + fallbacks);
     }
     return new Signers(length, (BitSet) votes.clone(), (BitSet) fallbacks.clone());
   }
@@ -123,6 +123,6 @@ public final class Signers {
 
   @Override
   public String toString() {
-    return votes + (fallbacks.isEmpty() ? "" : " and " + fallbacks);
+    return votes + (fallbacks.isEmpty() ? "" : " and " + fallbacks + " more");
   }
 }

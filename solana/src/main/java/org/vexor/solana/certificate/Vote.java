@@ -14,7 +14,7 @@ public record Vote(VoteKind kind, long slot, Optional<Hash> blockId) {
   public Vote {
     if (kind.isOfBlock() != blockId.isPresent()) {
       throw new IllegalArgumentException(
-          kind + (kind.isOfBlock() ? " needs a block id" : " is about a slot, not a block"));
+          kind + (kind.isOfBlock() ? " needs a block id" : " must not have a block id"));
     }
   }
 

@@ -63,7 +63,9 @@ public final class LeaderScheduleJson {
     }
     if (!root.isObject() || root.isEmpty()) {
       throw new IllegalArgumentException(
-          "no schedule: need {\"<pubkey>\": [indexes]} or {\"" + ENTRIES + "\": [...]}");
+          "not a leader schedule: expected {\"<pubkey>\": [indexes]} or {\""
+              + ENTRIES
+              + "\": [...]}");
     }
     for (Map.Entry<String, JsonNode> leader : root.properties()) {
       Pubkey key = key(leader.getKey());
@@ -83,7 +85,7 @@ public final class LeaderScheduleJson {
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException("not JSON: " + e.getOriginalMessage(), e);
     } catch (IOException e) {
-      throw new IllegalArgumentException("not JSON: its text is not UTF-8", e);
+      throw new IllegalArgumentException("not JSON: invalid UTF-8", e);
     }
   }
 
@@ -102,7 +104,8 @@ public final class LeaderScheduleJson {
           "slot " + slot + " of " + leader + " is not in " + first + " to " + (first + slots - 1));
     }
     if (!builder.lead((int) index, leader)) {
-      throw new IllegalArgumentException("slot " + slot + " has " + leader + " and another leader");
+      throw new IllegalArgumentException(
+          "slot " + slot + " is assigned to both " + leader + " and another leader");
     }
   }
 }

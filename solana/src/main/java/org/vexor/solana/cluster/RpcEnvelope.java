@@ -11,11 +11,11 @@ final class RpcEnvelope {
     JsonNode error = answer.path("error");
     if (error.isObject() && error.has("message") && !answer.has("result")) {
       throw new IllegalArgumentException(
-          "this is an error that a node answered: "
+          "the content is an RPC error response: "
               + error.path("message").asText()
               + " (code "
               + error.path("code").asText()
-              + "); ask again, or another node");
+              + "); fetch it again, or use another RPC node");
     }
   }
 }

@@ -37,7 +37,7 @@ public record SlotGates(Map<Long, Long> activeSince) {
   public static SlotGates parse(JsonNode answer) {
     JsonNode accounts = answer.path("value");
     if (accounts.size() != ACCOUNTS.size()) {
-      throw new IllegalArgumentException("not as many accounts as asked for");
+      throw new IllegalArgumentException("the number of accounts differs from the request");
     }
     Map<Long, Long> active = new TreeMap<>();
     for (int i = 0; i < accounts.size(); i++) {

@@ -76,7 +76,7 @@ public final class StakesJson {
     }
     if (!root.isObject()) {
       throw new IllegalArgumentException(
-          "no stakes: need {\"<identity>\": lamports} or the answer of getVoteAccounts");
+          "no stakes found: expected {\"<identity>\": lamports} or a getVoteAccounts response");
     }
     root.properties().forEach(stake -> add(stakes, stake.getKey(), stake.getValue()));
     return stakes;
@@ -91,7 +91,8 @@ public final class StakesJson {
                 && lamports.canConvertToLong()
                 && lamports.longValue() >= 0;
     if (!isNumber) {
-      throw new IllegalArgumentException("stake " + lamports + " of " + key + " is no lamports");
+      throw new IllegalArgumentException(
+          "stake " + lamports + " of " + key + " is not a valid lamport amount");
     }
     if (lamports.asLong() > 0) {
       stakes.merge(key, lamports.asLong(), Math::addExact);

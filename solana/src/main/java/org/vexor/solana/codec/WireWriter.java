@@ -50,7 +50,11 @@ public final class WireWriter extends WireCursor {
   public byte[] toByteArray() {
     if (failure != WireFailure.NONE) {
       throw new IllegalStateException(
-          "only " + length() + " bytes fitted in " + (end - start) + ": give the writer more room");
+          "buffer overflow after "
+              + length()
+              + " of "
+              + (end - start)
+              + " bytes; use a larger buffer");
     }
     return segment.asSlice(start, position - start).toArray(ValueLayout.JAVA_BYTE);
   }

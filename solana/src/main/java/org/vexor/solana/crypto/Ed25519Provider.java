@@ -26,7 +26,7 @@ final class Ed25519Provider {
       HexFormat.of().parseHex("302e020100300506032b657004220420");
 
   private static final Ed25519Provider JDK =
-      new Ed25519Provider(Security.getProvider("SunEC"), "native provider not asked for");
+      new Ed25519Provider(Security.getProvider("SunEC"), "native provider not requested");
 
   /// Looked for when it is needed: it takes as long as hundreds of signatures.
   private static final class Best {
@@ -67,7 +67,7 @@ final class Ed25519Provider {
     } catch (LinkageError e) {
       fault = e;
     }
-    return new Ed25519Provider(JDK.provider, "slow: no native provider here, " + fault);
+    return new Ed25519Provider(JDK.provider, "slow: the native provider is unavailable, " + fault);
   }
 
   /// A new signature object of this provider, to be initialised with a key.
@@ -75,7 +75,7 @@ final class Ed25519Provider {
     try {
       return Signature.getInstance(ALGORITHM, provider);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException(name + " has no " + ALGORITHM, e);
+      throw new IllegalStateException("provider " + name + " does not support " + ALGORITHM, e);
     }
   }
 
@@ -97,7 +97,7 @@ final class Ed25519Provider {
       return keyFactory()
           .generatePrivate(new PKCS8EncodedKeySpec(prefixed(PRIVATE_PREFIX, seed, 0)));
     } catch (InvalidKeySpecException e) {
-      throw new IllegalStateException("every 32 bytes are a seed", e);
+      throw new IllegalStateException("cannot derive an Ed25519 key from the seed", e);
     }
   }
 
@@ -105,7 +105,8 @@ final class Ed25519Provider {
     try {
       return KeyFactory.getInstance(ALGORITHM, JDK.provider);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException(JDK.name + " has no keys of " + ALGORITHM, e);
+      throw new IllegalStateException(
+          "provider " + JDK.name + " does not support " + ALGORITHM + " keys", e);
     }
   }
 

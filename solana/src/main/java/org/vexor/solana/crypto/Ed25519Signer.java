@@ -27,7 +27,8 @@ public final class Ed25519Signer {
     try {
       engine.initSign(keypair.privateKey());
     } catch (InvalidKeyException e) {
-      throw new IllegalStateException(provider.name() + " refuses the key of " + publicKey, e);
+      throw new IllegalStateException(
+          "provider " + provider.name() + " rejected the key of " + publicKey, e);
     }
   }
 

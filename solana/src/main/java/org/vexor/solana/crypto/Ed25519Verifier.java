@@ -48,7 +48,7 @@ public final class Ed25519Verifier implements SignatureVerifier {
 
   Ed25519Verifier(Ed25519Provider provider, int cachedKeys) {
     if (cachedKeys < 1) {
-      throw new IllegalArgumentException("need room for 1 key at least, got " + cachedKeys);
+      throw new IllegalArgumentException("cachedKeys must be at least 1, got " + cachedKeys);
     }
     this.provider = provider;
     this.prepared = BoundedMaps.lru(cachedKeys);

@@ -32,7 +32,7 @@ public final class Keypair implements Destroyable {
   public static Keypair fromSeed(byte[] seed) {
     if (seed.length != SEED_LENGTH) {
       throw new IllegalArgumentException(
-          "a seed has " + SEED_LENGTH + " bytes, got " + seed.length);
+          "a seed must have " + SEED_LENGTH + " bytes, got " + seed.length);
     }
     return new Keypair(seed.clone(), derive(seed));
   }
@@ -55,7 +55,7 @@ public final class Keypair implements Destroyable {
       byte[] encoded = generator.generateKeyPair().getPublic().getEncoded();
       return Pubkey.of(encoded, encoded.length - Pubkey.LENGTH);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JDK makes no Ed25519 keys", e);
+      throw new IllegalStateException("Ed25519 is not available in this JDK", e);
     }
   }
 
@@ -122,7 +122,7 @@ public final class Keypair implements Destroyable {
     public void nextBytes(byte[] bytes) {
       if (bytes.length != seed.length) {
         throw new IllegalStateException(
-            "the JDK asked for " + bytes.length + " bytes to make a key of " + seed.length);
+            "the JDK requested " + bytes.length + " random bytes for a seed of " + seed.length);
       }
       System.arraycopy(seed, 0, bytes, 0, bytes.length);
     }

@@ -45,7 +45,12 @@ public final class KeypairFile {
       return parse(json);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "key file " + file + ": " + e.getMessage() + "; solana-keygen new writes a good one", e);
+          "invalid keypair file "
+              + file
+              + ": "
+              + e.getMessage()
+              + "; create one with solana-keygen new",
+          e);
     }
   }
 
@@ -55,7 +60,7 @@ public final class KeypairFile {
   ///   public half that does not belong to the seed
   public static Keypair parse(byte[] json) {
     if (json.length > MAX_FILE_BYTES) {
-      throw new IllegalArgumentException("longer than the " + MAX_FILE_BYTES + " bytes of any key");
+      throw new IllegalArgumentException("larger than the maximum of " + MAX_FILE_BYTES + " bytes");
     }
     String text = new String(json, StandardCharsets.UTF_8).strip();
     byte[] bytes = text.matches(BASE58) ? fromBase58(text) : bytes(tree(json));
@@ -64,7 +69,10 @@ public final class KeypairFile {
     Arrays.fill(bytes, (byte) 0);
     if (!recorded.equals(keypair.publicKey())) {
       throw new IllegalArgumentException(
-          "the public half " + recorded + " is not that of the seed, " + keypair.publicKey());
+          "the public key "
+              + recorded
+              + " does not match the secret key, whose public key is "
+              + keypair.publicKey());
     }
     return keypair;
   }
@@ -79,7 +87,7 @@ public final class KeypairFile {
     }
     if (bytes.length != NUMBERS) {
       throw new IllegalArgumentException(
-          "a key in base58 has " + NUMBERS + " bytes, this one " + bytes.length);
+          "a base58 keypair must have " + NUMBERS + " bytes, got " + bytes.length);
     }
     return bytes;
   }
@@ -97,8 +105,8 @@ public final class KeypairFile {
     if (!array.isArray() || array.size() != NUMBERS) {
       throw new IllegalArgumentException(
           array.isArray()
-              ? "an array of " + NUMBERS + " numbers is needed, it has " + array.size()
-              : "an array of " + NUMBERS + " numbers is needed");
+              ? "expected an array of " + NUMBERS + " numbers, got " + array.size()
+              : "expected an array of " + NUMBERS + " numbers");
     }
     byte[] bytes = new byte[NUMBERS];
     for (int i = 0; i < NUMBERS; i++) {
@@ -119,7 +127,7 @@ public final class KeypairFile {
   public static void write(Path file, Keypair keypair, boolean overwrite) throws IOException {
     Path directory = file.toAbsolutePath().getParent();
     if (directory == null) {
-      throw new IllegalArgumentException("no name for a key file: " + file);
+      throw new IllegalArgumentException("invalid keypair file path: " + file);
     }
     Path draft =
         Files.createTempFile(

@@ -57,7 +57,8 @@ final class LanesTrial {
     passed = false;
     LOG.log(
         System.Logger.Level.WARNING,
-        "signatures are judged one by one from now on: lanes judged wrong, {0}",
+        "SIMD Ed25519 verification returned a wrong result; falling back to scalar"
+            + " verification, {0}",
         what);
   }
 
@@ -78,7 +79,8 @@ final class LanesTrial {
       if (good != 0b0101_0101) {
         LOG.log(
             System.Logger.Level.WARNING,
-            "signatures are judged one by one: lanes judged wrong in their trial, good={0}",
+            "SIMD Ed25519 verification failed its self-test; using scalar verification,"
+                + " good={0}",
             Integer.toBinaryString(good));
         return false;
       }
@@ -86,8 +88,8 @@ final class LanesTrial {
     }
     LOG.log(
         System.Logger.Level.DEBUG,
-        "signatures are judged {0}, rounds={1} single={2} ns",
-        fast == FAST_IN_A_ROW ? "several at once" : "one by one",
+        "Ed25519 verification: {0}, rounds={1} single={2} ns",
+        fast == FAST_IN_A_ROW ? "SIMD" : "scalar",
         round,
         Math.round(single));
     return fast == FAST_IN_A_ROW;

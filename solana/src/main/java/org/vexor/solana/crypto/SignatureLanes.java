@@ -21,7 +21,7 @@ final class SignatureLanes {
     try {
       this.sha512 = MessageDigest.getInstance("SHA-512");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-512", e);
+      throw new IllegalStateException("SHA-512 is not available in this JDK", e);
     }
   }
 
@@ -54,7 +54,7 @@ final class SignatureLanes {
     try {
       sha512.digest(hash, 0, hash.length);
     } catch (DigestException e) {
-      throw new IllegalStateException("64 bytes are what a hash of SHA-512 takes", e);
+      throw new IllegalStateException("unexpected SHA-512 digest length", e);
     }
     lanes.load(
         lane, hash, signed.signature(), signed.signatureOffset(), signed.key(), signed.keyOffset());

@@ -40,7 +40,7 @@ public sealed interface BlockMarker {
       case BlockComponent.Refused(EntryRefusal why) -> new Refused(why);
       case BlockComponent.GivenUp() -> new Refused(EntryRefusal.TRUNCATED);
       case BlockComponent.Entries entries ->
-          throw new IllegalArgumentException(entries + " is no marker");
+          throw new IllegalArgumentException(entries + " is not a block marker");
     };
   }
 

@@ -16,7 +16,8 @@ public final class EntryBatches {
   /// @throws IllegalArgumentException when there is no entry, which would read as a block marker
   public static byte[] serialize(List<Entry> entries) {
     if (entries.isEmpty()) {
-      throw new IllegalArgumentException("a batch of no entries would read as a block marker");
+      throw new IllegalArgumentException(
+          "an entry batch must not be empty: it would be parsed as a block marker");
     }
     int length = EntryBatchReader.COUNT_BYTES;
     for (Entry entry : entries) {

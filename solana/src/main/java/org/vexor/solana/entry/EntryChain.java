@@ -28,7 +28,7 @@ public final class EntryChain {
   public Entry record(long numHashes, List<Transaction> transactions) {
     if (transactions.isEmpty() || numHashes < 1) {
       throw new IllegalArgumentException(
-          "recording needs a transaction and a hash, got "
+          "an entry needs at least one transaction and one hash, got "
               + transactions.size()
               + " and "
               + numHashes);

@@ -49,7 +49,7 @@ final class MarkerWriter {
     }
     if (!body.ok()) {
       throw new IllegalArgumentException(
-          "a marker has at most " + MAX_BODY_BYTES + " bytes; its bitmaps are too long");
+          "the block marker exceeds " + MAX_BODY_BYTES + " bytes: its bitmaps are too long");
     }
     byte[] bytes = body.toByteArray();
     return new WireWriter(new byte[PREFIX_BYTES + bytes.length])
@@ -63,7 +63,7 @@ final class MarkerWriter {
 
   private static void footer(Footer footer, WireWriter body) {
     byte[] agent = footer.agent().getBytes(StandardCharsets.UTF_8);
-    require(agent.length, MAX_AGENT_BYTES, "an agent's name");
+    require(agent.length, MAX_AGENT_BYTES, "the user agent");
     body.u8(BODY_VERSION).bytes(footer.bankHash().bytes()).u64(footer.producerTimeNs());
     body.u8(agent.length).bytes(agent);
     body.option(footer.finality().isPresent());
@@ -109,7 +109,10 @@ final class MarkerWriter {
   private static void signature(BlsAggregate votes, int length, WireWriter body) {
     if (votes.signature().length() != length) {
       throw new IllegalArgumentException(
-          "this signature has " + length + " bytes in a marker, not " + votes.signature().length());
+          "the signature in a block marker must have "
+              + length
+              + " bytes, got "
+              + votes.signature().length());
     }
     body.bytes(votes.signature().bytes());
   }
@@ -117,7 +120,7 @@ final class MarkerWriter {
   private static void require(int length, int most, String what) {
     if (length > most) {
       throw new IllegalArgumentException(
-          what + " has at most " + most + " bytes, this one " + length);
+          what + " must not exceed " + most + " bytes, got " + length);
     }
   }
 }

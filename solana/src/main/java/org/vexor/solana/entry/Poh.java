@@ -23,7 +23,7 @@ public final class Poh {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256; run on one that does", e);
+      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
     }
   }
 
@@ -40,7 +40,7 @@ public final class Poh {
         sha256.digest(hash, 0, Hash.LENGTH);
       }
     } catch (DigestException e) {
-      throw new IllegalStateException("SHA-256 does not give 32 bytes", e);
+      throw new IllegalStateException("unexpected SHA-256 digest length", e);
     }
   }
 
@@ -58,7 +58,7 @@ public final class Poh {
       sha256.update(mixin, offset, Hash.LENGTH);
       sha256.digest(hash, 0, Hash.LENGTH);
     } catch (DigestException e) {
-      throw new IllegalStateException("SHA-256 does not give 32 bytes", e);
+      throw new IllegalStateException("unexpected SHA-256 digest length", e);
     }
   }
 

@@ -68,7 +68,7 @@ public final class SignatureMixin {
     try {
       sha256.digest(nodes, node * Hash.LENGTH, Hash.LENGTH);
     } catch (DigestException e) {
-      throw new IllegalStateException("SHA-256 does not give 32 bytes", e);
+      throw new IllegalStateException("unexpected SHA-256 digest length", e);
     }
   }
 }

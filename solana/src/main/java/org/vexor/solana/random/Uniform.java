@@ -23,7 +23,7 @@ public final class Uniform {
   /// Takes words until the lower half of `word * n` is at most `zone`; its upper half is the draw.
   static long draw(ChaCha random, long n, long zone) {
     if (n == 0) {
-      throw new IllegalArgumentException("nothing to draw from: the range [0, 0) is empty");
+      throw new IllegalArgumentException("cannot sample from the empty range [0, 0)");
     }
     while (true) {
       long word = random.nextLong();

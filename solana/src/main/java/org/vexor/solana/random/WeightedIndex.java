@@ -27,8 +27,7 @@ public final class WeightedIndex {
       sums[i] = sum;
     }
     if (sum == 0) {
-      throw new IllegalArgumentException(
-          "nothing to draw from: all of " + weights.length + " weights are 0");
+      throw new IllegalArgumentException("cannot sample: all " + weights.length + " weights are 0");
     }
     return new WeightedIndex(sums);
   }

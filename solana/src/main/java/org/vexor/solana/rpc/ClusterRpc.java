@@ -178,7 +178,7 @@ public final class ClusterRpc {
         "isBlockhashValid",
         answer -> {
           if (!answer.path("value").isBoolean()) {
-            throw new IllegalArgumentException("neither true nor false");
+            throw new IllegalArgumentException("expected a boolean");
           }
           return new Validity(answer.path("value").asBoolean(), contextSlot(answer));
         },
@@ -221,7 +221,7 @@ public final class ClusterRpc {
         "getClusterNodes",
         answer -> {
           if (!answer.isArray()) {
-            throw new IllegalArgumentException("no list");
+            throw new IllegalArgumentException("expected an array");
           }
           List<ClusterNode> nodes = new ArrayList<>();
           answer.forEach(node -> ClusterNode.read(node).ifPresent(nodes::add));
@@ -310,7 +310,7 @@ public final class ClusterRpc {
           List<Optional<SignatureStatus>> each = new ArrayList<>();
           answer.path("value").forEach(status -> each.add(SignatureStatus.parse(status)));
           if (each.size() != signatures.size()) {
-            throw new IllegalArgumentException("not as many as asked for");
+            throw new IllegalArgumentException("the number of results differs from the request");
           }
           return new Statuses(contextSlot(answer), List.copyOf(each));
         },
@@ -357,7 +357,7 @@ public final class ClusterRpc {
       return Long.parseLong(node.textValue());
     }
     if (!node.isIntegralNumber()) {
-      throw new IllegalArgumentException("no number");
+      throw new IllegalArgumentException("expected a number");
     }
     return node.longValue();
   }

@@ -19,7 +19,7 @@ final class HttpClients {
         trustsNobody.init(new KeyManager[0], new TrustManager[0], null);
         builder.sslContext(trustsNobody);
       } catch (GeneralSecurityException e) {
-        throw new IllegalStateException("every Java platform has TLS", e);
+        throw new IllegalStateException("TLS is not available in this JDK", e);
       }
     }
     return builder;

@@ -255,7 +255,7 @@ public final class RpcClient implements AutoCloseable {
     } catch (IllegalArgumentException | ArithmeticException e) {
       String text = of.redact(result.toString());
       throw new RpcException(
-          "%s of %s: an answer of another form: %s"
+          "%s of %s: unexpected response format: %s"
               .formatted(method, of, text.substring(0, Math.min(200, text.length()))),
           e);
     }

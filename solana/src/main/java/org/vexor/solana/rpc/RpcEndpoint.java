@@ -206,7 +206,7 @@ final class RpcEndpoint {
       throw leftAlone(method, header(response).orElse(USUAL_PAUSE));
     }
     if (status == PROXY_LOGIN) {
-      throw unanswered(method, "the proxy on the way wants other credentials (HTTP 407)", null);
+      throw unanswered(method, "proxy authentication failed (HTTP 407)", null);
     }
     JsonNode answer;
     try {
@@ -257,7 +257,7 @@ final class RpcEndpoint {
 
   private RpcException tooMany(String method, Duration pause) {
     return new RpcException(
-        "%s of %s: it had too many requests (HTTP status 429), and is asked again after %d ms"
+        "%s of %s: rate limited (HTTP status 429); retrying in %d ms"
             .formatted(method, url, pause.toMillis()),
         pause);
   }
@@ -295,13 +295,12 @@ final class RpcEndpoint {
       }
     }
     return switch (e) {
-      case HttpConnectTimeoutException _ -> "no connection within " + timeout.toSeconds() + " s";
-      case HttpTimeoutException _ -> "no answer within " + timeout.toSeconds() + " s";
-      case ConnectException _ when e.getMessage() == null ->
-          "connection refused, nobody listens there";
+      case HttpConnectTimeoutException _ -> "connect timeout after " + timeout.toSeconds() + " s";
+      case HttpTimeoutException _ -> "response timeout after " + timeout.toSeconds() + " s";
+      case ConnectException _ when e.getMessage() == null -> "connection refused";
       default ->
           e.getMessage() == null
-              ? "the connection broke: " + e.getClass().getSimpleName()
+              ? "the connection failed: " + e.getClass().getSimpleName()
               : e.getMessage();
     };
   }

@@ -53,7 +53,7 @@ public final class RpcUrl {
       return of(new URI(given.contains("://") ? given : "http://" + given));
     } catch (URISyntaxException e) {
       throw new IllegalArgumentException(
-          "this is no address of a node: " + e.getReason() + "; give http://HOST:PORT", e);
+          "invalid RPC URL: " + e.getReason() + "; use http://HOST:PORT", e);
     }
   }
 
@@ -63,11 +63,10 @@ public final class RpcUrl {
   public static RpcUrl of(URI url) {
     String scheme = String.valueOf(url.getScheme()).toLowerCase(Locale.ROOT);
     if (!(scheme.equals("http") || scheme.equals("https"))) {
-      throw new IllegalArgumentException(
-          "RPC address " + shown(url) + " is neither http nor https");
+      throw new IllegalArgumentException("RPC URL " + shown(url) + " must use http or https");
     }
     if (url.getHost() == null) {
-      throw new IllegalArgumentException("RPC address " + shown(url) + " names no host");
+      throw new IllegalArgumentException("RPC URL " + shown(url) + " has no host");
     }
     Optional<String> authorization =
         Optional.ofNullable(url.getUserInfo())

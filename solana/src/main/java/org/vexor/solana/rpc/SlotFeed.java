@@ -56,7 +56,7 @@ public final class SlotFeed implements AutoCloseable {
     String scheme = url.getScheme();
     if (scheme == null || !(scheme.equals("ws") || scheme.equals("wss"))) {
       throw new IllegalArgumentException(
-          "WebSocket address " + RpcUrl.shown(url) + " is neither ws nor wss");
+          "WebSocket URL " + RpcUrl.shown(url) + " must use ws or wss");
     }
     this.url = url;
     http = HttpClients.builder(scheme.equals("wss")).connectTimeout(CONNECT_TIMEOUT).build();
@@ -101,7 +101,7 @@ public final class SlotFeed implements AutoCloseable {
     if (ended || nowNs - lastNs > SILENT_NS) {
       open.abort();
       open = null;
-      again(ended ? "the connection ended" : "silent for 10 s", nowNs);
+      again(ended ? "the connection closed" : "no notification for 10 s", nowNs);
       return 1;
     }
     return 0;

@@ -18,7 +18,11 @@ public record AddressTable(Pubkey key, List<Pubkey> addresses) {
     addresses = List.copyOf(addresses);
     if (addresses.size() > 256) {
       throw new IllegalArgumentException(
-          "address table " + key + " has " + addresses.size() + " addresses; 256 is the most");
+          "address lookup table "
+              + key
+              + " has "
+              + addresses.size()
+              + " addresses; the maximum is 256");
     }
   }
 

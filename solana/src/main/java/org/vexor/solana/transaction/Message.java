@@ -46,7 +46,7 @@ public record Message(
     }
     if (version == 1 && (accounts.size() > 255 || instructions.size() > 255)) {
       throw new IllegalArgumentException(
-          "version 1 counts in one byte: "
+          "a version 1 message has at most 255 accounts and instructions, got "
               + accounts.size()
               + " accounts, "
               + instructions.size()

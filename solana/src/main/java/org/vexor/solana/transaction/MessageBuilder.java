@@ -88,7 +88,8 @@ public final class MessageBuilder {
     }
     if (indexes.size() > 256) {
       throw new IllegalArgumentException(
-          "a message can name 256 accounts, these instructions use " + indexes.size());
+          "a message can reference at most 256 accounts, but the instructions use "
+              + indexes.size());
     }
     List<CompiledInstruction> compiled =
         instructions.stream().map(instruction -> compile(instruction, indexes)).toList();
@@ -144,7 +145,8 @@ public final class MessageBuilder {
   private static int index(Map<Pubkey, Integer> indexes, Pubkey key) {
     Integer index = indexes.get(key);
     if (index == null) {
-      throw new IllegalStateException(key + " is used by an instruction but was never collected");
+      throw new IllegalStateException(
+          key + " is used by an instruction but is not among the account keys");
     }
     return index;
   }

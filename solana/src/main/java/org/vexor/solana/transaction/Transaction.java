@@ -19,7 +19,7 @@ public record Transaction(List<Signature> signatures, Message message) {
       throw new IllegalArgumentException(
           "the message requires "
               + message.requiredSignatures()
-              + " signatures, there are "
+              + " signatures, got "
               + signatures.size());
     }
   }
@@ -82,7 +82,7 @@ public record Transaction(List<Signature> signatures, Message message) {
               .orElseThrow(
                   () ->
                       new IllegalArgumentException(
-                          account + " must sign and is not among the signers: add its key"));
+                          "missing signer " + account + ": add its keypair"));
       signatures.add(signer.sign(signed));
     }
     return new Transaction(signatures, message);

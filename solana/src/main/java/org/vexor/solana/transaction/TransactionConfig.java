@@ -27,11 +27,11 @@ public record TransactionConfig(int mask, List<Integer> words) {
     words = List.copyOf(words);
     if (Integer.bitCount(mask) != words.size()) {
       throw new IllegalArgumentException(
-          "mask 0x"
+          "config mask 0x"
               + Integer.toHexString(mask)
-              + " announces "
+              + " requires "
               + Integer.bitCount(mask)
-              + " words, there are "
+              + " words, got "
               + words.size());
     }
   }

@@ -33,7 +33,7 @@ public record TowerSync(
     for (Lockout lockout : lockouts) {
       if (Long.compareUnsigned(lockout.slot(), previous) < 0) {
         throw new IllegalArgumentException(
-            "slot " + lockout.slot() + " follows slot " + previous + " in a tower; slots rise");
+            "tower slots must increase, but slot " + lockout.slot() + " follows slot " + previous);
       }
       previous = lockout.slot();
     }

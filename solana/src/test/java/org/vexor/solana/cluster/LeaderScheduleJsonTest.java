@@ -53,9 +53,9 @@ final class LeaderScheduleJsonTest {
           """
           {                      | not JSON
           {} {}                  | not JSON
-          null                   | no schedule
-          []                     | no schedule
-          {"result":null}        | no schedule
+          null                   | not a leader schedule
+          []                     | not a leader schedule
+          {"result":null}        | not a leader schedule
           {"Vote1":[0]}          | base58 of
           {"@A":7}               | not an array
           {"@A":[8]}             | slot 8

@@ -56,16 +56,16 @@ final class KeypairFileTest {
     List<Integer> good = numbers(Keypair.generate().secretBytes());
     List<Integer> foreignHalf = new ArrayList<>(good);
     foreignHalf.set(63, foreignHalf.get(63) ^ 1);
-    assertFault("not that of the seed", foreignHalf.toString());
-    assertFault("it has 63", good.subList(0, 63).toString());
+    assertFault("does not match", foreignHalf.toString());
+    assertFault("got 63", good.subList(0, 63).toString());
     assertFault("not JSON", good.toString().replace("]", ""));
     assertFault("not JSON", good + " 1");
-    assertFault("is needed", "{\"key\":1}");
+    assertFault("expected an array", "{\"key\":1}");
     for (String bad : new String[] {"256", "-1", "1.0", "\"1\"", "null", "4294967296"}) {
       String text = "[" + bad + good.toString().substring(good.toString().indexOf(','));
       assertFault("element 0 is not", text);
     }
-    assertFault("longer than", " ".repeat(5000));
+    assertFault("larger than", " ".repeat(5000));
     var fault = assertThrows(IllegalArgumentException.class, () -> parse("[secret123]"));
     assertFalse(fault.toString().contains("secret123"));
     assertEquals(null, fault.getCause());

@@ -61,7 +61,7 @@ final class RpcClientsTest {
             });
     try (var client = new RpcClient(List.of(stalled, answering(7)), Duration.ofSeconds(3))) {
       assertEquals(7, client.call("getSlot").asInt());
-      assertTrue(client.troubles().getFirst().contains("within 3 s"));
+      assertTrue(client.troubles().getFirst().contains("timeout after 3 s"));
     }
   }
 

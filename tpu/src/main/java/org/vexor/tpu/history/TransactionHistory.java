@@ -51,7 +51,7 @@ public final class TransactionHistory implements SendListener {
       HistoryListener listener) {
     if (stories < SHELVES) {
       throw new IllegalArgumentException(
-          "stories must be at least " + SHELVES + ", got " + stories);
+          "the history capacity must be at least " + SHELVES + ", got " + stories);
     }
     for (int i = 0; i < SHELVES; i++) {
       shelves[i] = new Shelf(stories / SHELVES);
@@ -114,7 +114,9 @@ public final class TransactionHistory implements SendListener {
     tell(
         signature,
         Step.SEEN,
-        "slot " + sighting.slot() + sighting.error().map(e -> ", failed there: " + e).orElse(""));
+        "slot "
+            + sighting.slot()
+            + sighting.error().map(e -> ", execution failed: " + e).orElse(""));
     return true;
   }
 

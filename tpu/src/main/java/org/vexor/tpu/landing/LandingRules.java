@@ -20,7 +20,7 @@ public record LandingRules(FanOut fanOut, boolean strictKeys, String commitment)
   public LandingRules {
     if (!COMMITMENTS.contains(commitment)) {
       throw new IllegalArgumentException(
-          "commitment '" + commitment + "' is none of " + String.join(", ", COMMITMENTS));
+          "invalid commitment '" + commitment + "'; use one of " + String.join(", ", COMMITMENTS));
     }
   }
 

@@ -28,7 +28,7 @@ sealed interface Lifetime {
 
     @Override
     public String overText() {
-      return "its blockhash is too old";
+      return "its blockhash expired";
     }
   }
 
@@ -41,7 +41,7 @@ sealed interface Lifetime {
 
     @Override
     public String overText() {
-      return "its nonce was used by another";
+      return "its durable nonce was used by another transaction";
     }
   }
 

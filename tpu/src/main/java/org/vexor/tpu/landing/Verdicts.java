@@ -200,7 +200,7 @@ final class Verdicts {
     Sighting sighting =
         new Sighting(status.slot(), Sighting.Via.RPC, System.nanoTime(), status.error());
     if (entry.included.filter(before -> before.slot() != status.slot()).isPresent()) {
-      client.history().dropped(signature, "it is in slot " + status.slot() + " instead");
+      client.history().dropped(signature, "it landed in slot " + status.slot() + " instead");
     }
     entry.included = Optional.of(sighting);
     client.included(signature, sighting);
@@ -219,8 +219,7 @@ final class Verdicts {
       entry.included = Optional.empty();
       entry.isEnough = false;
       entry.isTold = false;
-      client.dropped(
-          signature, "slot " + included.slot() + " is on no fork any more; it is sent again");
+      client.dropped(signature, "the fork of slot " + included.slot() + " was dropped; resending");
     }
   }
 
@@ -258,12 +257,12 @@ final class Verdicts {
       }
       answered(asked, statuses, nowNs);
       String why =
-          "EXPIRED: %s; the node %s%s"
+          "EXPIRED: %s; the RPC node %s%s"
               .formatted(
                   over.lifetime().overText(),
                   hasHistory
-                      ? "knows of no block with it"
-                      : "keeps no history, and of late no block had it",
+                      ? "found it in no block"
+                      : "has no transaction history, and found it in no recent block",
                   poverty(asked, statuses));
       if (expire(asked, statuses, why) == 0) {
         return;
@@ -280,7 +279,7 @@ final class Verdicts {
     }
     Pubkey payer = payers.iterator().next();
     try {
-      return node.balance(payer) == 0 ? "; its payer " + payer + " has no lamports" : "";
+      return node.balance(payer) == 0 ? "; its fee payer " + payer + " has no lamports" : "";
     } catch (RpcException e) {
       return ""; // what became of the transaction is known without
     }
@@ -328,7 +327,8 @@ final class Verdicts {
       if (each.getValue().included.isEmpty() && each.getValue().lastValidSlot < slot) {
         all.remove();
         client.giveUp(
-            each.getKey(), "UNKNOWN: its last slot is over, and no node says whether it landed");
+            each.getKey(),
+            "UNKNOWN: its last valid slot has passed, and no RPC node reports its status");
       }
     }
   }

@@ -57,7 +57,7 @@ public final class ScheduleKeeper {
         book.add(schedule.get());
         if (hasGaps(schedule.get())) {
           epochWithGaps = epoch;
-          failed("the schedule of epoch " + epoch + " is there in part", nowNs);
+          failed("the leader schedule of epoch " + epoch + " is incomplete", nowNs);
           return 1;
         }
         epochWithGaps = NONE;
@@ -66,9 +66,9 @@ public final class ScheduleKeeper {
         pauseNs = FIRST_PAUSE_NS;
         return 1;
       }
-      failed("the schedule of epoch " + epoch + " is not known there yet", nowNs);
+      failed("the leader schedule of epoch " + epoch + " is not available yet", nowNs);
     } catch (IOException | IllegalArgumentException e) {
-      failed("the schedule of epoch " + epoch + ": " + e.getMessage(), nowNs);
+      failed("the leader schedule of epoch " + epoch + ": " + e.getMessage(), nowNs);
     }
     return 0;
   }

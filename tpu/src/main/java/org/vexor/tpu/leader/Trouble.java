@@ -8,7 +8,7 @@ public sealed interface Trouble {
   record NoSlot() implements Trouble {
     @Override
     public String toString() {
-      return "which slot it is is not known yet: neither own shreds nor RPC told";
+      return "the current slot is not known yet from shreds or RPC";
     }
   }
 
@@ -16,7 +16,9 @@ public sealed interface Trouble {
   record Coasting(long ageNs) implements Trouble {
     @Override
     public String toString() {
-      return "the slot is counted on by time: nobody confirmed it for " + ageNs / 1_000_000 + " ms";
+      return "the current slot is estimated from the clock: no update for "
+          + ageNs / 1_000_000
+          + " ms";
     }
   }
 
@@ -24,7 +26,7 @@ public sealed interface Trouble {
   record NoAnswer(String why) implements Trouble {
     @Override
     public String toString() {
-      return "the node that is asked does not answer: " + why;
+      return "RPC request failed: " + why;
     }
   }
 
@@ -32,7 +34,7 @@ public sealed interface Trouble {
   record NoFeed(String why) implements Trouble {
     @Override
     public String toString() {
-      return "slots are asked for, as they are not told: " + why;
+      return "the slot subscription failed, polling instead: " + why;
     }
   }
 
@@ -40,7 +42,7 @@ public sealed interface Trouble {
   record NoSchedule(long slot) implements Trouble {
     @Override
     public String toString() {
-      return "who leads slot " + slot + " is not known: no schedule covers it";
+      return "no leader schedule covers slot " + slot;
     }
   }
 
@@ -48,7 +50,7 @@ public sealed interface Trouble {
   record NoAddress(Pubkey leader, long slot) implements Trouble {
     @Override
     public String toString() {
-      return "leader " + leader + " of slot " + slot + " has no known address";
+      return "leader " + leader + " of slot " + slot + " has no known TPU address";
     }
   }
 }

@@ -40,7 +40,7 @@ public final class TroubleLog {
     }
     for (String key : List.copyOf(open.keySet())) {
       if (!seen.contains(key)) {
-        lines.accept("over: " + open.remove(key));
+        lines.accept("resolved: " + open.remove(key));
         said++;
       }
     }

@@ -42,7 +42,8 @@ public record SenderOptions(
 
   public SenderOptions {
     if (pending < 1 || waiting < 1 || underWay < 1) {
-      throw new IllegalArgumentException("pending, waiting and under way are at least 1");
+      throw new IllegalArgumentException(
+          "the pending, waiting and in-flight limits must be at least 1");
     }
     if (resendEvery.isNegative()
         || giveUpAfter.isNegative()
@@ -51,7 +52,7 @@ public record SenderOptions(
         || silence.isNegative()
         || silence.isZero()) {
       throw new IllegalArgumentException(
-          "times cannot be negative; giving up and silence take some");
+          "durations must not be negative, and timeouts must be positive");
     }
   }
 

@@ -73,7 +73,7 @@ final class Session implements ConnectionHandler, MessageSender.Outcome<Attempt>
   /// knows of this session.
   void endIfSilent(long nowNs, Duration limit) {
     if (waits && nowNs - heardNs > limit.toNanos()) {
-      connection.orElseThrow().close(0, "silent for " + limit.toSeconds() + " s");
+      connection.orElseThrow().close(0, "no acknowledgement for " + limit.toSeconds() + " s");
     }
   }
 

@@ -62,7 +62,7 @@ public record ServerLimits(
         || unstakedPerSecond < 1
         || streams < 1
         || transactionBytes < 1) {
-      throw new IllegalArgumentException("limits must be positive");
+      throw new IllegalArgumentException("TPU server limits must be positive");
     }
   }
 

@@ -63,7 +63,7 @@ record GuardCell(long sequence, LastVote vote) {
       sha256.update(cell, 0, CONTENT);
       return sha256.digest();
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform must have SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
     }
   }
 }

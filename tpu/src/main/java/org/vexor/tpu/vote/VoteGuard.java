@@ -64,10 +64,12 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
         return;
       }
     } catch (OverlappingFileLockException e) {
-      throw new IOException("vote guard " + file + " is open in this process already", e);
+      throw new IOException("vote history " + file + " is already open in this process", e);
     }
     throw new IOException(
-        "vote guard " + file + " is in use by another process: two must not vote for one account");
+        "vote history "
+            + file
+            + " is locked by another process; only one process may vote for an account");
   }
 
   private static Optional<GuardCell> read(FileChannel channel, Path file, Pubkey voteAccount)
@@ -89,12 +91,12 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
     }
     if (newest.isEmpty() && isWritten) {
       throw new IOException(
-          "vote guard "
+          "vote history "
               + file
-              + " holds no vote of "
+              + " has no vote of "
               + voteAccount
-              + ": it is damaged or another's; move it away only when you know the last slot voted"
-              + " for");
+              + ": it is corrupt or belongs to another account; remove it only if you know"
+              + " the last voted slot");
     }
     return newest;
   }

@@ -14,7 +14,7 @@ public record VoteWays(
   /// @throws IllegalArgumentException when there is no way at all
   public VoteWays {
     if (datagrams.isEmpty() && streams.isEmpty() && gossip.isEmpty()) {
-      throw new IllegalArgumentException("votes must leave by UDP, QUIC or gossip");
+      throw new IllegalArgumentException("enable at least one vote transport: UDP, QUIC or gossip");
     }
   }
 

@@ -229,7 +229,7 @@ final class VerdictsTest {
     node.slotOfStatuses = 100;
     pass(verdicts, 2);
     assertEquals(Stage.EXPIRED, stage());
-    assertTrue(history.find(ONE).orElseThrow().reason().contains("blockhash is too old"));
+    assertTrue(history.find(ONE).orElseThrow().reason().contains("blockhash expired"));
     assertEquals("expire", sender.told.getLast());
   }
 
@@ -241,7 +241,7 @@ final class VerdictsTest {
     pass(verdicts, 20);
     assertEquals(Stage.EXPIRED, stage());
     String why = history.find(ONE).orElseThrow().reason();
-    assertTrue(why.endsWith("its payer " + PAYER + " has no lamports"), why);
+    assertTrue(why.endsWith("its fee payer " + PAYER + " has no lamports"), why);
   }
 
   @Test
@@ -250,7 +250,7 @@ final class VerdictsTest {
     node.isValid = false;
     node.keepsHistory = false;
     pass(verdicts, 8);
-    assertTrue(history.find(ONE).orElseThrow().reason().contains("keeps no history"));
+    assertTrue(history.find(ONE).orElseThrow().reason().contains("no transaction history"));
   }
 
   @Test

@@ -165,7 +165,7 @@ final class LeaderTrackerTest {
     log.update(later.troubles());
     assertEquals(key(7), identities(later.targets()).getFirst());
     assertEquals(1, said.size());
-    assertTrue(said.getFirst().contains("counted on by time"), said.toString());
+    assertTrue(said.getFirst().contains("estimated from the clock"), said.toString());
     clock.observe(SlotSource.RPC, 29, 29 * SLOT_NS);
     log.update(tracker.plan(29 * SLOT_NS).troubles());
     assertEquals(2, said.size(), "and says when it is over");
@@ -197,7 +197,7 @@ final class LeaderTrackerTest {
     ScheduleKeeper keeper = new ScheduleKeeper(book, epoch -> Optional.of(answers.removeFirst()));
     assertEquals(1, keeper.doWork(1, 0));
     assertEquals(Optional.of(key(1)), book.leader(1));
-    assertTrue(keeper.trouble().orElseThrow().contains("in part"));
+    assertTrue(keeper.trouble().orElseThrow().contains("incomplete"));
     assertEquals(0, keeper.doWork(1, 500_000_000L));
     assertEquals(1, keeper.doWork(1, 2_000_000_000L));
     assertEquals(Optional.of(key(3)), book.leader(12));

@@ -139,7 +139,7 @@ final class VoteGuardTest {
     Path file = folder.resolve(ACCOUNT + ".vote-guard");
     Files.writeString(file, "something else");
     IOException refused = assertThrows(IOException.class, () -> VoteGuard.open(folder, ACCOUNT));
-    assertTrue(String.valueOf(refused.getMessage()).contains("damaged"), refused.toString());
+    assertTrue(String.valueOf(refused.getMessage()).contains("corrupt"), refused.toString());
     assertNotNull(Files.readString(file), "and leaves it as it is");
   }
 }

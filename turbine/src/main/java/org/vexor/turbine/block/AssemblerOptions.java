@@ -30,7 +30,7 @@ public record AssemblerOptions(
   public AssemblerOptions {
     if (maxSlots < 1 || maxBytes < MIN_BYTES || maxAgeNs < 1) {
       throw new IllegalArgumentException(
-          "maxSlots %d, maxBytes %d, maxAgeNs %d; at least 1, %d, 1 are needed"
+          "maxSlots %d, maxBytes %d, maxAgeNs %d: the minimums are 1, %d and 1"
               .formatted(maxSlots, maxBytes, maxAgeNs, MIN_BYTES));
     }
   }

@@ -26,7 +26,7 @@ public record BlockChecks(
   public BlockChecks {
     if (maxPohHashes < 0) {
       throw new IllegalArgumentException(
-          "maxPohHashes is " + maxPohHashes + "; give 0 to check no hashes");
+          "invalid maxPohHashes " + maxPohHashes + "; use 0 to disable PoH verification");
     }
   }
 

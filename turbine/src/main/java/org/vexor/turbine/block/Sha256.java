@@ -12,7 +12,7 @@ final class Sha256 {
     try {
       digest = MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256; run on one that does", e);
+      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
     }
   }
 

@@ -30,7 +30,7 @@ final class ArReader {
       }
       long size = decimal(content, at + SIZE_OFFSET);
       if (size < 0 || size > content.length - at - HEADER_BYTES) {
-        return new Reading.Not("member at byte " + at + " has no size that fits the file");
+        return new Reading.Not("the member at byte " + at + " has an invalid size");
       }
       // Names that start with a slash are the archive's own tables, not data.
       if (content[at] != '/') {
@@ -40,7 +40,7 @@ final class ArReader {
       at += at & 1;
     }
     return members.isEmpty()
-        ? new Reading.Not("an archive without members")
+        ? new Reading.Not("the archive is empty")
         : new Reading.Read(members, 0);
   }
 

@@ -39,13 +39,14 @@ final class Blocks {
   ByteBuffer next(int length, String what) throws IOException {
     if (length < 0 || length > MAX_BYTES) {
       throw new ShortFileException(
-          "%s of %d bytes at byte %d cannot be".formatted(what, length & 0xffffffffL, position));
+          "%s has the invalid length %d at byte %d"
+              .formatted(what, length & 0xffffffffL, position));
     }
     if (length > bytes.length) {
       bytes = Arrays.copyOf(bytes, Math.max(length, 2 * bytes.length));
     }
     if (in.readNBytes(bytes, 0, length) < length) {
-      throw new ShortFileException("it ends inside %s at byte %d".formatted(what, position));
+      throw new ShortFileException("the file ends inside %s at byte %d".formatted(what, position));
     }
     position += length;
     return ByteBuffer.wrap(bytes, 0, length).slice();

@@ -71,13 +71,13 @@ public final class CaptureReader {
       return readUnpacked(in, datagrams, false);
     }
     if (packing == Packing.ZSTD) {
-      return refuseAll("packed by zstd, which nothing here unpacks; do it with: zstd -d FILE");
+      return refuseAll("zstd compression is not supported; decompress it with: zstd -d FILE");
     }
     try {
       return readUnpacked(packing.unpack(in), datagrams, true);
     } catch (IOException e) {
       String name = packing.name().toLowerCase(Locale.ROOT);
-      return refuseAll(name + " content is damaged: " + e.getMessage());
+      return refuseAll("corrupt " + name + " data: " + e.getMessage());
     }
   }
 
@@ -98,7 +98,7 @@ public final class CaptureReader {
     int most = packed ? MAX_WHOLE_BYTES : mostUnpacked();
     byte[] content = in.readNBytes(most + 1);
     return content.length > most
-        ? refuseAll("longer than %d MiB, which only a pcap may be".formatted(most >> 20))
+        ? refuseAll("only pcap files may exceed %d MiB".formatted(most >> 20))
         : recognise(content, packed, datagrams);
   }
 
@@ -125,10 +125,10 @@ public final class CaptureReader {
       if (!packed) {
         throw e;
       }
-      endsShort = Optional.of("its packed content is damaged: " + e.getMessage());
+      endsShort = Optional.of("corrupt compressed data: " + e.getMessage());
     }
     if (endsShort.isPresent() && frames.taken() == 0) {
-      return refuseAll("a pcap without a whole record: " + endsShort.get());
+      return refuseAll("the pcap has no complete record: " + endsShort.get());
     }
     return new Capture.Recognised(
         CaptureFormat.PCAP, List.of(), frames.skipped(), packed, frames.cut(), endsShort);
@@ -164,12 +164,12 @@ public final class CaptureReader {
     ShredView view = new ShredView();
     ShredRefusal refusal = view.parse(content, 0, content.length);
     if (refusal != ShredRefusal.NONE) {
-      return new Reading.Not("refused as " + refusal);
+      return new Reading.Not("rejected as " + refusal);
     }
     int extra = content.length - view.length();
     return extra == 0 || extra == REPAIR_NONCE_BYTES
         ? new Reading.Read(List.of(content), 0)
-        : new Reading.Not(extra + " bytes behind the shred");
+        : new Reading.Not(extra + " trailing bytes after the shred");
   }
 
   private static Capture refuseAll(String because) {

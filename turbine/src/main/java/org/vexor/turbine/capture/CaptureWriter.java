@@ -37,7 +37,7 @@ public abstract sealed class CaptureWriter implements Closeable {
   public final void write(long timeNs, byte[] bytes, int offset, int length) throws IOException {
     if (length <= 0 || length > MAX_DATAGRAM_BYTES) {
       throw new IllegalArgumentException(
-          "a datagram of " + length + " bytes; 1 to " + MAX_DATAGRAM_BYTES + " can be written");
+          "datagram length " + length + " is not between 1 and " + MAX_DATAGRAM_BYTES);
     }
     writeHeader(timeNs, length);
     out.write(bytes, offset, length);

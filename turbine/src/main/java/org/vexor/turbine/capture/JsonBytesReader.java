@@ -53,11 +53,11 @@ final class JsonBytesReader {
       return not("] or ,");
     }
     skipSpace();
-    return at == text.length ? new Reading.Read(items, 0) : not("the end");
+    return at == text.length ? new Reading.Read(items, 0) : not("the end of the file");
   }
 
   private Reading not(String expected) {
-    return new Reading.Not("byte " + at + " is not " + expected);
+    return new Reading.Not("at byte " + at + ": expected " + expected);
   }
 
   private boolean takes(char wanted) {

@@ -17,16 +17,16 @@ final class ListReader {
     int at = 0;
     while (at < content.length) {
       if (content.length - at < width) {
-        return new Reading.Not("ends inside a length at byte " + at);
+        return new Reading.Not("truncated length prefix at byte " + at);
       }
       long length = littleEndian(content, at, width);
       at += width;
       if (length <= 0 || length > MAX_ITEM_BYTES) {
         return new Reading.Not(
-            "length " + Long.toUnsignedString(length) + " at byte " + (at - width));
+            "invalid length " + Long.toUnsignedString(length) + " at byte " + (at - width));
       }
       if (length > content.length - at) {
-        return new Reading.Not("ends inside an item of " + length + " bytes at byte " + at);
+        return new Reading.Not("truncated item of " + length + " bytes at byte " + at);
       }
       items.add(Arrays.copyOfRange(content, at, at + (int) length));
       at += (int) length;

@@ -48,7 +48,9 @@ enum Packing {
           case NONE -> in;
           case GZIP -> new GZIPInputStream(in);
           case XZ -> new XZInputStream(in, XZ_MEMORY_KIB);
-          case ZSTD -> throw new IOException("it is packed by zstd; unpack it with: zstd -d FILE");
+          case ZSTD ->
+              throw new IOException(
+                  "zstd compression is not supported; decompress it with: zstd -d FILE");
         };
     return this == NONE ? in : new BufferedInputStream(unpacked);
   }

@@ -67,13 +67,13 @@ final class PcapngReader {
   }
 
   private void block() throws IOException {
-    ByteBuffer head = blocks.next(8, "the start of a block");
+    ByteBuffer head = blocks.next(8, "a block header");
     int type = head.order(order).getInt(0);
     int headBytes = 8;
     int length;
     if (type == SECTION) {
       int rawLength = head.order(ByteOrder.LITTLE_ENDIAN).getInt(4);
-      int magic = blocks.next(4, "the start of a section").order(ByteOrder.LITTLE_ENDIAN).getInt(0);
+      int magic = blocks.next(4, "a section header").order(ByteOrder.LITTLE_ENDIAN).getInt(0);
       order = magic == BYTE_ORDER_MAGIC ? ByteOrder.LITTLE_ENDIAN : ByteOrder.BIG_ENDIAN;
       length = magic == BYTE_ORDER_MAGIC ? rawLength : Integer.reverseBytes(rawLength);
       headBytes += 4;
@@ -82,7 +82,8 @@ final class PcapngReader {
       length = head.getInt(4);
     }
     if (length < headBytes + 4 || length % 4 != 0) {
-      throw new ShortFileException("no block begins at byte " + (blocks.position() - headBytes));
+      throw new ShortFileException(
+          "invalid pcapng block at byte " + (blocks.position() - headBytes));
     }
     ByteBuffer body = blocks.next(length - headBytes, "a block").order(order);
     int bodyBytes = length - FRAME_BYTES;

@@ -29,7 +29,7 @@ public final class ShardTable {
         || codeCount < 1
         || codeCount > ReedSolomon.MAX_CODE) {
       throw new IllegalArgumentException(
-          "a set of %d data and %d code shards; both must be 1..%d"
+          "FEC set with %d data and %d coding shards: both counts must be 1..%d"
               .formatted(dataCount, codeCount, ReedSolomon.MAX_DATA));
     }
     this.dataCount = dataCount;

@@ -50,7 +50,7 @@ final class SetRebuilder {
     }
     if (!reedSolomon.reconstruct(shards, erasureBytes(set.dataVariant))) {
       throw new IllegalStateException(
-          "set %d of slot %d has fewer shreds than the %d it needs"
+          "FEC set %d of slot %d has fewer than the %d shreds needed for recovery"
               .formatted(set.fecSetIndex, set.slot, set.dataCount));
     }
     for (int shard = 0; shard < count; shard++) {

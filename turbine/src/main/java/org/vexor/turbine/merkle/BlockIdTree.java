@@ -47,7 +47,7 @@ public final class BlockIdTree {
   /// @throws IllegalArgumentException when there are no sets, or more than there is room for
   public Hash blockId(long parentSlot, Hash parentBlockId) {
     if (sets == 0) {
-      throw new IllegalArgumentException("a block of no FEC sets has no id");
+      throw new IllegalArgumentException("a block id needs at least one FEC set");
     }
     byte[] parent = parent(parentSlot, parentBlockId, sets);
     hasher.plain(parent, 0, PARENT_BYTES, tree.bytes(), tree.leafAt(sets));

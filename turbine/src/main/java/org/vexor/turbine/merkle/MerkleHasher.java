@@ -30,7 +30,8 @@ public final class MerkleHasher {
     try {
       sha256 = MessageDigest.getInstance("SHA-256", PROVIDER);
     } catch (NoSuchAlgorithmException | java.security.NoSuchProviderException e) {
-      throw new IllegalStateException("this JDK has no SHA-256 of provider " + PROVIDER, e);
+      throw new IllegalStateException(
+          "SHA-256 of provider " + PROVIDER + " is not available in this JDK", e);
     }
   }
 
@@ -99,7 +100,8 @@ public final class MerkleHasher {
       sha256.digest(out, at, ROOT_BYTES);
     } catch (DigestException e) {
       throw new IllegalArgumentException(
-          "no 32 bytes at " + at + " of an array of " + out.length + " for a hash", e);
+          "a 32-byte hash does not fit at offset " + at + " of an array of length " + out.length,
+          e);
     }
   }
 }

@@ -48,7 +48,7 @@ public final class MerkleTree {
   public void build(int leafCount) {
     if (leafCount < 1 || leafCount > maxLeaves) {
       throw new IllegalArgumentException(
-          "a tree of " + leafCount + " leaves; this one was made for 1 to " + maxLeaves);
+          "Merkle leaf count " + leafCount + " is not between 1 and " + maxLeaves);
     }
     leaves = leafCount;
     int below = 0;

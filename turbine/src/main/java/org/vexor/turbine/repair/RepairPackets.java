@@ -142,7 +142,7 @@ final class RepairPackets {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256; run on one that does", e);
+      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
     }
   }
 }

@@ -50,7 +50,8 @@ public final class Shredder {
   /// @param shredVersion of the cluster, 0 to 65535
   public Shredder(RootSigner signer, int shredVersion) {
     if (shredVersion != (shredVersion & 0xffff)) {
-      throw new IllegalArgumentException("shred version " + shredVersion + "; it is 0 to 65535");
+      throw new IllegalArgumentException(
+          "shred version " + shredVersion + " is not between 0 and 65535");
     }
     this.signer = signer;
     this.shredVersion = shredVersion;
@@ -66,9 +67,9 @@ public final class Shredder {
       throw new IllegalArgumentException(
           "slot "
               + slot
-              + " on parent "
+              + " cannot have parent "
               + parentSlot
-              + "; it is 1 to 65535 slots before, or both 0");
+              + ": the parent offset must be 1 to 65535, except in slot 0");
     }
     this.slot = slot;
     this.parentOffset = (int) distance;
@@ -125,7 +126,7 @@ public final class Shredder {
 
   private void take(boolean lastInSlot) {
     if (!inSlot) {
-      throw new IllegalStateException("no slot to shred for; call startSlot first");
+      throw new IllegalStateException("no current slot; call startSlot first");
     }
     inSlot = !lastInSlot;
   }
@@ -209,7 +210,7 @@ public final class Shredder {
       shards.missing(SET_SHREDS + i, set, code + erasureOffset(codeVariant));
     }
     if (!erasure.reconstruct(shards, erasureBytes(codeVariant))) {
-      throw new IllegalStateException("all data is present, and yet no code was made");
+      throw new IllegalStateException("cannot generate coding shreds for a complete FEC set");
     }
   }
 

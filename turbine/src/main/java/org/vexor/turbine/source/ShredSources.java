@@ -28,7 +28,7 @@ public final class ShredSources {
   public ShredSources(List<ShredSource> sources, ShredSink forward, ShredSink retransmit) {
     if (sources.size() > MOST) {
       throw new IllegalArgumentException(
-          "%d sources, but %d is the most".formatted(sources.size(), MOST));
+          "%d shred sources, but the maximum is %d".formatted(sources.size(), MOST));
     }
     this.sources = List.copyOf(sources);
     standings.add(new Standing("turbine", 0, () -> 0));

@@ -58,7 +58,7 @@ final class Segment {
       ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
       file.read(header, 0);
       if (!isOurs(header.flip())) {
-        damage = "damaged header; the segment is skipped";
+        damage = "corrupt header; the segment is skipped";
         length = size;
         isFull = true;
       } else if (header.getInt(8) != VERSION) {

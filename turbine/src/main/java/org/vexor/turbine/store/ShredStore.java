@@ -84,7 +84,9 @@ public final class ShredStore implements Closeable {
           content.segments().stream().filter(each -> each.sequence < firstSequence).toList();
       if (!earlier.isEmpty()) {
         setAside.take(
-            content, earlier, "has another chain than the cluster at slot " + entry.lastSlot());
+            content,
+            earlier,
+            "diverges from the cluster's finalized chain at slot " + entry.lastSlot());
       }
     }
   }
@@ -164,7 +166,7 @@ public final class ShredStore implements Closeable {
   /// @throws IOException when the buffer had to be written and could not be: as [#commit]
   public void append(long timeNs, byte[] bytes, int offset, int length) throws IOException {
     if (length < Segment.MIN_SHRED_BYTES || length > ShredLayout.MAX_SHRED_BYTES) {
-      throw new IllegalArgumentException("a shred of " + length + " bytes");
+      throw new IllegalArgumentException("invalid shred length " + length);
     }
     if (buffer.remaining() < RECORD_HEADER_BYTES + length) {
       commit();

@@ -230,7 +230,7 @@ public final class StoreContent {
         shreds += whole;
         damaged += scan.damagedBytes();
         if (scan.damagedBytes() > 0) {
-          faults.add("%s: %d bytes are damaged".formatted(segment.path, scan.damagedBytes()));
+          faults.add("%s: %d bytes are corrupt".formatted(segment.path, scan.damagedBytes()));
         }
       } catch (NoSuchFileException e) {
         continue; // made room in the meantime

@@ -17,12 +17,13 @@ public record StoreOptions(long maxBytes, Duration maxAge, int segmentBytes) {
   public StoreOptions {
     if (segmentBytes < MIN_SEGMENT_BYTES || segmentBytes > MAX_SEGMENT_BYTES) {
       throw new IllegalArgumentException(
-          "a segment of %d bytes; it has %d to %d"
+          "segment size %d is not between %d and %d bytes"
               .formatted(segmentBytes, MIN_SEGMENT_BYTES, MAX_SEGMENT_BYTES));
     }
     if (maxBytes < 2L * segmentBytes || maxAge.isNegative() || maxAge.isZero()) {
       throw new IllegalArgumentException(
-          "a store of %d bytes and %s; it needs two segments of %d bytes and some time"
+          ("invalid ledger size %d or retention %s: it needs two segments of %d bytes"
+                  + " and a positive retention")
               .formatted(maxBytes, maxAge, segmentBytes));
     }
   }

@@ -91,7 +91,7 @@ public final class TurbineTree {
     try {
       sha256 = MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256; run on one that does", e);
+      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
     }
   }
 
@@ -187,7 +187,7 @@ public final class TurbineTree {
     try {
       sha256.digest(hash, 0, hash.length);
     } catch (DigestException e) {
-      throw new IllegalStateException("SHA-256 does not give 32 bytes", e);
+      throw new IllegalStateException("unexpected SHA-256 digest length", e);
     }
     random.seed(hash, 0);
     shuffle.reset();

@@ -87,7 +87,7 @@ public final class WarmUp {
       for (int i = 0; i < shreds.size(); i++) {
         MemorySegment shred = shreds.get(i);
         if (i % MISSING != 0 && !from.send(shred, 0, (int) shred.byteSize(), TO)) {
-          throw new IllegalStateException("room for a few shreds is always there");
+          throw new IllegalStateException("the warm-up send queue is full");
         }
         if (i % 64 == 0) {
           int _ = sender.doWork();

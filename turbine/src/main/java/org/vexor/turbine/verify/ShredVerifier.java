@@ -39,7 +39,8 @@ public final class ShredVerifier {
   /// @param sets how many verified sets to remember, a power of two
   public ShredVerifier(SlotLeaders leaders, SignatureVerifier signatures, int sets) {
     if (Integer.bitCount(sets) != 1) {
-      throw new IllegalArgumentException("room for " + sets + " sets; give a power of two");
+      throw new IllegalArgumentException(
+          "the FEC set cache size must be a power of two, got " + sets);
     }
     this.leaders = leaders;
     this.signatures = signatures;

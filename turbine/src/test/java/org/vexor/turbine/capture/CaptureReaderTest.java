@@ -66,7 +66,7 @@ final class CaptureReaderTest {
         assertInstanceOf(Capture.NotRecognised.class, CaptureReader.read(text)).reasons();
     assertEquals(CaptureFormat.values().length, reasons.size());
     assertEquals("no pcap magic", reasons.get(CaptureFormat.PCAP));
-    assertEquals("refused as TOO_SHORT", reasons.get(CaptureFormat.SHRED));
+    assertEquals("rejected as TOO_SHORT", reasons.get(CaptureFormat.SHRED));
   }
 
   @Test
@@ -74,7 +74,7 @@ final class CaptureReaderTest {
     byte[] whole = written(List.of(new byte[1203], new byte[1228]), false);
     Capture cut = CaptureReader.read(Arrays.copyOf(whole, whole.length - 1));
     String message = assertInstanceOf(Capture.NotRecognised.class, cut).message();
-    assertTrue(message.contains("ends inside an item of 1228 bytes at byte 1207"), message);
+    assertTrue(message.contains("truncated item of 1228 bytes at byte 1207"), message);
   }
 
   @Test
@@ -87,7 +87,7 @@ final class CaptureReaderTest {
     assertInstanceOf(Capture.Recognised.class, CaptureReader.read(bytes));
     Capture cut = CaptureReader.read(Arrays.copyOf(bytes, bytes.length - 9));
     String message = assertInstanceOf(Capture.NotRecognised.class, cut).message();
-    assertTrue(message.contains("gzip content is damaged"), message);
+    assertTrue(message.contains("corrupt gzip data"), message);
   }
 
   @Test
@@ -219,7 +219,7 @@ final class CaptureReaderTest {
     assertEquals(1, read(packed.toByteArray()).datagrams().size());
     Capture zstd = CaptureReader.read(new byte[] {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd, 0, 0});
     String message = assertInstanceOf(Capture.NotRecognised.class, zstd).message();
-    assertEquals("packed by zstd, which nothing here unpacks; do it with: zstd -d FILE", message);
+    assertEquals("zstd compression is not supported; decompress it with: zstd -d FILE", message);
   }
 
   @Test

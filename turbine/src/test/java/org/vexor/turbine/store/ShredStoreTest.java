@@ -158,7 +158,7 @@ final class ShredStoreTest {
     StoreContent.Check check = content.verify();
     assertEquals(63, check.shreds());
     assertEquals(16 + 1203, check.damaged());
-    assertEquals(List.of(file + ": 1219 bytes are damaged"), check.faults());
+    assertEquals(List.of(file + ": 1219 bytes are corrupt"), check.faults());
 
     try (RandomAccessFile damaged = new RandomAccessFile(file.toFile(), "rw")) {
       damaged.write(0);
@@ -205,7 +205,7 @@ final class ShredStoreTest {
     }
     StoreContent content = StoreContent.open(folder);
     assertSame(slot(1), read(content, 1));
-    assertEquals(List.of(first + ": 16 bytes are damaged"), content.verify().faults());
+    assertEquals(List.of(first + ": 16 bytes are corrupt"), content.verify().faults());
   }
 
   @Test

@@ -77,7 +77,7 @@ final class JournalCell {
       sha256.update(cell, 0, CONTENT);
       return Arrays.copyOf(sha256.digest(), LENGTH - CONTENT);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform must have SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
     }
   }
 }

@@ -64,12 +64,12 @@ final class VoteJournal implements AutoCloseable {
         return;
       }
     } catch (OverlappingFileLockException e) {
-      throw new IOException("vote history " + file + " is open in this process already", e);
+      throw new IOException("vote history " + file + " is already open in this process", e);
     }
     throw new IOException(
         "vote history "
             + file
-            + " is in use by another process: two must not vote for one account");
+            + " is locked by another process; only one process may vote for an account");
   }
 
   private void read() throws IOException {
@@ -86,14 +86,16 @@ final class VoteJournal implements AutoCloseable {
                     new IOException(
                         "vote history "
                             + file
-                            + " is damaged or another account's; move it away only when you know"
-                            + " the last slot voted for"));
+                            + " is corrupt or belongs to another account; remove it only if you know the"
+                            + " last voted slot"));
     boolean ended = false;
     for (long index = 1; index < cells; index++) {
       Optional<Vote> vote = JournalCell.readVote(cell(index), voteAccount);
       if (vote.isPresent() && ended) {
         throw new IOException(
-            "vote history " + file + " is damaged before its end: nobody knows what was voted");
+            "vote history "
+                + file
+                + " is corrupt before its last record, so past votes cannot be recovered");
       }
       // Only the last write can be torn, and what it was to hold was never sent.
       ended = vote.isEmpty();

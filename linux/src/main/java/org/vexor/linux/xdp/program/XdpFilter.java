@@ -159,7 +159,8 @@ public final class XdpFilter implements AutoCloseable {
   /// @throws IllegalStateException when something is open
   public synchronized void countQueues(boolean matter) {
     if (!keys.isEmpty()) {
-      throw new IllegalStateException(keys.size() + " are open: close them before");
+      throw new IllegalStateException(
+          "the XDP filter has " + keys.size() + " open ports; close them first");
     }
     queuesCount = matter;
     showNear();
@@ -229,14 +230,14 @@ public final class XdpFilter implements AutoCloseable {
   /// A port in network order, as the program loads it, widened to 32 bits.
   private static byte[] portKey(int port) {
     if (port < 0 || port >= FilterMaps.PORTS) {
-      throw new IllegalArgumentException("no UDP port: " + port);
+      throw new IllegalArgumentException("invalid UDP port: " + port);
     }
     return new byte[] {(byte) (port >>> 8), (byte) port, 0, 0};
   }
 
   private static byte[] key(InetAddress address, int port, int queue) {
     if (address.isAnyLocalAddress()) {
-      throw new IllegalArgumentException(address + " is no address of a datagram");
+      throw new IllegalArgumentException(address + " is not a valid destination address");
     }
     byte[] bytes = address.getAddress();
     byte[] key = new byte[FilterProgram.KEY_BYTES];

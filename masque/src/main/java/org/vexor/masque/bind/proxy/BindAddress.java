@@ -28,7 +28,7 @@ public record BindAddress(InetAddress local, InetAddress announced) {
         }
       }
     } catch (UnknownHostException e) {
-      throw new AssertionError("4 and 16 bytes are addresses", e);
+      throw new AssertionError("invalid IP address length", e);
     }
     throw new IllegalArgumentException(
         "'" + whole + "' is not a valid bind address: use a specific IP address, or LOCAL=PUBLIC");

@@ -78,7 +78,8 @@ public final class BindDesk implements TunnelService {
   public StreamListener open(ServerStream stream, RequestHead head, Session session) {
     if (target(head.path()).filter(List.of(BoundRequest.ANY, BoundRequest.ANY)::equals).isEmpty()) {
       stream.refuseDatagrams();
-      session.refuse(Refusal.of(RefusalReason.BAD_REQUEST, "only one of host and port is *"));
+      session.refuse(
+          Refusal.of(RefusalReason.BAD_REQUEST, "target host and port must both be * or neither"));
       return Unheard.STREAM;
     }
     var tunnel = new BindSession(this, stream, session);

@@ -185,7 +185,7 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
   /// Context 0 is the one target's, and there is none.
   @Override
   public void payload(ByteBuf payload) {
-    flow.abort(StreamError.MESSAGE, "a datagram for a target, and there is none");
+    flow.abort(StreamError.MESSAGE, "a datagram with context ID 0 on a tunnel without a target");
   }
 
   @Override

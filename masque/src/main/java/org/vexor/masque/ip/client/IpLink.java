@@ -285,7 +285,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   public void ended(FlowEnd end) {
     outbound.ifPresent(PacketQueue::close);
     outbound = Optional.empty();
-    tunnel.down(end.text().isEmpty() ? "the tunnel ended: " + end : end.text());
+    tunnel.down(end.text().isEmpty() ? "the tunnel closed: " + end : end.text());
   }
 
   @Override

@@ -168,7 +168,9 @@ public final class TunPort implements IpPort {
         } else if (length != -Errno.EINTR) {
           if (length != -Errno.EAGAIN) {
             String why = Errno.name(-length);
-            LOG.log(System.Logger.Level.WARNING, () -> device.name() + " is read no more: " + why);
+            LOG.log(
+                System.Logger.Level.WARNING,
+                () -> "stopped reading from " + device.name() + ": " + why);
             over = true;
             failed.accept(this);
           }

@@ -78,7 +78,7 @@ final class IpSession implements IpFlowHandler {
     }
     List<Network> hosts = IpDesk.hosts(answer);
     if (scope.host().isPresent() && hosts.isEmpty()) {
-      refuse(Refusal.of(RefusalReason.DNS_ERROR, "the target's name has no address"));
+      refuse(Refusal.of(RefusalReason.DNS_ERROR, "the target's host name does not resolve"));
       return;
     }
     routes = scope.of(desk.service().routes(), hosts);
@@ -94,7 +94,8 @@ final class IpSession implements IpFlowHandler {
           desk.isAtQuota(owner)
               ? Refusal.of(
                   RefusalReason.TOO_MANY_TUNNELS_OF_CLIENT, "per-client address limit reached")
-              : Refusal.of(RefusalReason.TOO_MANY_TUNNELS, "the proxy has no more addresses"));
+              : Refusal.of(
+                  RefusalReason.TOO_MANY_TUNNELS, "the proxy's address pool is exhausted"));
       return;
     }
     desk.counters().opened.increment();

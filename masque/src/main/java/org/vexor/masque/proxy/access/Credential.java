@@ -74,7 +74,7 @@ final class Credential {
     try {
       return HexFormat.of().parseHex(digits.toLowerCase(Locale.ROOT));
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("the secret of '" + name + "' is not of hex digits", e);
+      throw new IllegalArgumentException("the secret of '" + name + "' is not hexadecimal", e);
     }
   }
 
@@ -82,7 +82,7 @@ final class Credential {
     try {
       return MessageDigest.getInstance("SHA-256").digest(secret);
     } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("every JDK has SHA-256", e);
+      throw new AssertionError("SHA-256 is not available in this JDK", e);
     }
   }
 

@@ -49,7 +49,7 @@ public record CredentialLine(Kind kind, String name, String secret, String whole
       throw new IllegalArgumentException("unknown credential type; expected basic, bearer or key");
     }
     if (words[1].indexOf(':') >= 0) {
-      throw new IllegalArgumentException("the name '" + words[1] + "' has a colon");
+      throw new IllegalArgumentException("the name '" + words[1] + "' must not contain a colon");
     }
     return Optional.of(new CredentialLine(Kind.valueOf(kind), words[1], secret, words[2]));
   }

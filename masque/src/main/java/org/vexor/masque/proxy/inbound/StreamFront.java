@@ -103,7 +103,7 @@ public final class StreamFront implements AutoCloseable {
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
       throw new IllegalStateException(
-          "TCP port " + address + " cannot be bound: " + bound.cause().getMessage(), bound.cause());
+          "cannot bind TCP port " + address + ": " + bound.cause().getMessage(), bound.cause());
     }
     server = bound.channel();
   }

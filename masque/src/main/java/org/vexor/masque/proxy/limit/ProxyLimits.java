@@ -75,7 +75,7 @@ public record ProxyLimits(
     }
     if (idleTime.compareTo(SHORTEST_IDLE) < 0) {
       throw new IllegalArgumentException(
-          "idle_time " + idleTime.toSeconds() + " s is below the 120 s that RFC 9298 asks for");
+          "idle_time " + idleTime.toSeconds() + " s is below the minimum of 120 s (RFC 9298)");
     }
   }
 

@@ -35,7 +35,7 @@ public final class LoopSockets {
   /// Any thread.
   public EventLoop loop() {
     if (loop == null) {
-      throw new IllegalStateException("the event loop is not known yet");
+      throw new IllegalStateException("the event loop has not started");
     }
     return loop;
   }

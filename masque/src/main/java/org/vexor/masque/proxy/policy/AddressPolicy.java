@@ -40,7 +40,7 @@ public final class AddressPolicy {
       NetworkInterface.networkInterfaces().forEach(each -> each.inetAddresses().forEach(all::add));
       return all;
     } catch (SocketException e) {
-      throw new IllegalStateException("the addresses of this host cannot be listed", e);
+      throw new IllegalStateException("cannot list this host's addresses", e);
     }
   }
 
@@ -85,7 +85,7 @@ public final class AddressPolicy {
   private Optional<String> special(long high, long low) {
     Optional<String> range = SpecialRange.of(high, low);
     return range.isEmpty() && own.contains(new Endpoint(high, low, 0))
-        ? Optional.of("the proxy's own")
+        ? Optional.of("the proxy's own address")
         : range;
   }
 

@@ -17,7 +17,7 @@ public record Network(long high, long low, int prefixBits) {
 
   public Network {
     if (prefixBits < 0 || prefixBits > BITS) {
-      throw new IllegalArgumentException("prefix of " + prefixBits + " bits");
+      throw new IllegalArgumentException("invalid prefix length " + prefixBits);
     }
   }
 
@@ -69,7 +69,7 @@ public record Network(long high, long low, int prefixBits) {
     try {
       return Optional.of(Endpoint.of(InetAddress.getByAddress(bytes), 0));
     } catch (UnknownHostException e) {
-      throw new AssertionError("4 or 16 bytes are an address", e);
+      throw new AssertionError("invalid IP address length", e);
     }
   }
 

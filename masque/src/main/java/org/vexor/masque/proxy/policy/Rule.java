@@ -54,7 +54,7 @@ public record Rule(List<Network> networks, List<Ports> ports) {
     int colon = text.lastIndexOf(':');
     if (text.startsWith("[")) {
       if (close < 0 || (close + 1 < text.length() && text.charAt(close + 1) != ':')) {
-        throw new IllegalArgumentException("'" + text + "': write [NETWORK]:PORTS");
+        throw new IllegalArgumentException("'" + text + "': expected [NETWORK]:PORTS");
       }
       network = text.substring(1, close);
       ports = close + 1 < text.length() ? text.substring(close + 2) : "";

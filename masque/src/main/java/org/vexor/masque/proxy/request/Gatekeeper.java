@@ -150,7 +150,7 @@ public final class Gatekeeper {
     if (refusal.isEmpty()
         && head.isConnectUdp()
         && !settings.transports().contains(Wanted.Transport.UDP)) {
-      refusal = Optional.of(Refusal.of(RefusalReason.NOT_OFFERED, "UDP tunnels are not offered"));
+      refusal = Optional.of(Refusal.of(RefusalReason.NOT_OFFERED, "UDP tunnels are not enabled"));
     }
     if (refusal.isEmpty()) {
       refusal = content(head).map(words -> Refusal.of(RefusalReason.BAD_REQUEST, words));
@@ -208,7 +208,7 @@ public final class Gatekeeper {
     }
     Wanted.Transport transport = head.isConnectUdp() ? Wanted.Transport.UDP : Wanted.Transport.TCP;
     if (!now.transports().contains(transport)) {
-      return refused(RefusalReason.NOT_OFFERED, transport + " tunnels are not offered");
+      return refused(RefusalReason.NOT_OFFERED, transport + " tunnels are not enabled");
     }
     Optional<String> obstacle = head.isPage() ? OriginHead.obstacle(head) : content(head);
     if (obstacle.isPresent()) {
@@ -255,7 +255,7 @@ public final class Gatekeeper {
 
   private static UdpTarget.Parsed udpTarget(RequestHead head, List<UriTemplate> templates) {
     if (head.scheme().isEmpty() || head.authority().isEmpty()) {
-      return new UdpTarget.Parsed.Invalid(":scheme and :authority are needed");
+      return new UdpTarget.Parsed.Invalid(":scheme and :authority are required");
     }
     for (UriTemplate template : templates) {
       Optional<Map<String, String>> values = template.match(head.path());

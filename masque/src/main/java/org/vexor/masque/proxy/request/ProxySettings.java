@@ -27,7 +27,7 @@ public record ProxySettings(
       throw new IllegalArgumentException("a proxy needs a URI template");
     }
     if (transports.isEmpty()) {
-      throw new IllegalArgumentException("a proxy that offers neither UDP nor TCP");
+      throw new IllegalArgumentException("the proxy must enable UDP tunnels, TCP tunnels or both");
     }
   }
 }

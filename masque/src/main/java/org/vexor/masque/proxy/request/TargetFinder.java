@@ -70,7 +70,7 @@ public final class TargetFinder {
           new Found.Refused(
               new Refusal(
                   RefusalReason.DNS_ERROR,
-                  "the target's name has no address",
+                  "the target's host name does not resolve",
                   Optional.of(missing.rcode())));
       case Resolution.Failed _ -> refused(RefusalReason.DNS_ERROR, "DNS resolution failed");
       case Resolution.TimedOut _ -> refused(RefusalReason.DNS_TIMEOUT, "DNS timeout");

@@ -10,7 +10,7 @@ public sealed interface Resolution {
     public Addresses {
       addresses = List.copyOf(addresses);
       if (addresses.isEmpty()) {
-        throw new IllegalArgumentException("no addresses: answer NotFound");
+        throw new IllegalArgumentException("the address list is empty; return NotFound instead");
       }
     }
   }

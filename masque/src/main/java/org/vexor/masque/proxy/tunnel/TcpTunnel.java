@@ -166,7 +166,7 @@ final class TcpTunnel implements StreamListener {
       case NoRouteToHostException _ ->
           Refusal.of(RefusalReason.UNROUTABLE, "no route to the target");
       case ConnectException _ ->
-          Refusal.of(RefusalReason.CONNECTION_REFUSED, "the target refuses connections");
+          Refusal.of(RefusalReason.CONNECTION_REFUSED, "the target refused the connection");
       default -> Refusal.of(RefusalReason.UNROUTABLE, "no route to the target");
     };
   }

@@ -125,7 +125,7 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
     boolean descriptors =
         failure.getCause() instanceof KernelException kernel && kernel.errno() == Errno.EMFILE;
     return descriptors
-        ? Refusal.of(RefusalReason.NO_SOCKET, "the proxy has no more sockets")
+        ? Refusal.of(RefusalReason.NO_SOCKET, "the proxy is out of sockets")
         : Refusal.of(RefusalReason.UNROUTABLE, "no route to the target");
   }
 

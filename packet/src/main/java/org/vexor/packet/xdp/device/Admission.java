@@ -16,8 +16,8 @@ final class Admission {
     return found.orElseThrow(
         () ->
             new PortException(
-                "AF_XDP on " + name + " not opened: no such interface here",
-                "name one that `ip link` lists"));
+                "AF_XDP on " + name + " not opened: no such interface",
+                "choose an interface that `ip link` lists"));
   }
 
   /// Refuses queues that are not there or taken, and frames that differ from the others'.
@@ -27,7 +27,7 @@ final class Admission {
     for (XdpQueue queue : member.queues()) {
       if (queue.number() < 0 || queue.number() >= link.rxQueues()) {
         throw new PortException(
-            "AF_XDP on %s not opened: it has no queue %d, only %d"
+            "AF_XDP on %s not opened: queue %d does not exist; the interface has %d"
                 .formatted(link.name(), queue.number(), link.rxQueues()),
             "use queues 0 to " + (link.rxQueues() - 1));
       }
@@ -40,14 +40,14 @@ final class Admission {
   private static void checkBeside(Link link, Member other, XdpQueue queue) {
     if (other.queues().stream().anyMatch(its -> its.number() == queue.number())) {
       throw new PortException(
-          "AF_XDP on %s not opened: an engine of this process has queue %d"
+          "AF_XDP on %s not opened: another engine in this process uses queue %d"
               .formatted(link.name(), queue.number()),
-          "give each engine queues of its own");
+          "assign different queues to each engine");
     }
     if (other.queues().getFirst().maxFrameBytes() > queue.maxFrameBytes()) {
       throw new PortException(
           "AF_XDP on " + link.name() + " not opened: its other engines have larger frames",
-          "give all engines of an interface the same largest payload");
+          "use the same maxPayloadBytes for all engines of an interface");
     }
   }
 }

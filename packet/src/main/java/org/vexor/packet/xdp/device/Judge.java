@@ -44,8 +44,8 @@ final class Judge {
     if (!confirmed && System.nanoTime() - confirmBeforeNs >= 0) {
       return new Trouble(
           Trouble.Kind.ENDED,
-          "nobody confirmed within " + confirmSeconds + " s that this host can be reached",
-          "call confirm once it can, or open without a confirmation time");
+          "connectivity to this host was not confirmed within " + confirmSeconds + " s",
+          "call confirm() once the host is reachable, or set no confirmation timeout");
     }
     if (!end.isEmpty()) {
       return new Trouble(
@@ -55,7 +55,7 @@ final class Judge {
     }
     Optional<Link> found = network.link(name);
     if (found.isEmpty()) {
-      return lost("interface " + name + " is gone");
+      return lost("interface " + name + " was removed");
     }
     Link link = found.get();
     if (attachment.isPresent() && attachment.get().interfaceIndex() != link.index()) {
@@ -63,7 +63,7 @@ final class Judge {
     }
     if (attachment.isPresent() && attachment.get().queues() != queues) {
       return lost(
-          "interface %s has %d receive queues in use now, not %d"
+          "interface %s has %d receive queues in use now instead of %d"
               .formatted(name, queues, attachment.get().queues()));
     }
     if (!suspicion.isEmpty() && attachment.isPresent()) {
@@ -92,7 +92,7 @@ final class Judge {
     }
     return new Trouble(
         Trouble.Kind.DETACHED,
-        "our XDP program was detached",
+        "Vexor's XDP program was detached",
         "none needed: it is reattached automatically");
   }
 

@@ -20,14 +20,14 @@ final class ModeNotes {
           : List.of(new Note("this mode may be unsafe: " + policy.evidence(), "--xdp-mode auto"));
     }
     if (!plans.disproof().isEmpty()) {
-      return List.of(new Note("generic mode, as in native mode " + plans.disproof(), ""));
+      return List.of(new Note("generic mode, because in native mode " + plans.disproof(), ""));
     }
     Optional<KernelException> refusal = plans.refusal();
     if (refusal.isPresent()) {
       KernelException refused = refusal.get();
       return List.of(
           new Note(
-              "generic mode, as the driver refuses native mode: " + refused.failure(),
+              "generic mode, because the driver rejected native mode: " + refused.failure(),
               remedy(refused.errno(), link, driver)));
     }
     if (!aboveOthers && ModePolicy.withholdsNative(link, driver)) {
@@ -39,9 +39,9 @@ final class ModeNotes {
     return aboveOthers
         ? List.of(
             new Note(
-                "generic mode, as "
+                "generic mode, because "
                     + link.name()
-                    + " receives by other interfaces, where native mode would lose all packets",
+                    + " receives through lower interfaces, so native mode would lose all packets",
                 ""))
         : List.of();
   }
@@ -50,7 +50,7 @@ final class ModeNotes {
   private static String remedy(int errno, Link link, String driver) {
     String name = link.name();
     if (errno == Errno.ERANGE) {
-      return "a smaller MTU, on veth at the other end too: ip link set dev " + name + " mtu 1500";
+      return "lower the MTU, for veth on both ends: ip link set dev " + name + " mtu 1500";
     }
     return switch (driver) {
       // ena_xdp_set, gve_xdp_set: native mode takes as many queues again to send by.

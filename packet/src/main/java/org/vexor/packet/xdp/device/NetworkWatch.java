@@ -102,7 +102,7 @@ final class NetworkWatch implements AutoCloseable, Runnable {
       return RETRY_NS;
     } catch (RuntimeException e) {
       // A mistake of ours must not end the watch: nothing would bring AF_XDP back then.
-      LOG.log(Level.ERROR, "watching the network failed, going on", e);
+      LOG.log(Level.ERROR, "the network monitor failed; retrying", e);
       return RETRY_NS;
     }
   }

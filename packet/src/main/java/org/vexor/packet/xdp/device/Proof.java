@@ -52,7 +52,7 @@ final class Proof {
       return Optional.of(
           new Disproof(
               false,
-              "the program gave %d packets to AF_XDP sockets, and none arrived"
+              "the XDP program redirected %d packets, but the AF_XDP sockets received none"
                   .formatted(counts.taken())));
     }
     boolean passes = counts.unfinished() > passedBefore;

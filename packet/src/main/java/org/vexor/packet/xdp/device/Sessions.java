@@ -65,7 +65,7 @@ final class Sessions {
       // The executor's own close waits for the rest.
       Thread.currentThread().interrupt();
     } catch (ExecutionException e) {
-      throw new IllegalStateException("an AF_XDP socket was not closed", e.getCause());
+      throw new IllegalStateException("cannot close an AF_XDP socket", e.getCause());
     }
   }
 

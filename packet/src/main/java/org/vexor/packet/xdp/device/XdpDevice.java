@@ -69,9 +69,9 @@ public final class XdpDevice {
     try {
       if (mode != asked) {
         throw new PortException(
-            "AF_XDP on %s not opened as %s: it is in use as %s"
+            "AF_XDP on %s not opened in mode %s: already attached in mode %s"
                 .formatted(key.name, mode.label(), asked.label()),
-            "ask for the same mode in all engines of an interface");
+            "use the same XDP mode for all engines of an interface");
       }
       supervisor.add(member);
       if (first) {
@@ -90,7 +90,7 @@ public final class XdpDevice {
     try {
       return Files.readSymbolicLink(Path.of("/proc/thread-self/ns/net")).toString();
     } catch (IOException e) {
-      throw new PortException("network namespace of this thread not known", "mount /proc", e);
+      throw new PortException("cannot determine this thread's network namespace", "mount /proc", e);
     }
   }
 

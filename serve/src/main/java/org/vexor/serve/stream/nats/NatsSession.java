@@ -111,8 +111,8 @@ final class NatsSession {
             // The stream was just found, so this is how a missing permission looks.
             LOG.log(
                 Level.WARNING,
-                "NATS: cannot read the stream's last message, so blocks that were"
-                    + " unpublished at the last exit stay so; permit $JS.API.STREAM.MSG.GET: "
+                "NATS: cannot read the stream's last message, so blocks missed before this"
+                    + " start are not published; permit $JS.API.STREAM.MSG.GET: "
                     + e.getMessage());
           }
           return Optional.empty();

@@ -27,7 +27,7 @@ public interface EquationLanes {
               .newInstance();
       return lanes.width() >= leastLanes ? Optional.of(lanes) : Optional.empty();
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("a class of this module is not there", e);
+      throw new IllegalStateException("cannot load the SIMD Ed25519 classes", e);
     }
   }
 
