@@ -7,7 +7,7 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Vexor</name>
-  <description>The network plane of a Solana node in Java; every floor a library of its own.</description>
+  <description>The networking stack of a Solana node in Java, as separate libraries.</description>
   <inceptionYear>2026</inceptionYear>
   <licenses>
     <license>

@@ -10,7 +10,7 @@
 
   <artifactId>vexor-examples</artifactId>
   <name>Vexor examples</name>
-  <description>A small program for each library, as the pages quote them.</description>
+  <description>Example programs for the libraries.</description>
 
   <dependencies>
     <dependency>

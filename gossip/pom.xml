@@ -10,7 +10,7 @@
 
   <artifactId>vexor-gossip</artifactId>
   <name>Vexor gossip</name>
-  <description>Who is there: the contact table of a cluster, kept by telling and asking.</description>
+  <description>The Solana gossip protocol: CRDS, push, pull and peer discovery.</description>
 
   <properties>
     <module.name>org.vexor.gossip</module.name>

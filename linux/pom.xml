@@ -10,7 +10,7 @@
 
   <artifactId>vexor-linux</artifactId>
   <name>Vexor linux</name>
-  <description>Typed bindings to the Linux kernel by java.lang.foreign: bpf, AF_XDP, io_uring, netlink, sockets, process facts.</description>
+  <description>Linux bindings on java.lang.foreign: BPF, AF_XDP, io_uring, netlink, sockets and process control.</description>
 
   <properties>
     <module.name>org.vexor.linux</module.name>

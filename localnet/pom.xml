@@ -10,7 +10,7 @@
 
   <artifactId>vexor-localnet</artifactId>
   <name>Vexor localnet</name>
-  <description>A whole cluster in one process.</description>
+  <description>A local Solana cluster in one process.</description>
 
   <properties>
     <module.name>org.vexor.localnet</module.name>

@@ -10,7 +10,7 @@
 
   <artifactId>vexor-masque</artifactId>
   <name>Vexor MASQUE</name>
-  <description>UDP through HTTP proxies: client, proxy, and tunnels as packet ports.</description>
+  <description>A MASQUE client and proxy for UDP, TCP and IP tunnels over HTTP.</description>
 
   <properties>
     <module.name>org.vexor.masque</module.name>

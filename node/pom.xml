@@ -10,7 +10,7 @@
 
   <artifactId>vexor-node</artifactId>
   <name>Vexor node</name>
-  <description>The program vexor.</description>
+  <description>The vexor command-line program.</description>
 
   <properties>
     <module.name>org.vexor.node</module.name>

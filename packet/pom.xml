@@ -10,7 +10,7 @@
 
   <artifactId>vexor-packet</artifactId>
   <name>Vexor packet</name>
-  <description>PacketPort and PacketEngine: datagrams in batches, whatever moves them.</description>
+  <description>Batched UDP I/O over AF_XDP, io_uring or sockets.</description>
 
   <properties>
     <module.name>org.vexor.packet</module.name>

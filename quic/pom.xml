@@ -10,7 +10,7 @@
 
   <artifactId>vexor-quic</artifactId>
   <name>Vexor QUIC</name>
-  <description>QUIC endpoints on any port: identities, admission, datagrams, path selection, connection cache.</description>
+  <description>QUIC client and server with TLS identities, admission control, datagrams, route selection and a connection cache.</description>
 
   <properties>
     <module.name>org.vexor.quic</module.name>

@@ -10,7 +10,7 @@
 
   <artifactId>vexor-solana</artifactId>
   <name>Vexor solana</name>
-  <description>Solana's bytes: keys, signatures, transactions, entries, leader schedule.</description>
+  <description>Solana types and encodings: keys, signatures, transactions, entries, leader schedules and an RPC client.</description>
 
   <properties>
     <module.name>org.vexor.solana</module.name>

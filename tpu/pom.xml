@@ -10,7 +10,7 @@
 
   <artifactId>vexor-tpu</artifactId>
   <name>Vexor TPU</name>
-  <description>Transactions and votes to the leaders, with a report of what became of each.</description>
+  <description>A TPU client that sends transactions and votes to leaders and tracks their status.</description>
 
   <properties>
     <module.name>org.vexor.tpu</module.name>

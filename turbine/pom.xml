@@ -10,7 +10,7 @@
 
   <artifactId>vexor-turbine</artifactId>
   <name>Vexor turbine</name>
-  <description>Shreds in, blocks out; and blocks in, shreds out.</description>
+  <description>Shred verification, block reassembly, shredding, repair and retransmit.</description>
 
   <properties>
     <module.name>org.vexor.turbine</module.name>

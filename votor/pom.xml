@@ -10,7 +10,7 @@
 
   <artifactId>vexor-votor</artifactId>
   <name>Vexor votor</name>
-  <description>Alpenglow's votes and certificates: sent, received, counted, and cast by the rules.</description>
+  <description>Alpenglow's Votor protocol: votes, certificates and their QUIC transport.</description>
 
   <properties>
     <module.name>org.vexor.votor</module.name>

@@ -8,8 +8,8 @@ import org.vexor.turbine.Blocks;
 import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// Blocks as they come in, for any library of reactive streams: ADDRESS:PORT SHRED_VERSION LEADER.
-/// With Project Reactor, `JdkFlowAdapter.flowPublisherToFlux` takes the publisher.
+/// Publishes completed blocks as a reactive stream. Arguments: ADDRESS:PORT SHRED_VERSION LEADER.
+/// For Project Reactor, pass the publisher to `JdkFlowAdapter.flowPublisherToFlux`.
 public final class BlockFlow {
   public static void main(String[] arguments) {
     try (var publisher = new SubmissionPublisher<BlockSummary>()) {

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import org.vexor.turbine.Blocks;
 import org.vexor.turbine.block.BlockSummary;
 
-/// The blocks of a capture: FILE.
+/// Prints the blocks of a shred capture. Argument: FILE.
 public final class CaptureBlocks {
   public static void main(String[] arguments) throws IOException {
     for (BlockSummary block : Blocks.of(Path.of(arguments[0]))) {

@@ -5,7 +5,7 @@ import org.vexor.gossip.Gossip;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.KnownContact;
 
-/// The nodes of a cluster, as far as gossip tells of them within some seconds: HOST:PORT SECONDS.
+/// Joins gossip and prints the discovered nodes. Arguments: ENTRYPOINT SECONDS.
 public final class ClusterNodes {
   public static void main(String[] arguments) throws InterruptedException {
     try (var gossip = Gossip.join(arguments[0])) {

@@ -2,7 +2,7 @@ package org.vexor.examples;
 
 import org.vexor.packet.UdpPort;
 
-/// Sends every datagram back to where it came from: ADDRESS:PORT.
+/// A UDP echo server. Argument: ADDRESS:PORT.
 public final class Echo {
   public static void main(String[] arguments) {
     try (var udp =

@@ -9,18 +9,18 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
 
-/// Netty's own DNS client on Vexor's packets: from where to ask, the server, a name.
+/// Runs Netty's DNS resolver on a Vexor backend. Arguments: LOCAL:PORT SERVER:PORT NAME.
 public final class NettyDns {
   public static void main(String[] arguments) {
-    Endpoint here = Endpoint.parse(arguments[0]);
+    Endpoint local = Endpoint.parse(arguments[0]);
     var server = Endpoint.parse(arguments[1]).toSocketAddress();
     var group =
         new MultiThreadIoEventLoopGroup(
-            1, PacketIoHandler.newFactory(() -> PacketEngines.open(Selection.automatic(here))));
+            1, PacketIoHandler.newFactory(() -> PacketEngines.open(Selection.automatic(local))));
     try (var resolver =
         new DnsNameResolverBuilder(group.next())
             .datagramChannelType(PacketDatagramChannel.class)
-            .localAddress(here.toSocketAddress())
+            .localAddress(local.toSocketAddress())
             .nameServerProvider(new SequentialDnsServerAddressStreamProvider(server))
             .build()) {
       System.out.println(resolver.resolve(arguments[2]).syncUninterruptibly().getNow());

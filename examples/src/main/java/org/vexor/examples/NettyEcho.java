@@ -12,10 +12,10 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
 
-/// A Netty program on AF_XDP or io_uring: ADDRESS:PORT. Only the group and the channel are ours.
+/// A Netty UDP echo server on AF_XDP or io_uring. Argument: ADDRESS:PORT.
 public final class NettyEcho {
   @ChannelHandler.Sharable
-  private static final class Back extends SimpleChannelInboundHandler<DatagramPacket> {
+  private static final class EchoHandler extends SimpleChannelInboundHandler<DatagramPacket> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, DatagramPacket packet) {
       var _ = context.writeAndFlush(new DatagramPacket(packet.content().retain(), packet.sender()));
@@ -23,13 +23,13 @@ public final class NettyEcho {
   }
 
   public static void main(String[] arguments) throws InterruptedException {
-    Endpoint here = Endpoint.parse(arguments[0]);
+    Endpoint local = Endpoint.parse(arguments[0]);
     var group =
         new MultiThreadIoEventLoopGroup(
-            1, PacketIoHandler.newFactory(() -> PacketEngines.open(Selection.automatic(here))));
+            1, PacketIoHandler.newFactory(() -> PacketEngines.open(Selection.automatic(local))));
     var bootstrap =
-        new Bootstrap().group(group).channel(PacketDatagramChannel.class).handler(new Back());
-    var channel = bootstrap.bind(here.toSocketAddress()).sync().channel();
+        new Bootstrap().group(group).channel(PacketDatagramChannel.class).handler(new EchoHandler());
+    var channel = bootstrap.bind(local.toSocketAddress()).sync().channel();
     System.out.println("echo on " + channel.localAddress());
     channel.closeFuture().sync();
   }

@@ -12,7 +12,7 @@ import software.sava.core.accounts.Signer;
 import software.sava.core.accounts.meta.AccountMeta;
 import software.sava.core.tx.TransactionSkeleton;
 
-/// Keys, instructions and transactions from Vexor to sava and back; to be copied.
+/// Converts keys, instructions and transactions between Vexor and sava. Copy it into your project.
 public final class Sava {
   private Sava() {}
 

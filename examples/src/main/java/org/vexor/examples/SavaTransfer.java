@@ -8,7 +8,7 @@ import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.tpu.ClusterSender;
 import software.sava.core.tx.Transaction;
 
-/// A transaction that sava makes and signs, sent by Vexor: arguments as of [SendTransfer].
+/// Builds and signs a transfer with sava and sends it with Vexor. Arguments: see [SendTransfer].
 public final class SavaTransfer {
   public static void main(String[] arguments) throws IOException {
     var payer = Sava.signer(KeypairFile.read(Path.of(arguments[1])));
@@ -18,8 +18,8 @@ public final class SavaTransfer {
     var transaction = Transaction.createTx(payer.publicKey(), Sava.instruction(transfer));
     try (var cluster = ClusterSender.connect(arguments[0])) {
       transaction.sign(cluster.rpc().latestBlockhash().blockhash().bytes(), payer);
-      var story = cluster.send(transaction.serialized()).join();
-      System.out.println(transaction.getBase58Id() + " " + story.stage() + " " + story.reason());
+      var result = cluster.send(transaction.serialized()).join();
+      System.out.println(transaction.getBase58Id() + " " + result.stage() + " " + result.reason());
     }
   }
 }

@@ -12,7 +12,7 @@ import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
 import org.vexor.tpu.ClusterSender;
 
-/// Lamports to somebody: node (URL of its RPC, or `devnet`), key file of the payer, who gets them.
+/// Sends a transfer to the leaders. Arguments: RPC_URL_OR_CLUSTER PAYER_KEYPAIR_FILE RECIPIENT.
 public final class SendTransfer {
   public static void main(String[] arguments) throws IOException {
     var payer = TransactionSigner.of(KeypairFile.read(Path.of(arguments[1])));
@@ -23,12 +23,12 @@ public final class SendTransfer {
           new MessageBuilder(payer.pubkey())
               .add(SystemProgram.transfer(payer.pubkey(), to, 1_000_000))
               .buildLegacy(blockhash);
-      var story = cluster.send(Transaction.sign(message, List.of(payer))).join();
+      var result = cluster.send(Transaction.sign(message, List.of(payer))).join();
       System.out.println(
-          story
+          result
               .seen()
               .map(in -> "landed in slot " + in.slot())
-              .orElse("did not land: " + story.reason()));
+              .orElse("did not land: " + result.reason()));
     }
   }
 }

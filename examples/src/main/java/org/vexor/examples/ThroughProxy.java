@@ -11,21 +11,21 @@ import org.vexor.masque.uri.UriTemplate;
 import org.vexor.quic.tls.PeerTrust;
 import org.vexor.quic.tls.TlsOptions;
 
-/// One datagram through a MASQUE proxy, and the answer: PROXY CA.PEM TARGET:PORT. With a proxy
-/// whose certificate is of a public authority, `ProxyClient.connect(PROXY)` is enough.
+/// Sends one datagram through a MASQUE proxy and prints the response. Arguments: PROXY CA.PEM
+/// TARGET:PORT. If a public CA issued the proxy's certificate, use `ProxyClient.connect(PROXY)`.
 public final class ThroughProxy {
   public static void main(String[] arguments) throws Exception {
-    PeerTrust authority = PeerTrust.authorities(Path.of(arguments[1]));
+    PeerTrust trust = PeerTrust.authorities(Path.of(arguments[1]));
     var options =
         ClientOptions.of(
-            UriTemplate.ofProxy(arguments[0]), TlsOptions.of("h3").withTrust(authority));
-    var answer = new CompletableFuture<String>();
+            UriTemplate.ofProxy(arguments[0]), TlsOptions.of("h3").withTrust(trust));
+    var response = new CompletableFuture<String>();
     try (var proxy = ProxyClient.start(options)) {
       var tunnel =
           proxy.udp(
-              arguments[2], payload -> answer.complete(payload.toString(StandardCharsets.UTF_8)));
+              arguments[2], payload -> response.complete(payload.toString(StandardCharsets.UTF_8)));
       var _ = tunnel.send(Unpooled.copiedBuffer("hello", StandardCharsets.UTF_8));
-      System.out.println("response: " + answer.get(20, TimeUnit.SECONDS));
+      System.out.println("response: " + response.get(20, TimeUnit.SECONDS));
     }
   }
 }

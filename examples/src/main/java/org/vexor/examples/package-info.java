@@ -1,5 +1,4 @@
-/// A small program for each library, to begin with. docs/libraries.md quotes them; a test runs each
-/// as its users do: on a plain JVM, without options.
+/// Example programs for the libraries, quoted in docs/libraries.md. They need no JVM options.
 @NullMarked
 package org.vexor.examples;
 

@@ -17,7 +17,7 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.solana.crypto.Keypair;
 
-/// Joins a cluster's gossip. Where to begin with this library.
+/// The entry point of this library: joins a cluster's gossip network.
 ///
 /// ```java
 /// try (var gossip = Gossip.join("entrypoint.testnet.solana.com:8001")) {
@@ -29,12 +29,11 @@ public final class Gossip {
 
   private Gossip() {}
 
-  /// Joins as a node that serves nothing, under a new identity, on any free port. Contacts come in
-  /// over the first seconds. Blocks until the entrypoint has said what cluster it is of; then it
-  /// runs on two threads of its own until it is closed.
+  /// Joins as a spy node, with a new identity and an ephemeral port. Blocks until the entrypoint
+  /// reports its shred version. The service then discovers peers on two threads until it is closed.
   ///
-  /// @param entrypoint address or name, and port
-  /// @throws PortException when the entrypoint does not answer, or no port can be bound
+  /// @param entrypoint `HOST:PORT`
+  /// @throws PortException if the entrypoint does not respond, or no port can be bound
   public static GossipService join(String entrypoint) {
     Endpoint asked = Endpoint.parse(entrypoint);
     return switch (Bootstrap.learn(List.of(asked), OptionalInt.empty(), ENTRYPOINT_TIMEOUT_MS)) {

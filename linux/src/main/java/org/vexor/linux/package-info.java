@@ -1,16 +1,8 @@
-/// The ground of everything that speaks to the Linux kernel: system calls by number, errors with
-/// their remedy, descriptors and mappings with one owner.
+/// Linux system calls, errors, file descriptors and memory mappings. Each subpackage covers one
+/// kernel facility. All calls go through [Syscall] to libc's `syscall(2)`.
 ///
-/// ```
-/// bpf  xdp  uring  netlink  ethtool  socket  process      one package per kernel facility
-///                                                (host: files of /proc and /sys, no calls)
-///   \    \     \      |        /       /       /
-///    Syscall  -->  Native  -->  libc syscall(2)           the only foreign downcall
-/// ```
-///
-/// Invariants: a call that runs for each packet returns `-errno` and allocates nothing; a call of
-/// the set-up throws [KernelException] with call, errno and remedy; constants keep the kernel's
-/// names. Entry type: [Syscall]. Depends on nothing but the JDK.
+/// Per-packet calls return `-errno` and do not allocate. Setup calls throw [KernelException] with
+/// the call, the errno and a fix. Constants keep their kernel names. Depends only on the JDK.
 @NullMarked
 package org.vexor.linux;
 

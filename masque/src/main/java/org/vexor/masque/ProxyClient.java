@@ -28,19 +28,17 @@ import org.vexor.quic.DatagramTransport;
 import org.vexor.quic.PortLoops;
 import org.vexor.quic.tls.TlsOptions;
 
-/// A way through a MASQUE proxy, with the event loops that it runs on. Where to begin with this
-/// library.
+/// The entry point of this library: a MASQUE client with its own event loops.
 ///
 /// ```java
 /// try (var proxy = ProxyClient.connect("https://proxy.example:443")) {
-///   UdpTunnel dns = proxy.udp("9.9.9.9:53", answer -> …);
-///   dns.send(Unpooled.wrappedBuffer(question));
+///   UdpTunnel dns = proxy.udp("9.9.9.9:53", response -> …);
+///   dns.send(Unpooled.wrappedBuffer(query));
 /// }
 /// ```
 ///
-/// It starts two daemon threads: `masque-packets`, on the best engine that opens on sockets here,
-/// for HTTP/3, and `masque-tcp` for HTTP/2 and HTTP/1.1. Any thread may call it, but [#close] none
-/// of its loops; callbacks come on its loops and must not block.
+/// It starts two daemon threads: `masque-packets` for HTTP/3, and `masque-tcp` for HTTP/2 and
+/// HTTP/1.1. Thread-safe. Callbacks run on these threads and must not block or call [#close].
 public final class ProxyClient implements AutoCloseable {
   /// Longer than any packet of QUIC on Ethernet; as many as a burst of some milliseconds brings.
   private static final EngineOptions ENGINE = new EngineOptions(2_048, 4_096, 1_024);
@@ -80,18 +78,18 @@ public final class ProxyClient implements AutoCloseable {
         : whole.withOption(PacketChannelConfig.REPORT_UNDELIVERED, true);
   }
 
-  /// Starts to connect, with the certificate authorities of the JDK and no credentials.
+  /// Starts connecting, with the JDK's trust store and no credentials.
   ///
-  /// @param proxy its URL, or the template of its tunnels (RFC 9298 §2)
-  /// @throws IllegalArgumentException when it is neither
-  /// @throws org.vexor.packet.PortException when no engine opens
+  /// @param proxy the proxy's URL or URI template (RFC 9298 §2)
+  /// @throws IllegalArgumentException if `proxy` is invalid
+  /// @throws org.vexor.packet.PortException if no packet engine can be opened
   public static ProxyClient connect(String proxy) {
     return start(ClientOptions.of(UriTemplate.ofProxy(proxy), TlsOptions.of("h3")));
   }
 
-  /// Starts the loops, and the client begins to connect.
+  /// Starts the event loops and connects in the background.
   ///
-  /// @throws org.vexor.packet.PortException when no engine opens
+  /// @throws org.vexor.packet.PortException if no packet engine can be opened
   public static ProxyClient start(ClientOptions options) {
     return new ProxyClient(options, Optional.empty(), ProxyResolver.SYSTEM);
   }
@@ -106,11 +104,11 @@ public final class ProxyClient implements AutoCloseable {
     return new ProxyClient(options, Optional.of(sockets), resolver);
   }
 
-  /// Opens a tunnel to a target. Payloads may be sent at once; they wait a moment for the proxy.
-  /// What became of the tunnel is asked of it; who wants to be told opens it by [#client].
+  /// Opens a UDP tunnel. Payloads are queued until the proxy accepts it. Poll the tunnel for its
+  /// state, or open it through [#client] to get state callbacks.
   ///
-  /// @param target name or address, and port; a name is looked up by the proxy
-  /// @param received is lent each payload that comes back
+  /// @param target `HOST:PORT`; the proxy resolves host names
+  /// @param received receives each payload, which is valid only during the call
   public UdpTunnel udp(String target, Consumer<ByteBuf> received) {
     return client.open(UdpTarget.of(target), (_, payload) -> received.accept(payload));
   }
@@ -119,27 +117,27 @@ public final class ProxyClient implements AutoCloseable {
     return client;
   }
 
-  /// UDP ports on the loop of packets.
+  /// The UDP transport on the packet event loop.
   public DatagramTransport transport() {
     return packets.transport();
   }
 
-  /// The engine and the thread of packets, for devices to be served there.
+  /// The packet engine and its thread, which can also poll devices such as TUN.
   public EngineThread packetThread() {
     return new EngineThread(engine, packets.executor());
   }
 
-  /// The loop of TCP.
+  /// The event loop for TCP connections.
   public EventLoopGroup tcpLoops() {
     return tcp;
   }
 
-  /// To be called about once a second, for the rates in [#engine].
+  /// Updates the rates in [#engine]. Call it about once per second.
   public void tick() {
     boolean _ = rates.sample();
   }
 
-  /// What carries the packets, and how many.
+  /// The packet backend and its traffic rates.
   public EngineStatus engine() {
     return EngineStatus.of(engine, rates);
   }

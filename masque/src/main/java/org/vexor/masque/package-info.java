@@ -1,4 +1,4 @@
-/// UDP through HTTP proxies (MASQUE): client, proxy, and tunnels that are packet ports.
+/// A MASQUE client and proxy, independent of Solana. The entry point is [ProxyClient].
 ///
 /// ```
 ///   programs ──────────▶ client ─ link ─┐                      ┌─ proxy ─ UDP sockets, address policy
@@ -7,10 +7,8 @@
 ///                                           capsule, datagram, uri, field: pure, shared by both sides
 /// ```
 ///
-/// Entry type: [ProxyClient].
-///
-/// Facts: RFC 9297 (datagrams and capsules), 9298 (CONNECT-UDP), 9220 and 8441 (Extended CONNECT),
-/// 9209 (Proxy-Status). Knows nothing of Solana.
+/// Implements RFC 9297 (HTTP datagrams and capsules), 9298 (CONNECT-UDP), 9220 and 8441 (Extended
+/// CONNECT) and 9209 (Proxy-Status).
 @NullMarked
 package org.vexor.masque;
 

@@ -33,24 +33,23 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 
-/// A Netty datagram channel on a [PacketPort]; registers with event loops of a [PacketIoHandler].
+/// A Netty datagram channel on a [PacketPort], for event loops of a [PacketIoHandler].
 ///
-/// `bind` opens the port. `connect` sets where messages without an address go, and lets only that
-/// peer's datagrams in; on a channel that is not bound it first binds the wildcard address of the
-/// peer's family, as the first write does when `DATAGRAM_CHANNEL_ACTIVE_ON_REGISTRATION` is set. A
-/// port carries the family of its address alone: `::` takes no IPv4. A channel that moves to
-/// another event loop leaves its port there and opens the same address on the new loop's engine;
-/// datagrams that arrive in between are lost.
+/// `bind` opens the port. `connect` sets the default destination and filters by sender. On an
+/// unbound channel it first binds the wildcard address of the peer's family, as does the first
+/// write with `DATAGRAM_CHANNEL_ACTIVE_ON_REGISTRATION`. Ports are not dual-stack: `::` does not
+/// receive IPv4. Moving to another event loop reopens the port, and datagrams that arrive meanwhile
+/// are lost.
 ///
-/// Threads as with all Netty channels.
+/// Netty's usual threading rules apply.
 public final class PacketDatagramChannel extends MulticastChannel {
-  /// Gives [#report] of a channel, which is set as long as the channel is on a loop; also for those
-  /// that see the channel only as somebody's `parent()`.
+  /// Supplies [#report] while the channel is registered. Child channels can read it from
+  /// `parent()`.
   public static final AttributeKey<Supplier<BackendReport>> BACKEND_REPORT =
       AttributeKey.valueOf(PacketDatagramChannel.class, "BACKEND_REPORT");
 
-  /// Set before it is bound: received messages name the channel's own address as their recipient,
-  /// also where that is the wildcard. A client of QUIC knows its path by it.
+  /// If set before binding, the recipient of each received message is the bound address, even a
+  /// wildcard. A QUIC client needs this to identify its path.
   public static final AttributeKey<Boolean> NAMES_ITSELF =
       AttributeKey.valueOf(PacketDatagramChannel.class, "NAMES_ITSELF");
 
@@ -71,29 +70,27 @@ public final class PacketDatagramChannel extends MulticastChannel {
   private volatile Optional<InetSocketAddress> remote = Optional.empty();
   private volatile boolean open = true;
 
-  /// What carries the datagrams now; empty while the channel is on no event loop. Any thread.
+  /// The backend in use; empty while the channel is not registered. Thread-safe.
   public Optional<BackendReport> report() {
     return registration.map(on -> on.loop().engine().report());
   }
 
-  /// The port it is bound to, for its counters; empty while there is none. Any thread may read the
-  /// port's counters, all else is the event loop's.
+  /// The bound port, if any. Only its counters may be used outside the event loop.
   public Optional<PacketPort> port() {
     return port;
   }
 
-  /// The way to its port past its pipeline. Event loop only.
+  /// A writer that bypasses the pipeline. Use it only on the event loop.
   public PortWriter portWriter() {
     return portWriter;
   }
 
-  /// Datagrams dropped since they came from others than the peer that the channel is connected to.
-  /// Any thread.
+  /// The number of datagrams dropped because they were not from the connected peer. Thread-safe.
   public long droppedFromOthers() {
     return reader.droppedFromOthers();
   }
 
-  /// Datagrams dropped since auto-read was off and nobody called `read()`. Any thread.
+  /// The number of datagrams dropped while auto-read was off. Thread-safe.
   public long droppedUnread() {
     return reader.droppedUnread();
   }
@@ -107,7 +104,7 @@ public final class PacketDatagramChannel extends MulticastChannel {
     return registration().loop();
   }
 
-  /// The port to send to `peer` by, which is opened when the channel may do without `bind`.
+  /// The port for sending to `peer`; binds implicitly if the channel allows it.
   PacketPort portTo(Endpoint peer) throws IOException {
     if (port.isEmpty()) {
       open(peer.anyLocal());

@@ -14,10 +14,10 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
 
-/// An event loop's I/O: drives one [PacketEngine], made for that loop and closed with it.
+/// A Netty `IoHandler` that owns and drives one [PacketEngine].
 ///
-/// The engine is made by the thread that builds the event loop group, so that a group which cannot
-/// have its engines fails at once, and is the loop thread's from its first turn on.
+/// The thread that constructs the event loop group opens the engine, so failures surface there.
+/// Ownership passes to the event loop when it first runs.
 public final class PacketIoHandler implements IoHandler {
   private static final System.Logger LOG = System.getLogger(PacketIoHandler.class.getName());
 
@@ -45,24 +45,24 @@ public final class PacketIoHandler implements IoHandler {
     this.idleMode = idleMode;
   }
 
-  /// Loops that sleep when idle.
+  /// Creates event loops that sleep when idle.
   ///
-  /// @param engines makes an engine of its own for each event loop; what it throws (as
-  ///   [PortException]) fails the making of the group
+  /// @param engines opens one engine per event loop; its exceptions, such as [PortException], fail
+  ///   the construction of the group
   public static IoHandlerFactory newFactory(Supplier<? extends PacketEngine> engines) {
     return newFactory(engines, IdleMode.BLOCK);
   }
 
-  /// Loops that idle as asked.
+  /// Creates event loops with the given idle strategy.
   ///
-  /// @param engines makes an engine of its own for each event loop
+  /// @param engines opens one engine per event loop
   public static IoHandlerFactory newFactory(
       Supplier<? extends PacketEngine> engines, IdleMode idleMode) {
     return executor -> new PacketIoHandler(engines.get(), executor, idleMode);
   }
 
-  /// Loops that sleep when idle, each on an engine of its own as `selection` says. Queues of a
-  /// device are one engine's, so several loops on AF_XDP take a supplier that gives each its own.
+  /// Creates event loops that sleep when idle, each with an engine for `selection`. Engines cannot
+  /// share a NIC queue, so several AF_XDP loops need a supplier that assigns different queues.
   public static IoHandlerFactory newFactory(Selection selection) {
     return newFactory(() -> PacketEngines.open(selection));
   }

@@ -1,36 +1,26 @@
-/// Netty on any way to the wire: an event loop that drives a [org.vexor.packet.PacketEngine], and a
-/// datagram channel on its ports. A Netty UDP or QUIC program changes two lines, the event loop
-/// group and the channel class:
+/// A Netty transport on any [org.vexor.packet.PacketEngine]. The entry points are
+/// [PacketIoHandler], [PacketDatagramChannel] and [PacketTransport]. A UDP or QUIC application
+/// changes only its event loop group and channel class:
 ///
 /// ```java
 /// var group = new MultiThreadIoEventLoopGroup(cores, PacketIoHandler.newFactory(() -> engine()));
 /// new Bootstrap().group(group).channel(PacketDatagramChannel.class).handler(handler).bind(9000);
 /// ```
 ///
-/// ```
-///  PacketIoHandler.run ──doWork──▶ engine ──frame lent──▶ DatagramReader ──FramePacket──▶ pipeline
-///     ▲      │                       ▲                                       (frame retained)  │
-///     │      └─flush, resume──▶ DatagramWriter ──reserve, copy, commit──▶ port                 │
-///     └── wakeup, from any thread    └──────── release, from any thread ────────◀ last release ┘
-/// ```
+/// **Threading.** Each event loop owns one engine and its ports. Buffers may be released on any
+/// thread.
 ///
-/// **Threads.** One event loop owns one engine and every port on it; each channel lives on its
-/// loop, as with any Netty transport. Buffers may be released on any thread.
+/// **Receiving.** A message wraps the engine's frame without copying, and its last release returns
+/// the frame. If the engine is short of frames, the payload is copied into a buffer from the
+/// channel's allocator. With auto-read off, up to [DatagramReader#PARKED] datagrams are queued for
+/// `read()`; further ones are dropped and counted.
 ///
-/// **Receiving.** A message's buffer is the engine's own frame. It goes back when the buffer's last
-/// reference is released; when the engine has no frame to lend for longer, the message holds a copy
-/// from the channel's allocator instead. With auto-read off, up to [DatagramReader#PARKED]
-/// datagrams wait for `read()`; more are dropped and counted.
+/// **Sending.** The payload is copied once, into the port's send segment. A write succeeds when the
+/// engine accepts the datagram; later drops appear in the port's counters. A full port applies
+/// backpressure through `isWritable`. All flushes of one event loop iteration or task share their
+/// system calls.
 ///
-/// **Sending.** The payload is copied once, into the port's send segment. A write's promise
-/// succeeds when the engine has taken the datagram; as with all of UDP that says nothing of its
-/// arrival, and the port's counters say what became of it. A full port stops the channel's writes
-/// until the engine has room, so that `isWritable` turns false as Netty users expect. What a loop's
-/// turn or task wrote goes to the system together: the datagrams of many flushes share its calls.
-///
-/// Invariants: a frame is released exactly once; no per-packet work allocates, but for what
-/// [FramePacket] says. Entry types: [PacketIoHandler], [PacketDatagramChannel], [PacketTransport].
-/// Depends on the contract of `org.vexor.packet` and Netty; knows no backend.
+/// Each frame is released exactly once. See [FramePacket] for the only per-packet allocation.
 @NullMarked
 package org.vexor.netty;
 

@@ -3,20 +3,19 @@ package org.vexor.packet;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
-/// A received datagram, lent to a [DatagramHandler]: a view that the engine points at one frame
-/// after another.
+/// A flyweight view of a received datagram, valid until the [DatagramHandler] returns.
 public interface Datagram {
-  /// [#retain]: the engine has no frame to spare. Copy, or drop and count.
+  /// Returned by [#retain] if the engine has no spare frame. Copy or drop the datagram.
   long NOT_RETAINED = -1;
 
   /// The memory that holds the payload; one long-lived segment, or a few, for all frames of an
   /// engine.
   MemorySegment segment();
 
-  /// Where in [#segment] the payload begins.
+  /// The offset of the payload in [#segment].
   long offset();
 
-  /// Payload bytes.
+  /// The payload length in bytes.
   int length();
 
   /// Sender's address, upper half, in the form of [Endpoint].
@@ -28,30 +27,28 @@ public interface Datagram {
   /// Sender's port number.
   int sourcePort();
 
-  /// Address that it was sent to, upper half: one of this host's, or a group. Both halves are 0
-  /// where the backend is not told (the JDK's own sockets: groups, and addresses that are new).
+  /// The upper half of the destination address, which is local or multicast. Both halves are 0 if
+  /// unknown: JDK sockets do not report multicast or newly added addresses.
   default long targetHigh() {
     return 0;
   }
 
-  /// Address that it was sent to, lower half.
+  /// The lower half of the destination address.
   default long targetLow() {
     return 0;
   }
 
-  /// The kernel's index of the interface that it came in by; 0 when not told.
+  /// The index of the receiving interface, or 0 if unknown.
   default int interfaceIndex() {
     return 0;
   }
 
-  /// When it was taken off the wire: `System.nanoTime` or the engine's clock, one reading for a
-  /// batch.
+  /// The receive time, from `System.nanoTime` or the engine's clock, read once per batch.
   long receivedNs();
 
-  /// Takes the frame out of the engine's hands: payload, segment and offset stay good after the
-  /// handler returned.
+  /// Retains the frame, so that its segment and offset stay valid after the handler returns.
   ///
-  /// @return what [PacketEngine#release] wants back exactly once, or [#NOT_RETAINED]
+  /// @return a handle to pass to [PacketEngine#release] exactly once, or [#NOT_RETAINED]
   long retain();
 
   /// A copy of the payload; allocates, so not for hot paths.

@@ -48,7 +48,7 @@ public record Endpoint(long high, long low, int port) {
     return new Endpoint(0, ipv4Low(0x7f000001), port);
   }
 
-  /// All addresses of this one's family, with port 0: where to bind to reach it.
+  /// The wildcard address of the same family, with port 0.
   public Endpoint anyLocal() {
     return new Endpoint(0, isIpv4() ? ipv4Low(0) : 0, 0);
   }
@@ -94,7 +94,7 @@ public record Endpoint(long high, long low, int port) {
     return high == 0 && (low == 0 || low == MAPPED);
   }
 
-  /// Whether the address is a group's: 224.0.0.0/4 or ff00::/8.
+  /// Whether the address is multicast: 224.0.0.0/4 or ff00::/8.
   public boolean isMulticast() {
     return isIpv4() ? (int) low >>> 28 == 0xe : high >>> 56 == 0xff;
   }
@@ -124,8 +124,7 @@ public record Endpoint(long high, long low, int port) {
     }
   }
 
-  /// As a record has it; written out since the generated one costs several times as much, and
-  /// tables of peers ask for every datagram.
+  /// Equivalent to the generated method, but faster: peer tables call it for every datagram.
   @Override
   public boolean equals(Object other) {
     return other instanceof Endpoint that

@@ -2,55 +2,52 @@ package org.vexor.packet;
 
 import java.util.List;
 
-/// One way to the wire on one thread: a NIC queue with its rings, an io_uring, a set of sockets, a
-/// tunnel, or memory.
+/// A single-threaded packet backend: AF_XDP queues, an io_uring, sockets, a tunnel or a simulation.
 ///
-/// Owned by one thread (see the package's map for who may call what). Drive it by calling [#doWork]
-/// in a loop, with [#await] or an idle strategy of the caller's choice when there was nothing to
-/// do.
+/// Not thread-safe unless noted. Call [#doWork] in a loop, and [#await] or an idle strategy when it
+/// returns 0.
 public interface PacketEngine extends AutoCloseable {
   /// Opens a UDP port. Its datagrams reach `handler` from within [#doWork].
   ///
   /// @throws PortException when the address cannot be bound
   PacketPort open(PortOptions options, DatagramHandler handler);
 
-  /// Moves what is there: received datagrams to their handlers, committed datagrams to the system,
-  /// finished and released frames back to their pools. A bounded amount, never blocking.
+  /// Delivers received datagrams, submits committed ones and recycles frames. Does a bounded amount
+  /// of work and never blocks.
   ///
-  /// @return datagrams received plus datagrams handed to the system; 0 when idle
+  /// @return the number of datagrams received and submitted; 0 if idle
   int doWork();
 
-  /// Blocks the owner until a datagram may be there, [#wakeup] was called, or the time is over.
+  /// Blocks until a datagram may be available, [#wakeup] is called, or the timeout expires.
   void await(long timeoutNs);
 
-  /// Ends a present or the next [#await]. Any thread.
+  /// Makes the current or next [#await] return. Thread-safe.
   void wakeup();
 
-  /// Serves a device beside the ports: from now on [#await] ends also when it can be read, and each
-  /// [#doWork] does its work. It stays the caller's, who calls [#leave] before closing it. Owner;
-  /// allocates.
+  /// Registers a device: [#await] also returns when it is readable, and [#doWork] polls it. The
+  /// caller keeps ownership and must call [#leave] before closing it. Allocates.
   ///
-  /// @return false when this engine cannot wait for it
+  /// @return false if this engine cannot poll devices
   default boolean attend(Companion companion) {
     return false;
   }
 
-  /// Ends what [#attend] began. Owner; allocates.
+  /// Unregisters a device that was passed to [#attend]. Allocates.
   default void leave(Companion companion) {}
 
-  /// Gives back a frame that [Datagram#retain] gave out; exactly once for each retain. Any thread.
+  /// Releases a frame, exactly once per [Datagram#retain]. Thread-safe.
   void release(long frame);
 
-  /// What carries the datagrams now, and why nothing better does. Any thread.
+  /// The backend in use, and why faster ones were not selected. Thread-safe.
   BackendReport report();
 
-  /// Ports that are open. Any thread; a snapshot.
+  /// A snapshot of the open ports. Thread-safe.
   List<PacketPort> ports();
 
-  /// The sum over all ports that were ever opened on this engine. Any thread.
+  /// The totals of all ports, including closed ones. Thread-safe.
   TrafficCounters counters();
 
-  /// Closes all ports and the way to the wire.
+  /// Closes all ports and the backend.
   @Override
   void close();
 }

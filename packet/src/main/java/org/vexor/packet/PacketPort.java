@@ -15,7 +15,7 @@ import java.lang.foreign.MemorySegment;
 /// }
 /// ```
 public interface PacketPort extends AutoCloseable {
-  /// `reserve`: no room now; nothing is lost. Flush, or try again after the next `doWork`.
+  /// Returned by `reserve` if the send queue is full. Flush, or retry after the next `doWork`.
   long FULL = -1;
 
   /// `reserve`: longer than [#maxPayloadBytes]; counted as [DropReason#SEND_TOO_LARGE].
@@ -24,42 +24,40 @@ public interface PacketPort extends AutoCloseable {
   /// `reserve`: the port is closed.
   long CLOSED = -3;
 
-  /// Address and number the port is bound to; the number is the real one when 0 was asked for. Any
-  /// thread.
+  /// The bound address, with the actual port if 0 was requested. Thread-safe.
   Endpoint localEndpoint();
 
   /// The largest payload that this port can send or receive, in bytes.
   int maxPayloadBytes();
 
-  /// Makes room for one datagram of at most `lengthBytes`.
+  /// Reserves space for one datagram of at most `lengthBytes`.
   ///
   /// @return the offset of the payload in [#sendSegment], or [#FULL], [#TOO_LARGE], [#CLOSED]
   long reserve(int lengthBytes);
 
-  /// The segment that [#reserve] gives offsets into; the same one as long as the port is open.
+  /// The segment that offsets from [#reserve] refer to. It does not change while the port is open.
   MemorySegment sendSegment();
 
-  /// Hands over the reserved datagram: the first `lengthBytes` that were written, to the
-  /// destination in the form of [Endpoint]. It goes out at the next [#flush] or `doWork`.
+  /// Queues the first `lengthBytes` of the reservation for the next [#flush] or `doWork`. The
+  /// destination is encoded as in [Endpoint].
   void commit(int lengthBytes, long high, long low, int port);
 
-  /// As [#commit(int, long, long, int)], from an address of the caller's choosing; for a port that
-  /// is bound to all of them, as others send from theirs. Not told, such a port sends from the
-  /// address at which the receiver asked last ([Datagram#targetLow]), as connected clients hear no
-  /// other, or else as the route says.
+  /// Like [#commit(int, long, long, int)], with an explicit source address for a wildcard port. By
+  /// default such a port uses the address that the peer last sent to ([Datagram#targetLow]), which
+  /// connected clients require, or else the route's source address.
   ///
-  /// @param fromHigh with `fromLow` one of this host's addresses; both 0 for none, and so count
-  ///   addresses that the host has not, and backends that cannot choose
+  /// @param fromHigh with `fromLow`, a local address. The default applies if both are 0, the
+  ///   address is not local, or the backend cannot set it
   default void commit(int lengthBytes, long high, long low, int port, long fromHigh, long fromLow) {
     commit(lengthBytes, high, low, port);
   }
 
-  /// Gives back the room of a reservation that is not going to be used.
+  /// Cancels the current reservation.
   void cancel();
 
-  /// Reserve, copy and commit in one; for callers that have the bytes elsewhere.
+  /// Reserves, copies and commits a datagram.
   ///
-  /// @return true when the datagram was committed; false as [#reserve] refused it
+  /// @return false if [#reserve] failed
   default boolean send(MemorySegment source, long offset, int lengthBytes, Endpoint to) {
     long at = reserve(lengthBytes);
     if (at < 0) {
@@ -70,31 +68,31 @@ public interface PacketPort extends AutoCloseable {
     return true;
   }
 
-  /// Offers the committed datagrams to the system.
+  /// Submits the committed datagrams to the kernel.
   ///
-  /// @return how many it took; what it did not take stays queued
+  /// @return the number accepted; the rest stay queued
   int flush();
 
   /// Datagrams committed and neither sent nor dropped yet.
   int queued();
 
-  /// Asks the system to let only this peer's datagrams in, and to tell by
-  /// [DatagramHandler#onPeerRefused] when the peer's host refuses ours. Other destinations can
-  /// still be sent to. Datagrams of others that were received before may still be delivered.
+  /// Connects the socket: it receives only from this peer, and reports ICMP port unreachable
+  /// through [DatagramHandler#onPeerRefused]. It can still send elsewhere, and datagrams that are
+  /// already queued may still be delivered.
   ///
-  /// @return false when the backend cannot, and everything is as before
-  /// @throws PortException when the system refuses, such as without a route to the peer
+  /// @return false if the backend does not support it
+  /// @throws PortException if the system call fails, for example without a route to the peer
   default boolean connect(Endpoint peer) {
     return false;
   }
 
-  /// Ends what [#connect] began; nothing when that did nothing.
+  /// Reverts [#connect]. Does nothing if the port is not connected.
   default void disconnect() {}
 
-  /// Changes a setting.
+  /// Sets a socket option.
   ///
-  /// @return false when the backend has no such thing
-  /// @throws PortException when the system refuses the value
+  /// @return false if the backend does not support it
+  /// @throws PortException if the kernel rejects the value
   default boolean set(PortSetting setting, int value) {
     return false;
   }
@@ -109,12 +107,12 @@ public interface PacketPort extends AutoCloseable {
     return false;
   }
 
-  /// Joins a multicast group, whose datagrams are received from then on.
+  /// Joins a multicast group.
   ///
-  /// @param group its address; the number plays no part
-  /// @param interfaceIndex of the interface to join on
-  /// @return false when the backend has no multicast
-  /// @throws PortException when the system refuses
+  /// @param group the group address; its port is ignored
+  /// @param interfaceIndex the interface to join on
+  /// @return false if the backend does not support multicast
+  /// @throws PortException if the system call fails
   default boolean join(Endpoint group, int interfaceIndex) {
     return false;
   }
@@ -124,13 +122,13 @@ public interface PacketPort extends AutoCloseable {
     return false;
   }
 
-  /// What this port moved and dropped. Any thread.
+  /// The port's traffic and drop counters. Thread-safe.
   TrafficCounters counters();
 
-  /// Any thread.
+  /// Whether the port is open. Thread-safe.
   boolean isOpen();
 
-  /// Flushes once, counts the rest as dropped, ends reception.
+  /// Flushes once, counts unsent datagrams as dropped and stops receiving.
   @Override
   void close();
 }

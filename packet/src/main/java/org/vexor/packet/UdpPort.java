@@ -4,8 +4,8 @@ import java.lang.foreign.MemorySegment;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
 
-/// A UDP port by the best way to the wire that this machine has: AF_XDP, io_uring, system calls in
-/// batches, or the JDK's sockets. Where to begin with this library.
+/// The entry point of this library: a UDP port on the fastest available backend, which is AF_XDP,
+/// io_uring, `recvmmsg` or JDK sockets. It wraps a [PacketEngine] with one [PacketPort].
 ///
 /// ```java
 /// try (var udp = UdpPort.open("0.0.0.0:9000", (port, datagram) -> …)) {
@@ -13,9 +13,8 @@ import org.vexor.packet.select.Selection;
 /// }
 /// ```
 ///
-/// One thread owns it: it sends, calls [#run] or [#poll], and the handler is called from within
-/// those. [#stop] and [#report] may be called from any thread. It starts no thread. What it adds to
-/// a [PacketEngine] with one [PacketPort] is the choice of the engine; both can be had from it.
+/// It starts no thread: the handler runs within [#run] or [#poll]. Not thread-safe, except for
+/// [#stop] and [#report].
 public final class UdpPort implements AutoCloseable {
   /// Datagrams and [#stop] end the sleep; this is for what an engine has to look at by itself.
   private static final long SLEEP_NS = 100_000_000;
@@ -31,10 +30,10 @@ public final class UdpPort implements AutoCloseable {
 
   /// Binds a port.
   ///
-  /// @param here as [Endpoint#parse] takes it, such as `0.0.0.0:9000`; port 0 for any that is free
-  /// @param handler is lent each datagram until it returns
-  /// @throws IllegalArgumentException when `here` is no address and port
-  /// @throws PortException when it cannot be bound
+  /// @param here an address for [Endpoint#parse], such as `0.0.0.0:9000`; port 0 is ephemeral
+  /// @param handler receives each datagram, which is valid only during the call
+  /// @throws IllegalArgumentException if `here` is invalid
+  /// @throws PortException if the port cannot be bound
   public static UdpPort open(String here, DatagramHandler handler) {
     return open(Endpoint.parse(here), handler);
   }
@@ -52,10 +51,9 @@ public final class UdpPort implements AutoCloseable {
     }
   }
 
-  /// Copies a datagram into the port's memory; it leaves with the next turn. Who writes payloads
-  /// there to begin with uses [PacketPort#reserve].
+  /// Copies and queues a datagram for the next poll. [PacketPort#reserve] avoids the copy.
   ///
-  /// @return false when there is no room now, or the payload is too long for a datagram
+  /// @return false if the send queue is full or the payload is too large
   public boolean send(byte[] payload, Endpoint to) {
     return port.send(MemorySegment.ofArray(payload), 0, payload.length, to);
   }
@@ -67,9 +65,9 @@ public final class UdpPort implements AutoCloseable {
     }
   }
 
-  /// One turn: moves what is there, or waits for something at most so long.
+  /// Receives and sends one batch, waiting up to the timeout if idle.
   ///
-  /// @return datagrams moved
+  /// @return the number of datagrams received and sent
   public int poll(long timeoutNs) {
     int moved = engine.doWork();
     if (moved == 0 && !stopped) {
@@ -79,13 +77,13 @@ public final class UdpPort implements AutoCloseable {
     return moved;
   }
 
-  /// Ends [#run].
+  /// Makes [#run] return.
   public void stop() {
     stopped = true;
     engine.wakeup();
   }
 
-  /// What carries the datagrams, and why nothing better does.
+  /// The backend in use, and why faster ones were not selected.
   public BackendReport report() {
     return engine.report();
   }
@@ -94,7 +92,7 @@ public final class UdpPort implements AutoCloseable {
     return port;
   }
 
-  /// For more ports on the same thread.
+  /// The engine, for opening more ports on the same thread.
   public PacketEngine engine() {
     return engine;
   }

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.vexor.netty.PacketIoHandler;
 import org.vexor.packet.PacketEngine;
 
-/// Event loops on Vexor's own engines, for programs that speak QUIC and need not know Netty.
+/// Event loops on packet engines, for using QUIC without Netty's API.
 public final class PortLoops implements AutoCloseable {
   private static final long LONGEST_END_SECONDS = 2;
 
@@ -26,12 +26,12 @@ public final class PortLoops implements AutoCloseable {
     this.transport = DatagramTransport.ports(name, loops);
   }
 
-  /// Starts them. They sleep when there is nothing to do.
+  /// Starts event loops that sleep when idle.
   ///
-  /// @param name of the threads and of the transport
-  /// @param count threads, an engine each
-  /// @param engines makes the engines; with AF_XDP each on a queue of its own
-  /// @throws org.vexor.packet.PortException when an engine does not open
+  /// @param name the name of the threads and the transport
+  /// @param count the number of threads
+  /// @param engines opens one engine per thread; AF_XDP engines need different queues
+  /// @throws org.vexor.packet.PortException if an engine cannot be opened
   public static PortLoops start(String name, int count, Supplier<PacketEngine> engines) {
     return new PortLoops(
         name,
@@ -40,12 +40,12 @@ public final class PortLoops implements AutoCloseable {
             count, new DefaultThreadFactory(name, true), PacketIoHandler.newFactory(engines)));
   }
 
-  /// For endpoints.
+  /// The transport to bind QUIC endpoints on.
   public DatagramTransport transport() {
     return transport;
   }
 
-  /// For who dials many peers at once.
+  /// Paces handshakes when connecting to many peers at once.
   public Turns handshakes() {
     return handshakes;
   }
@@ -55,7 +55,7 @@ public final class PortLoops implements AutoCloseable {
     return loops;
   }
 
-  /// Ends the threads, after the endpoints on them were closed.
+  /// Stops the threads. Close their endpoints first.
   @Override
   public void close() {
     loops.shutdownGracefully(0, LONGEST_END_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();

@@ -21,7 +21,7 @@ import org.vexor.quic.tls.PeerIdentity;
 import org.vexor.quic.tls.TlsContext;
 import org.vexor.quic.tls.TlsOptions;
 
-/// Opens connections, all from the same few UDP ports: one a channel.
+/// A QUIC client. Its connections share one UDP port per channel.
 public final class QuicClient extends QuicEndpoint {
   private static final AttributeKey<ConnectRequest> REQUEST =
       AttributeKey.valueOf(QuicClient.class, "request");
@@ -46,11 +46,11 @@ public final class QuicClient extends QuicEndpoint {
     this.channels = ChannelSet.bind(transport, local, channelCount, false, this::codec);
   }
 
-  /// Binds the ports.
+  /// Binds the UDP ports.
   ///
-  /// @param local where to; with more than one channel the port must be 0
-  /// @param channelCount ports, and event loops if there are that many
-  /// @throws IllegalStateException when the address cannot be bound
+  /// @param local the local address; the port must be 0 for more than one channel
+  /// @param channelCount the number of ports, distributed over the event loops
+  /// @throws IllegalStateException if the address cannot be bound
   public static QuicClient bind(
       DatagramTransport transport,
       InetSocketAddress local,
@@ -84,7 +84,7 @@ public final class QuicClient extends QuicEndpoint {
         connection.alloc(), request.serverName(), request.remote().getPort(), request.pin());
   }
 
-  /// Connects. The stage is done when the handshake is, with [ConnectException] when it failed.
+  /// Connects. The stage completes after the handshake, or fails with [ConnectException].
   public CompletionStage<QuicConnection> connect(ConnectRequest request) {
     Channel channel = channels.get(nextChannel.getAndIncrement());
     var opening = new Opening(request, channel.attr(PASS).get());

@@ -23,12 +23,10 @@ import org.vexor.quic.tls.PeerIdentity;
 import org.vexor.quic.tls.TlsContext;
 import org.vexor.quic.tls.TlsOptions;
 
-/// Accepts connections on one address.
+/// A QUIC server on one address.
 ///
-/// On several cores it binds one channel an event loop, all to the same port (the transport's
-/// options must allow that: `SO_REUSEPORT`). Connection ids carry the number of their channel, so
-/// that a packet finds its connection whichever channel the kernel gave it to, even after the
-/// client moved.
+/// It can bind one channel per event loop to the same port, if the transport sets `SO_REUSEPORT`.
+/// Connection IDs encode their channel, so packets reach their connection even after migration.
 public final class QuicServer extends QuicEndpoint {
   private final EndpointOptions options;
   private final TlsContext tls;
@@ -62,11 +60,11 @@ public final class QuicServer extends QuicEndpoint {
             () -> channelCount > 1 ? dispatcher : new SingleChannel());
   }
 
-  /// Binds the port and accepts from now on.
+  /// Binds the port and starts accepting connections.
   ///
-  /// @param channelCount event loops to spread connections over
-  /// @param application must serve the connections of all event loops
-  /// @throws IllegalStateException when the address cannot be bound
+  /// @param channelCount the number of event loops to distribute connections over
+  /// @param application called from all event loops
+  /// @throws IllegalStateException if the address cannot be bound
   public static QuicServer bind(
       DatagramTransport transport,
       InetSocketAddress local,
@@ -194,12 +192,12 @@ public final class QuicServer extends QuicEndpoint {
     }
   }
 
-  /// Whom it let in, and why not the others.
+  /// Admission control, with counters of accepted and rejected connections.
   public AdmissionControl admission() {
     return admission;
   }
 
-  /// Where it accepts.
+  /// The listening address.
   public InetSocketAddress localAddress() {
     return localAddresses().getFirst();
   }

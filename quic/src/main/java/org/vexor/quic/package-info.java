@@ -1,4 +1,5 @@
-/// QUIC endpoints on any Netty datagram channel, and so on any port of Vexor.
+/// QUIC (RFC 9000, 9001, 9221) on any Netty datagram channel, including Vexor's backends. The entry
+/// points are [QuicServer] and [QuicClient].
 ///
 /// ```
 /// DatagramTransport (event loops, channels)
@@ -10,23 +11,17 @@
 ///               └ datagrams       DatagramSender: bounded, every drop counted
 /// ```
 ///
-/// An application is [Application.Callbacks] and need not know Netty, or [Application.Handlers],
-/// which HTTP/3 is built of.
+/// An application implements [Application.Callbacks], or uses Netty through [Application.Handlers].
 ///
-/// Invariants:
+/// - A connection, its streams and its callbacks stay on one event loop.
+/// - The application gets a connection only after peer authentication, except for 0-RTT data.
+/// - A datagram counts as sent only if QUIC accepted it; Netty also reports discarded ones as sent.
+/// - Every connection is counted once when it closes, by reason.
 ///
-/// - A connection and its streams live on one event loop; every callback comes on it.
-/// - No connection is handed out before the peer proved to be the one wanted; early data is the
-///   exception that its callback is named after.
-/// - A datagram counts as sent only when QUIC took it. Netty reports those that it throws away as
-///   sent.
-/// - Each connection that was started is counted once as ended, with how.
-///
-/// Entry types: [QuicServer], [QuicClient]. TLS: [org.vexor.quic.tls]; who is let in:
-/// [org.vexor.quic.admission]; packets and datagrams past Netty's pipelines:
-/// [org.vexor.quic.direct]; direct or by a tunnel: `org.vexor.quic.path`; connections kept for the
-/// next use: `org.vexor.quic.cache`; peers that died: [org.vexor.quic.silence]. Packets leave
-/// unpaced and without ECN, as Netty does neither. Facts: RFC 9000, 9001, 9221.
+/// See [org.vexor.quic.tls] for TLS, [org.vexor.quic.admission] for admission control,
+/// [org.vexor.quic.direct] for direct packet I/O, `org.vexor.quic.path` for route selection,
+/// `org.vexor.quic.cache` for connection caching and [org.vexor.quic.silence] for dead peer
+/// detection. As in Netty, there is no pacing or ECN.
 @NullMarked
 package org.vexor.quic;
 

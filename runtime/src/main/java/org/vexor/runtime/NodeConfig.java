@@ -343,7 +343,7 @@ public final class NodeConfig {
       return this;
     }
 
-    /// Retransmits shreds along the turbine tree, at up to so many bytes a second.
+    /// Retransmits shreds along the turbine tree, with this rate limit in bytes per second.
     public Builder retransmit(long value) {
       retransmit = Optional.of(value);
       return this;

@@ -128,7 +128,7 @@ public final class VexorNode implements AutoCloseable {
     return context.obstacle();
   }
 
-  /// The node's parts.
+  /// The node's components.
   public NodeContext context() {
     return context;
   }

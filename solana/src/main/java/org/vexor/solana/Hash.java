@@ -4,7 +4,7 @@ import java.lang.foreign.MemorySegment;
 
 /// A SHA-256 digest: a block hash, genesis hash or Merkle root.
 public final class Hash extends FixedBytes implements Comparable<Hash> {
-  /// Bytes of a hash.
+  /// The length in bytes.
   public static final int LENGTH = 32;
 
   /// 32 zero bytes, Rust's `Hash::default()`.
@@ -21,23 +21,23 @@ public final class Hash extends FixedBytes implements Comparable<Hash> {
     return new Hash(copy(bytes, LENGTH));
   }
 
-  /// A copy of the [#LENGTH] bytes of `source` from `offset` on.
+  /// Copies [#LENGTH] bytes starting at `offset`.
   ///
-  /// @throws IndexOutOfBoundsException when `source` ends before
+  /// @throws IndexOutOfBoundsException if `source` is too short
   public static Hash of(byte[] source, int offset) {
     return new Hash(copy(source, offset, LENGTH));
   }
 
-  /// A copy of the [#LENGTH] bytes of `source` from `offset` on.
+  /// Copies [#LENGTH] bytes starting at `offset`.
   ///
-  /// @throws IndexOutOfBoundsException when `source` ends before
+  /// @throws IndexOutOfBoundsException if `source` is too short
   public static Hash of(MemorySegment source, long offset) {
     return new Hash(copy(source, offset, LENGTH));
   }
 
-  /// Reads the base58 form.
+  /// Parses base58.
   ///
-  /// @throws IllegalArgumentException naming the text, when it is not base58 of [#LENGTH] bytes
+  /// @throws IllegalArgumentException if the text does not decode to [#LENGTH] bytes
   public static Hash fromBase58(String text) {
     return new Hash(Base58.decode(text, LENGTH));
   }

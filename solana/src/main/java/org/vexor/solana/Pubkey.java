@@ -4,7 +4,7 @@ import java.lang.foreign.MemorySegment;
 
 /// An Ed25519 public key, or any other 32-byte address (programs, accounts without a key).
 public final class Pubkey extends FixedBytes implements Comparable<Pubkey> {
-  /// Bytes of a public key.
+  /// The length in bytes.
   public static final int LENGTH = 32;
 
   /// 32 zero bytes: the system program, and "no key" in several wire formats.
@@ -21,23 +21,23 @@ public final class Pubkey extends FixedBytes implements Comparable<Pubkey> {
     return new Pubkey(copy(bytes, LENGTH));
   }
 
-  /// A copy of the [#LENGTH] bytes of `source` from `offset` on.
+  /// Copies [#LENGTH] bytes starting at `offset`.
   ///
-  /// @throws IndexOutOfBoundsException when `source` ends before
+  /// @throws IndexOutOfBoundsException if `source` is too short
   public static Pubkey of(byte[] source, int offset) {
     return new Pubkey(copy(source, offset, LENGTH));
   }
 
-  /// A copy of the [#LENGTH] bytes of `source` from `offset` on.
+  /// Copies [#LENGTH] bytes starting at `offset`.
   ///
-  /// @throws IndexOutOfBoundsException when `source` ends before
+  /// @throws IndexOutOfBoundsException if `source` is too short
   public static Pubkey of(MemorySegment source, long offset) {
     return new Pubkey(copy(source, offset, LENGTH));
   }
 
-  /// Reads the base58 form.
+  /// Parses base58.
   ///
-  /// @throws IllegalArgumentException naming the text, when it is not base58 of [#LENGTH] bytes
+  /// @throws IllegalArgumentException if the text does not decode to [#LENGTH] bytes
   public static Pubkey fromBase58(String text) {
     return new Pubkey(Base58.decode(text, LENGTH));
   }

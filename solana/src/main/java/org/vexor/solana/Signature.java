@@ -5,7 +5,7 @@ import java.lang.foreign.MemorySegment;
 /// An Ed25519 signature: R (32 bytes), then S (32 bytes, little-endian). Holding one says nothing
 /// about its validity.
 public final class Signature extends FixedBytes implements Comparable<Signature> {
-  /// Bytes of a signature.
+  /// The length in bytes.
   public static final int LENGTH = 64;
 
   private Signature(byte[] owned) {
@@ -19,23 +19,23 @@ public final class Signature extends FixedBytes implements Comparable<Signature>
     return new Signature(copy(bytes, LENGTH));
   }
 
-  /// A copy of the [#LENGTH] bytes of `source` from `offset` on.
+  /// Copies [#LENGTH] bytes starting at `offset`.
   ///
-  /// @throws IndexOutOfBoundsException when `source` ends before
+  /// @throws IndexOutOfBoundsException if `source` is too short
   public static Signature of(byte[] source, int offset) {
     return new Signature(copy(source, offset, LENGTH));
   }
 
-  /// A copy of the [#LENGTH] bytes of `source` from `offset` on.
+  /// Copies [#LENGTH] bytes starting at `offset`.
   ///
-  /// @throws IndexOutOfBoundsException when `source` ends before
+  /// @throws IndexOutOfBoundsException if `source` is too short
   public static Signature of(MemorySegment source, long offset) {
     return new Signature(copy(source, offset, LENGTH));
   }
 
-  /// Reads the base58 form.
+  /// Parses base58.
   ///
-  /// @throws IllegalArgumentException naming the text, when it is not base58 of [#LENGTH] bytes
+  /// @throws IllegalArgumentException if the text does not decode to [#LENGTH] bytes
   public static Signature fromBase58(String text) {
     return new Signature(Base58.decode(text, LENGTH));
   }

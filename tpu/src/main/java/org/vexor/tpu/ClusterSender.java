@@ -28,19 +28,19 @@ import org.vexor.tpu.leader.SlotEstimate;
 import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.SendRequest;
 
-/// Sends transactions to whoever leads a cluster, until each is in a block or cannot be any more.
-/// Where to begin with this library.
+/// The entry point of this library: a TPU client that resends each transaction until it lands or
+/// expires.
 ///
 /// ```java
 /// try (var cluster = ClusterSender.connect("testnet")) {
-///   var story = cluster.send(transaction).join();
+///   var result = cluster.send(transaction).join();
 /// }
 /// ```
 ///
-/// One node's RPC tells who leads and what has landed; transactions go to the leaders themselves,
-/// by QUIC. It starts two daemon threads, `landing` and `tpu-client`, besides those of the JDK's
-/// `HttpClient`. Any thread may call it. Who has gossip and blocks of his own, a stake, or other
-/// rules uses [Landing].
+/// Transactions go directly to the leaders over QUIC; an RPC node provides the leader schedule and
+/// signature statuses. It starts the daemon threads `landing` and `tpu-client`, besides those of
+/// the JDK's `HttpClient`. Thread-safe. Use [Landing] to supply your own gossip, blocks or retry
+/// rules.
 public final class ClusterSender implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
   private static final long PATIENCE_NS = 30_000_000_000L;
@@ -71,20 +71,20 @@ public final class ClusterSender implements AutoCloseable {
             _ -> {});
   }
 
-  /// Connects under a new identity, which has no stake.
+  /// Connects with a new, unstaked identity.
   ///
-  /// @param node URL of its RPC, or `testnet`, `devnet`, `mainnet-beta`, `localhost`
-  /// @throws IllegalArgumentException when it is neither
-  /// @throws IOException when the node does not answer, or does not tell who leads
+  /// @param node an RPC URL, or `testnet`, `devnet`, `mainnet-beta` or `localhost`
+  /// @throws IllegalArgumentException if `node` is invalid
+  /// @throws IOException if the upcoming leaders cannot be fetched
   public static ClusterSender connect(String node) throws IOException {
     return connect(node, Keypair.generate());
   }
 
-  /// Connects, and blocks until somebody to send to is known.
+  /// Connects, and blocks until a leader's TPU address is known.
   ///
-  /// @param identity whose stake gives transactions their share of a leader's attention
-  /// @throws IllegalArgumentException when `node` is no URL or name of a cluster
-  /// @throws IOException when the node does not answer, or does not tell who leads
+  /// @param identity the client identity for stake-weighted QoS
+  /// @throws IllegalArgumentException if `node` is neither a URL nor a cluster name
+  /// @throws IOException if the upcoming leaders cannot be fetched
   public static ClusterSender connect(String node, Keypair identity) throws IOException {
     RpcUrl url = RpcUrl.parse(node);
     var client = new RpcClient(List.of(url), TIMEOUT);
@@ -116,18 +116,17 @@ public final class ClusterSender implements AutoCloseable {
 
   /// Sends a signed transaction.
   ///
-  /// @return as of [#send(byte\[\])]
+  /// @return see [#send(byte\[\])]
   public CompletableFuture<TransactionStory> send(Transaction transaction) {
     return send(transaction.toByteArray());
   }
 
-  /// Sends a signed transaction as it is on the wire.
+  /// Sends a signed, serialized transaction. A duplicate is not sent again.
   ///
-  /// @param transaction must not change any more
-  /// @return what became of it, once two thirds of the stake agreed to a block with it, or it
-  ///   cannot land any more; given on a thread of this, which must not be blocked. One that was
-  ///   sent before is not sent again
-  /// @throws IllegalArgumentException when these are not the bytes of a transaction
+  /// @param transaction must not be modified afterwards
+  /// @return the outcome, once the transaction is confirmed or can no longer land. It completes on
+  ///   an internal thread, which must not be blocked
+  /// @throws IllegalArgumentException if the transaction is malformed
   public CompletableFuture<TransactionStory> send(byte[] transaction) {
     var view = new TransactionView();
     TransactionRefusal refusal = view.parseExact(transaction, 0, transaction.length);
@@ -178,17 +177,17 @@ public final class ClusterSender implements AutoCloseable {
         .ifPresent(ending -> landing.history().find(signature).ifPresent(ending::complete));
   }
 
-  /// The node that is asked: for blockhashes, balances and all else.
+  /// The RPC client, for blockhashes, balances and other queries.
   public ClusterRpc rpc() {
     return rpc;
   }
 
-  /// What it stands on, with whom it sends to now and the history of all transactions.
+  /// The underlying service, with the current leaders and the transaction history.
   public Landing landing() {
     return landing;
   }
 
-  /// Ends it. What is still on its way ends as [Stage#ENDED].
+  /// Closes the client. Pending transactions complete with [Stage#ENDED].
   @Override
   public void close() {
     landing.close();

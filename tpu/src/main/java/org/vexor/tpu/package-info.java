@@ -1,7 +1,8 @@
-/// Transactions and votes out to the leaders, and what became of each.
+/// Sends transactions and votes to leaders and tracks the outcome. The entry point is
+/// [ClusterSender].
 ///
-/// Contacts, blocks and time reach it through small interfaces of its own; it knows neither gossip
-/// nor turbine, and Netty only through [org.vexor.quic].
+/// Contacts, blocks and time are injected through interfaces, so the module depends on neither
+/// gossip nor turbine. It uses Netty only through [org.vexor.quic].
 @NullMarked
 package org.vexor.tpu;
 

@@ -28,21 +28,21 @@ import org.vexor.turbine.tvu.ThreadingMode;
 import org.vexor.turbine.tvu.TvuReceiver;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// Blocks out of shreds, from a file or from a port. Where to begin with this library.
+/// The entry point of this library: reassembles blocks from a shred capture or a UDP port.
 ///
 /// ```java
 /// Blocks.of(Path.of("capture.pcap")).forEach(block -> System.out.println(block.slot()));
 /// ```
 ///
-/// Who wants more than that composes [BlockAssembler] or [TvuReceiver] by hand, as this class does.
+/// For more control, use [BlockAssembler] or [TvuReceiver] directly.
 public final class Blocks {
   private Blocks() {}
 
-  /// The blocks of a capture, whole ones and parts, by slot: with digests, the hash chain checked,
-  /// and the signatures of their transactions. Shreds are taken as they are, whoever signed them.
+  /// Returns the complete and partial blocks of a capture in slot order, with digests. Verifies PoH
+  /// and transaction signatures, but not the leader's shred signatures.
   ///
-  /// @param capture pcap, pcapng, archives and lists of shreds; recognised by content
-  /// @throws IOException when the file cannot be read, or holds no shreds in any known form
+  /// @param capture a pcap, pcapng, archive or shred list; the format is detected from the content
+  /// @throws IOException if the file cannot be read or is not a shred capture
   public static List<BlockSummary> of(Path capture) throws IOException {
     var ed25519 = new Ed25519Verifier();
     var checks =
@@ -78,14 +78,13 @@ public final class Blocks {
     return List.copyOf(blocks);
   }
 
-  /// Receives a cluster's shreds on the best engine that opens here. The receiver is driven by
-  /// calling its `doWork` again and again, on one thread, which also hears of the blocks; `onClose`
-  /// ends it.
+  /// Receives shreds on the fastest available backend. Call the receiver's `doWork` in a loop on
+  /// one thread, which also runs the callback, and `onClose` to close it.
   ///
-  /// @param shredVersion of the cluster, which an entrypoint tells
-  /// @param leaders whose signatures are taken; shreds of slots without a known leader are dropped
-  /// @param complete is given each block when its last missing shred came
-  /// @throws org.vexor.packet.PortException when the port cannot be bound
+  /// @param shredVersion the cluster's shred version
+  /// @param leaders the leader schedule; shreds of slots without a known leader are dropped
+  /// @param complete receives each completed block
+  /// @throws org.vexor.packet.PortException if the port cannot be bound
   public static TvuReceiver receive(
       Endpoint here, int shredVersion, SlotLeaders leaders, Consumer<BlockSummary> complete) {
     var selection =

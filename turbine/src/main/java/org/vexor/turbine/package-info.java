@@ -1,19 +1,19 @@
-/// Shreds in, blocks out; and blocks in, shreds out.
+/// Shred verification, block reassembly and shredding. The entry point is [Blocks].
 ///
 /// ```
-/// capture   files of shreds
-/// shred     one shred: its bytes, and whether it can be one
-/// merkle    root and proof of a set
-/// erasure   Reed-Solomon
-/// fec       sets that are being collected, and rebuilt
-/// verify    the leader's signature, once a set
-/// block     slots that are being collected; entries, transactions, hash chain
-/// entries   entries in mid-slot, before their block is whole
-/// tvu       all of it behind a port
-/// shredder  the way back
+/// capture   shred capture files
+/// shred     parsing and sanitization
+/// merkle    Merkle roots and proofs
+/// erasure   Reed-Solomon coding
+/// fec       FEC set collection and recovery
+/// verify    leader signature verification, once per FEC set
+/// block     block reassembly and PoH verification
+/// entries   entry streaming before a block is complete
+/// tvu       the receive pipeline on a UDP port
+/// shredder  shredding of entries
 /// ```
 ///
-/// Entry type: [Blocks]. Facts: docs/wire.md §5 to 8.
+/// See docs/wire.md §5 to 8 for the formats.
 @NullMarked
 package org.vexor.turbine;
 

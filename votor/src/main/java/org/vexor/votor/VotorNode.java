@@ -15,7 +15,7 @@ import org.vexor.solana.crypto.Keypair;
 import org.vexor.votor.transport.VotorDialler;
 import org.vexor.votor.transport.VotorServer;
 
-/// A [VotorAgent] with a thread and QUIC around it. Methods are for any thread and do not wait.
+/// Runs a [VotorAgent] on its own thread, with QUIC transport. Thread-safe and non-blocking.
 public final class VotorNode implements AutoCloseable {
   /// Messages for a peer that was just reached: within what it takes of a node in a second.
   private static final int GREETING = 40;
@@ -41,11 +41,11 @@ public final class VotorNode implements AutoCloseable {
     server = VotorServer.start(loops, bind, identity, this::isExpected, this::received);
   }
 
-  /// Binds the port, and takes part from now on.
+  /// Binds the port and starts the node.
   ///
-  /// @param loops stay the caller's
-  /// @param identity of the node; the key of [VotorSetup#identity]
-  /// @throws IllegalStateException when the address cannot be bound
+  /// @param loops closed by the caller
+  /// @param identity the keypair of [VotorSetup#identity]
+  /// @throws IllegalStateException if the address cannot be bound
   public static VotorNode start(
       PortLoops loops,
       InetSocketAddress bind,
@@ -81,18 +81,17 @@ public final class VotorNode implements AutoCloseable {
         });
   }
 
-  /// Sets whom to send to: all others with stake, for a node that votes; nobody for one that
-  /// listens.
+  /// Sets the destinations: all other staked validators for a voter, none for a listener.
   public void peers(Map<Pubkey, InetSocketAddress> addresses) {
     dialler.peers(addresses);
   }
 
-  /// A block is complete and good: it may be voted for.
+  /// Reports a complete, valid block that the node may vote for.
   public void blockComplete(BlockRef block, BlockRef parent) {
     submit(consensus -> consensus.blockComplete(block, parent, System.nanoTime()));
   }
 
-  /// A certificate came by another way, such as a block's footer.
+  /// Adds a certificate from another source, such as a block footer.
   public void certificate(Certificate certificate) {
     submit(
         consensus -> {
@@ -100,27 +99,27 @@ public final class VotorNode implements AutoCloseable {
         });
   }
 
-  /// Has something done with the agent, on its thread.
+  /// Runs a task on the agent's thread.
   public void submit(Consumer<VotorAgent> task) {
     agent.submit(task);
   }
 
-  /// Who sends to this node, and what was refused.
+  /// The inbound connections and their rejection counters.
   public VotorServer server() {
     return server;
   }
 
-  /// To whom this node sends.
+  /// The outbound connections.
   public VotorDialler dialler() {
     return dialler;
   }
 
-  /// Messages and blocks that were dropped, as the node was too slow for them.
+  /// The number of messages and blocks dropped because of overload.
   public long shed() {
     return agent.shed();
   }
 
-  /// Ends the thread and the connections. Not from an event loop or a listener.
+  /// Stops the thread and closes the connections. Do not call it from an event loop or a listener.
   @Override
   public void close() {
     agent.close();

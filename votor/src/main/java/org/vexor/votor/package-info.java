@@ -1,13 +1,14 @@
-/// Alpenglow's consensus as it is on the wire: a node that listens, or votes as well.
+/// Alpenglow's Votor protocol as in Agave 4.5, for a listening or voting node. The entry points are
+/// [VotorNode], [VotorSetup] and [VotorListener], or [VotorAgent] for simulations.
 ///
 /// ```
 /// VotorNode (thread, QUIC)          or a simulation, in its own time
 ///   └ VotorAgent ◀─ datagrams, complete blocks, certificates of footers
 ///       ├ message ─▶ pool ─▶ events ─▶ voter ─▶ votes ─▶ signed ─▶ all peers
-///       └ VotorListener: finality, certificates, parents, votes, refusals by name
+///       └ VotorListener: finality, certificates, parents, votes, rejections
 /// ```
 ///
-/// A cluster in one process, with made keys:
+/// A voter in a test cluster:
 ///
 /// ```java
 /// RankMap ranks = RankMap.rank(0, validators); // vote account, identity, BLS key, stake of each
@@ -19,9 +20,7 @@
 /// node.blockComplete(new BlockRef(1, blockId), genesis); // listener.finalized follows
 /// ```
 ///
-/// Invariants: an agent is its thread's own and does all its work there; it never waits for the
-/// network. Entry types: [VotorNode], [VotorSetup], [VotorListener]; without a network
-/// [VotorAgent]. Facts: Agave 4.5, votor and votor-transport.
+/// An agent is confined to one thread and never blocks on the network.
 @NullMarked
 package org.vexor.votor;
 

@@ -2,7 +2,7 @@ package org.vexor.gossip.crds;
 
 import java.util.Optional;
 
-/// What a socket of a contact info is for; the ordinal is the number on the wire.
+/// The service behind a socket in a contact info. The ordinal is the wire value.
 public enum SocketKey {
   GOSSIP,
   SERVE_REPAIR_QUIC,
@@ -21,12 +21,12 @@ public enum SocketKey {
 
   private static final SocketKey[] KEYS = values();
 
-  /// The key of a number, when this version knows it.
+  /// Returns the key for a wire value, or empty if it is unknown.
   public static Optional<SocketKey> of(int number) {
     return number >= 0 && number < KEYS.length ? Optional.of(KEYS[number]) : Optional.empty();
   }
 
-  /// The name as tools write it: lower case.
+  /// The name in lower case.
   public String text() {
     return name().toLowerCase(java.util.Locale.ROOT);
   }

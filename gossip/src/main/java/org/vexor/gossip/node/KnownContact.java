@@ -2,8 +2,8 @@ package org.vexor.gossip.node;
 
 import org.vexor.gossip.crds.ContactInfo;
 
-/// A node that we know.
+/// A gossip peer.
 ///
-/// @param heardMs when it was heard of last, by our clock, in unix milliseconds
-/// @param stakeLamports what stands behind it, as far as we were told
+/// @param heardMs local Unix time of its last update, in milliseconds
+/// @param stakeLamports its stake, if known
 public record KnownContact(ContactInfo info, long heardMs, long stakeLamports) {}

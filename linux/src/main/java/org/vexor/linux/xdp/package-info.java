@@ -1,4 +1,4 @@
-/// AF_XDP: sockets that share packet memory with the kernel, and the rings between.
+/// AF_XDP sockets, their UMEM and their rings. The entry point is [XdpSocket].
 ///
 /// ```
 ///                 our thread                       kernel
@@ -8,9 +8,8 @@
 ///   free frames <-CompletionRing---------------   sent
 /// ```
 ///
-/// Invariants: one thread owns a socket's rings; ring operations allocate nothing and make no call;
-/// an index is published with release and read with acquire. Entry type: [XdpSocket]. Layouts:
-/// include/uapi/linux/if_xdp.h. Depends on [org.vexor.linux] only.
+/// One thread owns a socket's rings. Ring operations neither allocate nor make system calls, and
+/// indexes use release/acquire ordering. The layouts follow include/uapi/linux/if_xdp.h.
 @NullMarked
 package org.vexor.linux.xdp;
 

@@ -7,19 +7,18 @@ import org.vexor.masque.uri.UriTemplate;
 import org.vexor.quic.EndpointOptions;
 import org.vexor.quic.tls.TlsOptions;
 
-/// Which proxy, and how to use it.
+/// The configuration of a MASQUE client.
 ///
-/// @param template of the proxy
-/// @param tls how the proxy is known, and the client's certificate if it has one; its application
-///   protocols are set by the client
+/// @param template the proxy's URI template
+/// @param tls server verification and the optional client certificate; the client sets ALPN itself
 /// @param credentials sent with each request
-/// @param versions of HTTP that may be used, better ones first
-/// @param quic of HTTP/3 connections; the largest packet bounds the largest payload
-/// @param http3 whether datagrams are offered
-/// @param times how long to wait for what
-/// @param links to the proxy at once, at most; more than one when it allows too few streams
-/// @param queue payloads of a tunnel on their way to its link, at most
-/// @param initialQueue payloads of a tunnel that is not open yet, at most
+/// @param versions the allowed HTTP versions, in order of preference
+/// @param quic QUIC options for HTTP/3; the maximum packet size limits the payload size
+/// @param http3 whether HTTP datagrams are offered
+/// @param times timeouts
+/// @param links the maximum number of connections; more are opened when the stream limit is reached
+/// @param queue the maximum number of queued payloads per open tunnel
+/// @param initialQueue the maximum number of queued payloads before a tunnel is open
 public record ClientOptions(
     UriTemplate template,
     TlsOptions tls,
@@ -54,7 +53,7 @@ public record ClientOptions(
     }
   }
 
-  /// With all HTTP versions.
+  /// The defaults, with all HTTP versions enabled.
   public static ClientOptions of(UriTemplate template, TlsOptions tls) {
     return new ClientOptions(
         template,

@@ -1,16 +1,11 @@
-/// The client: UDP tunnels through one proxy that outlive its connections.
+/// The MASQUE client: UDP tunnels that survive reconnection. The entry point is [MasqueClient].
 ///
-/// ```
-///  UdpTunnel ─ send (any thread) ─▶ bounded queue ─▶ UdpFlow on its link's event loop ─▶ proxy
-///      │ waits for a link, opens, is moved to a better one, opens again
-///  LinkKeeper ─ LinkRace: HTTP/3, and behind it HTTP/2 or HTTP/1.1; more links when streams run out;
-///               signs of life; back-off; back to HTTP/3 when UDP gets through again
-/// ```
+/// `LinkKeeper` races HTTP/3 against HTTP/2 and HTTP/1.1, checks liveness, reconnects with backoff
+/// and returns to HTTP/3 when UDP works again. It runs on one control loop. Any thread may send on
+/// a tunnel; payloads pass through a bounded queue to the event loop of their connection.
 ///
-/// Decisions are made on one event loop, the control loop; payloads move on the event loops of the
-/// links. Invariants: a payload is sent once or dropped under a named count; the order of a
-/// tunnel's payloads is kept while it stays on a link; whatever the proxy does, the tunnel's user
-/// sees a state and no exception. Entry type: [MasqueClient].
+/// A payload is either sent once or counted as dropped. Order is preserved while a tunnel stays on
+/// one connection. Proxy failures appear as tunnel states, never as exceptions.
 @NullMarked
 package org.vexor.masque.client;
 

@@ -49,7 +49,7 @@ import org.vexor.quic.QuicServer;
 import org.vexor.quic.admission.ConnectionLimits;
 import org.vexor.quic.silence.SilenceTimes;
 
-/// A running proxy. Any thread, but none of its event loops.
+/// A running MASQUE proxy. Thread-safe, but must not be called from its own event loops.
 public final class MasqueProxy implements AutoCloseable {
   /// Some 900 full packets. Acknowledgements wait in it too, and with them the windows towards
   /// clients stay as they are: with four times as much, a proxy that was offered twice what it can
@@ -123,20 +123,20 @@ public final class MasqueProxy implements AutoCloseable {
     ip.ifPresent(desk -> desk.start(sockets.only().map(LoopSockets::thread)));
   }
 
-  /// Binds its ports and serves from now on.
+  /// Binds the ports and starts serving.
   ///
-  /// @throws PortException when there is no engine
-  /// @throws IllegalStateException when an address cannot be bound
+  /// @throws PortException if no packet engine can be opened
+  /// @throws IllegalStateException if an address cannot be bound
   public static MasqueProxy start(
       ProxyOptions options, ProxySettings settings, HostResolver resolver, AccessLog log) {
     return start(options, settings, resolver, log, Optional.empty());
   }
 
-  /// The same, with tunnels of IP packets where there is a service for them.
+  /// Starts a proxy with optional CONNECT-IP.
   ///
   /// @param packets closed with the proxy
-  /// @throws PortException when there is no engine
-  /// @throws IllegalStateException when an address cannot be bound
+  /// @throws PortException if no packet engine can be opened
+  /// @throws IllegalStateException if an address cannot be bound
   public static MasqueProxy start(
       ProxyOptions options,
       ProxySettings settings,
@@ -146,12 +146,11 @@ public final class MasqueProxy implements AutoCloseable {
     return start(options, settings, resolver, log, packets, Optional.empty());
   }
 
-  /// The same, with ports of the proxy's own for clients that others are to reach, where there are
-  /// addresses for them.
+  /// Starts a proxy with optional CONNECT-IP and bound UDP.
   ///
   /// @param packets closed with the proxy
-  /// @throws PortException when there is no engine
-  /// @throws IllegalStateException when an address cannot be bound
+  /// @throws PortException if no packet engine can be opened
+  /// @throws IllegalStateException if an address cannot be bound
   public static MasqueProxy start(
       ProxyOptions options,
       ProxySettings settings,
@@ -162,11 +161,11 @@ public final class MasqueProxy implements AutoCloseable {
     return start(options, settings, resolver, log, packets, ports, Optional.empty());
   }
 
-  /// The same, with another proxy on the way to all targets, where one is named.
+  /// Starts a proxy with optional CONNECT-IP, bound UDP and an upstream proxy.
   ///
   /// @param packets closed with the proxy
-  /// @throws PortException when there is no engine
-  /// @throws IllegalStateException when an address cannot be bound
+  /// @throws PortException if no packet engine can be opened
+  /// @throws IllegalStateException if an address cannot be bound
   public static MasqueProxy start(
       ProxyOptions options,
       ProxySettings settings,
@@ -243,7 +242,7 @@ public final class MasqueProxy implements AutoCloseable {
     return target.address().isLoopbackAddress() || host.contains(target);
   }
 
-  /// Where it listens.
+  /// The listening address.
   public InetSocketAddress localAddress() {
     return quic.map(QuicServer::localAddress)
         .or(() -> streams.map(StreamFront::address))
@@ -260,9 +259,9 @@ public final class MasqueProxy implements AutoCloseable {
     gate.settings(changed);
   }
 
-  /// The same as [#settings(ProxySettings)].
+  /// Like [#settings(ProxySettings)].
   ///
-  /// @return how many tunnels ended of each client that is no longer let in
+  /// @return the number of closed tunnels for each client that lost access
   public Map<String, Integer> change(ProxySettings changed) {
     return gate.change(changed);
   }
@@ -281,7 +280,7 @@ public final class MasqueProxy implements AutoCloseable {
     return tcpLoops;
   }
 
-  /// Tunnels that are open or being opened, and whose.
+  /// Admission control, with the open and pending tunnels of each client.
   public Gatekeeper gate() {
     return gate;
   }
@@ -291,24 +290,24 @@ public final class MasqueProxy implements AutoCloseable {
     return quic;
   }
 
-  /// The TCP side, for its counters; empty when there is none.
+  /// The TCP listener, for its counters; empty if it is disabled.
   public Optional<StreamFront> streams() {
     return streams;
   }
 
-  /// Tunnels of IP packets; empty when they are not offered.
+  /// The CONNECT-IP service; empty if it is disabled.
   public Optional<IpDesk> ip() {
     return ip;
   }
 
-  /// HTTP/3 connections that are open.
+  /// The number of open HTTP/3 connections.
   public int connections() {
     return connections.size();
   }
 
-  /// Takes no more tunnels (503; GOAWAY on HTTP/3 and HTTP/2) and waits for those that are there.
+  /// Rejects new tunnels (503, and GOAWAY on HTTP/3 and HTTP/2) and waits for open ones to close.
   ///
-  /// @return whether all ended in time
+  /// @return whether all closed before the timeout
   public boolean drain(Duration patience) throws InterruptedException {
     gate.drain();
     connections.forEach(Http3Connection::refuseFurtherRequests);
@@ -320,7 +319,7 @@ public final class MasqueProxy implements AutoCloseable {
     return gate.ledger().tunnels() == 0;
   }
 
-  /// Ends all connections and tunnels and gives the ports back; returns when that is done.
+  /// Closes all connections, tunnels and ports, and waits for completion.
   @Override
   public void close() {
     connections.forEach(Http3Connection::close);

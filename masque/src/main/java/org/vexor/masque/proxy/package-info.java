@@ -1,4 +1,5 @@
-/// The proxy: HTTP in, UDP and TCP out.
+/// The MASQUE proxy. The entry point is [MasqueProxy];
+/// [org.vexor.masque.proxy.request.ProxySettings] can be changed at run time.
 ///
 /// ```
 ///   QUIC ─ http3 ──────────────┐                       ┌ request:  policy, access, limit, resolve
@@ -6,14 +7,10 @@
 ///                                                      └ tunnel ─▶ outbound: sockets on the packets' event loops
 /// ```
 ///
-/// A request for a page by `http` is a tunnel too, whose client [org.vexor.masque.page] stands for.
+/// [org.vexor.masque.page] adapts HTTP forward proxy requests to TCP tunnels.
 ///
-/// Each core has an event loop with one packet engine: the port that HTTP/3 comes in by and the
-/// sockets to the targets of its tunnels, so that a datagram goes through the proxy on one thread.
-/// TCP has NIO loops of its own.
-///
-/// Entry type: [MasqueProxy]. What may be changed while it runs:
-/// [org.vexor.masque.proxy.request.ProxySettings]. Knows nothing of files and command lines.
+/// Each core runs an event loop whose packet engine serves both the HTTP/3 port and the target
+/// sockets, so a datagram crosses the proxy on one thread. TCP uses separate NIO event loops.
 @NullMarked
 package org.vexor.masque.proxy;
 

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 /// The URI template of a proxy, such as
 /// `https://proxy.example:4443/.well-known/masque/udp/{target_host}/{target_port}/`.
 ///
-/// A template of RFC 6570 with simple and query expressions, absolute, variables in path and query
-/// only (RFC 9298 §2). Variables that nobody here knows have no value. Immutable.
+/// An absolute RFC 6570 template with simple and query expressions in the path and query only (RFC
+/// 9298 §2). Unknown variables are undefined. Immutable.
 public final class UriTemplate {
   /// Variable: the target's host.
   public static final String TARGET_HOST = "target_host";
@@ -22,7 +22,7 @@ public final class UriTemplate {
   /// Variable: the target's UDP port.
   public static final String TARGET_PORT = "target_port";
 
-  /// Path of CONNECT-UDP where nothing else was agreed on (RFC 9298 §3).
+  /// The default CONNECT-UDP path (RFC 9298 §3).
   public static final String DEFAULT_UDP_PATH =
       "/.well-known/masque/udp/{" + TARGET_HOST + "}/{" + TARGET_PORT + "}/";
 
@@ -38,7 +38,7 @@ public final class UriTemplate {
 
   private static final Set<String> NEEDED = Set.of(TARGET_HOST, TARGET_PORT);
 
-  /// Path of CONNECT-IP where nothing else was agreed on (RFC 9484 §3).
+  /// The default CONNECT-IP path (RFC 9484 §3).
   public static final String DEFAULT_IP_PATH = "/.well-known/masque/ip/{target}/{ipproto}/";
 
   private final Set<String> needed;
@@ -63,10 +63,9 @@ public final class UriTemplate {
     this.parts = parts;
   }
 
-  /// What a user names a proxy by: a whole template, or `https://HOST:PORT`, which stands for the
-  /// default path there.
+  /// Parses a full template, or `https://HOST:PORT` for the default path.
   ///
-  /// @throws IllegalArgumentException when it is neither
+  /// @throws IllegalArgumentException if `url` is neither
   public static UriTemplate ofProxy(String url) {
     if (url.contains("{")) {
       return parse(url);
@@ -78,16 +77,16 @@ public final class UriTemplate {
     return parse(base + DEFAULT_UDP_PATH);
   }
 
-  /// Reads a template of CONNECT-UDP.
+  /// Parses a CONNECT-UDP template.
   ///
-  /// @throws IllegalArgumentException when RFC 9298 §2 does not allow it
+  /// @throws IllegalArgumentException if it violates RFC 9298 §2
   public static UriTemplate parse(String text) {
     return parse(text, NEEDED);
   }
 
-  /// Reads a template of CONNECT-IP, which may do without variables.
+  /// Parses a CONNECT-IP template, whose variables are optional.
   ///
-  /// @throws IllegalArgumentException when RFC 9484 §3 does not allow it
+  /// @throws IllegalArgumentException if it violates RFC 9484 §3
   public static UriTemplate parseIp(String text) {
     return parse(text, Set.of());
   }
@@ -180,7 +179,7 @@ public final class UriTemplate {
     return path.toString();
   }
 
-  /// The values that make the template this path, each decoded once; empty when none do.
+  /// Matches a path and returns the percent-decoded variables, or empty if it does not match.
   public Optional<Map<String, String>> match(String path) {
     var encoded = new LinkedHashMap<String, String>();
     if (!match(path, encoded)) {

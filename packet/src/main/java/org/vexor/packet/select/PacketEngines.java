@@ -10,7 +10,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.socket.SocketEngine;
 
-/// Where a program gets its engine.
+/// Factory methods for packet engines.
 public final class PacketEngines {
   private PacketEngines() {}
 
@@ -26,21 +26,19 @@ public final class PacketEngines {
     return List.of(new XdpCandidate(List.of(uring, batch)), uring, batch);
   }
 
-  /// Opens an engine as `selection` says: the best one that opens, or the one that is asked for.
-  /// What was tried before it, with its outcome and remedy, is in its report.
+  /// Opens the requested backend, or the fastest available one. The engine's report lists each
+  /// failed attempt with its cause and fix. The engine may be passed to another thread.
   ///
-  /// Set-up takes some round trips to the kernel; the engine may be handed to another thread.
-  ///
-  /// @throws org.vexor.packet.PortException when the backend asked for does not work here
+  /// @throws org.vexor.packet.PortException if the requested backend is unavailable
   public static PacketEngine open(Selection selection) {
     return ladder().open(selection);
   }
 
-  /// As [#open(Selection)], with the engine on kernel sockets, alone or within that of AF_XDP,
-  /// replaced by what `wrapping` makes of it. Linux only: the JDK's own sockets are not tried.
+  /// Like [#open(Selection)], but decorates the kernel socket engine, including the one beneath
+  /// AF_XDP. Linux only: JDK sockets are not tried.
   ///
-  /// @param wrapping called for each attempt; what it gave last is in use
-  /// @throws org.vexor.packet.PortException when the backend asked for does not work here
+  /// @param wrapping called for each attempt; its last result is used
+  /// @throws org.vexor.packet.PortException if the requested backend is unavailable
   public static PacketEngine open(Selection selection, UnaryOperator<SocketEngine> wrapping) {
     return new Ladder(onKernelSockets(wrapping)).open(selection);
   }
@@ -73,14 +71,14 @@ public final class PacketEngines {
     return group.size() == 1 ? group.getFirst() : new GroupView(group);
   }
 
-  /// What [#open] would find now, best first; the first [Prospect.Open] is what would be used.
-  /// Opens nothing that others could notice.
+  /// Probes the backends without side effects, fastest first. [#open] would use the first
+  /// [Prospect.Open].
   public static List<Prospect> prospects(Selection selection) {
     return ladder().prospects(selection);
   }
 
-  /// Says that the host still answers: an engine that was opened with a time for confirmation stays
-  /// on AF_XDP. Any thread; nothing happens to engines that wait for none.
+  /// Confirms that the host is still reachable, so that an engine with a confirmation timeout stays
+  /// on AF_XDP. Does nothing for other engines. Thread-safe.
   public static void confirm(PacketEngine engine) {
     if (engine instanceof SelectedEngine selected) {
       selected.confirm();
@@ -89,7 +87,7 @@ public final class PacketEngines {
     }
   }
 
-  /// The best engine for packets that stay on this host: sockets, in batches where there are such.
+  /// Opens a socket engine for loopback traffic, with batching if available.
   public static PacketEngine local(EngineOptions options) {
     return open(
         Selection.automatic(Endpoint.loopback(0)).withWanted(Wanted.UDP).withEngine(options));

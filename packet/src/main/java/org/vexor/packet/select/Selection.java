@@ -5,16 +5,16 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.xdp.device.DeviceMode;
 
-/// What a program wants of its engine.
+/// The criteria for selecting a packet engine.
 ///
 /// @param wanted the backend
-/// @param bind where it will receive: tells the interface when none is named
-/// @param networkInterface the device for AF_XDP, by name
-/// @param xdpMode how AF_XDP is to work on it
-/// @param queues which of its receive queues
-/// @param confirmSeconds AF_XDP detaches after so long unless [PacketEngines#confirm] was called,
-///   for the first run on a machine that one could lock oneself out of; 0 for not
-/// @param engine memory of the engine
+/// @param bind the address to be bound, which determines the default interface
+/// @param networkInterface the name of the interface for AF_XDP
+/// @param xdpMode the XDP mode
+/// @param queues the receive queues to use
+/// @param confirmSeconds AF_XDP detaches after this timeout unless [PacketEngines#confirm] is
+///   called, which prevents a lockout from a remote host; 0 disables it
+/// @param engine frame sizes and counts
 public record Selection(
     Wanted wanted,
     Endpoint bind,
@@ -23,7 +23,7 @@ public record Selection(
     QueueChoice queues,
     int confirmSeconds,
     EngineOptions engine) {
-  /// The best for a port that will be bound there.
+  /// Selects the fastest available backend for this address.
   public static Selection automatic(Endpoint bind) {
     return new Selection(
         Wanted.AUTO,

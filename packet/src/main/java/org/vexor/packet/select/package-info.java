@@ -1,5 +1,4 @@
-/// Which engine a program gets: the best that this machine and process allow, and the reasons
-/// against the better ones.
+/// Backend selection with fallback. The entry point is [PacketEngines].
 ///
 /// ```
 ///  Selection ──▶ Ladder: AF_XDP ─failed─▶ io_uring ─failed─▶ recvmmsg ─failed─▶ DatagramChannel
@@ -7,9 +6,9 @@
 ///                           └────────────────┴──▶ SelectedEngine ◀┴───────────────────┘   report() = engine's + attempts
 /// ```
 ///
-/// Invariants: `auto` always opens something; a backend that is asked for by name is the one that
-/// opens, or none; no device is guessed where more than one could be meant; what a [Prospect] says
-/// and what opening finds come from the same [Candidate]. Entry type: [PacketEngines].
+/// `auto` always opens an engine. An explicitly requested backend opens or fails, without fallback.
+/// An ambiguous interface is never guessed. Probing ([Prospect]) and opening use the same
+/// [Candidate], so they agree.
 @NullMarked
 package org.vexor.packet.select;
 

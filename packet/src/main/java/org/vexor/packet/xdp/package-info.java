@@ -1,5 +1,4 @@
-/// [org.vexor.packet.PacketEngine] on AF_XDP: datagrams past the kernel's stack, built around an
-/// engine on kernel sockets.
+/// A [org.vexor.packet.PacketEngine] with AF_XDP kernel bypass. The entry point is [XdpEngine].
 ///
 /// ```
 ///   handler ◀─ FrameDatagram ◀─ Receiver ◀─ rings ◀─ NIC queue ◀─ XDP program ── not ours ──▶ kernel
@@ -10,14 +9,13 @@
 ///                                               └─▶ headers ─▶ rings ─▶ NIC queue
 /// ```
 ///
-/// The socket beneath each port holds its number, receives what the kernel still gets (fragments,
-/// other queues, all when AF_XDP is lost), and sends what has no sure route, MAC or size. So losing
-/// and regaining AF_XDP changes speed, not function: no port is reopened.
+/// A kernel socket beneath each port reserves the port number. It receives fragments and traffic of
+/// other queues, and sends datagrams whose route or MAC address is unknown or that exceed the MTU.
+/// If AF_XDP fails, that socket carries all traffic, so no port is reopened.
 ///
-/// Invariants: port, engine and socket beneath count on one account; order to one destination is
-/// kept also where datagrams change sides; nothing allocates, locks or logs for each packet. Entry
-/// type: [XdpEngine]. Parts: `.header` (bytes of the wire), `.route` (where to), `.device` (the
-/// interface, its rings, its control thread).
+/// Both paths share their counters and preserve order per destination. The packet path does not
+/// allocate, lock or log. Subpackages: `header` (packet headers), `route` (next hops) and `device`
+/// (the interface, its rings and its control thread).
 @NullMarked
 package org.vexor.packet.xdp;
 

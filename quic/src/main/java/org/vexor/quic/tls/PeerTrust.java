@@ -4,16 +4,16 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
-/// Whom an endpoint takes a peer for, given the certificates it shows. In each case TLS has proved
-/// that the peer holds the key of the first one.
+/// How a peer's certificate chain is verified. TLS always proves that the peer holds the private
+/// key of the leaf certificate.
 public sealed interface PeerTrust {
-  /// What the JVM trusts; a client also checks that the certificate names the server.
+  /// The JVM's trust store. Clients also verify the host name.
   record SystemAuthorities() implements PeerTrust {}
 
-  /// These authorities and no others; a client also checks that the certificate names the server.
+  /// Only these CAs. Clients also verify the host name.
   ///
-  /// @param orAnyClientKey servers only: also complete the handshake with any Ed25519 client key,
-  ///   and report it by [PeerIdentity#untrustedIssuer]
+  /// @param orAnyClientKey servers only: also accept any Ed25519 client key, and report it through
+  ///   [PeerIdentity#untrustedIssuer]
   record Authorities(List<X509Certificate> roots, boolean orAnyClientKey) implements PeerTrust {
     public Authorities(List<X509Certificate> roots) {
       this(roots, false);
@@ -27,15 +27,14 @@ public sealed interface PeerTrust {
     }
   }
 
-  /// Exactly this Ed25519 key. Issuer, names, dates and the certificate's own signature mean
-  /// nothing.
+  /// Only this Ed25519 key. The certificate's issuer, names, validity and signature are ignored.
   record PinnedKey(Ed25519Key key) implements PeerTrust {}
 
-  /// Any Ed25519 key: who the peer is, is told by the connection. What a Solana server wants, and a
-  /// client that does not know its server's identity.
+  /// Any Ed25519 key; the connection reports the peer's identity. For Solana servers, and clients
+  /// that do not know the server's identity.
   record AnyKey() implements PeerTrust {}
 
-  /// The certificates of a PEM file as authorities.
+  /// Trusts the CA certificates in a PEM file.
   static PeerTrust authorities(Path file) {
     return new Authorities(PemFiles.certificates(file));
   }
@@ -45,7 +44,7 @@ public sealed interface PeerTrust {
     return new Authorities(PemFiles.certificates(file), true);
   }
 
-  /// Whether keys are trusted instead of authorities.
+  /// Whether trust is based on keys rather than CAs.
   default boolean byKey() {
     return this instanceof PinnedKey || this instanceof AnyKey;
   }

@@ -4,17 +4,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// The TLS side of an endpoint.
+/// The TLS configuration of an endpoint.
 ///
-/// @param identity what it shows; a server needs one
-/// @param trust whom it believes; a client's connections may each pin a key instead
-/// @param clientCertificate servers only
+/// @param identity the certificate and key; required for servers
+/// @param trust peer verification; a client connection may pin a key instead
+/// @param clientCertificate servers only: whether to request a client certificate
 /// @param applicationProtocols ALPN names in order of preference, at least one
-/// @param resumption clients only: whether to come back with the session of an earlier connection.
-///   A server always hands sessions out
-/// @param earlyData whether to send or accept 0-RTT data, which an attacker can replay; needs
-///   resumption
-/// @param keyLog where to write the secrets of all connections, for Wireshark; never in production
+/// @param resumption clients only: whether to resume sessions; servers always issue tickets
+/// @param earlyData whether to send or accept 0-RTT data, which can be replayed; needs resumption
+/// @param keyLog a file for the TLS secrets of all connections, for Wireshark; not for production
 public record TlsOptions(
     Optional<TlsIdentity> identity,
     PeerTrust trust,
@@ -23,7 +21,7 @@ public record TlsOptions(
     boolean resumption,
     boolean earlyData,
     Optional<Path> keyLog) {
-  /// ALPN of a Solana node's transaction port.
+  /// ALPN of a Solana TPU port.
   public static final String SOLANA_TPU = "solana-tpu";
 
   /// ALPN of Alpenglow's votor port.
@@ -40,7 +38,7 @@ public record TlsOptions(
     }
   }
 
-  /// Of an endpoint that shows nothing and believes the JVM's authorities.
+  /// No certificate, and the JVM's trust store.
   public static TlsOptions of(String applicationProtocol) {
     return new TlsOptions(
         Optional.empty(),
@@ -52,8 +50,7 @@ public record TlsOptions(
         Optional.empty());
   }
 
-  /// Of a Solana node, client or server: keys instead of authorities, transactions as the protocol,
-  /// no 0-RTT since a replayed transaction is traffic for nothing.
+  /// For a TPU client or server: trust by key, the TPU's ALPN, and no 0-RTT because of replays.
   public static TlsOptions solana(TlsIdentity identity) {
     return of(SOLANA_TPU)
         .withIdentity(identity)

@@ -9,12 +9,12 @@ import javax.security.auth.Destroyable;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 
-/// A signing key: a 32-byte seed and the public key that follows from it. Safe for all threads.
+/// An Ed25519 keypair: a 32-byte seed and its public key. Thread-safe.
 ///
-/// The seed is in no `toString` and no message. [#destroy] overwrites it; signers and private keys
-/// handed out before have copies of their own.
+/// The seed never appears in `toString` or in messages. [#destroy] overwrites it, but not the
+/// copies in signers and private keys created earlier.
 public final class Keypair implements Destroyable {
-  /// Bytes of a seed.
+  /// The seed length in bytes.
   public static final int SEED_LENGTH = Ed25519Provider.KEY_LENGTH;
 
   private final byte[] seed;
@@ -59,28 +59,28 @@ public final class Keypair implements Destroyable {
     }
   }
 
-  /// The public half.
+  /// The public key.
   public Pubkey publicKey() {
     return publicKey;
   }
 
-  /// Signs `message`. For one signature now and then; who signs often keeps an [Ed25519Signer].
+  /// Signs `message`. For frequent signing, reuse an [Ed25519Signer].
   ///
-  /// @throws IllegalStateException when destroyed
+  /// @throws IllegalStateException if the keypair was destroyed
   public Signature sign(byte[] message) {
     // Loading the faster library takes as long as hundreds of signatures.
     return Ed25519Signer.ofJdk(this).sign(message);
   }
 
-  /// The private half as a key of the JDK, for TLS.
+  /// The private key as a JCA key, for TLS.
   ///
-  /// @throws IllegalStateException when destroyed
+  /// @throws IllegalStateException if the keypair was destroyed
   public synchronized PrivateKey privateKey() {
     requireAlive();
     return Ed25519Provider.privateKey(seed);
   }
 
-  /// Seed, then public key: the 64 bytes of a key file.
+  /// The 64 bytes of a keypair file: the seed, then the public key.
   synchronized byte[] secretBytes() {
     requireAlive();
     byte[] bytes = Arrays.copyOf(seed, SEED_LENGTH + Pubkey.LENGTH);
@@ -105,7 +105,7 @@ public final class Keypair implements Destroyable {
     return destroyed;
   }
 
-  /// Names the public key only.
+  /// Contains only the public key.
   @Override
   public String toString() {
     return "Keypair[" + publicKey + "]";

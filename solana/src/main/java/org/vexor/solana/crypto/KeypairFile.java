@@ -19,9 +19,8 @@ import java.util.Set;
 import org.vexor.solana.Base58;
 import org.vexor.solana.Pubkey;
 
-/// The key file of Solana's command line: a JSON array of 64 numbers, 32 of the seed and 32 of the
-/// public key; read also as the base58 of these 64 bytes, as wallets export it. Messages never
-/// quote what is in the file.
+/// The Solana CLI's keypair file: a JSON array of the 32 seed bytes and the 32 public key bytes.
+/// The base58 form that wallets export is also read. Error messages never contain the secret.
 public final class KeypairFile {
   private static final int NUMBERS = Keypair.SEED_LENGTH + Pubkey.LENGTH;
   private static final String BASE58 = "[1-9A-HJ-NP-Za-km-z]{40,90}";
@@ -32,10 +31,10 @@ public final class KeypairFile {
 
   private KeypairFile() {}
 
-  /// Reads a key file.
+  /// Reads a keypair file.
   ///
-  /// @throws IOException when it cannot be read
-  /// @throws IllegalArgumentException naming file and fault, when it holds no key pair
+  /// @throws IOException if it cannot be read
+  /// @throws IllegalArgumentException if it does not contain a valid keypair
   public static Keypair read(Path file) throws IOException {
     byte[] json;
     try (InputStream in = Files.newInputStream(file)) {
@@ -54,10 +53,9 @@ public final class KeypairFile {
     }
   }
 
-  /// Reads the text of a key file.
+  /// Parses the content of a keypair file.
   ///
-  /// @throws IllegalArgumentException naming the fault: not JSON, not 64 numbers of 0 to 255, a
-  ///   public half that does not belong to the seed
+  /// @throws IllegalArgumentException if it is malformed, or the public key does not match the seed
   public static Keypair parse(byte[] json) {
     if (json.length > MAX_FILE_BYTES) {
       throw new IllegalArgumentException("larger than the maximum of " + MAX_FILE_BYTES + " bytes");
@@ -119,11 +117,11 @@ public final class KeypairFile {
     return bytes;
   }
 
-  /// Writes a key file that only its owner may read. It appears complete or not at all.
+  /// Atomically writes a keypair file that only its owner can read.
   ///
-  /// @param overwrite whether a file of that name may be replaced
-  /// @throws FileAlreadyExistsException when there is one and it may not
-  /// @throws UnsupportedOperationException on a file system without owner permissions
+  /// @param overwrite whether to replace an existing file
+  /// @throws FileAlreadyExistsException if the file exists and `overwrite` is false
+  /// @throws UnsupportedOperationException if the file system has no POSIX permissions
   public static void write(Path file, Keypair keypair, boolean overwrite) throws IOException {
     Path directory = file.toAbsolutePath().getParent();
     if (directory == null) {
@@ -154,7 +152,7 @@ public final class KeypairFile {
     }
   }
 
-  /// Makes a new key pair and writes it; see [#write].
+  /// Generates a keypair and writes it; see [#write].
   public static Keypair generate(Path file, boolean overwrite) throws IOException {
     Keypair keypair = Keypair.generate();
     write(file, keypair, overwrite);

@@ -1,16 +1,12 @@
-/// Ed25519 as the cluster judges it, and the keys that sign.
+/// Ed25519 signing and strict verification. The entry points are [Ed25519Verifier], [Keypair] and
+/// [KeypairFile].
 ///
-/// ```
-/// signature, key -> StrictRules (encodings, small order) -> Corretto or JDK -> accepted?
-/// many of them   -> StrictRules -> SignatureLanes, once LanesTrial found them right and faster
-/// KeypairFile <-> Keypair -> Ed25519Signer -> signature
-/// ```
+/// Providers disagree on edge cases such as non-canonical encodings and small-order points, but a
+/// node must accept exactly what the cluster accepts. [StrictRules] decides these cases before
+/// [Ed25519Provider] calls Corretto or the JDK. Batches use SIMD once a self-test has shown it to
+/// be correct and faster.
 ///
-/// Providers differ in what they let through at the edges; a node that accepts what its neighbours
-/// refuse splits from them. [StrictRules] decides those cases before a provider sees them, so all
-/// providers give one answer. Invariants: a private key is in no message and no `toString`;
-/// verifiers and signers belong to one thread. Entry types: [Ed25519Verifier], [Keypair],
-/// [KeypairFile]. Only [Ed25519Provider] knows which library computes.
+/// Private keys never appear in messages or `toString`. Verifiers and signers are not thread-safe.
 @NullMarked
 package org.vexor.solana.crypto;
 

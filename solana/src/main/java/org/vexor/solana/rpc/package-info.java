@@ -1,11 +1,5 @@
-/// Asking a node by JSON-RPC over HTTP.
-///
-/// ```
-/// ClusterRpc -> RpcClient -> HTTP -> a node      one typed method for each that Vexor asks
-/// ```
-///
-/// Entry types: [ClusterRpc], and [RpcClient] for what has no type there. The only place of this
-/// floor that does I/O; whoever needs one more method gives it its own name and type there.
+/// A Solana JSON-RPC client. [ClusterRpc] has typed methods for the calls that Vexor uses, and
+/// [RpcClient] makes any other call. No other package of this module does network I/O.
 @NullMarked
 package org.vexor.solana.rpc;
 

@@ -8,22 +8,21 @@ import java.util.Map;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 
-/// Collects instructions and lays their accounts out as a message needs them: the payer, then
-/// signers to write, signers to read, others to write, others to read; within each in the order of
-/// first use.
+/// Compiles instructions into a message. Accounts are ordered as fee payer, writable signers,
+/// read-only signers, writable and read-only non-signers, and by first use within each group.
 ///
-/// An account wanted in two ways gets the stronger one. Not for several threads.
+/// The signer and writable flags of a repeated account are merged. Not thread-safe.
 public final class MessageBuilder {
   private final Map<Pubkey, AccountMeta> metas = new LinkedHashMap<>();
   private final List<Instruction> instructions = new ArrayList<>();
   private final List<AddressTable> tables = new ArrayList<>();
 
-  /// A message whose fee `payer` pays and signs for.
+  /// Starts a message with this fee payer.
   public MessageBuilder(Pubkey payer) {
     use(AccountMeta.writableSigner(payer));
   }
 
-  /// Adds an instruction behind those that are there.
+  /// Appends an instruction.
   public MessageBuilder add(Instruction instruction) {
     instructions.add(instruction);
     instruction.accounts().forEach(this::use);
@@ -31,8 +30,8 @@ public final class MessageBuilder {
     return this;
   }
 
-  /// Lets a version 0 message name accounts by their index in `table`, where no signature nor
-  /// program needs the key.
+  /// Adds an address lookup table for a version 0 message. Signers and programs are never looked
+  /// up.
   public MessageBuilder lookUpIn(AddressTable table) {
     tables.add(table);
     return this;
@@ -46,17 +45,17 @@ public final class MessageBuilder {
             new AccountMeta(a.pubkey(), a.signer() || b.signer(), a.writable() || b.writable()));
   }
 
-  /// The message without a version byte; tables are not used.
+  /// Builds a legacy message, without lookup tables.
   public Message buildLegacy(Hash recentBlockhash) {
     return build(TransactionView.LEGACY, recentBlockhash, List.of(), TransactionConfig.NONE);
   }
 
-  /// The message of version 0.
+  /// Builds a version 0 message.
   public Message buildV0(Hash recentBlockhash) {
     return build(0, recentBlockhash, tables, TransactionConfig.NONE);
   }
 
-  /// The message of version 1; tables are not used.
+  /// Builds a version 1 message, without lookup tables.
   public Message buildV1(Hash recentBlockhash, TransactionConfig config) {
     return build(1, recentBlockhash, List.of(), config);
   }

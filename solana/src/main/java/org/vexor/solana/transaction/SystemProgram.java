@@ -4,7 +4,7 @@ import java.util.List;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.codec.WireWriter;
 
-/// Calls of the system program. Layout: solana-sdk system instruction, bincode.
+/// Instructions of the System Program, in solana-sdk's bincode layout.
 public final class SystemProgram {
   private static final int TRANSFER = 2;
   private static final byte ADVANCE_NONCE = 4;
@@ -19,9 +19,8 @@ public final class SystemProgram {
         transferData(lamports));
   }
 
-  /// The same, marked by a key that the program does not look at: by it the transfer is told from
-  /// others of the same amount, and found again. Solana Pay's `reference`
-  /// (docs.solanapay.com/spec).
+  /// A transfer with a Solana Pay `reference` key (docs.solanapay.com/spec). The program ignores
+  /// the key, which makes the transaction unique and searchable.
   ///
   /// @param reference any 32 bytes; need not be an account
   public static Instruction transfer(Pubkey from, Pubkey to, long lamports, Pubkey reference) {
@@ -38,8 +37,8 @@ public final class SystemProgram {
     return Octets.of(new WireWriter(new byte[12]).u32(TRANSFER).u64(lamports).toByteArray());
   }
 
-  /// Whether a parsed transaction begins with the use of a nonce: then what stands in place of its
-  /// blockhash is the nonce, which lives until it is used.
+  /// Whether the transaction starts with `AdvanceNonceAccount`, so that its blockhash field is a
+  /// durable nonce.
   public static boolean advancesNonce(TransactionView transaction) {
     InstructionCursor first = new InstructionCursor().wrap(transaction);
     if (!first.next() || first.dataLength() < 4) {

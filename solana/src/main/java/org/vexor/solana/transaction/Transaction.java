@@ -11,8 +11,8 @@ import org.vexor.solana.codec.WireWriter;
 public record Transaction(List<Signature> signatures, Message message) {
   /// Copies the list.
   ///
-  /// @throws IllegalArgumentException when a version 1 message, whose signatures are not counted on
-  ///   the wire, requires another number of them
+  /// @throws IllegalArgumentException if the number of signatures does not match the header of a
+  ///   version 1 message, which has no separate count on the wire
   public Transaction {
     signatures = List.copyOf(signatures);
     if (message.version() == 1 && signatures.size() != message.requiredSignatures()) {
@@ -24,7 +24,7 @@ public record Transaction(List<Signature> signatures, Message message) {
     }
   }
 
-  /// The transaction of a view whose parse succeeded, copied.
+  /// Copies a successfully parsed view.
   public static Transaction of(TransactionView view) {
     byte[] bytes = view.bytes();
     List<Signature> signatures = new ArrayList<>(view.signatureCount());
@@ -67,10 +67,10 @@ public record Transaction(List<Signature> signatures, Message message) {
             new TransactionConfig(view.configMask(), view.configWords())));
   }
 
-  /// A message signed by all who must.
+  /// Signs a message.
   ///
-  /// @param signers in any order; each account that must sign needs one here
-  /// @throws IllegalArgumentException naming the account that nobody signs for
+  /// @param signers all required signers, in any order
+  /// @throws IllegalArgumentException if a required signer is missing
   public static Transaction sign(Message message, List<? extends TransactionSigner> signers) {
     byte[] signed = message.toByteArray();
     List<Signature> signatures = new ArrayList<>();
@@ -88,18 +88,18 @@ public record Transaction(List<Signature> signatures, Message message) {
     return new Transaction(signatures, message);
   }
 
-  /// The bytes for the wire.
+  /// Serializes the transaction.
   public byte[] toByteArray() {
     return write(new WireWriter(new byte[lengthBytes()])).toByteArray();
   }
 
-  /// How many bytes the transaction has on the wire.
+  /// The serialized size in bytes.
   public int lengthBytes() {
     int counted = message.version() == 1 ? 0 : ShortVecs.size(signatures.size());
     return counted + Signature.LENGTH * signatures.size() + message.lengthBytes();
   }
 
-  /// Writes the bytes for the wire.
+  /// Serializes the transaction to a writer.
   public WireWriter write(WireWriter to) {
     if (message.version() == 1) {
       message.write(to);
@@ -111,7 +111,7 @@ public record Transaction(List<Signature> signatures, Message message) {
     return message.write(to);
   }
 
-  /// Whether a cluster could execute it as far as its bytes tell; signatures are not checked.
+  /// Applies the structural sanitization rules. Does not verify signatures.
   public TransactionRefusal sanitize() {
     byte[] bytes = toByteArray();
     TransactionView view = new TransactionView();

@@ -5,7 +5,7 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
 
-/// Signs for one account; where the key lies, in memory or in another process, is its own affair.
+/// Signs for one account, with a local or remote key.
 public interface TransactionSigner {
   /// The account it signs for.
   Pubkey pubkey();
@@ -13,12 +13,12 @@ public interface TransactionSigner {
   /// The Ed25519 signature over `message`.
   Signature sign(byte[] message);
 
-  /// Signs with a key in memory; for one thread.
+  /// A signer for a keypair. Not thread-safe.
   static TransactionSigner of(Keypair keypair) {
     return of(new Ed25519Signer(keypair));
   }
 
-  /// Signs by this signer; for one thread.
+  /// Adapts an Ed25519 signer. Not thread-safe.
   static TransactionSigner of(Ed25519Signer signer) {
     return new TransactionSigner() {
       @Override

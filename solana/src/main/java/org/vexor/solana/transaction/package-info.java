@@ -1,4 +1,5 @@
-/// Transactions: where their parts lie, what they say, how they are made, signed and checked.
+/// Parsing, building, signing and verifying transactions. The entry points are [TransactionView]
+/// and [MessageBuilder].
 ///
 /// ```
 /// bytes -> TransactionView.parse -> offsets -> InstructionCursor, LookupCursor        hot: nothing copied
@@ -7,10 +8,9 @@
 /// MessageBuilder -> Message -> Transaction.sign(signers) -> toByteArray -> bytes
 /// ```
 ///
-/// Invariants: a successful parse puts every offset inside the given range; every refusal has a
-/// name and no bytes make a parser throw; only the shortest form of a length is taken, so one
-/// transaction has one encoding. Entry types: [TransactionView], [TransactionRefusal]. Knows
-/// nothing of entries or of the network.
+/// After a successful parse, every offset is within the input. Malformed input yields a
+/// [TransactionRefusal], never an exception. Lengths must be canonical, so each transaction has one
+/// encoding.
 @NullMarked
 package org.vexor.solana.transaction;
 

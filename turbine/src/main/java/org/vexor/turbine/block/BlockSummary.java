@@ -11,25 +11,24 @@ import org.vexor.solana.entry.BlockComponent;
 import org.vexor.solana.entry.BlockMarker;
 import org.vexor.turbine.fec.ShredFate;
 
-/// What a slot was, as far as it came.
+/// A summary of a complete or partial block.
 ///
 /// @param slot the slot
-/// @param shredVersion shred version of its shreds
-/// @param complete whether all data shreds up to the last were there
-/// @param shreds data and code shreds received, each once
-/// @param fecSets in order of index
-/// @param chained whether each set names the root of the one before, where both are here
-/// @param parentSlot slot of the parent that counts: where the leader changed it, the later one;
-///   none while no data shred was there
-/// @param lastInSlot whether the shred that ends the slot was there
-/// @param batches the batches whose first and last and all shreds between were there, in order
-/// @param content the sums over the entries of those batches
-/// @param recovered data and code shreds that were rebuilt, and not received since
-/// @param duplicates copies of shreds received before
-/// @param rejected shreds of this slot that were dropped, by reason; reasons without any are absent
-/// @param blockId the name of a complete block in votes, certificates and repair: a Merkle root
-///   over its sets and its parent, of a Tower block the root of its last set
-/// @param parentBlockId the block that this one builds on; none if nothing here named it
+/// @param shredVersion the shred version
+/// @param complete whether all data shreds are present
+/// @param shreds the distinct data and coding shreds received
+/// @param fecSets the FEC sets in index order
+/// @param chained whether the chained Merkle roots of adjacent FEC sets match
+/// @param parentSlot the parent slot, after any `UpdateParent`; empty without a data shred
+/// @param lastInSlot whether the slot's last shred is present
+/// @param batches the complete entry batches, in order
+/// @param content totals over those batches
+/// @param recovered the shreds that were recovered and not received afterwards
+/// @param duplicates the duplicate shreds received
+/// @param rejected the nonzero counts of dropped shreds, by reason
+/// @param blockId the id of a complete block in votes, certificates and repair: a Merkle root over
+///   its FEC sets and parent, or under Tower the root of its last FEC set
+/// @param parentBlockId the parent's block id, if known
 public record BlockSummary(
     long slot,
     int shredVersion,
@@ -46,7 +45,7 @@ public record BlockSummary(
     Map<ShredFate, Integer> rejected,
     Optional<Hash> blockId,
     Optional<Hash> parentBlockId) {
-  /// A summary without ids of blocks.
+  /// A summary without block ids.
   public BlockSummary(
       long slot,
       int shredVersion,
@@ -79,26 +78,24 @@ public record BlockSummary(
         Optional.empty());
   }
 
-  /// Sums over entries and transactions in the order of the block.
+  /// Totals over a block's entries and transactions.
   ///
-  /// @param entries entries
-  /// @param ticks entries without transactions
-  /// @param transactions transactions
-  /// @param transactionSignaturesValid transactions whose every signature holds; none if not asked
-  ///   for
-  /// @param sumNumHashes sum of the entries' hash counts
-  /// @param firstEntryHash hash of the first entry; none without entries
-  /// @param lastEntryHash hash of the last entry, which the next block builds on
+  /// @param entries the number of entries
+  /// @param ticks the number of entries without transactions
+  /// @param transactions the number of transactions
+  /// @param transactionSignaturesValid the transactions with valid signatures; empty if not checked
+  /// @param sumNumHashes the sum of the entries' hash counts
+  /// @param firstEntryHash the hash of the first entry, if any
+  /// @param lastEntryHash the hash of the last entry, which the next block builds on
   /// @param firstSignatures the first signatures of the first three transactions
   /// @param lastSignature the first signature of the last transaction
-  /// @param poh whether the hashes follow from each other
-  /// @param pohFollowing entries found to follow from the one before; may be all but the first
-  /// @param markers what `components` has besides entries, without most fields
-  /// @param digests none if not asked for
-  /// @param components what the batches hold, in order
-  /// @param liveEntries entries that count: all, or where the leader changed the parent those
-  ///   behind
-  /// @param liveTransactions transactions of those entries
+  /// @param poh the result of PoH verification
+  /// @param pohFollowing the entries verified against their predecessor, which excludes the first
+  /// @param markers a summary of the block markers in `components`
+  /// @param digests empty unless requested
+  /// @param components the contents of the batches, in order
+  /// @param liveEntries the entries after `UpdateParent`, or all if there is none
+  /// @param liveTransactions the transactions of those entries
   @SuppressWarnings("deprecation") // markers, for who reads them already
   public record Content(
       int entries,
@@ -117,7 +114,7 @@ public record BlockSummary(
       List<BlockComponent> components,
       int liveEntries,
       int liveTransactions) {
-    /// The content of a block in which every entry counts.
+    /// The content of a block without `UpdateParent`.
     public Content(
         int entries,
         int ticks,
@@ -152,14 +149,14 @@ public record BlockSummary(
     }
   }
 
-  /// SHA-256 digests, for comparison with what others decoded.
+  /// SHA-256 digests, for comparison with other decoders.
   ///
   /// @param firstSignatures over the first signature of each transaction
-  /// @param entries over the serialized entries one after another, without the counts of batches
-  /// @param transactions over the transactions as they are on the wire
-  /// @param liveEntries as `entries`, over those that count
+  /// @param entries over the concatenated serialized entries, without batch counts
+  /// @param transactions over the serialized transactions
+  /// @param liveEntries like `entries`, without those that `UpdateParent` discarded
   public record Digests(Hash firstSignatures, Hash entries, Hash transactions, Hash liveEntries) {
-    /// The digests of a block in which every entry counts.
+    /// The digests of a block without `UpdateParent`.
     public Digests(Hash firstSignatures, Hash entries, Hash transactions) {
       this(firstSignatures, entries, transactions, entries);
     }

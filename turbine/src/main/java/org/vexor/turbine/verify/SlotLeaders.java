@@ -4,12 +4,12 @@ import java.util.Optional;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.LeaderSchedule;
 
-/// Who leads a slot.
+/// A leader schedule lookup.
 @FunctionalInterface
 public interface SlotLeaders {
-  /// Writes the 32 bytes of the public key of the slot's leader to the start of `target`.
+  /// Writes the 32-byte public key of the slot's leader to the start of `target`.
   ///
-  /// @return false when the leader is not known; `target` means nothing then
+  /// @return false if the leader is unknown; `target` is then undefined
   boolean leader(long slot, byte[] target);
 
   /// One leader for every slot.
@@ -20,7 +20,7 @@ public interface SlotLeaders {
     };
   }
 
-  /// The leaders of a schedule; of slots that it does not name none is known.
+  /// Adapts a leader schedule. Slots outside it have no known leader.
   static SlotLeaders of(LeaderSchedule schedule) {
     return (slot, target) -> {
       Optional<Pubkey> leader = schedule.leader(slot);
