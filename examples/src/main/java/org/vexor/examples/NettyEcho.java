@@ -28,7 +28,10 @@ public final class NettyEcho {
         new MultiThreadIoEventLoopGroup(
             1, PacketIoHandler.newFactory(() -> PacketEngines.open(Selection.automatic(local))));
     var bootstrap =
-        new Bootstrap().group(group).channel(PacketDatagramChannel.class).handler(new EchoHandler());
+        new Bootstrap()
+            .group(group)
+            .channel(PacketDatagramChannel.class)
+            .handler(new EchoHandler());
     var channel = bootstrap.bind(local.toSocketAddress()).sync().channel();
     System.out.println("echo on " + channel.localAddress());
     channel.closeFuture().sync();

@@ -17,8 +17,7 @@ public final class ThroughProxy {
   public static void main(String[] arguments) throws Exception {
     PeerTrust trust = PeerTrust.authorities(Path.of(arguments[1]));
     var options =
-        ClientOptions.of(
-            UriTemplate.ofProxy(arguments[0]), TlsOptions.of("h3").withTrust(trust));
+        ClientOptions.of(UriTemplate.ofProxy(arguments[0]), TlsOptions.of("h3").withTrust(trust));
     var response = new CompletableFuture<String>();
     try (var proxy = ProxyClient.start(options)) {
       var tunnel =

@@ -80,7 +80,7 @@ final class ExamplesTest {
                 "https://127.0.0.1:" + proxy.port("proxy on"),
                 folder.resolve("ca.pem"),
                 "127.0.0.1:" + echo.port("echo on"))) {
-      assertEquals("back: hello", client.line("back"));
+      assertEquals("response: hello", client.line("response"));
       client.assertEndsQuietly();
     }
   }

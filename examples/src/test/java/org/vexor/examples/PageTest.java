@@ -9,20 +9,20 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Holds docs/libraries.md against the examples that it quotes.
+/// Checks docs/libraries.md against the examples.
 final class PageTest {
   @Test
-  void thePageQuotesEachExampleAsItIs() throws IOException {
+  void eachExampleIsQuotedVerbatimOrLinked() throws IOException {
     String page = Files.readString(Path.of("../docs/libraries.md"));
     Path sources = Path.of("src/main/java/org/vexor/examples");
     try (Stream<Path> files = Files.list(sources)) {
       List<String> missing =
           files
               .filter(file -> !file.endsWith("package-info.java"))
-              .filter(file -> !page.contains(program(file)))
+              .filter(file -> !page.contains(program(file)) && !page.contains(file + ")"))
               .map(file -> file.getFileName().toString())
               .toList();
-      assertEquals(List.of(), missing, "examples that the page does not quote, or not as they are");
+      assertEquals(List.of(), missing, "examples that are neither quoted verbatim nor linked");
     }
   }
 

@@ -187,7 +187,7 @@ final class StreamsTest {
       } else if (update.hasDeshredUpdateParent()) {
         byShred.headMap(update.getDeshredUpdateParent().getUpdateParentFecSetIndex()).clear();
       } else if (update.getSlot().hasDeadError()
-          && !update.getSlot().getDeadError().contains("changed the block's parent")) {
+          && !update.getSlot().getDeadError().contains("another parent")) {
         byShred.clear();
       }
     }

@@ -24,7 +24,7 @@ final class Updates {
 
   /// Clients of earlier releases parse the shred index out of this text.
   static String parentUpdated(int firstShred) {
-    return "the leader changed the block's parent: discard the transactions before shred %d"
+    return "the leader switched to another parent: discard the transactions before shred %d"
         .formatted(firstShred);
   }
 
