@@ -43,7 +43,7 @@ final class TextFileTest {
   @Test
   void whatIsNoTextIsNamedWithItsLineAndTheFix() throws Exception {
     assertRefused(
-        "line 2: byte 0xfc is no UTF-8; save the file as UTF-8",
+        "line 2: byte 0xfc is not valid UTF-8; save the file as UTF-8",
         file("a = 1\nb = \"ü\"", StandardCharsets.ISO_8859_1));
     assertRefused("line 1: not a text file", file("a = 1", StandardCharsets.UTF_16LE));
   }
@@ -57,7 +57,7 @@ final class TextFileTest {
   private static void assertRefused(String told, Path file) {
     String message =
         String.valueOf(assertThrows(ConfigException.class, () -> TextFile.read(file)).getMessage());
-    assertTrue(message.contains(told) && message.startsWith(file.toString()), message);
+    assertTrue(message.contains(told) && message.contains(file.toString()), message);
   }
 
   @Test

@@ -153,7 +153,7 @@ final class DeviceFindingsTest {
   @Test
   void moreQueuesThanProcessorsAndANodeOfItsOwnAreTold() {
     Finding queues = find(healthy(), "queues");
-    assertEquals("8 receive queues of 63 for 4 processors", queues.fact());
+    assertEquals("8 receive queues of 63 for 4 CPUs", queues.fact());
     assertEquals("sudo ethtool -L eth7 combined 4", paste(queues));
     Finding node = find(healthy(), "numa");
     assertEquals("taskset -c 2,3 COMMAND", paste(node));

@@ -81,7 +81,7 @@ final class TvuRowTest {
             new Attempt(Backend.AF_XDP, "interface v0 is down", "ip link set dev v0 up"),
             Attempt.inUse(Backend.IO_URING));
     assertEquals(State.DEGRADED, ask().state());
-    assertTrue(ask().why().endsWith("AF_XDP was lost: interface v0 is down"), ask().why());
+    assertTrue(ask().why().endsWith("fell back from AF_XDP: interface v0 is down"), ask().why());
     assertEquals("ip link set dev v0 up", ask().action());
     now = status(0, Backend.AF_XDP, Attempt.inUse(Backend.AF_XDP));
     assertEquals(State.READY, ask().state());

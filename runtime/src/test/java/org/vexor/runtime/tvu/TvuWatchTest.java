@@ -116,7 +116,8 @@ final class TvuWatchTest {
     assertTrue(unreached.action().contains("firewalls"), unreached::action);
     watch.hearing().joined(new Known(3, Optional.of("Twin")));
     second(0);
-    assertTrue(watch.hearing().trouble().orElseThrow().why().contains("node Twin tells the same"));
+    assertTrue(
+        watch.hearing().trouble().orElseThrow().why().contains("node Twin advertises the same"));
   }
 
   private record Known(int peers, Optional<String> twin) implements ReceiveHealth.Company {

@@ -56,7 +56,7 @@ final class LeaderScheduleJsonTest {
           null                   | not a leader schedule
           []                     | not a leader schedule
           {"result":null}        | not a leader schedule
-          {"Vote1":[0]}          | base58 of
+          {"Vote1":[0]}          | decodes to
           {"@A":7}               | not an array
           {"@A":[8]}             | slot 8
           {"@A":[-1]}            | slot -1
@@ -66,7 +66,7 @@ final class LeaderScheduleJsonTest {
           {"@A":[1],"@B":[1]}    | another leader
           {"@A":[1],"@A":[2]}    | Duplicate
           {"leaderScheduleEntries":[{"slot":99,"leader":"@A"}]} | slot 99
-          {"leaderScheduleEntries":[{"slot":100}]} | base58 of
+          {"leaderScheduleEntries":[{"slot":100}]} | decodes to
           """)
   void refusesWithTheFault(String json, String fault) {
     String text = json.replace("@A", A).replace("@B", B);

@@ -106,7 +106,7 @@ final class LeaderTrackerTest {
     listens(3, 9_000);
     plan(9);
     assertEquals(2, said.size(), said.toString());
-    assertTrue(said.getLast().startsWith("over: leader " + key(3)), said.toString());
+    assertTrue(said.getLast().startsWith("resolved: leader " + key(3)), said.toString());
   }
 
   @Test
