@@ -30,6 +30,9 @@ public final class TvuBench implements Callable<Integer> {
   private static final int MAINNET_RATE = 5400;
   private static final int TIMEOUT_SECONDS = 90;
 
+  /// A cluster sends nothing until gossip has spread the node's address.
+  private static final long JOIN_MS = 2000;
+
   @Option(names = "--backend", split = ",", description = "Backends: af_xdp, io_uring, udp")
   private List<String> backends = List.of("af_xdp");
 
@@ -87,6 +90,7 @@ public final class TvuBench implements Callable<Integer> {
           Process node = start(backend);
           try (var load = new Load(pool)) {
             awaitStart(node);
+            Thread.sleep(JOIN_MS);
             passed &= measure(node, load, backend, rate);
           } finally {
             node.destroyForcibly();

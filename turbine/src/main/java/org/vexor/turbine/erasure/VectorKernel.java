@@ -35,17 +35,16 @@ final class VectorKernel implements GaloisKernel {
   public void combine(byte[] coefficients, ShardList inputs, ShardList outputs, int length) {
     for (int from = 0; from < length; from += CHUNK_BYTES) {
       int bytes = Math.min(CHUNK_BYTES, length - from);
-      int rounded = (bytes + WIDTH - 1) / WIDTH * WIDTH;
       Arrays.fill(sums, 0, outputs.count() * CHUNK_BYTES, (byte) 0);
       for (int i = 0; i < inputs.count(); i++) {
         // What lies behind `bytes` in the row gives sums that are not copied out.
         System.arraycopy(inputs.array(i), inputs.offset(i) + from, multiples, CHUNK_BYTES, bytes);
-        fillHalf(multiples, 0, rounded);
-        twice(multiples, 8, 17, rounded);
-        fillHalf(multiples, 16, rounded);
+        fillHalf(multiples, 0);
+        twice(multiples, 8, 17);
+        fillHalf(multiples, 16);
         for (int o = 0; o < outputs.count(); o++) {
           int coefficient = coefficients[o * inputs.count() + i] & 0xff;
-          add(multiples, coefficient, sums, o * CHUNK_BYTES, rounded);
+          add(multiples, coefficient, sums, o * CHUNK_BYTES);
         }
       }
       for (int o = 0; o < outputs.count(); o++) {
@@ -55,22 +54,23 @@ final class VectorKernel implements GaloisKernel {
   }
 
   // Each method is one loop of few vectors: past a number of nodes the compiler stops inlining
-  // vector operations, and a vector that is not inlined is an object.
+  // vector operations, and a vector that is not inlined is an object. A constant trip count lets
+  // it unroll the loops completely.
 
   /// Given row `half + 1`, makes rows `half + 2` to `half + 15`.
-  private static void fillHalf(byte[] multiples, int half, int length) {
+  private static void fillHalf(byte[] multiples, int half) {
     for (int power = 2; power < 16; power *= 2) {
-      twice(multiples, half + power / 2, half + power, length);
+      twice(multiples, half + power / 2, half + power);
       for (int rest = 1; rest < power; rest++) {
-        xor(multiples, half + power, half + rest, half + power + rest, length);
+        xor(multiples, half + power, half + rest, half + power + rest);
       }
     }
   }
 
-  private static void twice(byte[] rows, int from, int to, int length) {
+  private static void twice(byte[] rows, int from, int to) {
     ByteVector zero = ByteVector.zero(SPECIES);
     ByteVector reduction = ByteVector.broadcast(SPECIES, (byte) GaloisField.REDUCTION);
-    for (int i = 0; i < length; i += WIDTH) {
+    for (int i = 0; i < CHUNK_BYTES; i += WIDTH) {
       ByteVector x = ByteVector.fromArray(SPECIES, rows, from * CHUNK_BYTES + i);
       x.add(x)
           .lanewise(VectorOperators.XOR, zero.blend(reduction, x.lt(zero)))
@@ -78,18 +78,18 @@ final class VectorKernel implements GaloisKernel {
     }
   }
 
-  private static void xor(byte[] rows, int a, int b, int to, int length) {
-    for (int i = 0; i < length; i += WIDTH) {
+  private static void xor(byte[] rows, int a, int b, int to) {
+    for (int i = 0; i < CHUNK_BYTES; i += WIDTH) {
       ByteVector.fromArray(SPECIES, rows, a * CHUNK_BYTES + i)
           .lanewise(VectorOperators.XOR, ByteVector.fromArray(SPECIES, rows, b * CHUNK_BYTES + i))
           .intoArray(rows, to * CHUNK_BYTES + i);
     }
   }
 
-  private static void add(byte[] multiples, int coefficient, byte[] sums, int sum, int length) {
+  private static void add(byte[] multiples, int coefficient, byte[] sums, int sum) {
     int low = (coefficient & 0x0f) * CHUNK_BYTES;
     int high = (16 + (coefficient >> 4)) * CHUNK_BYTES;
-    for (int i = 0; i < length; i += WIDTH) {
+    for (int i = 0; i < CHUNK_BYTES; i += WIDTH) {
       ByteVector.fromArray(SPECIES, sums, sum + i)
           .lanewise(VectorOperators.XOR, ByteVector.fromArray(SPECIES, multiples, low + i))
           .lanewise(VectorOperators.XOR, ByteVector.fromArray(SPECIES, multiples, high + i))
