@@ -45,7 +45,7 @@ const { targetId } = await call('Target.createTarget', { url: 'about:blank' });
 ({ sessionId } = await call('Target.attachToTarget', { targetId, flatten: true }));
 await call('Runtime.enable');
 await call('Log.enable');
-await call('Emulation.setDeviceMetricsOverride', { width: 1400, height: 1000, deviceScaleFactor: 1, mobile: false });
+await call('Emulation.setDeviceMetricsOverride', { width: 1400, height: 972, deviceScaleFactor: 1, mobile: false });
 await call('Emulation.setEmulatedMedia', { features: [{ name: 'prefers-color-scheme', value: 'dark' }] });
 await call('Page.navigate', { url });
 waitingFor = 'coloured charts';
