@@ -3,8 +3,8 @@ package org.vexor.base;
 /// A rate limit with a burst. It starts full, and may be overdrawn.
 public final class TokenBucket {
   private static final double NS_PER_SECOND = 1e9;
-  private final double perSecond;
-  private final double capacity;
+  private double perSecond;
+  private double capacity;
 
   /// Tokens times nanoseconds per second, so that small integral rates stay exact.
   private double balance;
@@ -23,6 +23,12 @@ public final class TokenBucket {
     balance = Math.min(capacity, balance + Math.max(0, nowNs - refilledNs) * perSecond);
     refilledNs = nowNs;
     return balance / NS_PER_SECOND;
+  }
+
+  /// Changes the rate and the burst, and keeps the balance.
+  public void setRate(double newPerSecond, double burst) {
+    perSecond = newPerSecond;
+    capacity = burst * NS_PER_SECOND;
   }
 
   /// Takes tokens if there are enough.

@@ -113,7 +113,7 @@ public final class GossipNode implements AutoCloseable {
     this.protocol =
         new Protocol(shared, new PullServer(table, random), pullBudget, hearing::refused);
     long nowMs = clockMs.getAsLong();
-    pullBudget.refill(0, nowMs);
+    pullBudget.resize(0);
     this.timers = new GossipTimers(nowMs, rounds::phase);
     hearing.onTaken(rounds::news, counters);
     introduce(nowMs);
@@ -153,7 +153,7 @@ public final class GossipNode implements AutoCloseable {
       due++;
     }
     if (timers.isPushDue(nowMs)) {
-      pullBudget.refill(table.stakes().stakedCount(), nowMs);
+      pullBudget.resize(table.stakes().stakedCount());
       rounds.push(nowMs);
       due++;
     }

@@ -1,5 +1,7 @@
 package org.vexor.gossip.node;
 
+import java.util.concurrent.TimeUnit;
+import org.vexor.base.TokenBucket;
 import org.vexor.solana.Pubkey;
 
 /// How many bytes may go out in pull responses: a bucket for all of them, which fills with the
@@ -21,26 +23,23 @@ final class PullBudget {
   private final SenderBudgets<Pubkey> callers =
       new SenderBudgets<>(
           CALLER_BYTES_PER_SECOND, BURST_INTERVALS * CALLER_BYTES_PER_SECOND, MAXIMUM_CALLERS);
-  private double bytes;
-  private double limit;
-  private long atMs = Long.MIN_VALUE;
+  private final TokenBucket bytes = new TokenBucket(0, Integer.MAX_VALUE, 0);
 
-  /// Lets time pass.
-  void refill(int stakedCount, long nowMs) {
+  /// Sets the rate for the current number of staked nodes.
+  void resize(int stakedCount) {
     double perInterval = Math.max(MINIMUM_BYTES, (double) BYTES_PER_STAKED * stakedCount);
-    limit = BURST_INTERVALS * perInterval;
-    double earned = atMs == Long.MIN_VALUE ? limit : perInterval * (nowMs - atMs) / INTERVAL_MS;
-    bytes = Math.min(limit, bytes + Math.max(0, earned));
-    atMs = nowMs;
+    bytes.setRate(perInterval * 1000 / INTERVAL_MS, BURST_INTERVALS * perInterval);
   }
 
   /// Bytes that may go to a caller now.
   int available(Pubkey caller, long nowMs) {
-    return (int) Math.min(bytes, callers.left(caller, nowMs));
+    return (int)
+        Math.min(
+            bytes.available(TimeUnit.MILLISECONDS.toNanos(nowMs)), callers.left(caller, nowMs));
   }
 
   void spend(Pubkey caller, int count, long nowMs) {
-    bytes -= count;
+    bytes.take(count, TimeUnit.MILLISECONDS.toNanos(nowMs));
     callers.charge(caller, count, nowMs);
   }
 }

@@ -1,5 +1,7 @@
 package org.vexor.masque.proxy.limit;
 
+import org.vexor.base.TokenBucket;
+
 /// The rate limit of one client: token buckets for datagrams and bytes, each holding one second's
 /// worth. Shared by all its tunnels. Thread-safe; takes no lock when there is no limit.
 public final class Allowance {
@@ -8,9 +10,11 @@ public final class Allowance {
   private volatile boolean limited;
   private long datagramsPerSecond;
   private long bytesPerSecond;
-  private double datagrams;
-  private double bytes;
-  private long filledNs = Long.MIN_VALUE;
+  private TokenBucket datagrams = bucket(0);
+  private TokenBucket bytes = bucket(0);
+
+  /// The latest time that any thread has passed in.
+  private long latestNs = Long.MIN_VALUE;
 
   Allowance(long datagramsPerSecond, long bytesPerSecond) {
     setRates(datagramsPerSecond, bytesPerSecond);
@@ -20,17 +24,14 @@ public final class Allowance {
     if (newDatagrams != datagramsPerSecond || newBytes != bytesPerSecond) {
       datagramsPerSecond = newDatagrams;
       bytesPerSecond = newBytes;
-      datagrams = newDatagrams;
-      bytes = newBytes;
+      datagrams = bucket(newDatagrams);
+      bytes = bucket(newBytes);
       limited = newDatagrams > 0 || newBytes > 0;
     }
   }
 
-  private void refill(long nowNs) {
-    double passed = filledNs == Long.MIN_VALUE ? 0 : Math.max(0, nowNs - filledNs) / NANOS;
-    filledNs = Math.max(filledNs, nowNs);
-    datagrams = Math.min((double) datagramsPerSecond, datagrams + passed * datagramsPerSecond);
-    bytes = Math.min((double) bytesPerSecond, bytes + passed * bytesPerSecond);
+  private static TokenBucket bucket(long perSecond) {
+    return new TokenBucket((double) perSecond, (double) perSecond, 0);
   }
 
   /// Takes the tokens for one datagram, if they are available.
@@ -41,12 +42,13 @@ public final class Allowance {
       return true;
     }
     synchronized (this) {
-      refill(nowNs);
+      latestNs = Math.max(latestNs, nowNs);
       boolean enough =
-          (datagramsPerSecond == 0 || datagrams >= 1) && (bytesPerSecond == 0 || bytes >= length);
+          (datagramsPerSecond == 0 || datagrams.available(latestNs) >= 1)
+              && (bytesPerSecond == 0 || bytes.available(latestNs) >= length);
       if (enough) {
-        datagrams -= 1;
-        bytes -= length;
+        datagrams.take(1, latestNs);
+        bytes.take(length, latestNs);
       }
       return enough;
     }
@@ -60,15 +62,15 @@ public final class Allowance {
     if (bytesPerSecond == 0) {
       return 0;
     }
-    refill(nowNs);
-    bytes -= length;
-    return (long) Math.max(0, (0.5 - bytes / bytesPerSecond) * NANOS);
+    latestNs = Math.max(latestNs, nowNs);
+    bytes.take(length, latestNs);
+    return (long) Math.max(0, (0.5 - bytes.available(latestNs) / bytesPerSecond) * NANOS);
   }
 
   synchronized boolean isFull(long nowNs) {
-    refill(nowNs);
-    return (datagramsPerSecond == 0 || datagrams >= datagramsPerSecond)
-        && (bytesPerSecond == 0 || bytes >= bytesPerSecond);
+    latestNs = Math.max(latestNs, nowNs);
+    return (datagramsPerSecond == 0 || datagrams.available(latestNs) >= datagramsPerSecond)
+        && (bytesPerSecond == 0 || bytes.available(latestNs) >= bytesPerSecond);
   }
 
   /// Whether any limit is set.
