@@ -2,30 +2,29 @@ package org.vexor.packet;
 
 import org.vexor.linux.KernelException;
 
-/// A port or an engine could not be opened. The message says what was tried, with which values, and
-/// how to mend it; [#outcome] and [#remedy] are its two halves, for reports.
+/// A port or an engine could not be opened. The message consists of [#outcome] and [#remedy].
 public final class PortException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final String outcome;
   private final String remedy;
 
-  /// @param outcome what was tried, with which values, and what came of it
-  /// @param remedy what to type or change; empty when nothing is known to help
+  /// @param outcome what failed, and why
+  /// @param remedy the fix; empty if none is known
   public PortException(String outcome, String remedy, Throwable cause) {
     super(message(outcome, remedy), cause);
     this.outcome = outcome;
     this.remedy = remedy;
   }
 
-  /// One without a deeper cause.
+  /// Creates an exception without a cause.
   public PortException(String outcome, String remedy) {
     super(message(outcome, remedy));
     this.outcome = outcome;
     this.remedy = remedy;
   }
 
-  /// One whose message says how to mend it, if it can be.
+  /// Creates an exception whose message already contains any fix.
   public PortException(String message, Throwable cause) {
     super(message, cause);
     this.outcome = message;
@@ -38,9 +37,9 @@ public final class PortException extends RuntimeException {
     this.remedy = "";
   }
 
-  /// What the kernel refused, with the remedy that belongs to its error.
+  /// Wraps a failed system call, keeping its fix.
   ///
-  /// @param what what was to be opened, as `AF_XDP on eth0`
+  /// @param what the resource, such as `AF_XDP on eth0`
   public static PortException of(String what, KernelException refused) {
     return new PortException(what + " not opened: " + refused.failure(), refused.remedy(), refused);
   }
@@ -49,12 +48,12 @@ public final class PortException extends RuntimeException {
     return remedy.isEmpty() ? outcome : outcome + "; fix: " + remedy;
   }
 
-  /// What failed, without the remedy where that is known apart.
+  /// The message without [#remedy].
   public String outcome() {
     return outcome;
   }
 
-  /// What to type or change; empty when that is not known, or part of the message.
+  /// The fix; empty if it is unknown or already part of the message.
   public String remedy() {
     return remedy;
   }

@@ -65,6 +65,12 @@ public final class BoundSocket implements AutoCloseable {
       if (socket != null) {
         socket.close();
       }
+      if (e.errno() == Errno.EADDRINUSE) {
+        throw new PortException(
+            "cannot bind UDP port " + bind + ": Address already in use (EADDRINUSE)",
+            e.remedy(),
+            e);
+      }
       throw PortException.of("UDP port " + bind, e);
     }
   }
