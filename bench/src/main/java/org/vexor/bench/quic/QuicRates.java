@@ -35,9 +35,8 @@ import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
 import org.vexor.solana.crypto.Keypair;
 
-/// One measurement: `--job download|datagrams|transactions`, `--carrier` of
-/// [org.vexor.bench.netty.Transport] or `quiche` for [BareLoop], `--seconds N`, `--warmup N`,
-/// `--bytes N` of the download, `--target IP:PORT` of an Agave server.
+/// One measurement: `--job download|datagrams`, `--carrier` of [org.vexor.bench.netty.Transport] or
+/// `quiche` for [BareLoop], `--seconds N`, `--warmup N`, `--bytes N` of the download.
 ///
 /// Prints a JSON line: the rate, and the CPU time of the process for each unit.
 public final class QuicRates {
@@ -45,8 +44,7 @@ public final class QuicRates {
   private static final long BARE_DATAGRAMS = 1_000_000;
   private static final long FULL_PAUSE_NS = 20_000;
 
-  /// Agave's tpu-client has the key of the same seed, so that a server gives both the same stake.
-  private static final String SEED = "tpu-client";
+  private static final String SEED = "quic-rates";
 
   private static final TlsIdentity IDENTITY = identity();
   private static final EndpointOptions OPTIONS = EndpointOptions.DEFAULT.withPathMtu(1_452, false);
@@ -81,8 +79,7 @@ public final class QuicRates {
     switch (rates.option("--job", "download")) {
       case "download" -> rates.download();
       case "datagrams" -> rates.datagrams();
-      case "transactions" -> rates.transactions();
-      default -> throw new IllegalArgumentException("--job is download, datagrams or transactions");
+      default -> throw new IllegalArgumentException("--job is download or datagrams");
     }
     // Event loops are ended with the process.
     System.exit(0);
@@ -229,27 +226,6 @@ public final class QuicRates {
     public StreamReceiver streamOpened(QuicStream stream) {
       return StreamReceiver.NOTHING;
     }
-  }
-
-  private void transactions() throws Exception {
-    if (isBare()) {
-      throw new IllegalArgumentException(
-          "quiche alone reaches no server: --job download, datagrams");
-    }
-    String[] target = option("--target", "127.0.0.1:9009").split(":", -1);
-    var address = new InetSocketAddress(target[0], Integer.parseInt(target[1]));
-    var pump = new TransactionPump();
-    connect(address, new Application.Callbacks(_ -> pump));
-    TimeUnit.SECONDS.sleep(seconds("--warmup", "5"));
-    long before = pump.sent();
-    long beganNs = System.nanoTime();
-    long cpuNs = system.getProcessCpuTime();
-    TimeUnit.SECONDS.sleep(seconds("--seconds", "5"));
-    print(
-        "transactions",
-        pump.sent() - before,
-        System.nanoTime() - beganNs,
-        system.getProcessCpuTime() - cpuNs);
   }
 
   private void measure(String unit, LongAdder count) throws InterruptedException {

@@ -1,9 +1,7 @@
-/// QUIC rates: the same endpoints over our ports and over Netty's own sockets, and our client
-/// beside Agave's.
+/// QUIC throughput on Vexor's packet engines and on Netty's transports.
 ///
 /// ```
 /// QuicRates --job download | datagrams   server and client in one process, an event loop each
-///           --job transactions           client into an Agave server that runs beside
 /// Carriers: those of [org.vexor.bench.netty.Transport] but AF_XDP, as both ends are on loopback;
 ///           quiche: none, see [BareLoop]
 /// ```

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -39,7 +41,6 @@ import org.vexor.tpu.send.SendListener;
 import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.SenderOptions;
 import org.vexor.tpu.send.TpuTarget;
-import org.vexor.tpu.server.ServerEvent;
 import org.vexor.tpu.server.ServerLimits;
 import org.vexor.tpu.server.Stakes;
 import org.vexor.tpu.server.TpuServer;
@@ -48,8 +49,7 @@ import org.vexor.tpu.server.TpuServer;
 ///
 /// - `--job send --target HOST:PORT [--rate R]`: the sender, one connection, transfers from a pool
 /// - `--job clients --target HOST:PORT --connections N`: load for a server; each sends what it may
-/// - `--job serve --port PORT --seconds N`: a server that gives the client below all stake and
-///   counts
+/// - `--job serve --port PORT`: a server without rate limits; counts until it is killed
 /// - `--job ports --port FIRST --count N`: N servers, for `idle`; runs until it is killed
 /// - `--job idle --port FIRST --count N`: N connections that are kept and not used
 ///
@@ -57,6 +57,9 @@ import org.vexor.tpu.server.TpuServer;
 public final class TpuRates {
   private static final int PENDING = 16_384;
   private static final int MANY = 100_000;
+  private static final int UNLIMITED_RATE = 10_000_000;
+  private static final int QUEUE_CAPACITY = 65_536;
+  private static final int YIELDS = 4;
   private static final int TOGETHER = 10;
   private static final long PAUSE_NS = 50_000;
   private static final long SECOND_NS = 1_000_000_000;
@@ -236,22 +239,48 @@ public final class TpuRates {
     }
   }
 
+  /// Like Agave's streamer, passes each transaction through a bounded queue to a second thread.
   private void serve() throws InterruptedException {
+    var queue = new ArrayBlockingQueue<byte[]>(QUEUE_CAPACITY);
+    var received = new LongAdder();
     TpuServer server =
         TpuServer.start(
             loops(),
             new InetSocketAddress(InetAddress.getLoopbackAddress(), number("--port", 9009)),
             1,
             identity(),
-            ServerLimits.DEFAULT.withConnectionsOfOne(MANY, MANY).withNewConnections(MANY, MANY),
+            ServerLimits.DEFAULT
+                .withConnectionsOfOne(MANY, MANY)
+                .withNewConnections(MANY, MANY)
+                .withRates(UNLIMITED_RATE, MANY),
             new AllFor(identity().publicKey()),
-            (_, _) -> {});
-    System.out.println("{\"event\":\"listening\"}");
-    for (int second = 1; second <= number("--seconds", 10); second++) {
-      TimeUnit.SECONDS.sleep(1);
+            (transaction, _) -> {
+              var copy = new byte[transaction.remaining()];
+              transaction.get(copy);
+              boolean _ = queue.offer(copy);
+            });
+    Thread.ofPlatform().daemon().name("consumer").start(() -> consume(queue, received));
+    while (true) {
       System.out.printf(
-          "{\"second\":%d,\"total_transactions\":%d,\"open_connections\":%d}%n",
-          second, server.counters().count(ServerEvent.RECEIVED), server.connections());
+          "{\"total_transactions\":%d,\"open_connections\":%d}%n",
+          received.sum(), server.connections());
+      TimeUnit.SECONDS.sleep(1);
+    }
+  }
+
+  /// Yields before it blocks, as the receiver of Agave's crossbeam channel does.
+  @SuppressWarnings("ThreadPriorityCheck")
+  private static void consume(BlockingQueue<byte[]> queue, LongAdder received) {
+    try {
+      while (true) {
+        for (int i = 0; i < YIELDS && queue.isEmpty(); i++) {
+          Thread.yield();
+        }
+        byte[] _ = queue.take();
+        received.increment();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 

@@ -1,0 +1,82 @@
+//! Agave's transaction client (solana-tpu-client-next) as a sender to one fixed TPU address.
+use {
+    agave_peers::{Args, bind, seeded_keypair},
+    async_trait::async_trait,
+    solana_hash::Hash,
+    solana_pubkey::Pubkey,
+    solana_signer::Signer,
+    solana_system_interface::instruction::transfer,
+    solana_tpu_client_next::{
+        ClientBuilder, ConnectionWorkersSchedulerError, WireTransaction,
+        connection_workers_scheduler::WorkersBroadcaster, leader_updater::LeaderUpdater, workers_cache::WorkersCache,
+    },
+    solana_transaction::Transaction,
+    std::net::SocketAddr,
+};
+
+const HELP: &str = "\
+tpu-client: sends signed transfers as fast as possible, on one thread, until it is killed
+
+  --target IP:PORT   TPU address on loopback, default 127.0.0.1:9009
+";
+
+struct OneLeader(SocketAddr);
+
+impl LeaderUpdater for OneLeader {
+    fn next_leaders(&mut self, _lookahead_leaders: usize, leaders: &mut Vec<SocketAddr>) {
+        leaders.push(self.0);
+    }
+}
+
+/// Applies backpressure when the worker's queue is full. The default broadcaster drops the transaction.
+struct Waiting;
+
+#[async_trait]
+impl WorkersBroadcaster for Waiting {
+    async fn send_to_workers(
+        &self,
+        workers: &mut WorkersCache,
+        leaders: &[SocketAddr],
+        transaction: WireTransaction,
+    ) -> Result<(), ConnectionWorkersSchedulerError> {
+        for leader in leaders {
+            workers.send_transaction_to_address(leader, transaction.clone()).await?;
+        }
+        Ok(())
+    }
+}
+
+/// Signed in advance and sent repeatedly, as in SignedPool.java.
+fn transfers() -> Vec<WireTransaction> {
+    let payer = seeded_keypair("payer");
+    let sign = |lamports| {
+        let instruction = transfer(&payer.pubkey(), &Pubkey::new_from_array([7; 32]), lamports);
+        Transaction::new_signed_with_payer(
+            &[instruction],
+            Some(&payer.pubkey()),
+            &[&payer],
+            Hash::new_from_array([9; 32]),
+        )
+    };
+    (1..=20_000).map(|lamports| bincode::serialize(&sign(lamports)).expect("serialize").into()).collect()
+}
+
+async fn run(target: SocketAddr) {
+    let pool = transfers();
+    let (sender, _client) = ClientBuilder::new(Box::new(OneLeader(target)))
+        .bind_socket(bind(0))
+        .leader_send_fanout(1)
+        .identity(&seeded_keypair("tpu-client"))
+        .broadcaster(Waiting)
+        .build()
+        .expect("start the client");
+    for transaction in pool.iter().cycle() {
+        sender.send_transaction(transaction.clone()).await.expect("send");
+    }
+}
+
+fn main() {
+    let target = Args::parse(HELP).get("target", SocketAddr::from(([127, 0, 0, 1], 9009)));
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("tokio runtime");
+    runtime.block_on(runtime.spawn(run(target))).expect("client task");
+}
