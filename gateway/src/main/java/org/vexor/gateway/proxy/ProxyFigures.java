@@ -16,6 +16,7 @@ import org.vexor.masque.proxy.tunnel.ProxyCounters;
 import org.vexor.masque.proxy.tunnel.TunnelDrop;
 import org.vexor.masque.proxy.tunnel.TunnelKind;
 import org.vexor.packet.DropReason;
+import org.vexor.packet.TrafficCounters;
 import org.vexor.quic.CloseReason;
 
 /// The counts of a proxy by name. Any thread.
@@ -86,14 +87,11 @@ public final class ProxyFigures {
     figures.put("datagrams_to_clients", toClients);
     figures.put("bytes_to_clients", toClientsBytes);
     figures.put("capsules_to_clients", capsules);
-    long toTargets = 0;
-    long fromTargets = 0;
-    for (LoopSockets sockets : proxy.sockets().all()) {
-      toTargets += sockets.sockets().counters().sent();
-      fromTargets += sockets.sockets().counters().received();
-    }
-    figures.put("datagrams_to_targets", toTargets);
-    figures.put("datagrams_from_targets", fromTargets);
+    TrafficCounters targets =
+        TrafficCounters.sumOf(
+            proxy.sockets().all().stream().map(LoopSockets::targetTraffic).toList());
+    figures.put("datagrams_to_targets", targets.sent());
+    figures.put("datagrams_from_targets", targets.received());
     for (TunnelDrop reason : TunnelDrop.values()) {
       some(figures, "dropped_" + reason.word(), proxy.counters().dropped(reason));
     }
@@ -102,11 +100,7 @@ public final class ProxyFigures {
       some(figures, "dropped_client_" + word(reason), lost);
     }
     for (DropReason reason : DropReason.values()) {
-      long lost =
-          proxy.sockets().all().stream()
-              .mapToLong(each -> each.sockets().counters().dropped(reason))
-              .sum();
-      some(figures, "dropped_target_" + word(reason), lost);
+      some(figures, "dropped_target_" + word(reason), targets.dropped(reason));
     }
     some(figures, "dropped_between_loops", proxy.sockets().handOverDrops());
   }

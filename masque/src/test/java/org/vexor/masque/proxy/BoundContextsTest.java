@@ -31,8 +31,10 @@ import org.vexor.masque.http.UdpFlow;
 import org.vexor.masque.http.UdpFlowHandler;
 import org.vexor.masque.proxy.access.AccessList;
 import org.vexor.masque.proxy.limit.ProxyLimits;
+import org.vexor.masque.proxy.outbound.LoopSockets;
 import org.vexor.masque.proxy.policy.Rule;
 import org.vexor.packet.Endpoint;
+import org.vexor.packet.TrafficCounters;
 
 /// Compression contexts of bound UDP, on a proxy behind a one-to-one NAT.
 final class BoundContextsTest {
@@ -181,5 +183,16 @@ final class BoundContextsTest {
     PeerHeader.write(datagram, to.high(), to.low(), to.port());
     one.run(open -> open.send(datagram.writeInt(7)));
     assertEquals(one.address.join(), MasqueLab.await(other.sender));
+
+    one.send(new BindCapsule.Close(0));
+    MasqueLab.await("the sender's tunnel ends", () -> !lab.records.isEmpty());
+    MasqueLab.await(
+        "the datagram is counted by the closed port and the open one",
+        () -> {
+          var traffic =
+              TrafficCounters.sumOf(
+                  proxy.sockets().all().stream().map(LoopSockets::targetTraffic).toList());
+          return traffic.sent() == 1 && traffic.received() == 1;
+        });
   }
 }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.masque.bind.PeerHeader;
 import org.vexor.masque.ip.port.PacketQueue;
 import org.vexor.packet.Datagram;
+import org.vexor.packet.DropReason;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortException;
@@ -60,6 +61,7 @@ final class LoopPort implements PublicPort {
                         .engine()
                         .open(PortOptions.bind(bind), (_, datagram) -> made.received(datagram));
                 made.port = opened;
+                there.boundPorts.opened(opened.counters());
                 made.local = opened.localEndpoint();
                 made.toStream(() -> result.complete(made));
               } catch (PortException e) {
@@ -144,6 +146,8 @@ final class LoopPort implements PublicPort {
       MemorySegment.copy(
           MemorySegment.ofBuffer(payload.nioBuffer()), 0, open.sendSegment(), at, length);
       open.commit(length, high, low, number);
+    } else if (at == PacketPort.FULL) {
+      open.counters().dropped(DropReason.SEND_REFUSED, 1);
     }
   }
 
@@ -167,6 +171,7 @@ final class LoopPort implements PublicPort {
     if (open != null) {
       port = null;
       open.close();
+      there.boundPorts.closed(open.counters());
     }
   }
 

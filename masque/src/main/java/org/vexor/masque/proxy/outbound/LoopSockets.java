@@ -4,16 +4,20 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineThread;
 import org.vexor.packet.PacketEngine;
+import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.connected.ConnectedSocket;
 import org.vexor.packet.connected.ConnectedSockets;
 import org.vexor.packet.connected.PeerHandler;
 
 /// The sockets of one packet loop. On that loop, but for what says otherwise.
 public final class LoopSockets {
+  final BoundPortCounters boundPorts = new BoundPortCounters();
+
   private final PacketEngine engine;
   private final ConnectedSockets sockets;
 
@@ -53,6 +57,11 @@ public final class LoopSockets {
   /// Any thread may read their counters.
   public ConnectedSockets sockets() {
     return sockets;
+  }
+
+  /// The traffic with targets so far, of connected sockets and bound ports. Thread-safe.
+  public TrafficCounters targetTraffic() {
+    return TrafficCounters.sumOf(List.of(sockets.counters(), boundPorts.snapshot()));
   }
 
   TargetSocket open(Endpoint target, TargetListener listener) {
