@@ -118,8 +118,7 @@ public final class NodeConfig {
   private void validate() throws ConfigException {
     require(
         joins() || shredVersion.isPresent(),
-        "no cluster specified: set --cluster NAME, --entrypoint HOST:PORT or"
-            + " --shred-version V");
+        "no cluster specified: set --cluster NAME, --entrypoint HOST:PORT or --shred-version V");
     int version = shredVersion.orElse(1);
     require(
         version >= 0 && version <= 0xffff,

@@ -153,7 +153,7 @@ final class RunCommandTest {
       assertEquals(0, quiet.terminate());
       assertEquals(
           List.of("warning: leader signatures are NOT checked"),
-          quiet.err().stream().map(line -> line.replaceFirst(": give .*", "")).toList());
+          quiet.err().stream().map(line -> line.replaceFirst(": set .*", "")).toList());
     }
     CliRun wrong = CliRun.of(with(node, "--quiet", "--threads", "many"));
     assertEquals(1, wrong.errLines().size(), wrong.err());

@@ -60,7 +60,8 @@ final class RunSourcesTest {
       assertTrue(file.path("ahead_median_us").asDouble() > 0, file.toString());
       assertEquals(0, node.terminate());
       String said =
-          node.awaitErr(line -> line.startsWith("source file:")).replaceAll("by .* ms", "by T ms");
+          node.awaitErr(line -> line.startsWith("source file:"))
+              .replaceAll("lead .* ms", "lead T ms");
       assertEquals(
           "source file:%s: %d shreds, first %d times, median lead T ms"
               .formatted(made.file(), made.shreds(), made.shreds()),

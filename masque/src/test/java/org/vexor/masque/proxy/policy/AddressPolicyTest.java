@@ -185,7 +185,8 @@ final class AddressPolicyTest {
   @Test
   void ownAddressesAreDenied() {
     var policy = new AddressPolicy(List.of(), List.of(), Set.of(address("9.9.9.9")));
-    assertEquals(new Verdict.Denied("the proxy's own"), policy.judge(address("9.9.9.9"), 53));
+    assertEquals(
+        new Verdict.Denied("the proxy's own address"), policy.judge(address("9.9.9.9"), 53));
     assertTrue(allowed(policy, "9.9.9.8", 53));
     assertTrue(AddressPolicy.ownAddresses().contains(address("127.0.0.1")));
   }
