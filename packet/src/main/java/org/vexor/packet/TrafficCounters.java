@@ -122,6 +122,13 @@ public final class TrafficCounters {
     return sum;
   }
 
+  /// Datagrams that could not be sent: too large, without a route, or refused by the kernel.
+  public long sendFailures() {
+    return dropped(DropReason.SEND_TOO_LARGE)
+        + dropped(DropReason.SEND_UNREACHABLE)
+        + dropped(DropReason.SEND_REFUSED);
+  }
+
   /// All reasons with a count above zero.
   public Map<DropReason, Long> drops() {
     var drops = new EnumMap<DropReason, Long>(DropReason.class);

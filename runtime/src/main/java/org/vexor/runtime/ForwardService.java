@@ -4,15 +4,13 @@ import java.lang.foreign.MemorySegment;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.agrona.concurrent.Agent;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
-import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortException;
-import org.vexor.packet.PortOptions;
-import org.vexor.packet.Subnet;
 import org.vexor.packet.frame.ByteRing;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
@@ -20,34 +18,24 @@ import org.vexor.runtime.status.ConfigException;
 import org.vexor.turbine.retransmit.RetransmitQueue;
 import org.vexor.turbine.shred.ShredLayout;
 
-/// Sends a copy of every shred, received or recovered, to fixed UDP addresses. Shreds that do not
-/// fit its queue are dropped and counted.
+/// Sends a copy of every shred, received or recovered, to a list of UDP destinations. Shreds that
+/// do not fit its queue are dropped and counted.
 final class ForwardService implements Service {
   /// Each costs as much bandwidth as the node receives.
   static final int MAX_TARGETS = 16;
 
-  private static final int MOST_AT_ONCE = 64;
+  private static final int MAX_BATCH = 64;
 
-  private final List<Endpoint> addresses;
-  private List<Target> targets = List.of();
+  private final List<String> names;
+  private volatile List<ForwardTarget> targets = List.of();
   private final RetransmitQueue queue = new RetransmitQueue();
   private final byte[] shred = new byte[ShredLayout.MAX_SHRED_BYTES];
   private final MemorySegment segment = MemorySegment.ofArray(shred);
-  private final AtomicLong packets = new AtomicLong();
-  private final AtomicLong unsent = new AtomicLong();
-  private final RecentDrops drops =
-      new RecentDrops(() -> unsent.get() + queue.dropped(), packets::get);
+  private final RecentDrops queueDrops = new RecentDrops(this::queueDrops, this::sent);
 
-  private record Target(Endpoint address, PacketPort port) {
-    static Target open(PacketEngine engine, Endpoint address, int port, List<Subnet> allowed) {
-      Endpoint any = address.anyLocal().withPort(port);
-      return new Target(
-          address, engine.open(PortOptions.bind(any).withSenders(allowed), (_, _) -> {}));
-    }
-  }
-
-  ForwardService(List<Endpoint> addresses) {
-    this.addresses = addresses;
+  /// @param names each `HOST:PORT`
+  ForwardService(List<String> names) {
+    this.names = names;
   }
 
   @Override
@@ -57,7 +45,10 @@ final class ForwardService implements Service {
 
   @Override
   public void start(NodeContext node) throws ConfigException {
-    boolean isLocal = addresses.stream().allMatch(each -> each.address().isLoopbackAddress());
+    List<Optional<Endpoint>> addresses = names.stream().map(node.environment()::resolve).toList();
+    boolean isLocal =
+        addresses.stream()
+            .allMatch(each -> each.isPresent() && each.get().address().isLoopbackAddress());
     PacketEngine engine =
         isLocal
             ? node.environment().engine("forward", EngineOptions.DEFAULT)
@@ -65,18 +56,15 @@ final class ForwardService implements Service {
     node.senders.run(node, new Sending(engine, this::take), engine, queue);
     try {
       targets =
-          addresses.stream()
-              .map(
-                  address ->
-                      node.openDynamicPort(
-                          "forward",
-                          port -> Target.open(engine, address, port, node.config.tvuSenders)))
+          IntStream.range(0, names.size())
+              .mapToObj(i -> new ForwardTarget(node, engine, names.get(i), addresses.get(i)))
               .toList();
     } catch (PortException e) {
       throw new ConfigException("--forward: " + e.getMessage(), e);
     }
 
-    node.supervisor().everySecond(drops::sample);
+    node.supervisor().everySecond(queueDrops::sample);
+    targets.forEach(target -> node.supervisor().everySecond(target::everySecond));
   }
 
   private final class Sending implements Agent {
@@ -91,7 +79,7 @@ final class ForwardService implements Service {
 
     @Override
     public int doWork() {
-      int work = queue.read(take, MOST_AT_ONCE);
+      int work = queue.read(take, MAX_BATCH);
       if (work > 0) {
         flush();
       }
@@ -111,40 +99,49 @@ final class ForwardService implements Service {
 
   private void take(int at, int length) {
     queue.copy(at, length, shred);
-    for (int i = 0; i < targets.size(); i++) {
-      Target target = targets.get(i);
-      boolean isSent = target.port().send(segment, 0, length, target.address());
-      if (!isSent) {
-        int _ = target.port().flush(); // makes room
-        isSent = target.port().send(segment, 0, length, target.address());
-      }
-      (isSent ? packets : unsent).incrementAndGet();
+    List<ForwardTarget> all = targets;
+    for (int i = 0; i < all.size(); i++) {
+      all.get(i).send(segment, length);
     }
   }
 
   private void flush() {
-    for (int i = 0; i < targets.size(); i++) {
-      int _ = targets.get(i).port().flush();
+    List<ForwardTarget> all = targets;
+    for (int i = 0; i < all.size(); i++) {
+      all.get(i).flush();
     }
+  }
+
+  private long sent() {
+    return targets.stream().mapToLong(ForwardTarget::sent).sum();
+  }
+
+  /// A shred that misses the queue is lost for every destination.
+  private long queueDrops() {
+    return queue.dropped() * names.size();
   }
 
   @Override
   public List<ComponentStatus> status() {
-    long lost = unsent.get() + queue.dropped();
+    long sent = sent();
+    long unsent = queueDrops() + targets.stream().mapToLong(ForwardTarget::unsent).sum();
     Map<String, Number> figures = new LinkedHashMap<>();
-    figures.put("packets", packets.get());
-    figures.put("unsent", lost);
-    return List.of(
-        drops.apply(
-            new ComponentStatus(
-                "forward",
-                State.READY,
-                "to "
-                    + String.join(
-                        ", ", targets.stream().map(each -> each.address().toString()).toList()),
-                "%,d shreds sent, %,d not sent".formatted(packets.get(), lost),
-                "",
-                figures),
-            "check the link, or use fewer --forward addresses"));
+    figures.put("packets", sent);
+    figures.put("unsent", unsent);
+    List<String> problems = targets.stream().flatMap(each -> each.problem().stream()).toList();
+    boolean isReady = problems.isEmpty();
+    var row =
+        new ComponentStatus(
+            "forward",
+            isReady ? State.READY : State.DEGRADED,
+            isReady
+                ? "to " + String.join(", ", targets.stream().map(ForwardTarget::toString).toList())
+                : String.join("; ", problems),
+            "%,d shreds sent, %,d not sent".formatted(sent, unsent),
+            isReady
+                ? ""
+                : "check the destination's name, its route (ip route get) and the firewall",
+            figures);
+    return List.of(queueDrops.apply(row, "check the link, or use fewer --forward addresses"));
   }
 }

@@ -47,7 +47,7 @@ public final class NodeConfig {
   final boolean serveRepair;
   final Optional<Integer> serveRepairPort;
   final Optional<Long> retransmit;
-  final List<Endpoint> forward;
+  final List<String> forward;
   final Optional<Endpoint> votor;
   final Optional<Duration> warmUp;
   final NodeEnvironment environment;
@@ -115,46 +115,6 @@ public final class NodeConfig {
     return repair.repairs() && joins();
   }
 
-  private void validate() throws ConfigException {
-    require(
-        joins() || shredVersion.isPresent(),
-        "no cluster specified: set --cluster NAME, --entrypoint HOST:PORT or --shred-version V");
-    int version = shredVersion.orElse(1);
-    require(
-        version >= 0 && version <= 0xffff,
-        "--shred-version " + version + " is not between 0 and 65535");
-    require(version != 0 || !joins(), "--shred-version 0 cannot be used to join a cluster");
-    int port = serveRepairPort.orElse(1);
-    require(
-        port >= 1 && port <= 0xffff,
-        "--serve-repair-port " + port + ": must be between 1 and 65535");
-    require(
-        repair.backfillSlots() >= ChainLimits.MIN_BACKFILL_SLOTS
-            && repair.backfillSlots() <= ChainLimits.MAX_BACKFILL_SLOTS,
-        "--backfill-slots %d: must be between %d and %d"
-            .formatted(
-                repair.backfillSlots(),
-                ChainLimits.MIN_BACKFILL_SLOTS,
-                ChainLimits.MAX_BACKFILL_SLOTS));
-    require(repair.timeout().toSeconds() >= 1, "--repair-timeout: must be at least 1 second");
-    require(
-        retransmit.isEmpty() || (joins() && (hasRpc() || leaders.isPresent())),
-        "--retransmit: needs --entrypoint for the peers, and --rpc or --leader-schedule for the leaders");
-    require(
-        forward.size() <= ForwardService.MAX_TARGETS,
-        "--forward: %d addresses, but the maximum is %d"
-            .formatted(forward.size(), ForwardService.MAX_TARGETS));
-    require(
-        votor.isEmpty() || joins(),
-        "--votor-bind needs --entrypoint HOST:PORT: the address is advertised in gossip");
-  }
-
-  private static void require(boolean condition, String message) throws ConfigException {
-    if (!condition) {
-      throw new ConfigException(message);
-    }
-  }
-
   /// Builds a configuration. An entrypoint or a shred version is required. Not thread-safe.
   public static final class Builder {
     private ClusterConfig cluster =
@@ -181,7 +141,7 @@ public final class NodeConfig {
     private boolean serveRepair = true;
     private Optional<Integer> serveRepairPort = Optional.empty();
     private Optional<Long> retransmit = Optional.empty();
-    private List<Endpoint> forward = List.of();
+    private List<String> forward = List.of();
     private Optional<Endpoint> votor = Optional.empty();
     private Optional<Duration> warmUp = Optional.of(Duration.ZERO);
     private NodeEnvironment environment = NodeEnvironment.SYSTEM;
@@ -350,7 +310,15 @@ public final class NodeConfig {
 
     /// Addresses that are sent a copy of every shred.
     public Builder forward(List<Endpoint> value) {
-      forward = List.copyOf(value);
+      return forwardTo(value.stream().map(Endpoint::toString).toList());
+    }
+
+    /// Destinations that are sent a copy of every shred. Names are resolved every minute.
+    ///
+    /// @param value each `HOST:PORT`
+    /// @throws IllegalArgumentException if one is malformed
+    public Builder forwardTo(List<String> value) {
+      forward = new Entrypoints(value).names();
       return this;
     }
 
@@ -393,7 +361,7 @@ public final class NodeConfig {
     /// Validates the configuration. Errors name settings by their `vexor run` options.
     public NodeConfig build() throws ConfigException {
       var config = new NodeConfig(this);
-      config.validate();
+      NodeConfigValidator.validate(config);
       return config;
     }
   }

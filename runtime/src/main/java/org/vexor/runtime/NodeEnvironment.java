@@ -2,7 +2,9 @@ package org.vexor.runtime;
 
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
+import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.select.PacketEngines;
@@ -61,6 +63,15 @@ public interface NodeEnvironment {
   /// @param hasPriority whether it may use the reserved part of the rate limit
   default RpcClient rpcClient(RpcClients configured, boolean hasPriority) {
     return hasPriority ? configured.openWithPriority() : configured.open();
+  }
+
+  /// Resolves a forwarding destination, `HOST:PORT`; empty if the name does not resolve. May block.
+  default Optional<Endpoint> resolve(String destination) {
+    try {
+      return Optional.of(Endpoint.parse(destination));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
   }
 
   /// Runs a task that may block.

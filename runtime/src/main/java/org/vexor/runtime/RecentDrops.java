@@ -29,6 +29,11 @@ final class RecentDrops {
     }
   }
 
+  /// The share of packets that were dropped in the last period. Thread-safe.
+  long percent() {
+    return percent;
+  }
+
   /// Thread-safe.
   ComponentStatus apply(ComponentStatus row, String action) {
     long now = percent;

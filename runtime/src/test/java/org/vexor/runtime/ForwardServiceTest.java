@@ -2,15 +2,20 @@ package org.vexor.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.vexor.packet.Endpoint;
+import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.turbine.shred.ShredLayout;
 
 final class ForwardServiceTest {
@@ -39,6 +44,45 @@ final class ForwardServiceTest {
       }
       assertEquals(
           0, VexorNodeTest.row(node, "forward").figures().getOrDefault("unsent", -1).intValue());
+    }
+  }
+
+  @Test
+  void followsANameThatResolvesLateAndThenMoves() throws Exception {
+    var address = new AtomicReference<Optional<Endpoint>>(Optional.empty());
+    var environment =
+        new NodeEnvironment() {
+          @Override
+          public Optional<Endpoint> resolve(String destination) {
+            return Objects.requireNonNull(address.get());
+          }
+        };
+    try (var receiver = new DatagramSocket(0, InetAddress.getLoopbackAddress());
+        var node =
+            VexorNode.start(
+                VexorNodeTest.config()
+                    .environment(environment)
+                    .forwardTo(List.of("receiver.test:8001"))
+                    .build())) {
+      assertEquals(
+          "receiver.test:8001: the name does not resolve",
+          VexorNodeTest.row(node, "forward").why());
+      // The kernel refuses port 0, whatever the host's routes.
+      address.set(Optional.of(Endpoint.loopback(0)));
+      sendUntil(node, "dropping");
+      assertEquals(State.DEGRADED, VexorNodeTest.row(node, "forward").state());
+      assertEquals(0L, VexorNodeTest.row(node, "forward").figures().get("packets"));
+      address.set(Optional.of(Endpoint.loopback(receiver.getLocalPort())));
+      sendUntil(node, "to receiver.test:8001 (127.0.0.1:");
+      assertEquals(1203, next(receiver).length);
+    }
+  }
+
+  private static void sendUntil(VexorNode node, String status) throws InterruptedException {
+    for (int ms = 0; !VexorNodeTest.row(node, "forward").why().contains(status); ms += 100) {
+      assertTrue(ms < PATIENCE_MS, () -> VexorNodeTest.row(node, "forward").why());
+      node.context().subscribe().forward.accept(new byte[1203], 0, 1203);
+      Thread.sleep(100);
     }
   }
 

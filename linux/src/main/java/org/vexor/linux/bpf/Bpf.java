@@ -5,6 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import org.vexor.linux.Syscall;
+import org.vexor.linux.process.EffectiveCapabilities;
 
 /// Numbers and offsets of bpf(2), kernel names kept; from include/uapi/linux/bpf.h, the same on
 /// x86_64 and aarch64. The attribute union is zero-filled and its length passed: unknown trailing
@@ -109,7 +110,10 @@ final class Bpf {
 
   /// Makes the call; `-errno` or the command's result.
   static long call(int command, MemorySegment attribute) {
-    return Syscall.BPF.call(command, attribute.address(), attribute.byteSize());
+    // Before Linux 5.19 even a map update can need CAP_BPF.
+    try (var _ = EffectiveCapabilities.raise()) {
+      return Syscall.BPF.call(command, attribute.address(), attribute.byteSize());
+    }
   }
 
   /// Writes a name as the kernel takes it: 15 letters, digits, `_` or `.`.

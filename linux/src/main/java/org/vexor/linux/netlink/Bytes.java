@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.vexor.linux.socket.SocketAddress;
 
@@ -131,11 +133,17 @@ final class Bytes {
 
   /// The last attribute of `type` in this window of attributes, without its header.
   Optional<Bytes> attribute(int type) {
-    Optional<Bytes> found = Optional.empty();
+    List<Bytes> found = attributes(type);
+    return found.isEmpty() ? Optional.empty() : Optional.of(found.getLast());
+  }
+
+  /// All attributes of `type`, in order and without their headers.
+  List<Bytes> attributes(int type) {
+    var found = new ArrayList<Bytes>();
     int size;
     for (int at = 0; (size = attributeSize(at)) > 0; at += align(size)) {
       if ((u16(at + 2) & NLA_TYPE_MASK) == type) {
-        found = Optional.of(window(at + ATTRIBUTE_HEADER_BYTES, size - ATTRIBUTE_HEADER_BYTES));
+        found.add(window(at + ATTRIBUTE_HEADER_BYTES, size - ATTRIBUTE_HEADER_BYTES));
       }
     }
     return found;

@@ -2,6 +2,8 @@ package org.vexor.linux.netlink;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.socket.SocketAddress;
@@ -24,6 +26,7 @@ public final class InterfaceSetup implements AutoCloseable {
 
   private static final int RTA_DST = 1;
   private static final int RTA_OIF = 4;
+  private static final int RTA_PRIORITY = 6;
   private static final int RTA_PREFSRC = 7;
   private static final int RTA_METRICS = 8;
   private static final int RTA_TABLE = 15;
@@ -55,7 +58,7 @@ public final class InterfaceSetup implements AutoCloseable {
     try (NetworkReader reader = NetworkReader.open()) {
       int index =
           reader.read(Change.LINKS.bit()).links().stream()
-              .filter(link -> link.name().equals(name))
+              .filter(link -> link.hasName(name))
               .mapToInt(Link::index)
               .findFirst()
               .orElseThrow(
@@ -64,6 +67,49 @@ public final class InterfaceSetup implements AutoCloseable {
                           "netlink", Errno.ENODEV, "interface " + name, "see `ip link`"));
       return new InterfaceSetup(name, index);
     }
+  }
+
+  /// An interface's configuration as the kernel has it.
+  ///
+  /// @param routes the destinations of its routes in one table
+  public record State(boolean isUp, int mtu, Set<IpPrefix> addresses, Set<IpPrefix> routes) {}
+
+  /// The interface's index.
+  public int index() {
+    return index;
+  }
+
+  /// Reads the interface's configuration, with its routes in `table`.
+  ///
+  /// @throws KernelException ENODEV if the interface was deleted
+  public State read(int table) {
+    Link link =
+        NetworkReader.links(socket).stream()
+            .filter(each -> each.index() == index)
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new KernelException(
+                        "netlink",
+                        Errno.ENODEV,
+                        "interface " + name,
+                        "restart to create it again"));
+    return new State(
+        link.isUp(),
+        link.mtu(),
+        NetworkReader.addresses(socket).stream()
+            .filter(each -> each.interfaceIndex() == index)
+            .map(InterfaceSetup::prefix)
+            .collect(Collectors.toUnmodifiableSet()),
+        NetworkReader.routes(socket).stream()
+            .filter(each -> each.table() == table && each.route().interfaceIndex() == index)
+            .map(each -> new IpPrefix(each.high(), each.low(), each.prefix()))
+            .collect(Collectors.toUnmodifiableSet()));
+  }
+
+  private static IpPrefix prefix(OwnAddress address) {
+    int offset = SocketAddress.isIpv4(address.high(), address.low()) ? MAPPED_BITS : 0;
+    return new IpPrefix(address.high(), address.low(), offset + address.prefix());
   }
 
   /// Switches it on with an MTU, or changes that of one that is on.
@@ -135,6 +181,13 @@ public final class InterfaceSetup implements AutoCloseable {
   /// @param source the preferred source address
   /// @throws KernelException if the kernel refuses
   public void replaceRoute(int table, IpPrefix destination, IpPrefix source, int mtu) {
+    replaceRoute(table, destination, source, mtu, 0);
+  }
+
+  /// Like [#replaceRoute(int, IpPrefix, IpPrefix, int)], for the route with this metric.
+  ///
+  /// @param metric the lowest wins; 0 for the kernel's default, which is 1024 for IPv6
+  public void replaceRoute(int table, IpPrefix destination, IpPrefix source, int mtu, int metric) {
     ask(
         route(
                 destination.high(),
@@ -143,6 +196,7 @@ public final class InterfaceSetup implements AutoCloseable {
                 0,
                 NetlinkSocket.NLM_F_CREATE | NLM_F_REPLACE)
             .attribute(RTA_TABLE, table)
+            .attribute(RTA_PRIORITY, metric)
             .address(RTA_PREFSRC, source.high(), source.low())
             .attribute(
                 RTA_METRICS, bytes(8).putShort((short) 8).putShort(RTAX_MTU).putInt(mtu).array()));

@@ -2,6 +2,7 @@ package org.vexor.linux.netlink;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.List;
 import java.util.Optional;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
@@ -18,6 +19,7 @@ import org.vexor.linux.KernelException;
 /// @param master index of the interface that this one is a part of (bond, team, bridge, VRF), 0 for
 ///   none
 /// @param kind of a device made of software, as `bond`, `bridge` or `vlan`; empty for a NIC's
+/// @param alternativeNames those of `ip link property add altname`
 public record Link(
     int index,
     String name,
@@ -29,7 +31,8 @@ public record Link(
     int xdpMode,
     int xdpProgramId,
     int master,
-    String kind) {
+    String kind,
+    List<String> alternativeNames) {
   private static final int IFF_UP = 1;
   private static final int IFF_LOOPBACK = 8;
   private static final int IFF_RUNNING = 0x40;
@@ -46,7 +49,41 @@ public record Link(
   private static final int IFLA_XDP_ATTACHED = 2;
   private static final int IFLA_XDP_PROG_ID = 4;
   private static final int IFLA_XDP_HW_PROG_ID = 7;
+  private static final int IFLA_PROP_LIST = 52;
+  private static final int IFLA_ALT_IFNAME = 53;
   private static final int HEADER_BYTES = 16;
+
+  public Link {
+    alternativeNames = List.copyOf(alternativeNames);
+  }
+
+  /// An interface without alternative names.
+  public Link(
+      int index,
+      String name,
+      long mac,
+      int mtu,
+      int flags,
+      int operState,
+      int rxQueues,
+      int xdpMode,
+      int xdpProgramId,
+      int master,
+      String kind) {
+    this(
+        index,
+        name,
+        mac,
+        mtu,
+        flags,
+        operState,
+        rxQueues,
+        xdpMode,
+        xdpProgramId,
+        master,
+        kind,
+        List.of());
+  }
 
   /// One of a NIC, part of no other.
   public Link(
@@ -60,6 +97,11 @@ public record Link(
       int xdpMode,
       int xdpProgramId) {
     this(index, name, mac, mtu, flags, operState, rxQueues, xdpMode, xdpProgramId, 0, "");
+  }
+
+  /// Whether `candidate` is the interface's name or one of its alternative names.
+  public boolean hasName(String candidate) {
+    return name.equals(candidate) || alternativeNames.contains(candidate);
   }
 
   /// Whether packets can pass: set up by the operator, carrier there.
@@ -123,7 +165,14 @@ public record Link(
                 .attribute(IFLA_LINKINFO)
                 .flatMap(info -> info.attribute(IFLA_INFO_KIND))
                 .map(Bytes::text)
-                .orElse("")));
+                .orElse(""),
+            attributes
+                .attribute(IFLA_PROP_LIST)
+                .orElse(Bytes.none())
+                .attributes(IFLA_ALT_IFNAME)
+                .stream()
+                .map(Bytes::text)
+                .toList()));
   }
 
   /// With programs in several modes the kernel names only each mode's own.

@@ -44,7 +44,12 @@ public final class MarkedRoutes implements AutoCloseable {
   private final int mark;
   private final int number;
 
-  private MarkedRoutes(int mark, int number) {
+  private final boolean ownRoutes;
+  private final boolean ipv6;
+
+  private MarkedRoutes(int mark, int number, boolean ownRoutes, boolean ipv6) {
+    this.ownRoutes = ownRoutes;
+    this.ipv6 = ipv6;
     this.mark = mark;
     this.number = number;
   }
@@ -56,13 +61,10 @@ public final class MarkedRoutes implements AutoCloseable {
   /// @param ipv6 whether there is IPv6 to be routed
   /// @throws KernelException when the kernel refuses; nothing is left then
   public static MarkedRoutes open(int mark, int number, boolean ownRoutes, boolean ipv6) {
-    var routes = new MarkedRoutes(mark, number);
+    var routes = new MarkedRoutes(mark, number, ownRoutes, ipv6);
     try {
       routes.remove();
-      routes.add(AF_INET, ownRoutes);
-      if (ipv6) {
-        routes.add(AF_INET6, ownRoutes);
-      }
+      boolean _ = routes.restore();
       return routes;
     } catch (KernelException e) {
       routes.close();
@@ -70,12 +72,35 @@ public final class MarkedRoutes implements AutoCloseable {
     }
   }
 
-  private void add(int family, boolean ownRoutes) {
-    ask(route(family, 0, CREATE));
+  /// Adds the rules and routes that are missing, as after a network manager has deleted them.
+  ///
+  /// @return whether any was missing
+  /// @throws KernelException if the kernel refuses
+  public boolean restore() {
+    boolean added = add(AF_INET);
+    return (ipv6 && add(AF_INET6)) || added;
+  }
+
+  private boolean add(int family) {
+    boolean added = addIfAbsent(route(family, 0, CREATE));
     if (ownRoutes) {
-      ask(rule(family, 0, CREATE, number, RT_TABLE_MAIN).attribute(FRA_SUPPRESS_PREFIXLEN, 0));
+      added |=
+          addIfAbsent(
+              rule(family, 0, CREATE, number, RT_TABLE_MAIN).attribute(FRA_SUPPRESS_PREFIXLEN, 0));
     }
-    ask(rule(family, 0, CREATE, number + 1, number));
+    return addIfAbsent(rule(family, 0, CREATE, number + 1, number)) || added;
+  }
+
+  private boolean addIfAbsent(Request request) {
+    try {
+      ask(request);
+      return true;
+    } catch (KernelException e) {
+      if (e.errno() == Errno.EEXIST) {
+        return false;
+      }
+      throw e;
+    }
   }
 
   private void remove() {

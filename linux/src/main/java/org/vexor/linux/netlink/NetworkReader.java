@@ -59,17 +59,17 @@ public final class NetworkReader implements AutoCloseable {
     last = Optional.empty();
     int wanted = before.isEmpty() ? Change.ALL : changes;
     if (Change.LINKS.in(wanted)) {
-      links = dump("links", RTM_NEWLINK, 16, Link::parse);
+      links = links(socket);
     }
     if (Change.ADDRESSES.in(wanted)) {
-      addresses = dump("addresses", RTM_NEWADDR, 8, OwnAddress::parse);
+      addresses = addresses(socket);
     }
     // A link that goes down takes routes with it without an event for each (IPv4).
     if (Change.ROUTES.in(wanted) || Change.LINKS.in(wanted) || Change.ADDRESSES.in(wanted)) {
-      rules = dump("policy rules", RTM_NEWRULE, 12, Rule::parse);
-      routes = dump("routes", RTM_NEWROUTE, 12, RouteEntry::parse);
+      rules = dump(socket, "policy rules", RTM_NEWRULE, 12, Rule::parse);
+      routes = routes(socket);
     }
-    List<Neighbour> neighbours = dump("neighbours", RTM_NEWNEIGH, 12, Neighbour::parse);
+    List<Neighbour> neighbours = dump(socket, "neighbours", RTM_NEWNEIGH, 12, Neighbour::parse);
     NetworkSnapshot snapshot =
         before.isPresent() && (wanted & ~Change.NEIGHBOURS.bit()) == 0
             ? before.get().withNeighbours(neighbours)
@@ -78,9 +78,25 @@ public final class NetworkReader implements AutoCloseable {
     return snapshot;
   }
 
+  static List<Link> links(NetlinkSocket socket) {
+    return dump(socket, "links", RTM_NEWLINK, 16, Link::parse);
+  }
+
+  static List<OwnAddress> addresses(NetlinkSocket socket) {
+    return dump(socket, "addresses", RTM_NEWADDR, 8, OwnAddress::parse);
+  }
+
+  static List<RouteEntry> routes(NetlinkSocket socket) {
+    return dump(socket, "routes", RTM_NEWROUTE, 12, RouteEntry::parse);
+  }
+
   /// All of one kind, of every family (the family header is zero).
-  private <T> List<T> dump(
-      String what, int type, int headerBytes, Function<Bytes, Optional<T>> parser) {
+  private static <T> List<T> dump(
+      NetlinkSocket socket,
+      String what,
+      int type,
+      int headerBytes,
+      Function<Bytes, Optional<T>> parser) {
     Request request = new Request("dump of " + what, type + GET, NetlinkSocket.NLM_F_DUMP);
     List<T> found = new ArrayList<>();
     for (Message message : socket.dump(request.header(new byte[headerBytes]))) {

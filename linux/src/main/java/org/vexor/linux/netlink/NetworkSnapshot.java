@@ -112,9 +112,9 @@ public final class NetworkSnapshot {
     return Optional.empty();
   }
 
-  /// The interface with a name.
+  /// The interface with this name or alternative name.
   public Optional<Link> link(String name) {
-    return links.stream().filter(link -> link.name().equals(name)).findFirst();
+    return links.stream().filter(link -> link.hasName(name)).findFirst();
   }
 
   /// All interfaces.

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.socket.AddressFamily;
@@ -77,7 +78,7 @@ public final class TunnelRouting implements AutoCloseable {
     this.mark = mark;
   }
 
-  /// Deletes stale rules and reserves a table in the calling thread's network namespace.
+  /// Deletes stale rules and reserves an empty table in the calling thread's network namespace.
   ///
   /// @param mark firewall mark of the sockets that carry the tunnel
   /// @throws KernelException if the kernel refuses, or all tables are in use
@@ -86,8 +87,10 @@ public final class TunnelRouting implements AutoCloseable {
     int end = FIRST_PRIORITY + MAX_TUNNELS * BLOCK;
     try {
       deleteStale(socket);
+      Set<Integer> used =
+          NetworkReader.routes(socket).stream().map(RouteEntry::table).collect(Collectors.toSet());
       for (int base = FIRST_PRIORITY; base < end; base += BLOCK) {
-        Optional<NamespaceLock> lock = lock(base);
+        Optional<NamespaceLock> lock = used.contains(base) ? Optional.empty() : lock(base);
         if (lock.isPresent()) {
           return new TunnelRouting(socket, lock.get(), base, mark);
         }

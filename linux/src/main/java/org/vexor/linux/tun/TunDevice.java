@@ -19,6 +19,7 @@ import org.vexor.linux.Syscall;
 public final class TunDevice implements AutoCloseable {
   private static final long TUNSETIFF = 0x400454caL;
   private static final int IFF_TUN = 0x0001;
+  private static final int IFF_TUN_EXCL = 0x8000;
 
   /// No header of four bytes in front of each packet: the packet says which IP it is.
   private static final int IFF_NO_PI = 0x1000;
@@ -44,6 +45,16 @@ public final class TunDevice implements AutoCloseable {
   /// @throws KernelException when the kernel has no such devices, the name is taken, or
   ///   CAP_NET_ADMIN is missing
   public static TunDevice open(String wanted) {
+    return open(wanted, 0);
+  }
+
+  /// Like [#open(String)], but never attaches to an existing persistent interface, whose
+  /// configuration belongs to another program and would outlive this one.
+  public static TunDevice create(String wanted) {
+    return open(wanted, IFF_TUN_EXCL);
+  }
+
+  private static TunDevice open(String wanted, int flags) {
     byte[] bytes = wanted.getBytes(StandardCharsets.US_ASCII);
     if (bytes.length == 0 || bytes.length >= NAME_BYTES) {
       throw new IllegalArgumentException(
@@ -60,7 +71,7 @@ public final class TunDevice implements AutoCloseable {
       FileDescriptor file = FileDescriptor.own(number, what);
       MemorySegment request = arena.allocate(REQUEST_BYTES, Long.BYTES);
       MemorySegment.copy(bytes, 0, request, JAVA_BYTE, 0, bytes.length);
-      request.set(JAVA_SHORT, NAME_BYTES, (short) (IFF_TUN | IFF_NO_PI));
+      request.set(JAVA_SHORT, NAME_BYTES, (short) (IFF_TUN | IFF_NO_PI | flags));
       try {
         long made = Syscall.IOCTL.call(file.number(), TUNSETIFF, request.address());
         long _ = Syscall.IOCTL.check(made, what, remedy(made));
@@ -75,7 +86,7 @@ public final class TunDevice implements AutoCloseable {
   private static String remedy(long result) {
     return switch ((int) -result) {
       case Errno.EPERM -> "run as root or with CAP_NET_ADMIN";
-      case Errno.EBUSY -> "another process uses this interface; choose another name";
+      case Errno.EBUSY -> "an interface of this name exists; choose another name";
       default -> "";
     };
   }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,19 @@ import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
 final class LiveNetlinkTest {
+  @Test
+  @RequiresRoot
+  void findsAnInterfaceByItsAlternativeNames() {
+    try (VirtualHosts hosts = VirtualHosts.create("altname");
+        var _ = NetworkNamespace.enter(hosts.left().path());
+        NetworkReader reader = NetworkReader.open()) {
+      for (String name : List.of("enp1s0f0", "longer-than-fifteen-characters")) {
+        hosts.left().ip("link", "property", "add", "dev", "v0", "altname", name);
+        assertEquals("v0", reader.read().link(name).orElseThrow().name());
+      }
+    }
+  }
+
   private static final int XDP_PASS = 2;
 
   private record Address(long high, long low) {}

@@ -52,7 +52,8 @@ final class RunCommand implements Callable<Integer>, Validated {
     PrintWriter messages = spec.commandLine().getErr();
     NodeConfig.Builder config = options.configure().log(ProcessLog.of(messages));
     masque.wanted().ifPresent(_ -> config.warmUp(Optional.of(WARM_UP_AFTER_PROXY)));
-    try (var signals = new NodeSignals(SHUTDOWN_TIMEOUT);
+    try (var _ = UserOption.lowerCapabilities(ProcessLog.of(messages));
+        var signals = new NodeSignals(SHUTDOWN_TIMEOUT);
         var _ = events.open(config, LogOptions.isTerse(spec));
         ProxyStart proxy = ProxyStart.begin(masque, options.cluster.identity(), messages)) {
       var environment = new ProxyEnvironment(proxy);

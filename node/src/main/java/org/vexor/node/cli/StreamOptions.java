@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.vexor.packet.Endpoint;
 import org.vexor.runtime.NodeConfig;
 import org.vexor.serve.stream.StreamConfig;
 import org.vexor.serve.stream.StreamService;
@@ -160,7 +159,7 @@ final class StreamOptions {
 
   void configure(NodeConfig.Builder node) throws UserException {
     try {
-      node.forward(targets.stream().map(Endpoint::parse).toList());
+      node.forwardTo(targets);
     } catch (IllegalArgumentException e) {
       throw new UserException("--forward: " + e.getMessage(), e);
     }

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.vexor.linux.KernelException;
+import org.vexor.linux.process.EffectiveCapabilities;
 import org.vexor.linux.process.UserSwitch;
 import org.vexor.packet.probe.Surroundings;
+import org.vexor.runtime.status.NodeLog;
 import picocli.CommandLine.Option;
 
 /// Drops root before the node opens its files and ports.
@@ -43,5 +45,17 @@ final class UserOption {
     } catch (IOException | KernelException e) {
       throw new UserException(option + e.getMessage(), e);
     }
+  }
+
+  /// Lowers the capabilities of AF_XDP in this thread and in the threads that it starts.
+  static EffectiveCapabilities lowerCapabilities(NodeLog log) {
+    try {
+      if (System.getProperty("os.name", "").equals("Linux")) {
+        return EffectiveCapabilities.lower(Surroundings.here().capabilities().wanted());
+      }
+    } catch (KernelException e) {
+      log.warn("capabilities stay effective in all threads: " + e.getMessage());
+    }
+    return EffectiveCapabilities.lower(Set.of());
   }
 }

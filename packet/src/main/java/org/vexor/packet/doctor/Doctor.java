@@ -65,7 +65,7 @@ public final class Doctor {
     try (NetworkReader reader = NetworkReader.open()) {
       Optional<String> named = selection.networkInterface();
       return reader.read().links().stream()
-          .filter(link -> named.isPresent() ? link.name().equals(named.get()) : link.isUp())
+          .filter(link -> named.isPresent() ? link.hasName(named.get()) : link.isUp())
           .filter(link -> named.isPresent() || !link.isLoopback())
           .toList();
     }
@@ -87,7 +87,7 @@ public final class Doctor {
     }
     if (named.isPresent()) {
       return links.stream()
-          .filter(link -> link.name().equals(named.get()))
+          .filter(link -> link.hasName(named.get()))
           .findFirst()
           .map(this::device)
           .orElseGet(() -> List.of(missing(named.get(), links)));

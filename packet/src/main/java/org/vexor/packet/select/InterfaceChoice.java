@@ -55,7 +55,7 @@ sealed interface InterfaceChoice {
 
   private static InterfaceChoice byName(List<Link> links, String name) {
     for (Link link : links) {
-      if (link.name().equals(name)) {
+      if (link.hasName(name)) {
         // The loopback interface has Ethernet headers.
         return link.isLoopback() ? new Chosen(link, "as requested") : fit(link, "as requested");
       }

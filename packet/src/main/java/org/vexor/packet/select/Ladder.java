@@ -3,6 +3,7 @@ package org.vexor.packet.select;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.vexor.linux.process.EffectiveCapabilities;
 import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport.Attempt;
 import org.vexor.packet.PacketEngine;
@@ -29,7 +30,7 @@ final class Ladder {
         before.add(notAskedFor(backend, selection));
         continue;
       }
-      try {
+      try (var _ = EffectiveCapabilities.raise()) {
         Candidate.Opened opened = candidate.open(selection);
         before.addAll(opened.within());
         return new SelectedEngine(opened.engine(), before);
@@ -55,9 +56,11 @@ final class Ladder {
   /// What [#open] would find, in the same order; candidates that were not asked for are left out.
   List<Prospect> prospects(Selection selection) {
     Optional<Backend> only = selection.wanted().backend();
-    return candidates.stream()
-        .filter(candidate -> only.isEmpty() || only.get() == candidate.backend())
-        .map(candidate -> candidate.prospect(selection))
-        .toList();
+    try (var _ = EffectiveCapabilities.raise()) {
+      return candidates.stream()
+          .filter(candidate -> only.isEmpty() || only.get() == candidate.backend())
+          .map(candidate -> candidate.prospect(selection))
+          .toList();
+    }
   }
 }

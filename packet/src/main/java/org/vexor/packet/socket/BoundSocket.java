@@ -3,6 +3,7 @@ package org.vexor.packet.socket;
 import org.vexor.linux.Errno;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.KernelException;
+import org.vexor.linux.process.EffectiveCapabilities;
 import org.vexor.linux.socket.AddressFamily;
 import org.vexor.linux.socket.SocketOption;
 import org.vexor.linux.socket.UdpSocket;
@@ -43,11 +44,13 @@ public final class BoundSocket implements AutoCloseable {
         socket.set(SocketOption.SO_REUSEADDR, 1);
       }
       // The FORCE options pass sysctl net.core.rmem_max and wmem_max, and need CAP_NET_ADMIN.
-      if (socket.trySet(SocketOption.SO_RCVBUFFORCE, options.receiveBufferBytes()) < 0) {
-        socket.set(SocketOption.SO_RCVBUF, options.receiveBufferBytes());
-      }
-      if (socket.trySet(SocketOption.SO_SNDBUFFORCE, options.sendBufferBytes()) < 0) {
-        socket.set(SocketOption.SO_SNDBUF, options.sendBufferBytes());
+      try (var _ = EffectiveCapabilities.raise()) {
+        if (socket.trySet(SocketOption.SO_RCVBUFFORCE, options.receiveBufferBytes()) < 0) {
+          socket.set(SocketOption.SO_RCVBUF, options.receiveBufferBytes());
+        }
+        if (socket.trySet(SocketOption.SO_SNDBUFFORCE, options.sendBufferBytes()) < 0) {
+          socket.set(SocketOption.SO_SNDBUF, options.sendBufferBytes());
+        }
       }
       socket.set(SocketOption.SO_RXQ_OVFL, 1);
       if (bind.isAnyLocal()) {

@@ -5,6 +5,8 @@ import java.net.SocketException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.vexor.linux.KernelException;
+import org.vexor.linux.netlink.Link;
+import org.vexor.linux.netlink.NetworkReader;
 import org.vexor.packet.Datagram;
 import org.vexor.packet.DatagramHandler;
 import org.vexor.packet.Endpoint;
@@ -93,11 +95,20 @@ final class MulticastMembership {
   private static int index(String name) {
     try {
       NetworkInterface found = NetworkInterface.getByName(name);
-      if (found == null) {
-        throw new PortException("interface " + name + " does not exist or has no address");
-      }
-      return found.getIndex();
+      return found != null
+          ? found.getIndex()
+          : indexFromNetlink(name)
+              .orElseThrow(() -> new PortException("interface " + name + " does not exist"));
     } catch (SocketException e) {
+      throw new PortException("interface " + name + ": " + e.getMessage(), e);
+    }
+  }
+
+  /// The JDK knows neither alternative names nor interfaces without an address.
+  private static Optional<Integer> indexFromNetlink(String name) {
+    try (NetworkReader reader = NetworkReader.open()) {
+      return reader.read().link(name).map(Link::index);
+    } catch (KernelException e) {
       throw new PortException("interface " + name + ": " + e.getMessage(), e);
     }
   }

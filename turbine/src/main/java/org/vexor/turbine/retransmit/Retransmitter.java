@@ -238,10 +238,10 @@ public final class Retransmitter implements Agent {
     return packets.get();
   }
 
-  /// Packets not sent, since the budget or the room in the port was used up, and shreds that found
-  /// no room before. Any thread.
+  /// Packets that exceeded the rate limit or the send queue, or that the kernel refused, and shreds
+  /// that found the input queue full. Thread-safe.
   public long unsent() {
-    return unsent.get() + wiring.queue().dropped();
+    return unsent.get() + wiring.queue().dropped() + port.counters().sendFailures();
   }
 
   /// Packets for excluded addresses, and shreds of epochs with unknown stakes. Thread-safe.

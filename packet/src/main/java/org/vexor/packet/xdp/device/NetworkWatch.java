@@ -8,6 +8,7 @@ import org.vexor.linux.netlink.Change;
 import org.vexor.linux.netlink.ChangeEvents;
 import org.vexor.linux.netlink.NetworkReader;
 import org.vexor.linux.netlink.NetworkSnapshot;
+import org.vexor.linux.process.EffectiveCapabilities;
 import org.vexor.linux.process.EventFd;
 import org.vexor.linux.process.PollSet;
 
@@ -71,7 +72,9 @@ final class NetworkWatch implements AutoCloseable, Runnable {
 
   @Override
   public void run() {
-    try (var poll = new PollSet(2)) {
+    // Recovery attaches the program and binds the sockets again.
+    try (var _ = EffectiveCapabilities.raise();
+        var poll = new PollSet(2)) {
       int _ = poll.add(events.file(), PollSet.POLLIN);
       int _ = poll.add(nudge.file(), PollSet.POLLIN);
       long delayNs = 0;

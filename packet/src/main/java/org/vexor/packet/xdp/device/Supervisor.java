@@ -67,7 +67,7 @@ final class Supervisor implements AutoCloseable {
     try {
       NetworkSnapshot network = watch.network();
       Link link = Admission.usable(name, network.link(name));
-      driver = ModePolicy.driver(name);
+      driver = ModePolicy.driver(link.name());
       queues = queueCount.of(link);
       aboveOthers = ModePolicy.isAboveOthers(link, driver, network.links());
       plans = new Plans(ModePolicy.plans(mode, driver, link.index(), aboveOthers));

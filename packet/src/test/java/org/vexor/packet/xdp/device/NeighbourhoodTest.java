@@ -1,9 +1,14 @@
 package org.vexor.packet.xdp.device;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.net.InetAddress;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.packet.Endpoint;
 import org.vexor.testkit.net.RequiresRoot;
@@ -31,6 +36,24 @@ final class NeighbourhoodTest {
       hosts.left().ip("neigh", "flush", "dev", "v0");
       neighbourhood.refresh(index, 60);
       assertFalse(known(hosts), "one that is not in use any more is let go");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"nud permanent", "nud noarp", "nud stale extern_learn"})
+  void leavesStaticEntriesUnchanged(String kind) {
+    try (VirtualHosts hosts = VirtualHosts.create("packet-xdp");
+        var _ = NetworkNamespace.enter(hosts.left().path());
+        var neighbourhood = new Neighbourhood()) {
+      for (String address : List.of("10.77.0.9", "fd77::9")) {
+        String add = "neigh add " + address + " lladdr 02:00:00:00:00:09 dev v0 " + kind;
+        hosts.left().ip(add.split(" ", -1));
+        String before = hosts.left().ip("neigh", "show", "nud", "all", "to", address);
+        Endpoint hop = Endpoint.of(InetAddress.ofLiteral(address), 0);
+        neighbourhood.inUse(new long[] {hop.high(), hop.low()}, 1);
+        neighbourhood.refresh(hosts.left().interfaceIndex(), 30);
+        assertEquals(before, hosts.left().ip("neigh", "show", "nud", "all", "to", address));
+      }
     }
   }
 
