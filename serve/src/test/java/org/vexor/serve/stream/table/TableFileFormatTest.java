@@ -1,0 +1,36 @@
+package org.vexor.serve.stream.table;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.solana.Pubkey;
+
+final class TableFileFormatTest {
+  @Test
+  void loadsVersion1(@TempDir Path directory) throws IOException {
+    try (InputStream sample = getClass().getResourceAsStream("lookup-tables-v1.cache")) {
+      Files.copy(sample, directory.resolve("lookup-tables.cache"));
+    }
+    var tables = new KnownTables();
+    new TableFile(directory, 1234, tables).load();
+
+    Map<Pubkey, byte[]> loaded = tables.snapshot();
+    assertEquals(2, loaded.size());
+    assertArrayEquals(filled(32, 11), loaded.get(Pubkey.of(filled(32, 1))));
+    assertArrayEquals(filled(64, 12), loaded.get(Pubkey.of(filled(32, 2))));
+  }
+
+  private static byte[] filled(int length, int value) {
+    byte[] bytes = new byte[length];
+    Arrays.fill(bytes, (byte) value);
+    return bytes;
+  }
+}
