@@ -14,11 +14,10 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.SignatureVerifier;
 
-/// Identities by number, and a stand-in for Ed25519 that costs next to nothing: the signature is
-/// the key, twice, mixed with a sum of the message. Good enough to tell right from wrong where
-/// signatures are not what is tested.
+/// Numbered test identities with a cheap stand-in for Ed25519: the signature is the public key
+/// followed by a checksum of the message.
 public final class TestIdentities {
-  /// Where tests begin.
+  /// The initial wallclock of tests.
   public static final long START_MS = 1_700_000_000_000L;
 
   public static final int SHRED_VERSION = 4242;
@@ -47,7 +46,7 @@ public final class TestIdentities {
     };
   }
 
-  /// Judges what [#signer] signs.
+  /// Returns a verifier for the signatures of [#signer].
   public static SignatureVerifier verifier() {
     return (message, offset, length, signature, signatureOffset, key, keyOffset) ->
         Arrays.equals(
@@ -70,7 +69,7 @@ public final class TestIdentities {
     return signature;
   }
 
-  /// Where node `number` gossips.
+  /// Returns the gossip address of node `number`.
   public static Endpoint address(int number) {
     return Endpoint.parse(
         "10." + (number >> 16) + "." + (number >> 8 & 0xff) + "." + (number & 0xff) + ":8001");

@@ -14,12 +14,12 @@ import org.vexor.packet.DatagramHandler;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketPort;
 
-/// Brings a port's datagrams into a channel's pipeline, in the steps that Netty's users know: so
-/// many `channelRead`, one `channelReadComplete`, and nothing without `read()` when auto-read is
-/// off. Loop thread only, but for the counts.
+/// Delivers a port's datagrams to the channel pipeline with Netty's read semantics: a series of
+/// `channelRead` calls followed by `channelReadComplete`, and nothing without `read()` while
+/// auto-read is off. Confined to the event loop, except for the counters.
 final class DatagramReader implements DatagramHandler {
-  /// Datagrams that wait for `read()` when auto-read is off; those beyond are dropped. A quarter of
-  /// an engine's frames by default, so that other channels of the loop go on.
+  /// Maximum number of datagrams queued while auto-read is off; further ones are dropped. This is a
+  /// quarter of an engine's default frames, so that the loop's other channels are not starved.
   static final int PARKED = 1024;
 
   private final PacketDatagramChannel channel;
@@ -42,9 +42,10 @@ final class DatagramReader implements DatagramHandler {
     this.channel = channel;
   }
 
-  /// What received messages name as their recipient.
+  /// Sets the bound address.
   ///
-  /// @param always also where a datagram tells which address of the host it was sent to
+  /// @param always whether to report it as the recipient even if a datagram's destination address
+  ///   is known
   void local(InetSocketAddress address, boolean always) {
     local = address;
     namesItself = always;
@@ -52,24 +53,24 @@ final class DatagramReader implements DatagramHandler {
     targetLow = 0;
   }
 
-  /// From now on only this peer's datagrams are delivered; everybody's when empty.
+  /// Restricts delivery to datagrams from one peer, or lifts the restriction if empty.
   void peer(Optional<Endpoint> only) {
     peer = only;
   }
 
-  /// Datagrams dropped since they came from others than the peer that the channel is connected to.
-  /// Any thread.
+  /// Returns the number of datagrams dropped because they were not from the connected peer.
+  /// Thread-safe.
   long droppedFromOthers() {
     return droppedFromOthers;
   }
 
-  /// Datagrams dropped since nobody called `read()` for long. Any thread.
+  /// Returns the number of datagrams dropped because the read queue was full. Thread-safe.
   long droppedUnread() {
     return droppedUnread;
   }
 
   @Override
-  @SuppressWarnings("NonAtomicVolatileUpdate") // The loop thread alone writes.
+  @SuppressWarnings("NonAtomicVolatileUpdate") // Only the event loop writes.
   public void onDatagram(PacketPort port, Datagram datagram) {
     if (peer.isPresent() && !isFrom(peer.get(), datagram)) {
       droppedFromOthers++;
@@ -87,8 +88,8 @@ final class DatagramReader implements DatagramHandler {
     }
   }
 
-  /// As with a socket of the system, the error shows at the next read or the next write, whichever
-  /// comes first.
+  /// As with a kernel socket, the error is reported by the next read or write, whichever comes
+  /// first.
   @Override
   public void onPeerRefused(PacketPort port) {
     if (reading()) {
@@ -104,7 +105,7 @@ final class DatagramReader implements DatagramHandler {
     channel.pipeline().fireUserEventTriggered(new UndeliveredDatagram(to.toSocketAddress(), copy));
   }
 
-  /// The exception that a write must fail with since an earlier one was refused.
+  /// Returns and clears the pending port unreachable error, which fails the next write.
   Optional<PortUnreachableException> takeRefusal() {
     if (!peerRefused) {
       return Optional.empty();
@@ -138,8 +139,8 @@ final class DatagramReader implements DatagramHandler {
     return new DatagramPacket(copy, recipient(datagram), sender);
   }
 
-  /// The address that it was sent to: on a host with several, a channel that is bound to all sees
-  /// which.
+  /// Returns the datagram's destination address, which tells a wildcard-bound channel on a
+  /// multihomed host which address was used.
   private InetSocketAddress recipient(Datagram datagram) {
     long high = datagram.targetHigh();
     long low = datagram.targetLow();
@@ -154,7 +155,7 @@ final class DatagramReader implements DatagramHandler {
     return target;
   }
 
-  /// `read()` was called.
+  /// Handles `read()`.
   void beginRead() {
     readPending = true;
     if (!parked.isEmpty() && !drainScheduled) {
@@ -163,7 +164,7 @@ final class DatagramReader implements DatagramHandler {
     }
   }
 
-  /// Auto-read was switched off.
+  /// Cancels a pending read when auto-read is turned off.
   void stopReading() {
     readPending = false;
   }
@@ -193,18 +194,19 @@ final class DatagramReader implements DatagramHandler {
     handle.attemptedBytesRead(length);
     handle.lastBytesRead(length);
     channel.pipeline().fireChannelRead(message);
-    // The options end a turn after so many messages, and after each when auto-read is off.
+    // The handle ends the read loop at its message limit, or after each message without auto-read.
     if (inTurn && !handle.continueReading(UncheckedBooleanSupplier.TRUE_SUPPLIER)) {
       turnOver();
     }
   }
 
-  /// Netty's own count of what a turn delivers; every allocator of Netty's gives this kind.
+  /// Returns the handle that limits messages per read loop. All of Netty's allocators return an
+  /// extended one.
   private ExtendedHandle handle() {
     return (ExtendedHandle) channel.unsafe().recvBufAllocHandle();
   }
 
-  /// Ends a turn that began.
+  /// Fires `channelReadComplete` if a read loop is in progress.
   void turnOver() {
     if (inTurn) {
       inTurn = false;
@@ -213,7 +215,7 @@ final class DatagramReader implements DatagramHandler {
     }
   }
 
-  /// Gives back what waits.
+  /// Releases the queued datagrams.
   void close() {
     while (!parked.isEmpty()) {
       boolean _ = parked.remove().release();

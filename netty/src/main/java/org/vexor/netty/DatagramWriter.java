@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketPort;
 
-/// Takes a channel's flushed messages and commits them to its port. Loop thread only.
+/// Copies a channel's flushed messages to its port. Confined to the event loop.
 final class DatagramWriter {
-  /// How a [#write] ended.
+  /// The result of [#write].
   enum Outcome {
-    /// Nothing flushed is left.
+    /// All flushed messages were written.
     DONE,
-    /// The port is full; what is left waits for room.
+    /// The port is full; the remaining messages wait until it is writable.
     FULL,
-    /// As many messages as one go may take were taken; there are more.
+    /// The per-call message limit was reached, and more remain.
     LIMIT
   }
 
@@ -34,22 +34,22 @@ final class DatagramWriter {
 
   private final SendRoom room = new SendRoom();
 
-  /// Of the message in hand, bytes that earlier segments took.
+  /// Bytes of the current message already written as earlier segments.
   private int done;
 
   DatagramWriter(PacketDatagramChannel channel) {
     this.channel = channel;
   }
 
-  /// Where messages without an address go.
+  /// Sets the destination of messages without a recipient.
   void peer(Optional<Endpoint> to) {
     peer = to;
   }
 
-  /// Commits flushed messages, failing the promise of each that cannot be sent.
+  /// Writes flushed messages, and fails the promise of each one that cannot be sent.
   ///
-  /// @param limit how many messages at most
-  /// @param earlier fails the first message
+  /// @param limit maximum number of messages
+  /// @param pendingError if present, fails the first message
   Outcome write(ChannelOutboundBuffer in, int limit, Optional<? extends IOException> earlier) {
     Optional<? extends IOException> refusal = earlier;
     for (int taken = 0; taken < limit; taken++) {
@@ -66,7 +66,7 @@ final class DatagramWriter {
         }
         boolean _ = in.remove();
       } catch (IOException | RuntimeException e) {
-        // The fault of this message alone, which may have a peer of its own: others go on.
+        // Fail only this message; the others may have different recipients.
         boolean _ = in.remove(e);
       }
       done = 0;
@@ -77,7 +77,7 @@ final class DatagramWriter {
 
   private boolean commit(Object message) throws IOException {
     if (message instanceof AddressedEnvelope<?, ?> envelope) {
-      // PacketDatagramChannel lets no others in.
+      // The channel's filterOutboundMessage guarantees these types.
       var content = (ByteBuf) envelope.content();
       var recipient = (InetSocketAddress) envelope.recipient();
       Endpoint to = recipient == null ? peer() : channel.loop().peers().endpoint(recipient);
@@ -87,12 +87,13 @@ final class DatagramWriter {
               : Integer.MAX_VALUE;
       return commit(content, segmentBytes, to, from((InetSocketAddress) envelope.sender()));
     }
-    // What Netty puts in the place of a cancelled write, and no datagram.
+    // Netty replaces a cancelled write with an empty buffer, which must not be sent.
     return message instanceof EmptyByteBuf
         || commit((ByteBuf) message, Integer.MAX_VALUE, peer(), ANY);
   }
 
-  /// The address that a message names as its sender: it leaves from there, if it is this host's.
+  /// Returns the source address that a message requests, or [#ANY]. It takes effect only if it is a
+  /// local address.
   private Endpoint from(@Nullable InetSocketAddress sender) {
     return sender == null || sender.isUnresolved() || sender.getAddress().isAnyLocalAddress()
         ? ANY

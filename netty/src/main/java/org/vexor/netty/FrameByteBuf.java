@@ -7,8 +7,8 @@ import io.netty.util.ResourceLeakTracker;
 import org.jspecify.annotations.Nullable;
 import org.vexor.packet.Datagram;
 
-/// A buffer over a frame that the engine lent until it is released. Its capacity is the datagram;
-/// it does not grow.
+/// A buffer over a retained engine frame, which is returned on the last release. Its capacity is
+/// the datagram's length and cannot grow.
 final class FrameByteBuf extends SegmentByteBuf {
   private static final ResourceLeakDetector<ByteBuf> LEAKS =
       ResourceLeakDetectorFactory.instance().newResourceLeakDetector(ByteBuf.class);
@@ -17,12 +17,13 @@ final class FrameByteBuf extends SegmentByteBuf {
   private @Nullable ResourceLeakTracker<ByteBuf> leak;
   private long frame;
 
-  /// One that is no message's content and has no references.
+  /// Creates an unused buffer with a reference count of 0.
   FrameByteBuf() {
     setRefCnt(0);
   }
 
-  /// Starts a new life as the content of a message: one reference, all of the datagram to be read.
+  /// Reinitializes this as the content of `message`, with one reference and the whole datagram
+  /// readable.
   void begin(FramePacket message, Datagram datagram, long retained) {
     packet = message;
     frame = retained;

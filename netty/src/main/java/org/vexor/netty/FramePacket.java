@@ -10,13 +10,13 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 import org.vexor.packet.Datagram;
 
-/// A received message whose content is a frame of the engine.
+/// A pooled `DatagramPacket` whose content is an engine frame.
 ///
-/// The object is used again when its content has no references left *and* a `release` was called on
-/// the message itself, as `SimpleChannelInboundHandler` and most handlers do. A handler that
-/// releases only the content, or writes it back, may read sender and recipient afterwards; such a
-/// message is left to the garbage collector and its buffer gets another one: the one allocation
-/// that reception can cause besides the first sight of a sender's address.
+/// It is recycled once its content is deallocated *and* the packet itself has been released, as
+/// `SimpleChannelInboundHandler` does. A handler that releases or writes only the content may still
+/// read the sender and recipient, so such a packet is left to the garbage collector and its buffer
+/// gets a new one. Apart from a new sender's address, that is the only allocation on the receive
+/// path.
 final class FramePacket extends DatagramPacket {
   private static final InetSocketAddress NOBODY =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
@@ -36,17 +36,17 @@ final class FramePacket extends DatagramPacket {
   private InetSocketAddress sender = NOBODY;
   private @Nullable FramePacket next;
 
-  /// Retains less releases of the message itself.
+  /// The reference count of the packet itself, excluding operations on its content.
   private volatile int holds;
 
   FramePacket(FramePool pool, FrameByteBuf content) {
-    // The superclass's own fields are hidden by the overrides below.
+    // The superclass's fields are unused; the accessors are overridden.
     super(Unpooled.EMPTY_BUFFER, NOBODY, NOBODY);
     this.pool = pool;
     this.content = content;
   }
 
-  /// Starts a new life.
+  /// Reinitializes this packet for a received datagram.
   void begin(Datagram datagram, long frame, InetSocketAddress to, InetSocketAddress from) {
     recipient = to;
     sender = from;
@@ -54,7 +54,7 @@ final class FramePacket extends DatagramPacket {
     content.begin(this, datagram, frame);
   }
 
-  /// The content has no references left.
+  /// Returns the frame and recycles the packet once its content is deallocated.
   void contentReleased(long frame) {
     pool.release(frame);
     if (holds <= 0) {
@@ -114,7 +114,7 @@ final class FramePacket extends DatagramPacket {
 
   @Override
   public boolean release(int decrement) {
-    // First, as the content's last release looks at it.
+    // Decrement first: deallocating the content reads this count.
     int _ = (int) HOLDS.getAndAdd(this, -decrement);
     return content.release(decrement);
   }

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.packet.Datagram;
 import org.vexor.packet.PacketEngine;
 
-/// The messages of one event loop, used again and again. There are never more than the engine has
+/// Recycles the [FramePacket]s of one event loop. It never holds more packets than the engine has
 /// frames.
 ///
-/// The loop takes; whoever ends a message gives it back on any thread. Those of other threads come
-/// by a linked stack that the loop takes as a whole, so there is no ABA.
+/// Only the event loop borrows, but any thread may return a packet. Other threads push onto a
+/// lock-free stack that the loop detaches as a whole, which avoids the ABA problem.
 final class FramePool {
   private static final VarHandle RETURNED;
 
@@ -37,9 +37,9 @@ final class FramePool {
     this.executor = executor;
   }
 
-  /// A message over a datagram's frame. Loop thread.
+  /// Returns a packet that wraps a retained frame. Call on the event loop.
   ///
-  /// @param frame what [Datagram#retain] answered
+  /// @param frame the result of [Datagram#retain]
   FramePacket borrow(
       Datagram datagram, long frame, InetSocketAddress recipient, InetSocketAddress sender) {
     FramePacket packet = take();
@@ -47,17 +47,17 @@ final class FramePool {
     return packet;
   }
 
-  /// The memory of a message is not needed any more. Any thread.
+  /// Returns a frame to the engine. Thread-safe.
   void release(long frame) {
     engine.release(frame);
   }
 
-  /// What a message has for its content whose buffer serves another: one without references.
+  /// Returns a deallocated placeholder, for a packet whose own buffer has been recycled.
   FrameByteBuf ended() {
     return ended;
   }
 
-  /// A message is not referred to any more. Any thread.
+  /// Returns an unreferenced packet to the pool. Thread-safe.
   void give(FramePacket packet) {
     if (executor.isExecutorThread(Thread.currentThread())) {
       free.push(packet);

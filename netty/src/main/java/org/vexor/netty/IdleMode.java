@@ -1,15 +1,14 @@
 package org.vexor.netty;
 
-/// What an event loop does when neither its engine nor its tasks have work.
+/// The idle strategy of an event loop.
 public enum IdleMode {
-  /// Sleeps in the engine until a datagram, a task or a timer is there. Costs a wake-up of the
-  /// thread, some tens of microseconds, on the first datagram after a pause.
+  /// Blocks until a datagram, task or timer is ready. The first datagram after a pause pays for a
+  /// thread wakeup, some tens of microseconds.
   BLOCK,
-  /// Sleeps likewise, and also after a turn that moved several datagrams but not all it could, for
-  /// as short as the system's timers allow (some 50 µs): then the next turn finds several again,
-  /// instead of the first one of them. Costs nobody anything who sends one at a time, and all
-  /// others less than a turn would have.
+  /// Like [#BLOCK], with interrupt moderation: after an iteration that handled a partial batch, the
+  /// loop sleeps for the shortest time possible (about 50 µs), so that the next batch is larger.
+  /// Sparse traffic is not delayed.
   MODERATE,
-  /// Looks again at once and keeps a core busy: no wake-up, the lowest latency.
+  /// Spins on a core, for the lowest latency.
   BUSY_POLL
 }

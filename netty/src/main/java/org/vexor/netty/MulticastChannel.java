@@ -11,8 +11,8 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import org.jspecify.annotations.Nullable;
 
-/// The many forms in which Netty's datagram channels join and leave multicast groups, brought down
-/// to one; and its addresses by their type.
+/// Reduces the multicast overloads of Netty's `DatagramChannel` to [#membership], and narrows the
+/// address types.
 abstract class MulticastChannel extends AbstractChannel implements DatagramChannel {
   private static final String NO_SOURCES =
       "source-specific multicast is not supported; filter by sender in a handler";
@@ -23,10 +23,10 @@ abstract class MulticastChannel extends AbstractChannel implements DatagramChann
 
   /// Joins or leaves a group on an interface.
   ///
-  /// @throws IOException when the port's backend has no multicast, or the system refuses
+  /// @throws IOException if the port is closed or the operation fails
   abstract void membership(InetAddress group, NetworkInterface on, boolean join) throws IOException;
 
-  /// The interface that groups are joined on when the caller names none.
+  /// Returns the interface to use when the caller specifies none.
   abstract NetworkInterface multicastInterface() throws SocketException;
 
   @Override

@@ -25,19 +25,19 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.PortSetting;
 
-/// A channel's options. Buffer sizes and address reuse are the port's from its opening on and so
-/// must be set before `bind`; the others may change at any time. What the backend does not have is
-/// refused with an exception that says so, at once or, when set before, at `bind`.
+/// The options of a [PacketDatagramChannel]. Buffer sizes and address reuse must be set before
+/// `bind`; the others can change at any time. An option that the backend does not support throws,
+/// either when it is set or, on an unbound channel, at `bind`.
 ///
-/// `RCVBUF_ALLOCATOR` decides how many messages a turn delivers; the size of buffers is the
-/// engine's, whose frames they are.
+/// `RCVBUF_ALLOCATOR` only limits the messages per read loop. Receive buffers are the engine's
+/// frames, so the engine determines their size.
 public final class PacketChannelConfig extends DefaultChannelConfig
     implements DatagramChannelConfig {
-  /// Whether an [UndeliveredDatagram] event tells of each datagram that found a closed port.
+  /// Fires an [UndeliveredDatagram] event for each ICMP port unreachable error.
   public static final ChannelOption<Boolean> REPORT_UNDELIVERED =
       ChannelOption.valueOf(PacketChannelConfig.class, "REPORT_UNDELIVERED");
 
-  /// Whether no datagram may be fragmented; see [PortSetting#UNFRAGMENTED].
+  /// Forbids IP fragmentation; see [PortSetting#UNFRAGMENTED].
   public static final ChannelOption<Boolean> UNFRAGMENTED =
       ChannelOption.valueOf(PacketChannelConfig.class, "UNFRAGMENTED");
 
@@ -59,7 +59,7 @@ public final class PacketChannelConfig extends DefaultChannelConfig
   private volatile boolean activeOnRegistration;
   private volatile @Nullable NetworkInterface networkInterface;
 
-  @SuppressWarnings({"deprecation", "this-escape"}) // The option has no successor.
+  @SuppressWarnings({"deprecation", "this-escape"}) // ACTIVE_ON_REGISTRATION has no replacement.
   PacketChannelConfig(PacketDatagramChannel channel) {
     super(channel, new FixedRecvByteBufAllocator(2048));
     socket = channel;
@@ -88,20 +88,20 @@ public final class PacketChannelConfig extends DefaultChannelConfig
         this::setActiveOnRegistration);
   }
 
-  @SuppressWarnings("unchecked") // Each option carries values of its own type only.
+  @SuppressWarnings("unchecked") // An option only carries values of its own type.
   private <T> void option(
       ChannelOption<T> option, Supplier<? extends @Nullable T> get, Consumer<T> set) {
     options.put(option, new Option(get::get, value -> set.accept((T) value)));
   }
 
-  /// How the port is to be opened.
+  /// Returns the options for binding a port to `at`.
   PortOptions portOptions(Endpoint at) {
     return new PortOptions(at, receiveBufferBytes, sendBufferBytes, reusePort, reuseAddress);
   }
 
-  /// Gives a fresh port what was set before it was there.
+  /// Applies the stored settings to a newly opened port.
   ///
-  /// @throws PortException when its backend does not have one of them, or the system refuses it
+  /// @throws PortException if the backend does not support a setting, or the kernel rejects it
   synchronized void apply(PacketPort port) {
     settings.forEach(
         (setting, value) -> {
@@ -156,7 +156,7 @@ public final class PacketChannelConfig extends DefaultChannelConfig
   }
 
   @Override
-  @SuppressWarnings({"unchecked", "NullAway"}) // Netty's contract: null when it is not set.
+  @SuppressWarnings({"unchecked", "NullAway"}) // Netty's contract is null for an unset option.
   public <T> T getOption(ChannelOption<T> option) {
     Option known = options.get(option);
     return known == null ? super.getOption(option) : (T) known.get().get();
@@ -184,12 +184,12 @@ public final class PacketChannelConfig extends DefaultChannelConfig
     activeOnRegistration = active;
   }
 
-  /// Whether several ports share the number, each with a part of the flows (SO_REUSEPORT).
+  /// Returns whether `SO_REUSEPORT` is set.
   public boolean isReusePort() {
     return reusePort;
   }
 
-  /// Lets one channel on each event loop share the number.
+  /// Sets `SO_REUSEPORT`, so that a channel on each event loop can share one port number.
   public PacketChannelConfig setReusePort(boolean reuse) {
     beforeBind("SO_REUSEPORT");
     reusePort = reuse;

@@ -53,7 +53,7 @@ public final class PacketDatagramChannel extends MulticastChannel {
   public static final AttributeKey<Boolean> NAMES_ITSELF =
       AttributeKey.valueOf(PacketDatagramChannel.class, "NAMES_ITSELF");
 
-  /// One address may be connected after another; 64 datagrams are a batch of the engines.
+  /// Supports disconnect, and reads up to 64 datagrams per loop, which is an engine's batch size.
   private static final ChannelMetadata METADATA = new ChannelMetadata(true, 64);
 
   private final PacketChannelConfig config = new PacketChannelConfig(this);
@@ -62,7 +62,7 @@ public final class PacketDatagramChannel extends MulticastChannel {
   private final PortWriter portWriter = new PortWriter(this);
   private volatile Optional<PacketRegistration> registration = Optional.empty();
 
-  /// Ends the registration by way of Netty's event loop, which counts them.
+  /// Cancels through Netty's wrapper, so that the event loop's registration count stays correct.
   private Optional<Runnable> cancellation = Optional.empty();
 
   private volatile Optional<PacketPort> port = Optional.empty();
@@ -197,7 +197,7 @@ public final class PacketDatagramChannel extends MulticastChannel {
       if (remote.isPresent()) {
         boolean _ = port.orElseThrow().connect(Endpoint.of(remote.get()));
       }
-      // What a full port stopped on the loop that it came from goes on here.
+      // Resume writes that were blocked on the previous event loop.
       own.onWritable();
       promise.setSuccess();
     } catch (IOException | PortException e) {
@@ -240,7 +240,7 @@ public final class PacketDatagramChannel extends MulticastChannel {
     }
     Endpoint endpoint = Endpoint.of(peer);
     try {
-      // A backend that cannot leaves it to the reader, which drops others' datagrams in any case.
+      // If the backend cannot connect, the reader still filters by sender.
       boolean _ = portTo(endpoint).connect(endpoint);
     } catch (PortException e) {
       var refused = new ConnectException(e.getMessage());
@@ -353,7 +353,7 @@ public final class PacketDatagramChannel extends MulticastChannel {
     return new ChannelUnsafe();
   }
 
-  /// What Netty and the event loop call.
+  /// Receives Netty's transport operations and the loop's I/O events.
   private final class ChannelUnsafe extends AbstractUnsafe implements PacketHandle {
     private final Runnable flush = this::flush0;
 

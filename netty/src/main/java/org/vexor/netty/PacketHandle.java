@@ -2,7 +2,7 @@ package org.vexor.netty;
 
 import io.netty.channel.IoHandle;
 
-/// A channel as its [PacketIoHandler] knows it: it is told [PacketIoEvent]s.
+/// A channel's receiver of [PacketIoEvent]s from its [PacketIoHandler].
 interface PacketHandle extends IoHandle {
   @Override
   void close();

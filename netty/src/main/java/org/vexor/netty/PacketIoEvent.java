@@ -2,13 +2,12 @@ package org.vexor.netty;
 
 import io.netty.channel.IoEvent;
 
-/// What the loop tells a channel.
+/// The events that the loop dispatches to a channel.
 enum PacketIoEvent implements IoEvent {
-  /// The engine's turn is over: datagrams that were delivered in it are to be followed by
-  /// `channelReadComplete`.
+  /// The engine has finished delivering datagrams; fire `channelReadComplete`.
   TURN_OVER,
-  /// Committed datagrams are to be offered to the system.
+  /// Flush the datagrams committed to the port.
   FLUSH,
-  /// A port that was full may have room.
+  /// Retry the writes that found the port full.
   WRITABLE
 }

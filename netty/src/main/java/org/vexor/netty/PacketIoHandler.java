@@ -21,17 +21,17 @@ import org.vexor.packet.select.Selection;
 public final class PacketIoHandler implements IoHandler {
   private static final System.Logger LOG = System.getLogger(PacketIoHandler.class.getName());
 
-  /// After a failure of the engine that no single channel has caused; Netty's own transports pause
-  /// as long, so that a fault which stays does not take the core.
+  /// Pause after an engine failure, so that a persistent one does not spin a core. Netty's own
+  /// transports pause as long.
   private static final long FAILURE_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
-  /// [IdleMode#MODERATE]: a turn that handled fewer was not busy, one that handled as many as the
-  /// other left datagrams behind. Datagrams count twice, received and sent on.
+  /// [IdleMode#MODERATE] sleeps if an iteration's work count is at least this and below [#FULL], at
+  /// which datagrams were probably left over. A forwarded datagram counts twice.
   private static final int BUSY = 8;
 
   private static final int FULL = 256;
 
-  /// As short as the system's timers are: Linux adds its slack of 50 µs.
+  /// The shortest possible sleep; Linux adds its timer slack of 50 µs.
   private static final long NAP_NS = 1;
 
   private final PacketLoop loop;
@@ -115,7 +115,7 @@ public final class PacketIoHandler implements IoHandler {
 
   @Override
   public void destroy() {
-    // A loop that ends between two turns has not prepared.
+    // Netty skips this step if the loop terminates between iterations.
     prepareToDestroy();
     loop.engine().close();
   }

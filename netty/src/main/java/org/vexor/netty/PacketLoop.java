@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.vexor.packet.PacketEngine;
 
-/// What the channels of one event loop share: the engine, the pool of messages, the addresses seen,
-/// and who wants to be told what. Loop thread only.
+/// The state shared by the channels of one event loop: the engine, the packet pool, the address
+/// cache and pending events. Confined to the event loop.
 final class PacketLoop {
   private final PacketEngine engine;
   private final FramePool frames;
@@ -61,20 +61,20 @@ final class PacketLoop {
     writes.add(registration);
   }
 
-  /// One turn: what was written by tasks goes out, the engine works, channels are told.
+  /// Runs one iteration: flushes what tasks have written, polls the engine and dispatches events.
   ///
-  /// @return what the engine moved, plus channels that were told something and had work of it
+  /// @return the engine's work count plus the number of events that made progress
   int turn() {
     int told = tell(flushes, PacketIoEvent.FLUSH);
     int work = engine.doWork();
     told += tell(turns, PacketIoEvent.TURN_OVER);
     told += resumeWrites();
-    // Answers that the last two made.
+    // Flush what handlers wrote during the last two steps.
     return told + work + tell(flushes, PacketIoEvent.FLUSH);
   }
 
-  /// Those that are still full ask again, and do not count: the engine's `await` ends when the
-  /// system takes more, so the loop may sleep.
+  /// Retries blocked writes. A channel that is still blocked does not count as work, so the loop
+  /// can sleep: the engine's `await` returns when the port is writable.
   private int resumeWrites() {
     List<PacketRegistration> now = writes;
     writes = spareWrites;
@@ -83,7 +83,7 @@ final class PacketLoop {
   }
 
   private static int tell(List<PacketRegistration> who, PacketIoEvent event) {
-    // Being told, a channel may close, and others may join the list.
+    // A handler may close its channel or append to the list.
     int told = 0;
     while (told < who.size()) {
       who.get(told++).tell(event);

@@ -3,7 +3,7 @@ package org.vexor.netty;
 import io.netty.channel.IoOps;
 import io.netty.channel.IoRegistration;
 
-/// A channel's place on a loop. Loop thread, but for [#isValid].
+/// A channel's registration with a [PacketLoop]. Confined to the event loop, except for [#isValid].
 final class PacketRegistration implements IoRegistration {
   private final PacketLoop loop;
   private final PacketHandle handle;
@@ -25,7 +25,7 @@ final class PacketRegistration implements IoRegistration {
     return handle;
   }
 
-  /// Asks for [PacketIoEvent#TURN_OVER].
+  /// Schedules [PacketIoEvent#TURN_OVER], unless it is already pending.
   void onTurnOver() {
     if (!turnPending) {
       turnPending = true;
@@ -33,7 +33,7 @@ final class PacketRegistration implements IoRegistration {
     }
   }
 
-  /// Asks for [PacketIoEvent#FLUSH].
+  /// Schedules [PacketIoEvent#FLUSH], unless it is already pending.
   void onFlush() {
     if (!flushPending) {
       flushPending = true;
@@ -41,7 +41,7 @@ final class PacketRegistration implements IoRegistration {
     }
   }
 
-  /// Asks for [PacketIoEvent#WRITABLE].
+  /// Schedules [PacketIoEvent#WRITABLE], unless it is already pending.
   void onWritable() {
     if (!writePending) {
       writePending = true;
@@ -60,12 +60,12 @@ final class PacketRegistration implements IoRegistration {
     }
   }
 
-  /// This, without the wrapper that Netty's event loop puts around it.
+  /// Returns this registration, which lets a channel get past the event loop's wrapper.
   @Override
   @SuppressWarnings({
     "unchecked",
     "TypeParameterUnusedInFormals"
-  }) // Netty lets the caller name the type.
+  }) // Netty's signature lets the caller choose the type.
   public <T> T attachment() {
     return (T) this;
   }

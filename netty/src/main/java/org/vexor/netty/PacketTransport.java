@@ -6,8 +6,8 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortException;
 import org.vexor.packet.select.PacketEngines;
 
-/// Whether this transport works here, asked as with Netty's own native transports. It does wherever
-/// any engine opens; which one it is, a channel's [report][PacketDatagramChannel#report] says.
+/// Checks whether this transport is available, like Netty's `Epoll` class. It is available if any
+/// packet engine opens; [PacketDatagramChannel#report] shows which backend is in use.
 public final class PacketTransport {
   private PacketTransport() {}
 
@@ -24,19 +24,19 @@ public final class PacketTransport {
     }
   }
 
-  /// Whether an engine opens. The first call tries it; later ones answer the same.
+  /// Returns whether an engine can be opened. The result of the first call is cached.
   public static boolean isAvailable() {
     return Found.REASON.isEmpty();
   }
 
-  /// Why none opens; null when one does, as Netty's transports answer.
+  /// Returns why no engine can be opened, or null if the transport is available.
   public static @Nullable Throwable unavailabilityCause() {
     return Found.REASON.map(PortException::new).orElse(null);
   }
 
-  /// Does nothing where an engine opens.
+  /// Ensures that the transport is available.
   ///
-  /// @throws UnsatisfiedLinkError otherwise, with the reason as its cause
+  /// @throws UnsatisfiedLinkError if it is not, with the reason as its cause
   public static void ensureAvailability() {
     Throwable cause = unavailabilityCause();
     if (cause != null) {

@@ -4,11 +4,10 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 import org.vexor.packet.Endpoint;
 
-/// The addresses of recent peers in both of their forms, so that a datagram from or to one of them
-/// makes no objects. A table of fixed size: an address that falls on another's place replaces it.
-/// Loop thread only.
+/// A direct-mapped cache of conversions between [Endpoint] and `InetSocketAddress`, so that
+/// datagrams from or to a recent peer allocate nothing. Confined to the event loop.
 final class PeerTable {
-  /// More peers at a time than this cost an allocation now and then.
+  /// A collision only costs an allocation.
   private static final int PLACE_BITS = 12;
 
   private static final int PLACES = 1 << PLACE_BITS;
@@ -22,7 +21,7 @@ final class PeerTable {
     }
   }
 
-  /// The object for an address in the form of [Endpoint].
+  /// Returns the socket address for the fields of an [Endpoint].
   InetSocketAddress address(long high, long low, int port) {
     int place = place(Long.hashCode(high * 31 + low) * 31 + port);
     Peer peer = byNumbers[place];
@@ -34,7 +33,7 @@ final class PeerTable {
     return peer.address();
   }
 
-  /// The numbers of a resolved address.
+  /// Returns the endpoint for a resolved address.
   Endpoint endpoint(InetSocketAddress address) {
     int place = place(address.hashCode());
     Peer peer = byAddress[place];
@@ -46,7 +45,7 @@ final class PeerTable {
   }
 
   private static int place(int hash) {
-    // Fibonacci hashing: neighbouring addresses and ports fall on different places.
+    // Fibonacci hashing spreads adjacent addresses and ports.
     return (hash * 0x9E3779B9) >>> (Integer.SIZE - PLACE_BITS);
   }
 }

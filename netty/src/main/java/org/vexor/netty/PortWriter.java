@@ -4,13 +4,13 @@ import io.netty.channel.ChannelOutboundBuffer;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketPort;
 
-/// Writes datagrams into the memory that a channel's port sends them from, past the channel's
-/// pipeline and its queue: for code that makes datagrams in native memory. Event loop only.
+/// Writes datagrams directly into a channel's send buffers, bypassing its pipeline and outbound
+/// queue, for producers that fill native memory. Confined to the event loop.
 ///
-/// `begin`, then for each datagram `reserve` and `commit` or `cancel`, then `end`. They go out with
-/// the loop's turn, as flushed messages of the channel do, and after those.
+/// Call [#begin], then [#reserve] and either [#commit] or [#cancel] for each datagram, then [#end].
+/// The datagrams are sent in the current loop iteration, after messages that were flushed earlier.
 public final class PortWriter {
-  /// [#reserve]: there is no room until the system takes more.
+  /// Returned by [#reserve] when the send queue is full.
   public static final long FULL = 0;
 
   private final PacketDatagramChannel channel;
@@ -19,10 +19,11 @@ public final class PortWriter {
     this.channel = channel;
   }
 
-  /// Whether datagrams can be written now. Not while the channel has messages that these would
-  /// overtake, is closed, or has no port whose datagrams may be so long.
+  /// Flushes the channel and returns whether direct writes are possible. They are not if messages
+  /// remain queued, which they would overtake, or if the channel has no open port with native
+  /// buffers that are large enough.
   ///
-  /// @param lengthBytes of the longest one
+  /// @param lengthBytes the maximum length of the datagrams to be written
   public boolean begin(int lengthBytes) {
     if (isWaiting()) {
       var _ = channel.flush();
@@ -42,9 +43,9 @@ public final class PortWriter {
     return channel.port().orElseThrow();
   }
 
-  /// Makes room for one datagram.
+  /// Reserves space for one datagram.
   ///
-  /// @return the address of `lengthBytes` bytes, or [#FULL]
+  /// @return the native address of `lengthBytes` writable bytes, or [#FULL]
   public long reserve(int lengthBytes) {
     PacketPort port = port();
     long offset = port.reserve(lengthBytes);
@@ -54,17 +55,17 @@ public final class PortWriter {
     return offset < 0 ? FULL : port.sendSegment().address() + offset;
   }
 
-  /// Hands over what was written to the last reservation.
+  /// Queues the first `lengthBytes` of the last reservation for sending.
   public void commit(int lengthBytes, Endpoint to) {
     port().commit(lengthBytes, to.high(), to.low(), to.port());
   }
 
-  /// Gives the last reservation back.
+  /// Discards the last reservation.
   public void cancel() {
     port().cancel();
   }
 
-  /// What was committed may go.
+  /// Schedules a flush of the committed datagrams.
   public void end() {
     channel.registration().onFlush();
   }

@@ -17,10 +17,10 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.GatheringByteChannel;
 import java.nio.channels.ScatteringByteChannel;
 
-/// A Netty buffer over a stretch of native memory, to be pointed at one stretch after another.
+/// A reusable `ByteBuf` view of a range of native memory.
 ///
-/// Every access is checked against the buffer, by Netty, and against the memory's own bounds and
-/// life, by the segment. Plain reads, writes and copies allocate nothing.
+/// Netty checks each access against the buffer's bounds, and the segment checks its own bounds and
+/// lifetime. Plain reads, writes and copies do not allocate.
 abstract class SegmentByteBuf extends AbstractReferenceCountedByteBuf {
   private static final ValueLayout.OfShort SHORT =
       ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
@@ -32,13 +32,14 @@ abstract class SegmentByteBuf extends AbstractReferenceCountedByteBuf {
   private MemorySegment memory = MemorySegment.NULL;
   private long base;
 
-  /// The memory, or the stretch of it; its position and limit never change.
+  /// A view of the whole segment, or of the range if the segment exceeds 2 GiB. Its position and
+  /// limit never change.
   private ByteBuffer view = ByteBuffer.allocate(0);
 
-  /// The same, for [#internalNioBuffer].
+  /// A duplicate of [#view] for [#internalNioBuffer].
   private ByteBuffer scratch = view;
 
-  /// Where in [#view] this buffer begins.
+  /// The offset of this buffer in [#view].
   private int viewBase;
 
   private int capacity;
@@ -47,11 +48,11 @@ abstract class SegmentByteBuf extends AbstractReferenceCountedByteBuf {
     super(0);
   }
 
-  /// Points it at a stretch, with one reference and all of it readable.
+  /// Points this buffer at a range, with one reference and all bytes readable.
   protected final void cover(MemorySegment segment, long offset, int length) {
     boolean oneView = segment.byteSize() <= Integer.MAX_VALUE;
     if (!oneView || !segment.equals(memory)) {
-      // A view of everything is made once; of what is too large for one, for each stretch.
+      // Reuse the view while the segment is the same and fits in a ByteBuffer.
       view = (oneView ? segment : segment.asSlice(offset, length)).asByteBuffer();
       scratch = view.duplicate();
       memory = segment;
@@ -90,7 +91,7 @@ abstract class SegmentByteBuf extends AbstractReferenceCountedByteBuf {
   }
 
   @Override
-  @SuppressWarnings("NullAway") // Netty's contract: null when nothing is wrapped.
+  @SuppressWarnings("NullAway") // Netty's contract is null if nothing is wrapped.
   public final ByteBuf unwrap() {
     return null;
   }
@@ -325,7 +326,7 @@ abstract class SegmentByteBuf extends AbstractReferenceCountedByteBuf {
     return view.slice(viewBase + index, length);
   }
 
-  /// Shared by all calls, as Netty's contract has it: for the thread that reads the buffer.
+  /// Returns a shared buffer, as Netty's contract allows. Not thread-safe.
   @Override
   public final ByteBuffer internalNioBuffer(int index, int length) {
     checkIndex(index, length);

@@ -1,8 +1,8 @@
 package org.vexor.netty;
 
-/// The room of a reservation as a buffer, so that Netty's buffers of every kind copy themselves
-/// into it: they do so without allocating, as they do not into a `ByteBuffer`. Belongs to the
-/// port's owner, and is not counted.
+/// A `ByteBuf` view of a send reservation. Any Netty buffer can copy itself into this without
+/// allocating, which is not true for a `ByteBuffer`. The port owns the memory, so releasing has no
+/// effect.
 final class SendRoom extends SegmentByteBuf {
   @Override
   protected void deallocate() {}

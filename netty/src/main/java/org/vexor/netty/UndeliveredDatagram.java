@@ -3,10 +3,9 @@ package org.vexor.netty;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
-/// Event in a channel's pipeline: a host answered that the port is closed which a datagram of this
-/// channel went to. Anybody can forge such an answer; what it quotes shows whether its maker saw
-/// the datagram.
+/// A pipeline user event for an ICMP port unreachable error. Such errors can be forged; check
+/// `quoted` to see whether the sender really saw the datagram.
 ///
-/// @param to where it was sent
-/// @param quoted the first bytes of its payload, as many as came back; not to be moved
+/// @param to the datagram's destination
+/// @param quoted the start of its payload, as quoted in the error; do not change its position
 public record UndeliveredDatagram(InetSocketAddress to, ByteBuffer quoted) {}

@@ -22,17 +22,15 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.batch.BatchEngine;
 
-/// What an event loop allocates for each datagram that it receives and answers, all of Netty's own
-/// code on the way included.
+/// Measures what an event loop allocates per datagram, including Netty's own code.
 final class AllocationTest {
   private static final int BURST = 32;
   private static final int ROUND = 20_000;
 
-  /// Code that is not compiled yet allocates in the call layers of the JDK: what a datagram costs
-  /// is what the best round shows.
+  /// The JDK's foreign calls allocate until they are compiled, so the best round counts.
   private static final int MOST_ROUNDS = 30;
 
-  /// Less than any object for every hundredth datagram.
+  /// Less than one object per hundred datagrams.
   private static final double MOST_BYTES = 0.2;
 
   private static final long PATIENCE_NS = 60_000_000_000L;
@@ -66,7 +64,7 @@ final class AllocationTest {
 
           @Override
           public void channelReadComplete(ChannelHandlerContext context) {
-            // One answer for a turn, so that the sender knows how far the loop is.
+            // Reply once per read loop with the count, so that the sender can track progress.
             total.setInt(0, received);
             received = 0;
             Object _ = context.writeAndFlush(total.retain(), context.voidPromise());

@@ -23,7 +23,7 @@ import org.vexor.netty.Lab.Inbox;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.memory.MemoryNetwork;
 
-/// A system that takes nothing more stops the channel, and nothing is lost by it.
+/// Tests that a full port makes the channel unwritable without losing datagrams.
 @ExtendWith(LeakCheck.Extension.class)
 final class BackPressureTest {
   private static final int PORT_HOLDS = Lab.OPTIONS.sendFrames();
@@ -73,7 +73,7 @@ final class BackPressureTest {
     assertTrue(writes.get(PORT_HOLDS - 1).isSuccess(), "the port took it");
     assertFalse(writes.get(PORT_HOLDS).isDone(), "the port had no room for it");
     stuck.set(false);
-    // What ends the sleep of an engine on sockets is that the socket can be written.
+    // Wake the loop, as a socket engine would when its socket becomes writable.
     lab.group().next().execute(() -> {});
     for (int i = 0; i < 200; i++) {
       assertEquals(i, inbox.number());
@@ -90,7 +90,7 @@ final class BackPressureTest {
     sender.deregister().syncUninterruptibly();
     stuck.set(false);
     far.group().register(sender).syncUninterruptibly();
-    // The first ones were the old port's, which made one attempt to flush them when it closed.
+    // The old port flushed the first datagrams when it closed.
     for (int i = 0; i < 40; i++) {
       assertEquals(i, inbox.number());
     }
@@ -104,7 +104,7 @@ final class BackPressureTest {
     stuck.set(true);
     sender.close().syncUninterruptibly();
     assertInstanceOf(ClosedChannelException.class, writes.get(39).awaitUninterruptibly().cause());
-    // The simulated port's own last attempt to flush succeeds, stuck or not.
+    // The simulated port's final flush on close succeeds even while it is stuck.
     assertEquals(
         PORT_HOLDS, port.counters().sent() + port.counters().dropped(DropReason.PORT_CLOSED));
   }

@@ -25,7 +25,7 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.memory.MemoryNetwork;
 
-/// When a message, its buffer and its frame may be used again.
+/// Tests when a packet, its buffer and its frame are recycled.
 @ExtendWith(LeakCheck.Extension.class)
 final class FramePacketTest {
   private static final InetSocketAddress FIRST =
@@ -132,7 +132,7 @@ final class FramePacketTest {
     FramePacket packet = receive(1);
     assertSame(packet, packet.retain());
     assertFalse(packet.release());
-    // As a handler does that hands a message to another thread: content retained, message released.
+    // Like a handler that passes the content to another thread: retain it, release the packet.
     ByteBuf unused = packet.content().retain();
     assertFalse(packet.release());
     assertEquals(FIRST, packet.sender());

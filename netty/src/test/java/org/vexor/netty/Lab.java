@@ -23,7 +23,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.memory.MemoryNetwork;
 
-/// Event loops on a simulated network, and the channels that tests need on them.
+/// An event loop group on packet engines, with helpers for channel tests.
 final class Lab implements AutoCloseable {
   static final long PATIENCE_SECONDS = 10;
   static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(64, 16);
@@ -38,7 +38,7 @@ final class Lab implements AutoCloseable {
             PacketIoHandler.newFactory(engines, idleMode));
   }
 
-  /// Hosts of one simulated network.
+  /// Creates event loops that share one in-memory network.
   static Lab simulated(int loops) {
     var network = new MemoryNetwork(1);
     return new Lab(loops, () -> network.engine(OPTIONS), IdleMode.BLOCK);
@@ -52,7 +52,7 @@ final class Lab implements AutoCloseable {
     return new Bootstrap().group(group).channel(PacketDatagramChannel.class).handler(handler);
   }
 
-  /// A channel bound to a number of the system's choice on 127.0.0.1.
+  /// Binds a channel to an ephemeral port on 127.0.0.1.
   PacketDatagramChannel bind(ChannelHandler handler) {
     return bind(bootstrap(handler));
   }
@@ -62,7 +62,7 @@ final class Lab implements AutoCloseable {
     return (PacketDatagramChannel) channel;
   }
 
-  /// Where a bound channel is.
+  /// Returns the local address of a bound channel.
   static InetSocketAddress at(PacketDatagramChannel channel) {
     return Objects.requireNonNull(channel.localAddress(), "the channel is bound");
   }
@@ -89,7 +89,7 @@ final class Lab implements AutoCloseable {
     group.shutdownGracefully(0, PATIENCE_SECONDS, TimeUnit.SECONDS).syncUninterruptibly();
   }
 
-  /// Keeps what comes, in order.
+  /// Records received packets and errors in order.
   @ChannelHandler.Sharable
   static final class Inbox extends ChannelInboundHandlerAdapter {
     final LinkedBlockingQueue<DatagramPacket> packets = new LinkedBlockingQueue<>();
@@ -102,7 +102,7 @@ final class Lab implements AutoCloseable {
     }
 
     @Override
-    @SuppressWarnings("NonAtomicVolatileUpdate") // One event loop writes.
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only one event loop writes.
     public void channelReadComplete(ChannelHandlerContext context) {
       completed++;
     }
@@ -122,7 +122,7 @@ final class Lab implements AutoCloseable {
       }
     }
 
-    /// The number in the next datagram, which is released.
+    /// Takes the next datagram, releases it and returns its int payload.
     int number() {
       DatagramPacket packet = take();
       int value = packet.content().readInt();

@@ -6,17 +6,17 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/// Netty's leak detector, remembering what it finds; and the extension that fails a test class
-/// which lost a buffer. The module's pom puts it in the place of Netty's.
+/// A leak detector that records Netty's leak reports, so that [Extension] can fail the test class.
+/// The module's POM installs it.
 public final class LeakCheck<T> extends ResourceLeakDetector<T> {
   private static final Queue<String> LEAKS = new ConcurrentLinkedQueue<>();
 
-  /// As Netty makes it, in an older way that it asks for all the same.
+  /// Netty's factory still looks up this obsolete constructor.
   public LeakCheck(Class<?> resourceType, int samplingInterval, long maxActive) {
     super(resourceType, samplingInterval);
   }
 
-  /// As Netty makes it.
+  /// Called reflectively by Netty's factory.
   public LeakCheck(Class<?> resourceType, int samplingInterval) {
     super(resourceType, samplingInterval);
   }
@@ -31,7 +31,7 @@ public final class LeakCheck<T> extends ResourceLeakDetector<T> {
     LEAKS.add(resourceType);
   }
 
-  /// Fails when a buffer became garbage with references left.
+  /// Fails a test class if a buffer was garbage collected without being released.
   public static final class Extension implements AfterAllCallback {
     @Override
     public void afterAll(ExtensionContext context) {
@@ -40,7 +40,7 @@ public final class LeakCheck<T> extends ResourceLeakDetector<T> {
       }
       for (int round = 0; round < 3; round++) {
         System.gc();
-        // A detector reports what it lost when it tracks the next one.
+        // A detector reports leaks only when it tracks another buffer.
         boolean _ = io.netty.buffer.UnpooledByteBufAllocator.DEFAULT.directBuffer(1).release();
         boolean _ = io.netty.buffer.PooledByteBufAllocator.DEFAULT.directBuffer(1).release();
       }

@@ -226,7 +226,7 @@ final class PacketDatagramChannelTest {
   @Test
   void cutsASegmentedPacket() {
     PacketDatagramChannel receiver = lab.bind(inbox);
-    // 40 segments and a shorter one: more than the 16 that the port can have queued.
+    // 100 full segments and a short one, more than the 16 that the port can queue.
     var content = Unpooled.buffer(1000);
     for (int i = 0; i < 100; i++) {
       content.writeInt(i);

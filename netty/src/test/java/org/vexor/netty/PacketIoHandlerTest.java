@@ -23,7 +23,7 @@ import org.vexor.packet.memory.MemoryNetwork;
 
 @ExtendWith(LeakCheck.Extension.class)
 final class PacketIoHandlerTest {
-  /// Netty purges timers once a second, so that a loop which misses a wake-up sleeps that long.
+  /// A loop that misses a wakeup sleeps until Netty's timer purge, once a second.
   private static final long MISSED_WAKEUP_NS = TimeUnit.SECONDS.toNanos(1);
 
   @Test

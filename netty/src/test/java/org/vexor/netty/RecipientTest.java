@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.batch.BatchEngine;
 
-/// Hosts with several addresses: 127.0.0.0/8 is one.
+/// Tests a multihomed host, using the many addresses of 127.0.0.0/8.
 final class RecipientTest {
   private static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(64, 16);
 
-  /// Sends back what comes, as any server does.
+  /// Echoes each datagram to its sender.
   private static final class Echo extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {

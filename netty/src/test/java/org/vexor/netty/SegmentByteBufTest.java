@@ -28,14 +28,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A buffer over native memory gives and takes what Netty's own heap buffer does.
+/// Compares [SegmentByteBuf] with Netty's heap buffer.
 @ExtendWith(LeakCheck.Extension.class)
 final class SegmentByteBufTest {
   private static final int BEFORE = 13;
 
   private static final ByteBuf DIRECT = Unpooled.directBuffer().writeShort(0x0304);
 
-  /// Reads and writes at an index below the given one, with a value.
+  /// Operations that read or write at a given index.
   private static final List<BiFunction<ByteBuf, Integer, Object>> ACCESSES =
       List.of(
           (buffer, at) -> buffer.getByte(at),
@@ -162,7 +162,7 @@ final class SegmentByteBufTest {
     assertEquals(0, buffer.readerIndex(), "no mark of an earlier life");
   }
 
-  /// The same bytes in a buffer that nobody needs to release; the given one is released.
+  /// Copies a buffer to an unpooled heap buffer, and releases the original.
   private static ByteBuf heapCopy(ByteBuf counted) {
     ByteBuf copy = Unpooled.copiedBuffer(ByteBufUtil.getBytes(counted));
     assertTrue(counted.release());

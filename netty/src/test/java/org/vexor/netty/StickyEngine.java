@@ -10,7 +10,7 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
 
-/// An engine whose system takes nothing as long as it is told so, as a full socket buffer does.
+/// An engine that sends nothing while a flag is set, to simulate a full socket buffer.
 final class StickyEngine extends ForwardingEngine {
   private final AtomicBoolean stuck;
 

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
-/// Gives a [VotorAgent] a thread and the time. Methods are for any thread and do not wait.
+/// Runs a [VotorAgent] on its own thread with the system clock. Thread-safe; only [#close] blocks.
 public final class AgentThread implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(AgentThread.class.getName());
   private static final int QUEUE = 16_384;
@@ -28,9 +28,9 @@ public final class AgentThread implements AutoCloseable {
     this.thread = Thread.ofPlatform().name("votor").daemon().unstarted(this::run);
   }
 
-  /// Starts it.
+  /// Starts the thread.
   ///
-  /// @param broadcast sends a datagram to all peers, once, and keeps it as it is
+  /// @param broadcast sends a datagram to all peers; must not modify it
   public static AgentThread start(
       VotorSetup setup, Consumer<byte[]> broadcast, VotorListener listener) {
     var thread =
@@ -41,14 +41,14 @@ public final class AgentThread implements AutoCloseable {
     return thread;
   }
 
-  /// Has something done with the agent, unless it is far behind: then that is dropped and counted.
+  /// Queues a task for the agent's thread. If the queue is full, the task is dropped and counted.
   public void submit(Consumer<VotorAgent> task) {
     if (!tasks.offer(task)) {
       shed.increment();
     }
   }
 
-  /// What was dropped, as the agent was too slow for it.
+  /// Returns the number of tasks dropped because the queue was full.
   public long shed() {
     return shed.sum();
   }
@@ -68,7 +68,7 @@ public final class AgentThread implements AutoCloseable {
     }
   }
 
-  /// One message that fails is no reason to hear no other.
+  /// Runs a task and logs its exception, so that one bad message does not stop the thread.
   private void attempt(Consumer<VotorAgent> task) {
     try {
       task.accept(agent);
@@ -77,10 +77,10 @@ public final class AgentThread implements AutoCloseable {
     }
   }
 
-  /// Ends the thread. Not from the agent's listener.
+  /// Stops the thread and waits for it. Do not call it from the agent's listener.
   @Override
   public void close() {
-    // Not interrupted: that would close the file of the history under a vote.
+    // No interrupt: it would close the vote history's FileChannel during a write.
     closed = true;
     try {
       thread.join();

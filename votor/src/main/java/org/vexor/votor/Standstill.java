@@ -3,7 +3,8 @@ package org.vexor.votor;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// Notices that nothing gets final, and hands out old messages then, some a second.
+/// Detects a standstill, in which nothing is finalized for 10 s, and paces the retransmission of
+/// votes and certificates while it lasts.
 final class Standstill {
   private static final long AFTER_NS = 10_000_000_000L;
   private static final long EVERY_NS = 1_000_000_000;
@@ -26,7 +27,7 @@ final class Standstill {
     return nowNs - finalNs >= AFTER_NS;
   }
 
-  /// What to send again now; in turns, if there is more than may be sent.
+  /// Returns the next batch to retransmit, cycling through `messages`, or nothing if none is due.
   List<byte[]> messages(long nowNs, Supplier<List<byte[]>> memory) {
     if (!isOn(nowNs) || nowNs - sentNs < EVERY_NS) {
       return List.of();

@@ -19,8 +19,8 @@ import org.vexor.votor.pool.PoolVerdict;
 import org.vexor.votor.pool.VotePool;
 import org.vexor.votor.voter.Voter;
 
-/// A node's consensus without a network and a clock of its own: whoever drives it hands both in.
-/// One thread.
+/// The Votor state machine. It has no network or clock: the caller supplies datagrams and the time.
+/// Not thread-safe.
 public final class VotorAgent {
   private final VotorSetup setup;
   private final Consumer<byte[]> broadcast;
@@ -31,8 +31,8 @@ public final class VotorAgent {
   private final Set<Pubkey> forgers = new HashSet<>();
   private boolean stopped;
 
-  /// @param broadcast sends a datagram to all peers, once, and keeps it as it is
-  /// @param nowNs the moment; only differences matter
+  /// @param broadcast sends a datagram to all peers; must not modify it
+  /// @param nowNs monotonic time
   public VotorAgent(
       VotorSetup setup, Consumer<byte[]> broadcast, VotorListener listener, long nowNs) {
     this.setup = setup;
@@ -44,15 +44,15 @@ public final class VotorAgent {
             .voter()
             .map(rights -> new Voter(rights.history(), pool, setup.slotTimeNs(), this::cast));
     this.standstill = new Standstill(nowNs);
-    // Votes of an earlier life count, and others may have missed them.
+    // Votes from before a restart still count, and peers may have missed them.
     setup.voter().ifPresent(rights -> rights.history().votes().forEach(this::send));
     settle(nowNs);
   }
 
-  /// A datagram came.
+  /// Handles a received datagram.
   ///
-  /// @param sender who proved to have sent it
-  /// @return whether it is a message that no honest node sends
+  /// @param sender the peer's authenticated identity
+  /// @return true if the sender should be banned, because no honest node sends such a message
   public boolean received(Pubkey sender, byte[] datagram, long nowNs) {
     return switch (VotorDatagrams.read(datagram)) {
       case VotorReading.Refused refused -> {
@@ -79,22 +79,22 @@ public final class VotorAgent {
     return verdict.isOffence();
   }
 
-  /// A certificate came by another way, such as a block's footer.
+  /// Adds a certificate from another source, such as a block footer.
   public PoolVerdict certificate(Certificate certificate, long nowNs) {
     PoolVerdict verdict = pool.add(certificate);
     settle(nowNs);
     return verdict;
   }
 
-  /// A block is complete and good.
+  /// Reports a complete, valid block.
   public void blockComplete(BlockRef block, BlockRef parent, long nowNs) {
     voter.ifPresent(each -> each.blockComplete(block, parent));
     settle(nowNs);
   }
 
-  /// Does what time asks for; to be called every few milliseconds.
+  /// Runs timeouts and retransmissions. Call it every few milliseconds.
   ///
-  /// @return how much there was to do
+  /// @return the work count
   public int doWork(long nowNs) {
     List<byte[]> again = standstill.messages(nowNs, this::memory);
     again.forEach(broadcast);
@@ -106,7 +106,8 @@ public final class VotorAgent {
     return again.size() + settle(nowNs);
   }
 
-  /// What peers may have missed: own votes, and all certificates since the last final block.
+  /// Returns what peers may have missed: the certificates and own votes since the last finalized
+  /// block.
   List<byte[]> memory() {
     List<byte[]> messages = new ArrayList<>();
     pool.certificates()
@@ -136,7 +137,8 @@ public final class VotorAgent {
     }
   }
 
-  /// Lets all follow that follows; votes make certificates, and certificates votes.
+  /// Processes pool events until none are left, since votes produce certificates and certificates
+  /// produce votes.
   private int settle(long nowNs) {
     int count = 0;
     for (List<PoolEvent> events = pool.drain(); !events.isEmpty(); events = pool.drain()) {
@@ -172,15 +174,15 @@ public final class VotorAgent {
     }
   }
 
-  /// Whose votes turned out to be forged since the last call: that is found when they would count,
-  /// not as they come.
+  /// Returns and clears the senders whose vote signatures were invalid. Signatures are verified
+  /// lazily, so these may be found well after [#received] returned.
   public Set<Pubkey> forgers() {
     Set<Pubkey> found = Set.copyOf(forgers);
     forgers.clear();
     return found;
   }
 
-  /// The last block known to be final.
+  /// Returns the last finalized block.
   public BlockRef root() {
     return pool.root();
   }

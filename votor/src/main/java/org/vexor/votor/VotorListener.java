@@ -6,32 +6,33 @@ import org.vexor.solana.certificate.Certificate;
 import org.vexor.solana.certificate.Finality;
 import org.vexor.solana.certificate.Vote;
 
-/// Is told what a node learns. Called on the agent's thread; must not block.
+/// Receives consensus events. Called on the agent's thread, so it must not block.
 public interface VotorListener {
-  /// Hears nothing.
+  /// Ignores all events.
   VotorListener NONE = new VotorListener() {};
 
-  /// A block is final, and with it all its ancestors.
+  /// Called when a block is finalized, which also finalizes its ancestors.
   default void finalized(Finality finality) {}
 
-  /// A certificate is new here, received or made of votes.
+  /// Called for each new certificate, whether received or aggregated from votes.
   default void certified(Certificate certificate) {}
 
-  /// The window that begins with `slot` can be built on this block: its leader may start.
+  /// Called when the leader window starting at `slot` may be built on `parent`.
   default void parentReady(long slot, BlockRef parent) {}
 
-  /// A vote of another node counts, as far as its sender can be believed.
+  /// Called for a peer's vote. The sender is authenticated, but the signature may not be verified
+  /// yet.
   default void heard(Pubkey sender, Vote vote) {}
 
-  /// This node votes.
+  /// Called when this node casts a vote.
   default void voted(Vote vote) {}
 
-  /// A message was not taken.
+  /// Called when a message is rejected.
   ///
-  /// @param why a constant's name: of [org.vexor.votor.pool.PoolVerdict] or
+  /// @param why a [org.vexor.votor.pool.PoolVerdict] or a
   ///   [org.vexor.votor.message.VotorReading.Reason]
   default void refused(Pubkey sender, Enum<?> why) {}
 
-  /// The node votes no more, since its history cannot be written.
+  /// Called when the node stops voting because its vote history cannot be written.
   default void votingStopped(String why) {}
 }

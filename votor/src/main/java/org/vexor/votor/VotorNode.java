@@ -17,7 +17,7 @@ import org.vexor.votor.transport.VotorServer;
 
 /// Runs a [VotorAgent] on its own thread, with QUIC transport. Thread-safe and non-blocking.
 public final class VotorNode implements AutoCloseable {
-  /// Messages for a peer that was just reached: within what it takes of a node in a second.
+  /// Maximum number of messages sent to a newly connected peer, which keeps within its rate limit.
   private static final int GREETING = 40;
 
   private final LongFunction<Optional<RankMap>> ranks;
@@ -70,7 +70,7 @@ public final class VotorNode implements AutoCloseable {
         });
   }
 
-  /// Tells a peer that was just reached what it may have missed.
+  /// Sends a newly connected peer the latest messages that it may have missed.
   private void greet(Pubkey peer) {
     submit(
         consensus -> {

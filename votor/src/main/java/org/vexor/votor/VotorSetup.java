@@ -10,14 +10,13 @@ import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.certificate.RankMap;
 import org.vexor.votor.voter.VoteHistory;
 
-/// What a node is to know.
+/// The configuration of a Votor node.
 ///
-/// @param identity of the node
-/// @param ranks who votes, by slot; empty while that is not known; called on any thread
-/// @param slotTimeNs by slot
-/// @param root a block that is final, to begin with; [#NOTHING_KNOWN] for a listener that knows
-///   none
-/// @param voter empty for a node that listens
+/// @param identity the node's identity
+/// @param ranks the validator set by slot, or empty while unknown; must be thread-safe
+/// @param slotTimeNs the slot duration by slot
+/// @param root the finalized block to start from, or [#NOTHING_KNOWN] for a listener
+/// @param voter empty for a node that only listens
 public record VotorSetup(
     Pubkey identity,
     int shredVersion,
@@ -25,24 +24,24 @@ public record VotorSetup(
     LongUnaryOperator slotTimeNs,
     BlockRef root,
     Optional<VotingRights> voter) {
-  /// The first certificate tells where the cluster is.
+  /// A root for a listener that takes the cluster's position from its first certificate.
   public static final BlockRef NOTHING_KNOWN = new BlockRef(-1, Hash.ZERO);
 
   private static final long SLOT_NS = 250_000_000;
 
-  /// What it takes to vote.
+  /// The credentials and state needed to vote.
   ///
-  /// @param key of the vote account's authorized voter
-  /// @param history stays the caller's
+  /// @param key the BLS key of the vote account's authorized voter
+  /// @param history closed by the caller
   public record VotingRights(BlsSecretKey key, VoteHistory history) {}
 
-  /// Of a node that listens, in a cluster with slots of 250 ms.
+  /// Configures a non-voting node, with 250 ms slots.
   public static VotorSetup listener(
       Pubkey identity, int shredVersion, LongFunction<Optional<RankMap>> ranks, BlockRef root) {
     return new VotorSetup(identity, shredVersion, ranks, _ -> SLOT_NS, root, Optional.empty());
   }
 
-  /// Votes as well.
+  /// Returns a copy that also votes.
   public VotorSetup withVoter(BlsSecretKey key, VoteHistory history) {
     return new VotorSetup(
         identity,
@@ -53,7 +52,7 @@ public record VotorSetup(
         Optional.of(new VotingRights(key, history)));
   }
 
-  /// With slots of another length.
+  /// Returns a copy with other slot durations.
   public VotorSetup withSlotTime(LongUnaryOperator nanosecondsBySlot) {
     return new VotorSetup(identity, shredVersion, ranks, nanosecondsBySlot, root, voter);
   }

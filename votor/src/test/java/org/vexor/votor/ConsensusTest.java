@@ -14,7 +14,7 @@ import org.vexor.solana.certificate.VoteKind;
 final class ConsensusTest {
   private final VotorLab lab = new VotorLab(5);
 
-  /// No two nodes ever hold different blocks of a slot to be final.
+  /// Asserts that no two nodes finalized different blocks in the same slot.
   private static void assertAgreed(SimulatedCluster cluster) {
     Map<Long, Hash> blocks = new HashMap<>();
     for (Map<Long, Finality> finals : cluster.finals) {
@@ -59,7 +59,7 @@ final class ConsensusTest {
     assertEquals(Map.of(), cluster.finals.get(1), "who hears nothing knows nothing");
   }
 
-  /// Neither half can notarize its blocks alone: both fall back, and the next leader goes on.
+  /// Neither half can notarize its block alone, so both fall back and the next leader continues.
   @Test
   void aLeaderOfTwoBlocksSplitsNobody() {
     var cluster = new SimulatedCluster(new VotorLab(6), 5, 0, (_, _) -> true);

@@ -16,8 +16,8 @@ import org.vexor.solana.certificate.Finality;
 import org.vexor.solana.certificate.Vote;
 import org.vexor.votor.voter.VoteHistory;
 
-/// Agents that send each other datagrams through a memory with delay and loss, in time of its own.
-/// Leaders make a block a slot once their window's parent is ready, unless they are down.
+/// Runs Votor agents on a simulated clock and a network with delay and loss. A connected leader
+/// produces one block per slot once its window's parent is ready.
 final class SimulatedCluster {
   private static final long STEP_NS = 5_000_000;
   private static final long SLOT_NS = 250_000_000;
@@ -32,7 +32,8 @@ final class SimulatedCluster {
   final List<Vote> votes = new ArrayList<>();
   final Map<Long, Certificate> skips = new HashMap<>();
 
-  /// Ranks from this one on get other blocks of the second window than those below.
+  /// Nodes of this rank and above receive different blocks for the second window, to simulate
+  /// equivocation.
   int splitFrom = Integer.MAX_VALUE;
 
   private long nowNs;
@@ -45,7 +46,7 @@ final class SimulatedCluster {
     }
   }
 
-  /// @param isLinked whether one node reaches another
+  /// @param isLinked whether one rank can reach another
   SimulatedCluster(VotorLab lab, long seed, double loss, BiPredicate<Integer, Integer> isLinked) {
     this.lab = lab;
     this.random = new Random(seed);

@@ -10,7 +10,7 @@ import org.vexor.solana.certificate.RankMap;
 import org.vexor.solana.certificate.RankedValidator;
 import org.vexor.solana.crypto.Keypair;
 
-/// Validators with made keys and equal stakes, by rank.
+/// A test validator set with deterministic keys and equal stakes, indexed by rank.
 public final class VotorLab {
   public static final int SHRED_VERSION = 1_234;
   public static final BlockRef GENESIS = new BlockRef(0, Hash.ZERO);
@@ -46,7 +46,7 @@ public final class VotorLab {
     return ranks;
   }
 
-  /// The block of a slot; `variant` tells apart several of one slot.
+  /// Returns a block of `slot`; `variant` distinguishes conflicting blocks.
   public static BlockRef block(long slot, int variant) {
     byte[] id = new byte[32];
     id[0] = (byte) slot;

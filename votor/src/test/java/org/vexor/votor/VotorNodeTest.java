@@ -23,7 +23,7 @@ import org.vexor.solana.certificate.Finality;
 import org.vexor.votor.transport.VotorClose;
 import org.vexor.votor.voter.VoteHistory;
 
-/// Nodes that vote over QUIC on loopback.
+/// Runs voting nodes over QUIC on loopback.
 final class VotorNodeTest {
   @Test
   void nodesAgreeOverTheNetwork() throws InterruptedException {
@@ -68,7 +68,7 @@ final class VotorNodeTest {
                 VotorLab.SHRED_VERSION,
                 _ -> Optional.of(lab.ranks()),
                 VotorLab.GENESIS)
-            // Time enough for machines that are busy with other things.
+            // Long enough that no slot is skipped on a busy machine.
             .withSlotTime(_ -> 20_000_000_000L)
             .withVoter(lab.key(rank), VoteHistory.inMemory());
     return VotorNode.start(

@@ -13,26 +13,27 @@ import java.util.stream.Collectors;
 import org.vexor.gossip.crds.IpAddress;
 import org.vexor.packet.Endpoint;
 
-/// Asks all entrypoints at once and compares what they say.
+/// Discovers this node's public address and the cluster's shred version by sending IP echo requests
+/// to the entrypoints.
 public final class Bootstrap {
   private Bootstrap() {}
 
-  /// What was learned.
+  /// The result of [#learn].
   public sealed interface Outcome {
-    /// Our address as they see it, and the shred version of their cluster.
+    /// This node's address as seen by an entrypoint, and the cluster's shred version.
     record Learned(IpAddress address, int shredVersion) implements Outcome {}
 
-    /// No entrypoint answers, and why. They may gossip all the same.
+    /// No entrypoint responded over TCP. They may still be reachable for gossip over UDP.
     record Unanswered(String why) implements Outcome {}
 
-    /// Nothing that can be relied on, and why.
+    /// The reported shred versions are missing or inconsistent.
     record Failed(String why) implements Outcome {}
   }
 
-  /// Asks every entrypoint; those that do not answer are left out of account, as long as one does.
+  /// Queries all entrypoints. Unresponsive ones are ignored, provided that at least one responds.
   ///
-  /// @param wanted the shred version that was given by the user; then it is not asked for, but must
-  ///   not be contradicted
+  /// @param expectedVersion the configured shred version, if any; the entrypoints must not report
+  ///   another
   public static Outcome learn(List<Endpoint> entrypoints, OptionalInt wanted, int timeoutMs) {
     List<IpEchoClient.Outcome> outcomes = askAll(entrypoints, timeoutMs);
     Map<Endpoint, EchoAnswer> answers = new LinkedHashMap<>();

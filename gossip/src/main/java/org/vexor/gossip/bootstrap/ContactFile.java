@@ -12,30 +12,30 @@ import org.vexor.gossip.crds.GossipRefusal;
 import org.vexor.solana.codec.WireReader;
 import org.vexor.solana.codec.WireWriter;
 
-/// Contact infos on disk, for the next start: a u64 count and the values as they travel, the form
-/// of Agave's `contact-info.bin`. Signatures are not checked here.
+/// Persists contact infos across restarts in the format of Agave's `contact-info.bin`: a u64 count
+/// followed by serialized CRDS values. Does not verify signatures.
 public final class ContactFile {
   private static final int SHORTEST_VALUE_BYTES = 115;
   private static final int MAXIMUM_VALUES = 1 << 17;
 
   private ContactFile() {}
 
-  /// What came of reading.
+  /// The result of reading a file.
   public sealed interface Reading {
-    /// The values of the file.
+    /// The file was valid.
     record Read(List<CrdsValue> values) implements Reading {
       public Read {
         values = List.copyOf(values);
       }
     }
 
-    /// The file is none, and why.
+    /// The file is corrupt.
     record Refused(GossipRefusal why) implements Reading {}
   }
 
-  /// Writes a file in place of the one that is there; whoever reads sees the old or the new.
+  /// Replaces the file atomically.
   ///
-  /// @throws IOException when it cannot be written
+  /// @throws IOException if it cannot be written
   public static void write(Path file, List<CrdsValue> values) throws IOException {
     byte[] bytes = new byte[8 + values.stream().mapToInt(CrdsValue::length).sum()];
     var out = new WireWriter(bytes);
@@ -46,9 +46,9 @@ public final class ContactFile {
     Files.move(fresh, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /// Reads a file.
+  /// Reads and decodes the file.
   ///
-  /// @throws IOException when it is not there or cannot be read
+  /// @throws IOException if it is missing or unreadable
   public static Reading read(Path file) throws IOException {
     return parse(Files.readAllBytes(file));
   }

@@ -3,8 +3,8 @@ package org.vexor.gossip.bootstrap;
 import java.util.OptionalInt;
 import org.vexor.gossip.crds.IpAddress;
 
-/// What an entrypoint says to one who asks.
+/// An IP echo response.
 ///
-/// @param address where the question came from
-/// @param shredVersion of the entrypoint's cluster; servers of old do not say
+/// @param address the client's address as seen by the server
+/// @param shredVersion the server's shred version; old servers omit it
 public record EchoAnswer(IpAddress address, OptionalInt shredVersion) {}

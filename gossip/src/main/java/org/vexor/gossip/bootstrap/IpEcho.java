@@ -9,12 +9,12 @@ import org.vexor.packet.Endpoint;
 import org.vexor.solana.codec.WireReader;
 import org.vexor.solana.codec.WireWriter;
 
-/// The bytes of the IP echo. Layouts: agave net-utils/src/ip_echo_server.rs.
+/// The wire format of the IP echo protocol (agave net-utils/src/ip_echo_server.rs).
 final class IpEcho {
-  /// Header of zeros, four TCP ports, four UDP ports, a newline.
+  /// A zero header, four TCP ports, four UDP ports and a newline.
   static final int REQUEST_BYTES = 4 + 8 + 8 + 1;
 
-  /// Header of zeros, an IPv6 address with its tag, an optional u16; shorter ones are padded.
+  /// A zero header, a tagged IPv6 address and an optional u16. Shorter responses are padded.
   static final int RESPONSE_BYTES = 4 + 20 + 3;
 
   static final int PORTS = 4;
@@ -23,7 +23,7 @@ final class IpEcho {
 
   private IpEcho() {}
 
-  /// A question that asks for no ports to be tried.
+  /// Returns a request without ports to probe.
   static byte[] request() {
     byte[] request = new byte[REQUEST_BYTES];
     request[REQUEST_BYTES - 1] = '\n';
@@ -42,10 +42,10 @@ final class IpEcho {
     return request;
   }
 
-  /// Ports that the one who asks wants to be tried.
+  /// The ports that a client wants probed; 0 marks an unused entry.
   record Ports(List<Integer> tcp, List<Integer> udp) {}
 
-  /// Reads a question; empty when it is none.
+  /// Decodes a request; empty if it is malformed.
   static Optional<Ports> readRequest(byte[] bytes) {
     var in = new WireReader(bytes);
     boolean isOurs = in.u32() == 0;
@@ -79,7 +79,7 @@ final class IpEcho {
     return bytes;
   }
 
-  /// Reads an answer; what follows it is padding. Empty when it is none.
+  /// Decodes a response, ignoring trailing padding; empty if it is malformed.
   static Optional<EchoAnswer> readResponse(byte[] bytes) {
     var in = new WireReader(bytes);
     boolean isOurs = in.u32() == 0;

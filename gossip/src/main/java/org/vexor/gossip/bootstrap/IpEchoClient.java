@@ -7,28 +7,30 @@ import java.util.List;
 import java.util.Optional;
 import org.vexor.packet.Endpoint;
 
-/// Asks an entrypoint by TCP, on the port number of its gossip.
+/// A blocking IP echo client. The server listens on TCP at the entrypoint's gossip port number.
 public final class IpEchoClient {
   private IpEchoClient() {}
 
-  /// What came of a question.
+  /// The result of a request.
   public sealed interface Outcome {
-    /// The entrypoint that was asked.
+    /// Returns the entrypoint that was queried.
     Endpoint entrypoint();
 
-    /// It answered.
+    /// A valid response was received.
     record Answered(Endpoint entrypoint, EchoAnswer answer) implements Outcome {}
 
-    /// It did not, and why.
+    /// The connection failed or timed out, or the response was invalid.
     record Failed(Endpoint entrypoint, String why) implements Outcome {}
   }
 
-  /// Asks and waits, for at most `timeoutMs` to connect and as long for the answer.
+  /// Sends a request and waits for the response. `timeoutMs` applies to the connect and to each
+  /// read.
   public static Outcome ask(Endpoint entrypoint, int timeoutMs) {
     return ask(entrypoint, List.of(), timeoutMs);
   }
 
-  /// Also has the entrypoint send one datagram to each of up to four UDP ports of this host.
+  /// Like [#ask(Endpoint, int)], and has the entrypoint send one datagram to each of up to four UDP
+  /// ports of this host.
   public static Outcome ask(Endpoint entrypoint, List<Integer> udpPorts, int timeoutMs) {
     InetSocketAddress address = entrypoint.toSocketAddress();
     try (var socket = new Socket()) {
@@ -36,7 +38,7 @@ public final class IpEchoClient {
       socket.setSoTimeout(timeoutMs);
       socket.getOutputStream().write(IpEcho.request(udpPorts));
       socket.getOutputStream().flush();
-      // An answer may come in parts, and the server closes after it.
+      // The response may arrive in several segments; the server closes after it.
       byte[] response = socket.getInputStream().readNBytes(IpEcho.RESPONSE_BYTES);
       Optional<EchoAnswer> answer = IpEcho.readResponse(response);
       return answer.isPresent()

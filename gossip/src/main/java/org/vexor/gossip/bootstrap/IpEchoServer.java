@@ -14,10 +14,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.vexor.gossip.crds.IpAddress;
 import org.vexor.packet.Endpoint;
 
-/// Tells those who connect where they came from and which cluster this is; tries the ports that
-/// they ask it to. A virtual thread for each connection, at most [#MAXIMUM_CONNECTIONS] of them.
+/// An IP echo server. It returns the client's address and the shred version, and probes the ports
+/// that the client lists. Each connection runs on a virtual thread. Thread-safe.
 public final class IpEchoServer implements AutoCloseable {
-  /// More wait in the backlog of the kernel.
+  /// Maximum number of concurrent connections; further ones wait in the kernel's backlog.
   public static final int MAXIMUM_CONNECTIONS = 64;
 
   private static final System.Logger LOG = System.getLogger(IpEchoServer.class.getName());
@@ -35,9 +35,9 @@ public final class IpEchoServer implements AutoCloseable {
     this.shredVersion = shredVersion;
   }
 
-  /// Listens on an address, with the port number of gossip.
+  /// Starts listening on `bind`, which should have the gossip port number.
   ///
-  /// @throws IOException when it cannot be bound
+  /// @throws IOException if the address cannot be bound
   public static IpEchoServer start(Endpoint bind, int shredVersion) throws IOException {
     var socket = new ServerSocket();
     try {
@@ -82,19 +82,20 @@ public final class IpEchoServer implements AutoCloseable {
       InetAddress from = client.getInetAddress();
       probe(from, ports.get());
       IpAddress address = IpAddress.of(Endpoint.of(from, 0));
-      answered.incrementAndGet(); // first: who has the answer may look
+      answered.incrementAndGet(); // before the write, so that a client with a response sees the count
       client
           .getOutputStream()
           .write(IpEcho.response(new EchoAnswer(address, OptionalInt.of(shredVersion))));
       client.getOutputStream().flush();
     } catch (IOException e) {
-      refused.incrementAndGet(); // gone, or too slow
+      refused.incrementAndGet(); // disconnected or timed out
     } finally {
       connections.release();
     }
   }
 
-  /// To TCP ports a connection, to UDP ports one byte, at the address that asks and no other.
+  /// Connects to each TCP port and sends one byte to each UDP port, only at the client's own
+  /// address.
   private static void probe(InetAddress from, IpEcho.Ports ports) {
     for (int port : ports.tcp()) {
       if (port != 0) {
@@ -118,17 +119,17 @@ public final class IpEchoServer implements AutoCloseable {
     }
   }
 
-  /// Where it listens.
+  /// Returns the bound address.
   public Endpoint localEndpoint() {
     return Endpoint.of(server.getInetAddress(), server.getLocalPort());
   }
 
-  /// How many were answered.
+  /// Returns the number of requests answered.
   public long answered() {
     return answered.get();
   }
 
-  /// How many said nothing that is a question, or went away.
+  /// Returns the number of connections that sent an invalid request, timed out or failed.
   public long refused() {
     return refused.get();
   }

@@ -1,17 +1,17 @@
 package org.vexor.gossip.crds;
 
-/// What a node runs.
+/// The software version that a node advertises.
 ///
 /// @param major u16
-/// @param minor u16; its two highest bits mark a version before release, whose number `patch` holds
+/// @param minor u16; the top two bits mark a pre-release, whose number is in `patch`
 /// @param patch u16
-/// @param commit first four bytes of the commit, as a number
-/// @param featureSet first four bytes of the hash of all feature gates, as a number
-/// @param client which implementation; see [#clientName]
+/// @param commit the first four bytes of the commit hash
+/// @param featureSet the first four bytes of the hash of all feature gates
+/// @param client the client id; see [#clientName]
 public record ClientVersion(
     int major, int minor, int patch, int commit, int featureSet, int client) {
-  /// What Vexor tells of itself. No client id is assigned to it, so it takes one that no other
-  /// implementation uses.
+  /// The version that Vexor advertises. It has no assigned client id, so it uses one that no other
+  /// client does.
   public static final ClientVersion VEXOR = new ClientVersion(0, 1, 0, 0, 0, 0x5658);
 
   private static final String[] CLIENTS = {
@@ -37,7 +37,7 @@ public record ClientVersion(
   private static final int MINOR_MASK = (1 << PRE_RELEASE_SHIFT) - 1;
   private static final String[] PRE_RELEASES = {"", "rc", "beta", "alpha"};
 
-  /// The implementation's name, or its number.
+  /// Returns the client's display name, or `client N` for an unknown id.
   public String clientName() {
     if (client == VEXOR.client) {
       return "Vexor";
@@ -45,7 +45,7 @@ public record ClientVersion(
     return client < CLIENTS.length ? CLIENTS[client] : "client " + client;
   }
 
-  /// The implementation's name as Agave's RPC writes it (solana-version client_ids.rs).
+  /// Returns the client id as Agave's RPC formats it (solana-version client_ids.rs).
   public String clientId() {
     if (client == VEXOR.client) {
       return clientName();
@@ -53,7 +53,7 @@ public record ClientVersion(
     return client < CLIENT_IDS.length ? CLIENT_IDS[client] : "Unknown(" + client + ")";
   }
 
-  /// `major.minor.patch`, or `major.minor.0-beta.patch` before a release.
+  /// Returns `major.minor.patch`, or for a pre-release such as a beta, `major.minor.0-beta.patch`.
   public String number() {
     int stage = minor >>> PRE_RELEASE_SHIFT;
     int plain = minor & MINOR_MASK;

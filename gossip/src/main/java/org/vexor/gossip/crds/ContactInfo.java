@@ -9,14 +9,14 @@ import org.vexor.packet.Endpoint;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.transaction.Octets;
 
-/// Where a node listens, and what it runs.
+/// A node's advertised sockets and software version. Immutable.
 ///
-/// @param outsetUs when the process started, in unix microseconds: of two processes with one
-///   identity the later one counts
-/// @param shredVersion of the cluster that it belongs to
+/// @param outsetUs process start time in Unix microseconds; of two instances with the same
+///   identity, the later one wins
+/// @param shredVersion identifies the node's cluster
 /// @param addresses the distinct IP addresses that `sockets` refer to
-/// @param sockets by rising port number
-/// @param extensions in the order of the wire; none is defined yet
+/// @param sockets sorted by port number
+/// @param extensions in wire order; the protocol defines none yet
 public record ContactInfo(
     Pubkey owner,
     long wallclockMs,
@@ -34,10 +34,10 @@ public record ContactInfo(
     extensions = List.copyOf(extensions);
   }
 
-  /// A part that this version of the network does not know.
+  /// An opaque type-length-value extension.
   public record Extension(int type, Octets bytes) {}
 
-  /// The contact info of a node that serves these sockets.
+  /// Creates the contact info of a node that advertises the given sockets.
   public static ContactInfo of(
       Pubkey owner,
       long wallclockMs,
@@ -73,14 +73,14 @@ public record ContactInfo(
     return CrdsKind.CONTACT_INFO;
   }
 
-  /// The same at another time.
+  /// Returns a copy with another wallclock.
   public ContactInfo at(long newWallclockMs) {
     return new ContactInfo(
         owner, newWallclockMs, outsetUs, shredVersion, version, addresses, sockets, extensions);
   }
 
-  /// Where the node takes what `key` names; none when it does not say, or names an address that no
-  /// datagram can be sent to.
+  /// Returns the socket advertised for `key`, or empty if there is none, its port is 0 or its
+  /// address is not unicast.
   public Optional<Endpoint> socket(SocketKey key) {
     for (ContactSocket socket : sockets) {
       if (socket.key() == key.ordinal()) {
@@ -93,15 +93,15 @@ public record ContactInfo(
     return Optional.empty();
   }
 
-  /// Whether an address is one of IPv6. Validators of version 4.3 and later refuse such a value,
-  /// and the whole datagram that it is in.
+  /// Returns whether any address is IPv6. Agave 4.3 and later drop the whole packet that carries
+  /// such a value.
   public boolean hasIpv6() {
     return addresses.stream().anyMatch(IpAddress::ipv6);
   }
 
-  /// Whether this replaces `other` of the same owner: the later process does, then the later value.
+  /// Compares with another contact info of the same owner, by start time and then by wallclock.
   ///
-  /// @return below 0 for no, above 0 for yes, 0 when neither is later
+  /// @return positive if this one is newer, negative if it is older, otherwise 0
   public int compareAge(ContactInfo other) {
     int byOutset = Long.compareUnsigned(outsetUs, other.outsetUs);
     return byOutset != 0 ? byOutset : Long.compare(wallclockMs, other.wallclockMs);

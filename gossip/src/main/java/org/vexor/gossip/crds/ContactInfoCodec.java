@@ -10,8 +10,8 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.codec.WireReader;
 import org.vexor.solana.codec.WireWriter;
 
-/// The one value that is not plain bincode: varints, short vectors, ports as differences. Layout:
-/// agave gossip/src/contact_info.rs.
+/// Encodes and decodes [ContactInfo]. Unlike the other values it is not plain bincode: it uses
+/// varints, short vectors and delta-encoded ports (agave gossip/src/contact_info.rs).
 final class ContactInfoCodec {
   private static final int IP_BYTES = 8; // tag and an IPv4 address
   private static final int SOCKET_BYTES = 3;
@@ -21,8 +21,8 @@ final class ContactInfoCodec {
 
   private ContactInfoCodec() {}
 
-  /// Reads what follows the tag; believed only when `in` is ok, and then `fault` tells whether
-  /// addresses and sockets fit.
+  /// Decodes the bytes after the type tag. The result is valid only if `in` is still ok and `fault`
+  /// is not set.
   static ContactInfo read(WireReader in, Fault fault) {
     Pubkey owner = Wire.pubkey(in);
     long wallclockMs = in.varintU64();

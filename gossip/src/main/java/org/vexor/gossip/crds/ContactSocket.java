@@ -1,8 +1,8 @@
 package org.vexor.gossip.crds;
 
-/// One socket of a contact info.
+/// A socket entry of a [ContactInfo].
 ///
-/// @param key what for, 0..255: a [SocketKey], or one that this version does not know
-/// @param addressIndex which of the contact's addresses
+/// @param key the service, 0..255: the ordinal of a [SocketKey], or an unknown value
+/// @param addressIndex index into [ContactInfo#addresses]
 /// @param port 0..65535
 public record ContactSocket(int key, int addressIndex, int port) {}

@@ -6,7 +6,7 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.transaction.Octets;
 
-/// What an owner says. Slots are below 10^15, wall clocks are unix milliseconds below 10^15.
+/// The payload of a CRDS value. Slots and wallclocks (Unix milliseconds) are below [#LIMIT].
 public sealed interface CrdsData
     permits ContactInfo,
         CrdsData.Vote,
@@ -17,31 +17,32 @@ public sealed interface CrdsData
         CrdsData.RestartLastVotedForkSlots,
         CrdsData.RestartHeaviestFork,
         CrdsData.Removed {
-  /// First wall clock and slot that is refused; keeps sums of times free of overflow.
+  /// Exclusive upper bound of wallclocks and slots, which keeps arithmetic on them from
+  /// overflowing.
   long LIMIT = 1_000_000_000_000_000L;
 
-  /// The kind, which is the tag on the wire.
+  /// Returns the value type.
   CrdsKind kind();
 
-  /// Whose it is: the signer.
+  /// Returns the identity that signs the value, which Agave calls its origin.
   Pubkey owner();
 
-  /// When the owner made it, by its own clock, in unix milliseconds.
+  /// Returns the creation time by the owner's clock, in Unix milliseconds.
   long wallclockMs();
 
-  /// Which of several of its kind; 0 for kinds of which there is one.
+  /// Distinguishes an owner's values of the same type; 0 for types with one value per owner.
   default int index() {
     return 0;
   }
 
-  /// The label under which tables keep it.
+  /// Returns the key of this value in the CRDS table.
   default CrdsLabel label() {
     return new CrdsLabel(kind(), owner(), index());
   }
 
-  /// A vote transaction, in its wire form.
+  /// A serialized vote transaction.
   record Vote(int index, Pubkey owner, Octets transaction, long wallclockMs) implements CrdsData {
-    /// How many votes an owner can have in the tables.
+    /// Exclusive upper bound of `index`.
     public static final int COUNT = 32;
 
     @Override
@@ -50,7 +51,7 @@ public sealed interface CrdsData
     }
   }
 
-  /// The lowest slot that the owner still has.
+  /// The lowest slot in the owner's ledger.
   record LowestSlot(Pubkey owner, long lowest, long wallclockMs) implements CrdsData {
     @Override
     public CrdsKind kind() {
@@ -61,7 +62,7 @@ public sealed interface CrdsData
   /// Slots that the owner has completed.
   record EpochSlots(int index, Pubkey owner, List<CompressedSlots> slots, long wallclockMs)
       implements CrdsData {
-    /// Indexes are below this.
+    /// Exclusive upper bound of `index`.
     public static final int COUNT = 255;
 
     public EpochSlots {
@@ -74,8 +75,8 @@ public sealed interface CrdsData
     }
   }
 
-  /// A piece of the proof that a leader made two versions of one shred. The two unused fields are
-  /// kept, since the signature covers them.
+  /// A chunk of a proof that a leader signed two versions of a shred. The two unused fields are
+  /// preserved because the signature covers them.
   record DuplicateShred(
       int index,
       Pubkey owner,
@@ -87,7 +88,7 @@ public sealed interface CrdsData
       int chunkIndex,
       Octets chunk)
       implements CrdsData {
-    /// Indexes are below this.
+    /// Exclusive upper bound of `index`.
     public static final int COUNT = 512;
 
     @Override
@@ -96,10 +97,10 @@ public sealed interface CrdsData
     }
   }
 
-  /// Snapshots that the owner serves: a full one, and those on top of it.
+  /// The full snapshot that the owner serves, and the incremental snapshots based on it.
   record SnapshotHashes(Pubkey owner, SlotHash full, List<SlotHash> incremental, long wallclockMs)
       implements CrdsData {
-    /// Most incremental ones.
+    /// Maximum number of incremental snapshots.
     public static final int MAXIMUM_INCREMENTAL = 25;
 
     public SnapshotHashes {
@@ -112,7 +113,7 @@ public sealed interface CrdsData
     }
   }
 
-  /// Which of the last slots the owner voted for before a restart of the cluster.
+  /// The slots on the owner's last voted fork, published during a cluster restart.
   record RestartLastVotedForkSlots(
       Pubkey owner, long wallclockMs, SlotOffsets offsets, SlotHash lastVoted, int shredVersion)
       implements CrdsData {
@@ -121,21 +122,21 @@ public sealed interface CrdsData
       return CrdsKind.RESTART_LAST_VOTED_FORK_SLOTS;
     }
 
-    /// The two ways to write a set of slots below the last one.
+    /// A set of slots, encoded as offsets below the last voted slot.
     public sealed interface SlotOffsets {
-      /// Lengths of runs of equal bits.
+      /// A run-length encoded bit vector.
       record RunLengths(List<Integer> lengths) implements SlotOffsets {
         public RunLengths {
           lengths = List.copyOf(lengths);
         }
       }
 
-      /// The bits themselves.
+      /// An uncompressed bit vector.
       record Raw(Bits bits) implements SlotOffsets {}
     }
   }
 
-  /// Which fork the owner takes for the heaviest, at a restart of the cluster.
+  /// The fork that the owner considers heaviest, published during a cluster restart.
   record RestartHeaviestFork(
       Pubkey owner, long wallclockMs, SlotHash last, long observedStake, int shredVersion)
       implements CrdsData {
@@ -145,19 +146,20 @@ public sealed interface CrdsData
     }
   }
 
-  /// A value of a kind that the network has dropped; its body stays as it is.
+  /// A value of a type that was removed from the protocol.
   ///
-  /// @param body everything behind the tag
+  /// @param body the undecoded bytes after the type tag
   record Removed(CrdsKind kind, Pubkey owner, long wallclockMs, Octets body) implements CrdsData {}
 
-  /// A slot and a hash that belongs to it.
+  /// A slot with its snapshot or bank hash.
   record SlotHash(long slot, Hash hash) {}
 
-  /// Bits in whole octets, as Rust's `BitVec<u8>`: none at all is not the same as zero of them.
+  /// A bit vector in the encoding of Rust's `BitVec<u8>`, which distinguishes absent from empty
+  /// storage.
   ///
-  /// @param octets absent when the vector never had any
+  /// @param octets the storage, if present
   record Bits(Optional<Octets> octets, long bitLength) {
-    /// The bit at `index`, lowest bit of an octet first; false beyond the end.
+    /// Returns the bit at `index`, least significant bit first, or false past the end.
     public boolean get(int index) {
       return index < bitLength
           && octets.isPresent()
@@ -165,21 +167,21 @@ public sealed interface CrdsData
     }
   }
 
-  /// A stretch of slots, of which some are completed.
+  /// A range of slots with a bitmap of the completed ones.
   sealed interface CompressedSlots {
-    /// Slots of a stretch are fewer than this.
+    /// Exclusive upper bound of [#slotCount].
     int MAXIMUM_SLOTS = 16_384;
 
-    /// The slot of the first bit.
+    /// Returns the slot of the first bit.
     long firstSlot();
 
-    /// How many slots the stretch covers.
+    /// Returns the number of slots in the range.
     int slotCount();
 
-    /// The bits, compressed by raw deflate.
+    /// A bitmap compressed with raw DEFLATE.
     record Flate2(long firstSlot, int slotCount, Octets deflated) implements CompressedSlots {}
 
-    /// The bits as they are.
+    /// An uncompressed bitmap.
     record Uncompressed(long firstSlot, int slotCount, Bits bits) implements CompressedSlots {}
   }
 }

@@ -2,7 +2,7 @@ package org.vexor.gossip.crds;
 
 import java.util.Optional;
 
-/// The kinds of values, each with its tag on the wire.
+/// The CRDS value types and their wire tags.
 public enum CrdsKind {
   LEGACY_CONTACT_INFO(0, State.REMOVED),
   VOTE(1, State.LIVE),
@@ -29,25 +29,25 @@ public enum CrdsKind {
     this.state = state;
   }
 
-  /// The u32 in front of the value.
+  /// Returns the u32 tag that precedes a value of this type.
   public int tag() {
     return tag;
   }
 
-  /// Whether peers of today can read it. A value of a removed kind makes them throw away the whole
-  /// datagram, so it may never be sent on.
+  /// Returns whether values of this type may be relayed. Current peers drop any packet that
+  /// contains a removed type.
   public boolean isRelayed() {
     return state != State.REMOVED;
   }
 
-  /// Whether it is of use to Tower consensus alone: in whole epochs of Alpenglow nobody keeps it or
-  /// sends it on (agave gossip/src/crds_filter.rs).
+  /// Returns whether only Tower BFT uses this type. Such values are neither stored nor relayed in
+  /// full Alpenglow epochs (agave gossip/src/crds_filter.rs).
   public boolean isOfTower() {
     return this == VOTE || this == EPOCH_SLOTS || this == DUPLICATE_SHRED;
   }
 
-  /// Whether only owners with stake may have it, once the cluster has enough of them: the kinds
-  /// that a million idle identities could fill tables with.
+  /// Returns whether pull responses omit this type for unstaked owners, once the cluster has enough
+  /// staked nodes. This keeps cheap identities from filling the tables.
   public boolean needsStake() {
     return switch (this) {
       case VOTE,
@@ -69,13 +69,13 @@ public enum CrdsKind {
     };
   }
 
-  /// Whether those of owners without stake are not even kept: votes and epoch slots are, so that
-  /// they are not asked for again (agave gossip/src/crds_filter.rs).
+  /// Returns whether values of unstaked owners are not even stored. Votes and epoch slots are
+  /// stored, so that they are not pulled again (agave gossip/src/crds_filter.rs).
   public boolean needsStakeToEnter() {
     return this == LOWEST_SLOT || this == DUPLICATE_SHRED;
   }
 
-  /// The kind of a tag.
+  /// Returns the type with this wire tag, or empty if it is unknown.
   public static Optional<CrdsKind> ofTag(int tag) {
     return tag >= 0 && tag < BY_TAG.length ? Optional.of(BY_TAG[tag]) : Optional.empty();
   }

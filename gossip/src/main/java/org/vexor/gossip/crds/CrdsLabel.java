@@ -2,14 +2,14 @@ package org.vexor.gossip.crds;
 
 import org.vexor.solana.Pubkey;
 
-/// What a value replaces and is replaced by: of each label there is one value in a table.
-/// Comparable, so that owners ground to share a hash cost a tree's depth and not a list's length.
+/// The key of a value in the CRDS table, which holds one value per label. It is comparable so that
+/// hash maps stay logarithmic when an attacker generates colliding keys.
 ///
-/// @param kind of the value
-/// @param owner who signed it
-/// @param index which of several, for kinds of which an owner may have more than one
+/// @param kind the value type
+/// @param owner the signer
+/// @param index distinguishes an owner's values of the same type
 public record CrdsLabel(CrdsKind kind, Pubkey owner, int index) implements Comparable<CrdsLabel> {
-  /// As a record has it; written out since the generated one costs several times as much.
+  /// Equivalent to the generated method, which is several times slower.
   @Override
   public boolean equals(Object other) {
     return this == other

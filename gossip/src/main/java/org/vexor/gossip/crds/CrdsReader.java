@@ -16,31 +16,32 @@ import org.vexor.solana.transaction.Octets;
 import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionView;
 
-/// Reads values off a datagram. One thread at a time.
+/// Decodes and validates CRDS values. Not thread-safe.
 ///
-/// A value that is refused makes the [WireReader] fail, so a caller reads on and asks it once, then
-/// [#refusal] for the reason. Rules: agave gossip/src/crds_data.rs, `Sanitize`.
+/// An invalid value puts the [WireReader] into its failed state, so the caller can check once at
+/// the end and then get the reason from [#refusal]. The rules are those of `Sanitize` in agave
+/// gossip/src/crds_data.rs.
 public final class CrdsReader {
   private static final int DATAGRAM_BYTES = 1232;
-  private static final int SLOTS_BYTES = 4 + 8 + 8 + 8; // tag, first, number, count or bit length
+  private static final int SLOTS_BYTES = 4 + 8 + 8 + 8; // tag, first slot, slot count, vector length
 
   private final Fault fault = new Fault();
   private final TransactionView transaction = new TransactionView();
   private final DecodedValues decoded;
 
-  /// A reader for one value after another, each of which is new.
+  /// Creates a reader that caches only the last value.
   public CrdsReader() {
     this(new DecodedValues(1));
   }
 
-  /// A reader that gives the same object for the same bytes, if they came lately.
+  /// Creates a reader that returns the cached instance for recently decoded bytes.
   public CrdsReader(DecodedValues decoded) {
     this.decoded = decoded;
   }
 
-  /// Reads one value and keeps a copy of its bytes. Believed only when `in` is still ok.
+  /// Decodes one value and copies its bytes. The result is valid only if `in` is still ok.
   ///
-  /// @param source what `in` reads, of which offsets are those of the segment
+  /// @param source the array that `in` wraps; its indexes must equal the reader's segment offsets
   public CrdsValue readValue(WireReader in, byte[] source) {
     fault.clear();
     int start = (int) in.segmentOffset();
@@ -62,7 +63,7 @@ public final class CrdsReader {
     return value;
   }
 
-  /// Why `in` failed, as far as this reader is the cause of it.
+  /// Returns why `in` failed: this reader's validation error, or else the wire error.
   public GossipRefusal refusal(WireReader in) {
     return fault.reason() != GossipRefusal.NONE ? fault.reason() : of(in.failure());
   }
@@ -139,12 +140,12 @@ public final class CrdsReader {
     return new CrdsData.Vote(index, owner, bytes, in.u64());
   }
 
-  /// An account named twice is for the runtime to refuse: the network relays such a vote.
+  /// Accepts duplicate accounts: gossip relays such a vote, and only the runtime rejects it.
   private static boolean isSane(TransactionRefusal refusal) {
     return refusal == TransactionRefusal.NONE || refusal == TransactionRefusal.DUPLICATE_ACCOUNT;
   }
 
-  /// Only the lowest slot is still in use; the rest of the layout must be empty.
+  /// Decodes a `LowestSlot`, whose deprecated fields must be zero or empty.
   private CrdsData lowestSlot(WireReader in) {
     requireBelow(in.u8(), 1);
     Pubkey owner = Wire.pubkey(in);

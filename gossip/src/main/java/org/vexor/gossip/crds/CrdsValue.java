@@ -12,11 +12,11 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.codec.WireWriter;
 import org.vexor.solana.crypto.SignedMessage;
 
-/// A signed value as it travels: signature, then the serialized [CrdsData], of which both the bytes
-/// and the record are kept. Never changes; safe for all threads. Equal by hash.
+/// A signed CRDS value: a signature followed by the serialized [CrdsData]. Holds both the wire
+/// bytes and the decoded record. Immutable; equality is by hash.
 public final class CrdsValue {
-  /// Most bytes of a value, signature included: what Agave lets an object grow to, so that it fits
-  /// a pull request beside a filter.
+  /// Maximum serialized size including the signature: Agave's limit, at which a value still fits in
+  /// a push or pull response.
   public static final int MAXIMUM_BYTES = 1188;
 
   private static final int SIGNATURE_BYTES = Signature.LENGTH;
@@ -41,9 +41,10 @@ public final class CrdsValue {
     return new CrdsValue(copy, data);
   }
 
-  /// Serializes and signs.
+  /// Serializes and signs `data`.
   ///
-  /// @throws IllegalArgumentException when it is not the signer's, or does not fit a datagram
+  /// @throws IllegalArgumentException if the signer is not the owner, or the value exceeds
+  ///   [#MAXIMUM_BYTES]
   public static CrdsValue sign(CrdsData data, GossipSigner signer) {
     if (!data.owner().equals(signer.publicKey())) {
       throw new IllegalArgumentException(
@@ -62,23 +63,24 @@ public final class CrdsValue {
     return new CrdsValue(whole, data);
   }
 
-  /// What the owner says.
+  /// Returns the decoded payload.
   public CrdsData data() {
     return data;
   }
 
-  /// The label under which tables keep it.
+  /// Returns the key of this value in the CRDS table.
   public CrdsLabel label() {
     return label;
   }
 
-  /// SHA-256 of all bytes: identity, key of filters, and what decides between equal wall clocks.
+  /// Returns the SHA-256 of the wire bytes. It identifies the value in Bloom filters and breaks
+  /// wallclock ties.
   public Hash hash() {
     return hash;
   }
 
-  /// The first 8 bytes of the hash as a number, whose high bits say which part of a divided table
-  /// the value belongs to.
+  /// Returns the first 8 bytes of the hash, little-endian. The high bits select the value's
+  /// partition in pull requests.
   public long hashPrefix() {
     long prefix = 0;
     for (int i = 7; i >= 0; i--) {
@@ -87,28 +89,28 @@ public final class CrdsValue {
     return prefix;
   }
 
-  /// The first 8 bytes of the signature as a number.
+  /// Returns the first 8 bytes of the signature, little-endian.
   long signaturePrefix() {
     return (long) LONG.get(bytes, 0);
   }
 
-  /// Whether `source` goes on with the bytes of this value from `offset` on.
+  /// Returns whether `source[offset, limit)` starts with the bytes of this value.
   boolean matches(byte[] source, int offset, int limit) {
     return limit - offset >= bytes.length
         && Arrays.equals(bytes, 0, bytes.length, source, offset, offset + bytes.length);
   }
 
-  /// Bytes on the wire.
+  /// Returns the serialized size in bytes.
   public int length() {
     return bytes.length;
   }
 
-  /// Writes it as it came.
+  /// Writes the original wire bytes.
   public void write(WireWriter out) {
     out.bytes(bytes);
   }
 
-  /// What is to be checked, so that the owner is known to have signed it.
+  /// Returns the message, signature and public key to verify.
   public SignedMessage signed() {
     return new SignedMessage(
         bytes, SIGNATURE_BYTES, bytes.length - SIGNATURE_BYTES, bytes, 0, data.owner().bytes(), 0);

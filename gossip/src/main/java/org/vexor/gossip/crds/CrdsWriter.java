@@ -7,11 +7,11 @@ import org.vexor.gossip.crds.CrdsData.SlotHash;
 import org.vexor.solana.codec.WireWriter;
 import org.vexor.solana.transaction.Octets;
 
-/// Writes records as the bytes that their owners sign.
+/// Serializes [CrdsData] to the bytes that its owner signs.
 public final class CrdsWriter {
   private CrdsWriter() {}
 
-  /// Writes the tag and the value.
+  /// Writes the type tag and the payload.
   public static void write(CrdsData data, WireWriter out) {
     out.u32(data.kind().tag());
     switch (data) {

@@ -6,16 +6,15 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Signature;
 
-/// Values that were decoded lately, found again by their bytes: the same news comes by way of
-/// several peers, and is read and hashed only once. As many as there are places, each for the
-/// signatures that begin alike; a later one takes the place. One thread.
+/// A direct-mapped cache of recently decoded values, indexed by signature prefix. The same value
+/// arrives from several peers, and this avoids parsing and hashing it again. Not thread-safe.
 public final class DecodedValues {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   private final @Nullable CrdsValue[] places;
 
-  /// @param places a power of two
+  /// @param places the number of cache entries, a power of two
   public DecodedValues(int places) {
     if (Integer.bitCount(places) != 1) {
       throw new IllegalArgumentException("the capacity must be a power of two, got " + places);
@@ -23,7 +22,7 @@ public final class DecodedValues {
     this.places = new CrdsValue[places];
   }
 
-  /// The value whose bytes are the next of `source`; null when it was not decoded lately.
+  /// Returns the cached value whose bytes start at `offset`, or null.
   @Nullable CrdsValue find(byte[] source, int offset, int limit) {
     if (limit - offset < Signature.LENGTH) {
       return null;
@@ -36,7 +35,8 @@ public final class DecodedValues {
     places[place(value.signaturePrefix())] = value;
   }
 
-  /// Whoever signs chooses the bits; the multiplier spreads those of honest signers, no more.
+  /// Spreads honest signatures only: a signer can force collisions, which merely cause cache
+  /// misses.
   private int place(long signaturePrefix) {
     return (int) ((signaturePrefix * 0x9e3779b97f4a7c15L) >>> 40) & (places.length - 1);
   }

@@ -1,6 +1,6 @@
 package org.vexor.gossip.crds;
 
-/// The first reason why a value is refused although its bytes could be read.
+/// Records the first validation error of a value that is otherwise well-formed.
 final class Fault {
   private GossipRefusal reason = GossipRefusal.NONE;
 

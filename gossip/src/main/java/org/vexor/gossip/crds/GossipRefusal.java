@@ -1,29 +1,29 @@
 package org.vexor.gossip.crds;
 
-/// Why bytes are not a gossip message, or a message is not taken.
+/// The reason why a packet was rejected as a gossip message.
 public enum GossipRefusal {
-  /// Not refused.
+  /// Accepted.
   NONE,
-  /// Longer than any datagram of the network.
+  /// The packet exceeds the maximum packet size.
   TOO_LONG,
-  /// The bytes end before the message does.
+  /// The packet ends before the message does.
   TRUNCATED,
-  /// Bytes follow after the message.
+  /// Bytes follow the end of the message.
   TRAILING_BYTES,
-  /// No message has this tag.
+  /// Unknown message tag.
   UNKNOWN_MESSAGE,
-  /// No value has this tag, so nothing behind it can be found.
+  /// Unknown value tag, which makes the rest of the packet unparsable.
   UNKNOWN_VALUE,
-  /// A count is above its bound, or above what the bytes can hold.
+  /// A length prefix exceeds its limit or the remaining bytes.
   COUNT_BEYOND_BOUND,
-  /// A number, an option or a bit vector is not in the one form it may have.
+  /// A number, option or bit vector is not canonically encoded.
   NOT_CANONICAL,
-  /// A wall clock, slot or index is out of its range, or fields contradict each other.
+  /// A wallclock, slot or index is out of range, or fields are inconsistent.
   OUT_OF_RANGE,
-  /// A contact info whose addresses and sockets do not fit each other.
+  /// The addresses and sockets of a contact info are inconsistent.
   CONTACT_INFO,
-  /// A vote whose transaction is none.
+  /// A vote does not contain a valid vote transaction.
   TRANSACTION,
-  /// A prune message that names two different senders.
+  /// The sender of a prune message is not its signer.
   PRUNE_SENDER
 }

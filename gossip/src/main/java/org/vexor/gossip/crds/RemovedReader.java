@@ -7,8 +7,8 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.codec.WireReader;
 import org.vexor.solana.transaction.Octets;
 
-/// Finds the ends of values that the network sent until 2024 and dropped since. What is in them but
-/// the owner and the time is of no interest.
+/// Skips over value types that were removed from the protocol in 2024, extracting only the owner
+/// and the wallclock.
 final class RemovedReader {
   private static final int DATAGRAM_BYTES = 1232;
   private static final int LEGACY_SOCKETS = 10;
@@ -61,7 +61,7 @@ final class RemovedReader {
 
   private static long nodeInstance(WireReader in) {
     long wallclockMs = in.u64();
-    in.skip(16); // when it started, and a token
+    in.skip(16); // start time and token
     return wallclockMs;
   }
 }

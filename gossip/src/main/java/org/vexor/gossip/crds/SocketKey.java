@@ -26,7 +26,7 @@ public enum SocketKey {
     return number >= 0 && number < KEYS.length ? Optional.of(KEYS[number]) : Optional.empty();
   }
 
-  /// The name in lower case.
+  /// Returns the name in lower case.
   public String text() {
     return name().toLowerCase(java.util.Locale.ROOT);
   }

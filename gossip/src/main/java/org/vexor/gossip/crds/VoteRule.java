@@ -4,11 +4,11 @@ import org.vexor.solana.transaction.InstructionCursor;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.solana.transaction.WellKnownPrograms;
 
-/// What passes for a vote in gossip: peers throw away every datagram that has another transaction
-/// in its place (agave gossip/src/crds_data.rs, vote/src/vote_parser.rs).
+/// Recognizes vote transactions. Peers drop any packet whose vote value holds another kind of
+/// transaction (agave gossip/src/crds_data.rs, vote/src/vote_parser.rs).
 final class VoteRule {
-  /// Instructions of the vote program that vote: Vote, VoteSwitch, UpdateVoteState and its switch,
-  /// both compact, TowerSync and its switch.
+  /// Bit set of the vote program's voting instructions: Vote, UpdateVoteState,
+  /// CompactUpdateVoteState, TowerSync, and the Switch variant of each.
   private static final int VOTING =
       1 << 2 | 1 << 6 | 1 << 8 | 1 << 9 | 1 << 12 | 1 << 13 | 1 << 14 | 1 << 15;
 

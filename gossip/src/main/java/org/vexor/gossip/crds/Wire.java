@@ -6,8 +6,8 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.codec.WireReader;
 import org.vexor.solana.transaction.Octets;
 
-/// Values of 32 or 64 bytes, and of as many as a count says, off a [WireReader]; zeros when they
-/// are not there.
+/// Reads keys, hashes, signatures and byte strings from a [WireReader]. If the reader fails, the
+/// result is all zeros or empty.
 public final class Wire {
   private Wire() {}
 

@@ -1,15 +1,11 @@
-/// The facts that gossip carries: one signed value of one owner at a time, as records, both ways.
+/// CRDS values, the signed records that gossip replicates, and their wire encoding. Start with
+/// [CrdsValue] and [CrdsData].
 ///
-/// ```
-/// bytes ──CrdsReader──▶ CrdsValue (the bytes, their hash) ▶ CrdsData (the record) ──CrdsWriter──▶ bytes
-/// ```
+/// [CrdsWriter] reproduces byte for byte whatever [CrdsReader] accepts. Length prefixes are checked
+/// against the remaining bytes before use, and malformed input yields a [GossipRefusal], never an
+/// exception. Removed value types are parsed only to find their end, and are never relayed.
 ///
-/// Invariants: what [CrdsReader] accepts, [CrdsWriter] writes back byte for byte; a count is
-/// believed only after it was held against the bytes that are left; whatever the bytes say, reading
-/// ends in a value or in one [GossipRefusal], never in an exception. Types that the network dropped
-/// are read only so that what follows them can be found; [CrdsKind#isRelayed] says no to them.
-/// Entry types: [CrdsValue], [CrdsData]. Layouts: docs/wire.md §10. Knows nothing of messages or
-/// tables.
+/// Values are immutable; readers are not thread-safe. See docs/wire.md §10 for the layouts.
 @NullMarked
 package org.vexor.gossip.crds;
 

@@ -7,8 +7,8 @@ import org.vexor.solana.codec.WireReader;
 import org.vexor.solana.codec.WireWriter;
 import org.vexor.solana.random.ChaCha;
 
-/// A bloom filter as Agave's bloom crate has it: for each of its keys FNV-1a over the item, started
-/// from the key, names one bit. Owned by one thread.
+/// A Bloom filter compatible with Agave's bloom crate: each key seeds an FNV-1a hash of the item,
+/// which selects one bit. Not thread-safe.
 public final class Bloom {
   private static final long FNV_PRIME = 0x100000001b3L;
   private static final int MAXIMUM_WORDS = 1232 / Long.BYTES;
@@ -28,14 +28,14 @@ public final class Bloom {
     this.bitsSet = bitsSet;
   }
 
-  /// An empty filter of `bitLength` bits with these keys.
+  /// Creates an empty filter with the given size and hash keys.
   public static Bloom of(int bitLength, long... keys) {
     return new Bloom(
         keys.clone(), new long[(bitLength + Long.SIZE - 1) / Long.SIZE], true, bitLength, 0);
   }
 
-  /// An empty filter that holds `items` at a rate of `falseRate` wrong answers, unless that takes
-  /// more than `maximumBits`; keys at random.
+  /// Creates an empty filter with random keys, sized for `items` at the false positive rate
+  /// `falseRate`, up to `maximumBits`.
   public static Bloom random(int items, double falseRate, int maximumBits, ChaCha random) {
     int bits = bitsFor(items, falseRate, maximumBits);
     long[] keys = new long[keysFor(bits, items)];
@@ -43,18 +43,18 @@ public final class Bloom {
     return of(bits, keys);
   }
 
-  /// How many bits hold `items` at that rate, between 1 and `maximumBits`.
+  /// Returns the size in bits for `items` at that false positive rate, clamped to 1..`maximumBits`.
   public static int bitsFor(int items, double falseRate, int maximumBits) {
     double wanted = Math.ceil(items * Math.log(falseRate) / Math.log(1 / Math.pow(2, Math.log(2))));
     return (int) Math.max(1, Math.min(maximumBits, wanted));
   }
 
-  /// How many keys suit so many bits and items.
+  /// Returns the optimal number of hash keys.
   public static int keysFor(int bits, int items) {
     return items == 0 ? 0 : (int) Math.max(1, Math.round((double) bits / items * Math.log(2)));
   }
 
-  /// Adds an item.
+  /// Adds a 32-byte item.
   public void add(FixedBytes item) {
     for (long key : keys) {
       set(position(item, key));
@@ -68,7 +68,7 @@ public final class Bloom {
     }
   }
 
-  /// Whether the item was added, or looks as if; always no without bits.
+  /// Returns whether the item may have been added. Always false for a filter of zero bits.
   public boolean contains(FixedBytes item) {
     if (bitLength == 0) {
       return false;
@@ -82,17 +82,17 @@ public final class Bloom {
     return true;
   }
 
-  /// Whether there are bits to look at and each of them is there.
+  /// Returns whether the filter has at least one bit, and storage for all its bits.
   public boolean isUsable() {
     return bitLength > 0 && bitLength <= (long) words.length * Long.SIZE;
   }
 
-  /// Bits in the filter.
+  /// Returns the size in bits.
   public long bitLength() {
     return bitLength;
   }
 
-  /// How many keys there are.
+  /// Returns the number of hash keys.
   public int keyCount() {
     return keys.length;
   }
@@ -121,8 +121,8 @@ public final class Bloom {
     return Long.remainderUnsigned(hash, bitLength);
   }
 
-  /// Reads a filter; believed only when `in` is still ok. More bits than there are words for make
-  /// it fail.
+  /// Decodes a filter. The result is valid only if `in` is still ok; a bit length that exceeds the
+  /// storage fails the reader.
   public static Bloom read(WireReader in) {
     long[] keys = longs(in, in.vecLength(Long.BYTES, MAXIMUM_WORDS));
     boolean hasWords = in.option();
@@ -142,7 +142,7 @@ public final class Bloom {
     return longs;
   }
 
-  /// Writes the filter.
+  /// Serializes the filter.
   public void write(WireWriter out) {
     longs(keys, out);
     out.option(hasWords);

@@ -3,34 +3,34 @@ package org.vexor.gossip.filter;
 import org.vexor.solana.codec.WireReader;
 import org.vexor.solana.codec.WireWriter;
 
-/// What a node has of one part of the table: the values whose hash begins with the high `maskBits`
-/// bits of `mask`.
+/// The filter of a pull request. It covers one partition of the CRDS table: the values whose hash
+/// prefix matches the high `maskBits` bits of `mask`.
 ///
-/// @param bloom hashes of the values that it has or does not want
-/// @param mask the bits of the part, all others set
-/// @param maskBits how many bits name the part, unsigned
+/// @param bloom the hashes that the caller already has or does not want
+/// @param mask the partition number in the high bits, with all other bits set
+/// @param maskBits the number of partition bits, unsigned
 public record CrdsFilter(Bloom bloom, long mask, int maskBits) {
-  /// Fewest bits that servers of version 4 answer to.
+  /// The minimum `maskBits` that Agave 4 serves.
   public static final int MINIMUM_MASK_BITS = 6;
 
-  /// Wrong answers of the bloom filter: one in ten.
+  /// The target false positive rate of the Bloom filter.
   public static final double FALSE_RATE = 0.1;
 
   private static final double KEYS = 8;
 
-  /// A filter of part `part` of 2^`maskBits`.
+  /// Creates the filter for partition `part` of 2^`maskBits`.
   public static CrdsFilter of(Bloom bloom, int part, int maskBits) {
     long rest = rest(maskBits);
     return new CrdsFilter(bloom, (long) part << (Long.SIZE - maskBits) | rest, maskBits);
   }
 
-  /// Whether a value whose hash begins with `hashPrefix` belongs to the part.
+  /// Returns whether a value with this hash prefix belongs to the partition.
   public boolean covers(long hashPrefix) {
     long rest = rest(maskBits);
     return (hashPrefix | rest) == (mask | rest);
   }
 
-  /// Which of the 2^`bits` parts, numbered by the high bits of the hash, the mask begins with.
+  /// Returns the high `bits` bits of the mask as a partition number.
   public int part(int bits) {
     return bits == 0 ? 0 : (int) (mask >>> (Long.SIZE - bits));
   }
@@ -39,28 +39,29 @@ public record CrdsFilter(Bloom bloom, long mask, int maskBits) {
     return maskBits >= 0 && maskBits < Long.SIZE ? -1L >>> maskBits : 0;
   }
 
-  /// Whether a server of today answers it.
+  /// Returns whether current validators answer a pull request with this filter.
   public boolean isServed() {
     return maskBits >= MINIMUM_MASK_BITS && maskBits < Long.SIZE && bloom.isUsable();
   }
 
-  /// How many values a filter of so many bits can tell apart well enough.
+  /// Returns how many items a Bloom filter of this size holds at [#FALSE_RATE].
   public static int maximumItems(int bits) {
     return (int) Math.ceil(bits / (-KEYS / Math.log(1 - Math.exp(Math.log(FALSE_RATE) / KEYS))));
   }
 
-  /// How many mask bits divide `items` values into parts of at most `maximumItems`.
+  /// Returns the number of mask bits that splits `items` values into partitions of at most
+  /// `maximumItems`.
   public static int maskBits(long items, int maximumItems) {
     double parts = Math.ceil(Math.log((double) items / maximumItems) / Math.log(2));
     return (int) Math.max(0, parts);
   }
 
-  /// Reads a filter; believed only when `in` is still ok.
+  /// Decodes a filter. The result is valid only if `in` is still ok.
   public static CrdsFilter read(WireReader in) {
     return new CrdsFilter(Bloom.read(in), in.u64(), in.u32());
   }
 
-  /// Writes the filter.
+  /// Serializes the filter.
   public void write(WireWriter out) {
     bloom.write(out);
     out.u64(mask).u32(maskBits);

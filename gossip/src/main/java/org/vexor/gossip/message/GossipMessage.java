@@ -5,7 +5,7 @@ import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.gossip.filter.CrdsFilter;
 import org.vexor.solana.Pubkey;
 
-/// What one datagram of gossip says.
+/// A gossip protocol message. Each packet carries one.
 public sealed interface GossipMessage
     permits GossipMessage.PullRequest,
         GossipMessage.PullResponse,
@@ -13,13 +13,12 @@ public sealed interface GossipMessage
         GossipMessage.Prune,
         Ping,
         Pong {
-  /// Who sent it, by its own word.
+  /// Returns the identity that the sender claims.
   Pubkey from();
 
-  /// Send me what I lack of this part.
+  /// Requests the values that the caller is missing in one partition of the table.
   ///
-  /// @param caller the contact info of the one who asks; any other value is for the receiver to
-  ///   refuse
+  /// @param caller the requester's contact info; the receiver must reject any other value type
   record PullRequest(CrdsFilter filter, CrdsValue caller) implements GossipMessage {
     @Override
     public Pubkey from() {
@@ -27,21 +26,21 @@ public sealed interface GossipMessage
     }
   }
 
-  /// What you lacked.
+  /// Values sent in response to a pull request.
   record PullResponse(Pubkey from, List<CrdsValue> values) implements GossipMessage {
     public PullResponse {
       values = List.copyOf(values);
     }
   }
 
-  /// News. The sender relays them; each value is signed by its owner.
+  /// New values relayed by the sender, each signed by its owner.
   record Push(Pubkey from, List<CrdsValue> values) implements GossipMessage {
     public Push {
       values = List.copyOf(values);
     }
   }
 
-  /// Do not push me values of these owners.
+  /// Asks the receiver to stop pushing values of certain origins.
   record Prune(PruneData data) implements GossipMessage {
     @Override
     public Pubkey from() {

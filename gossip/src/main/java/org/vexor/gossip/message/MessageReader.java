@@ -13,9 +13,9 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.codec.WireReader;
 
-/// Reads datagrams. One thread at a time.
+/// Decodes gossip packets. Not thread-safe.
 public final class MessageReader {
-  /// Most bytes of a datagram.
+  /// Maximum packet size.
   public static final int MAXIMUM_BYTES = 1232;
 
   static final int PULL_REQUEST = 0;
@@ -25,38 +25,38 @@ public final class MessageReader {
   static final int PING = 4;
   static final int PONG = 5;
 
-  /// The shortest value, one of a removed kind; every live one takes more.
+  /// The size of the smallest value, which is of a removed type.
   private static final int SHORTEST_VALUE_BYTES = 115;
 
-  /// Firedancer's bound; no datagram can hold more.
+  /// Firedancer's limit; no packet can hold more values.
   private static final int MAXIMUM_VALUES = 17;
 
   private final WireReader in = new WireReader();
   private final CrdsReader values;
   private boolean sendersDiffer;
 
-  /// A reader for one datagram after another.
+  /// Creates a reader without a shared cache of decoded values.
   public MessageReader() {
     this.values = new CrdsReader();
   }
 
-  /// A reader that need not decode again what was decoded lately.
+  /// Creates a reader that reuses recently decoded values.
   public MessageReader(DecodedValues decoded) {
     this.values = new CrdsReader(decoded);
   }
 
-  /// What came of a datagram.
+  /// The result of decoding a packet.
   public sealed interface Reading {
-    /// A message, to its last byte.
+    /// The whole packet was a valid message.
     record Read(GossipMessage message) implements Reading {}
 
-    /// None, and why.
+    /// The packet was rejected.
     record Refused(GossipRefusal why) implements Reading {}
   }
 
-  /// Reads the message that is `length` bytes of `source` from `offset`. Values are copied out.
+  /// Decodes the message in the given range of `source`. The result does not reference the array.
   ///
-  /// @throws IndexOutOfBoundsException when the range is not within the array
+  /// @throws IndexOutOfBoundsException if the range is outside the array
   public Reading read(byte[] source, int offset, int length) {
     Objects.checkFromIndexSize(offset, length, source.length);
     if (length > MAXIMUM_BYTES) {

@@ -5,17 +5,17 @@ import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.codec.WireWriter;
 
-/// Writes messages. What does not fit makes the writer fail.
+/// Serializes gossip messages. A message that does not fit fails the [WireWriter].
 public final class MessageWriter {
-  /// Bytes of a push or a pull response besides its values.
+  /// Header size of a push message or pull response.
   public static final int VALUES_OVERHEAD_BYTES = 4 + Pubkey.LENGTH + 8;
 
-  /// Room for values in a push or a pull response.
+  /// Space for values in a push message or pull response.
   public static final int VALUES_BYTES = MessageReader.MAXIMUM_BYTES - VALUES_OVERHEAD_BYTES;
 
   private MessageWriter() {}
 
-  /// Writes one message.
+  /// Serializes `message` to `out`.
   public static void write(GossipMessage message, WireWriter out) {
     switch (message) {
       case GossipMessage.PullRequest request -> {

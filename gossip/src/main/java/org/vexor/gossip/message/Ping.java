@@ -6,17 +6,17 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.SignedMessage;
 
-/// Are you where you say? The signature is over the token.
+/// A challenge that verifies a peer's address. The signature covers the token.
 public record Ping(Pubkey from, Hash token, Signature signature) implements GossipMessage {
-  /// Bytes of a ping on the wire, and of a pong.
+  /// Serialized size of a ping or a pong.
   public static final int MESSAGE_BYTES = 4 + Pubkey.LENGTH + Hash.LENGTH + Signature.LENGTH;
 
-  /// A signed ping.
+  /// Creates a signed ping.
   public static Ping sign(GossipSigner signer, Hash token) {
     return new Ping(signer.publicKey(), token, signer.sign(token.bytes()));
   }
 
-  /// What is to be checked, so that the sender is known to have signed it.
+  /// Returns the message, signature and public key to verify.
   public SignedMessage signed() {
     return SignedMessage.of(token.bytes(), signature, from);
   }

@@ -9,17 +9,17 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.SignedMessage;
 
-/// I am. The signature is over the hash, which is that of the ping's token.
+/// The response to a [Ping]. The signature covers `hash`, which is derived from the ping's token.
 public record Pong(Pubkey from, Hash hash, Signature signature) implements GossipMessage {
   private static final byte[] PREFIX = "SOLANA_PING_PONG".getBytes(StandardCharsets.US_ASCII);
 
-  /// The signed answer to a ping.
+  /// Creates the signed response to `ping`.
   public static Pong answer(GossipSigner signer, Ping ping) {
     Hash hash = hashOf(ping.token());
     return new Pong(signer.publicKey(), hash, signer.sign(hash.bytes()));
   }
 
-  /// What the answer to `token` must hold.
+  /// Returns the hash expected in the response to a ping with this token.
   public static Hash hashOf(Hash token) {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
@@ -31,7 +31,7 @@ public record Pong(Pubkey from, Hash hash, Signature signature) implements Gossi
     }
   }
 
-  /// What is to be checked, so that the sender is known to have signed it.
+  /// Returns the message, signature and public key to verify.
   public SignedMessage signed() {
     return SignedMessage.of(hash.bytes(), signature, from);
   }

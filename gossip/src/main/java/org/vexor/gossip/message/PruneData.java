@@ -9,19 +9,19 @@ import org.vexor.solana.codec.WireWriter;
 import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.solana.crypto.SignedMessage;
 
-/// The signed part of a prune message.
+/// The signed payload of a prune message.
 ///
-/// @param owner who wants to hear less
-/// @param origins whose values it does not want from the destination
-/// @param destination who is asked
-/// @param wallclockMs when, by the owner's clock
+/// @param owner the sender
+/// @param origins the origins whose values `destination` should stop pushing to the sender
+/// @param destination the receiver
+/// @param wallclockMs creation time by the sender's clock
 public record PruneData(
     Pubkey owner, List<Pubkey> origins, Signature signature, Pubkey destination, long wallclockMs) {
-  /// Most origins in one message.
+  /// Maximum number of origins per message.
   public static final int MAXIMUM_ORIGINS = 32;
 
-  /// In front of the signed bytes of the newer form, so that no other signed bytes can be taken for
-  /// a prune.
+  /// Domain separator of the newer signature format, so that no other signed bytes can pass for a
+  /// prune.
   private static final byte[] PREFIX =
       "\u00ffSOLANA_PRUNE_DATA".getBytes(StandardCharsets.ISO_8859_1);
 
@@ -29,7 +29,7 @@ public record PruneData(
     origins = List.copyOf(origins);
   }
 
-  /// Signs in the form that is sent today, without prefix.
+  /// Creates a prune signed without the prefix, as validators currently send it.
   public static PruneData sign(
       GossipSigner signer, List<Pubkey> origins, Pubkey destination, long wallclockMs) {
     byte[] message = signedBytes(signer.publicKey(), origins, destination, wallclockMs, false);
@@ -37,7 +37,7 @@ public record PruneData(
         signer.publicKey(), origins, signer.sign(message), destination, wallclockMs);
   }
 
-  /// Whether the owner signed it, in either form.
+  /// Verifies the owner's signature, with or without the prefix.
   public boolean isSigned(SignatureVerifier verifier) {
     return isSigned(verifier, false) || isSigned(verifier, true);
   }

@@ -1,15 +1,11 @@
-/// The six messages of gossip, one in a datagram.
+/// The six gossip messages and their wire encoding. Start with
+/// [org.vexor.gossip.message.GossipMessage] and [org.vexor.gossip.message.MessageReader].
 ///
-/// ```
-/// datagram ──MessageReader──▶ GossipMessage ──MessageWriter──▶ datagram
-/// ```
+/// Decoding never throws on packet contents: it yields a message or a
+/// [org.vexor.gossip.crds.GossipRefusal]. It does not verify signatures. An accepted message is
+/// serialized back byte for byte.
 ///
-/// Invariants: nothing that a datagram says makes [MessageReader] throw; it gives a message or a
-/// [org.vexor.gossip.crds.GossipRefusal]; what it accepts is written back byte for byte. Signatures
-/// are not looked at here, except by the methods that check them.
-///
-/// Entry types: [org.vexor.gossip.message.GossipMessage], [org.vexor.gossip.message.MessageReader].
-/// Layouts: docs/wire.md §10. Knows nothing of tables, peers or time.
+/// Readers are not thread-safe. See docs/wire.md §10 for the layouts.
 @NullMarked
 package org.vexor.gossip.message;
 

@@ -15,13 +15,13 @@ import org.vexor.packet.Endpoint;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 
-/// Whom we know, and whether they are where they say. Sends the pings.
+/// Verifies peers' gossip addresses by ping, and holds back their contact infos until they respond.
 final class Contacts {
-  /// Contact infos that wait for an answer; the oldest go first.
+  /// Maximum number of contact infos awaiting a pong; the oldest is evicted first.
   private static final int MAXIMUM_WAITING = 8192;
 
-  /// A ping or its answer may be lost. More pings would be more bytes than the contact info had
-  /// that made us send them, whoever lives at its address.
+  /// Retries cover packet loss. More would send an unverified address more bytes than the contact
+  /// info that triggered them, which would allow amplification.
   private static final int MAXIMUM_RETRIES = 2;
 
   private final Pubkey self;
@@ -37,8 +37,8 @@ final class Contacts {
     this.outbox = outbox;
   }
 
-  /// Whether the contact's gossip address answered. If not it is asked, and the value kept until it
-  /// does.
+  /// Returns whether the contact's gossip address is verified. If not, pings it and holds `value`
+  /// until the pong arrives.
   boolean isReachable(CrdsValue value, ContactInfo info, long nowMs) {
     Optional<Endpoint> gossip = info.socket(SocketKey.GOSSIP);
     if (gossip.isEmpty()) {
@@ -52,7 +52,7 @@ final class Contacts {
     return false;
   }
 
-  /// Whether the peer answered a ping; sends one if it is due.
+  /// Returns whether the peer has answered a ping, and sends another if one is due.
   boolean isVerified(Peer peer, long nowMs) {
     if (pings.isFresh(peer, nowMs)) {
       return true;
@@ -61,7 +61,7 @@ final class Contacts {
     return pings.isVerified(peer, nowMs);
   }
 
-  /// Asks those again who did not answer, and forgets who never does. Twice a second.
+  /// Pings unresponsive peers again and drops those without retries left. Called every pull round.
   void retry(long nowMs) {
     waiting
         .entrySet()
@@ -78,14 +78,12 @@ final class Contacts {
             });
   }
 
-  /// Takes an answer, and gives the contact info that waited for it.
-  ///
-  /// @return empty when nothing waited
+  /// Removes and returns the contact info that was waiting for this peer's pong, if any.
   Optional<CrdsValue> answered(Peer peer) {
     return Optional.ofNullable(waiting.remove(peer)).map(Waiting::value);
   }
 
-  /// Everybody that may be sent to, one for each address.
+  /// Returns the verified peers, at most one per address.
   List<Peer> verified(long nowMs) {
     var peers = new ArrayList<Peer>(table.contactCount());
     table.forEachContact(
@@ -104,7 +102,7 @@ final class Contacts {
     return table.ownerOfGossip(peer.address()).filter(peer.identity()::equals).isPresent();
   }
 
-  /// Where a peer of the active set is now; empty when it may not be sent to.
+  /// Returns a peer's current gossip address, or empty if it is unknown or unverified.
   Optional<Endpoint> address(Pubkey identity, long nowMs) {
     return table
         .contact(identity)

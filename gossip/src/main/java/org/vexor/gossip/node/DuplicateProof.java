@@ -10,19 +10,19 @@ import org.vexor.solana.codec.WireReader;
 import org.vexor.solana.codec.WireWriter;
 import org.vexor.solana.transaction.Octets;
 
-/// Two shreds that a leader signed for one place. Checked: both name the slot, and they differ. Not
-/// checked, since who leads is not known here: the leader's signatures, and that the two contradict
-/// each other.
+/// A claim that a leader signed two conflicting shreds. A received proof is only checked to hold
+/// two different shreds of `slot`. The leader's signatures and the conflict itself are not
+/// verified, because gossip has no leader schedule.
 ///
-/// @param witness who tells of it
+/// @param witness the node that published the proof
 public record DuplicateProof(Pubkey witness, long slot, Octets first, Octets second) {
   private static final int SLOT_OFFSET = 65;
   private static final int DATAGRAM_BYTES = 1232;
 
-  /// Bytes of a value besides the piece, and of a message besides the value.
+  /// Maximum chunk size: a packet minus the message and value overhead.
   private static final int CHUNK_BYTES = DATAGRAM_BYTES - 115 - 63;
 
-  /// Reads the pieces of a proof, put together in order.
+  /// Decodes a proof from its concatenated chunks; empty if it is invalid.
   static Optional<DuplicateProof> read(Pubkey witness, long slot, byte[] bytes) {
     var in = new WireReader(bytes);
     byte[] first = shred(in);
@@ -47,9 +47,9 @@ public record DuplicateProof(Pubkey witness, long slot, Octets first, Octets sec
         : new WireReader(Arrays.copyOfRange(shred, SLOT_OFFSET, SLOT_OFFSET + Long.BYTES)).u64();
   }
 
-  /// The values that tell of this proof.
+  /// Splits this proof into CRDS values.
   ///
-  /// @param firstIndex of the first piece; the others follow it
+  /// @param firstIndex the CRDS index of the first chunk; the others follow consecutively
   List<CrdsData> pieces(int firstIndex, long nowMs) {
     var out = new WireWriter(new byte[16 + first.length() + second.length()]);
     out.vecLength(first.length()).bytes(first.bytes());

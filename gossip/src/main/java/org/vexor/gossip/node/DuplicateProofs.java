@@ -9,16 +9,17 @@ import org.vexor.gossip.crds.CrdsData;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.transaction.Octets;
 
-/// Puts the pieces of proofs together. A bounded number of unfinished ones; the oldest go first.
+/// Reassembles duplicate shred proofs from their chunks. Incomplete proofs are bounded in number;
+/// the oldest is evicted first.
 final class DuplicateProofs {
   private static final int MAXIMUM_UNFINISHED = 1024;
 
-  /// Two shreds in a proof fill three.
+  /// A proof of two full-size shreds needs three chunks.
   private static final int MAXIMUM_PIECES = 4;
 
   private final Map<Key, Map<Integer, Octets>> unfinished = BoundedMaps.fifo(MAXIMUM_UNFINISHED);
 
-  /// Takes a piece; gives the proof that it was the last piece of.
+  /// Adds a chunk, and returns the proof if it is now complete and valid.
   Optional<DuplicateProof> add(CrdsData.DuplicateShred piece) {
     if (piece.chunkCount() > MAXIMUM_PIECES) {
       return Optional.empty();

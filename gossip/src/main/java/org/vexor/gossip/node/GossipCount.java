@@ -2,20 +2,20 @@ package org.vexor.gossip.node;
 
 import java.util.Locale;
 
-/// What a node counts.
+/// The counters of a gossip node.
 public enum GossipCount {
-  /// Datagrams off the port; each is one of the next five, or one of the messages that went to the
-  /// verifier.
+  /// Packets received. Each is also counted under one of the next five reasons, or under its
+  /// message type if it was queued for verification.
   DATAGRAMS,
-  /// Dropped unread: their sender had used up its budget.
+  /// Packets dropped by a rate limit.
   OVER_BUDGET,
-  /// Not messages; the refusals say why.
+  /// Packets that failed to decode; also counted by reason.
   UNREADABLE,
-  /// Dropped: the verifier is behind.
+  /// Packets dropped because the verification queue was full.
   VERIFIER_FULL,
-  /// Read, and nothing new in them.
+  /// Push messages and pull responses without a new value.
   NOTHING_NEW,
-  /// Ours, come back.
+  /// Packets that claim this node's identity as their sender.
   FROM_SELF,
 
   PULL_REQUESTS,
@@ -25,33 +25,33 @@ public enum GossipCount {
   PINGS,
   PONGS,
 
-  /// Signatures that do not hold.
+  /// Invalid signatures.
   BAD_SIGNATURES,
-  /// Pull requests of callers that are not verified; they got a ping, if one was due.
+  /// Pull requests from unverified addresses, which are pinged instead of served.
   CALLERS_UNVERIFIED,
-  /// Pull requests that no server of today answers: another value than a contact info, another
-  /// cluster, too few mask bits, a clock that is off.
+  /// Pull requests rejected for a caller value that is not a contact info, another shred version,
+  /// an unusable filter or clock skew.
   CALLERS_REFUSED,
-  /// Pull requests not answered, or not fully, for want of budget.
+  /// Pull requests not served because the response budget was exhausted.
   PULL_BUDGET_EMPTY,
-  /// Prunes for somebody else, or too old.
+  /// Prune messages that were stale or addressed to another node.
   PRUNES_REFUSED,
-  /// Pongs that answer no ping of ours.
+  /// Pongs that match no outstanding ping.
   PONGS_UNEXPECTED,
-  /// Contact infos whose gossip address did not answer yet.
+  /// Contact infos held back until their gossip address answers a ping.
   CONTACTS_UNVERIFIED,
 
   VALUES_INSERTED,
   VALUES_REPLACED,
   VALUES_DUPLICATE,
   VALUES_OUTDATED,
-  /// Refused by the table's rules.
+  /// Values rejected by the table's admission rules.
   VALUES_REFUSED,
-  /// Dropped because they were too old, or there were too many owners.
+  /// Values that expired or were evicted from the table.
   VALUES_REMOVED,
-  /// News not passed on: too many at a time.
+  /// Values not pushed because the push queue overflowed.
   PUSH_QUEUE_FULL,
-  /// Contact infos of a later process with our identity.
+  /// Contact infos of a newer instance with this node's identity.
   DUPLICATE_INSTANCES,
 
   SENT_PULL_REQUESTS,
@@ -60,14 +60,14 @@ public enum GossipCount {
   SENT_PRUNES,
   SENT_PINGS,
   SENT_PONGS,
-  /// Values in the pushes sent.
+  /// Values in sent push messages.
   SENT_PUSHED_VALUES,
-  /// Messages that the port had no room for.
+  /// Messages dropped because the port's send queue was full.
   SEND_FULL,
   /// Not sent: the destination is a private address on a public cluster.
   SEND_PRIVATE;
 
-  /// The name in metrics.
+  /// Returns the name used in metrics.
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }

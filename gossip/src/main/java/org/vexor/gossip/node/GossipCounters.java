@@ -10,7 +10,7 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.overload.SourceKey;
 import org.vexor.packet.overload.TopSources;
 
-/// Counts by name. One writer, the node; any thread reads.
+/// The counters of a [GossipNode]. Written by the node's thread, and readable from any thread.
 public final class GossipCounters {
   private static final GossipCount[] COUNTS = GossipCount.values();
 
@@ -66,25 +66,26 @@ public final class GossipCounters {
   }
 
   private static void add(AtomicLongArray array, int index, long number) {
-    array.setRelease(index, array.getPlain(index) + number); // one writer
+    array.setRelease(index, array.getPlain(index) + number); // single writer
   }
 
-  /// One count.
+  /// Returns the value of a counter.
   public long get(GossipCount count) {
     return counts.getAcquire(count.ordinal());
   }
 
-  /// How many datagrams were refused for a reason.
+  /// Returns the number of packets rejected for this reason.
   public long get(GossipRefusal why) {
     return refusals.getAcquire(why.ordinal());
   }
 
-  /// How many values came to an end in the table.
+  /// Returns the number of values with this insert outcome.
   public long get(InsertOutcome outcome) {
     return outcomes.getAcquire(outcome.ordinal());
   }
 
-  /// All counts above zero, by name; refusals and outcomes with a prefix.
+  /// Returns all non-zero counters by name. Decode failures have the prefix `unreadable_`, and
+  /// insert outcomes `value_`.
   public Map<String, Long> all() {
     var all = new LinkedHashMap<String, Long>();
     for (GossipCount count : COUNTS) {

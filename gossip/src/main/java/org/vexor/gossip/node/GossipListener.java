@@ -4,16 +4,16 @@ import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.CrdsData;
 import org.vexor.solana.Pubkey;
 
-/// Hears what a node learns, on the node's thread; may not block it. Everything heard is signed by
-/// its owner and let in by the table's rules.
+/// Receives the values that a node stores, after signature verification and admission. Called on
+/// the node's thread, so it must not block.
 public interface GossipListener {
-  /// Hears nothing.
+  /// Ignores all events.
   GossipListener NONE = new GossipListener() {};
 
-  /// A node is new, or says something new of itself.
+  /// Called when a contact info is added or updated.
   default void contact(ContactInfo contact) {}
 
-  /// A node was not heard of for too long.
+  /// Called when a contact info expires or is evicted.
   default void contactLost(Pubkey identity) {}
 
   default void vote(CrdsData.Vote vote) {}
@@ -24,10 +24,10 @@ public interface GossipListener {
 
   default void snapshotHashes(CrdsData.SnapshotHashes hashes) {}
 
-  /// A whole proof that a leader made two versions of one shred; see [DuplicateProof] for what was
-  /// checked.
+  /// Called with a reassembled duplicate shred proof. See [DuplicateProof] for what has been
+  /// verified.
   default void duplicateShreds(DuplicateProof proof) {}
 
-  /// Another process runs with our identity and started after us: one of the two has to end.
+  /// Called when a newer instance is running with this node's identity. One of the two must stop.
   default void duplicateInstance(ContactInfo other) {}
 }

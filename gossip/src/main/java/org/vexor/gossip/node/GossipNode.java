@@ -32,11 +32,12 @@ import org.vexor.packet.PortOptions;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.random.ChaCha;
 
-/// A node of gossip: knows who is there, and lets others know of us.
+/// A gossip node on one port: discovers peers, replicates CRDS values and advertises its own
+/// contact info.
 ///
-/// Owned by the thread that calls [#doWork]. The signatures are checked by a
-/// [org.vexor.gossip.verify.VerifierAgent] on the same [VerifyQueue], on another thread or in turn.
-/// From other threads: [#publish], [#stakes(Stakes)], [#counters], [#peerCount], [#contacts].
+/// Confined to the thread that calls [#doWork], except for methods marked thread-safe. Signatures
+/// are verified by a [org.vexor.gossip.verify.VerifierAgent] that shares the [VerifyQueue], on the
+/// same or another thread.
 public final class GossipNode implements AutoCloseable {
   private static final int VERIFIED_PER_TURN = 256;
   private static final int MAXIMUM_PUBLISHED = 256;
@@ -67,9 +68,9 @@ public final class GossipNode implements AutoCloseable {
 
   /// Opens the port. Nothing is sent before the first [#doWork].
   ///
-  /// @param engine of the thread that will own the node; the node drives it, its user closes it
-  /// @param clockMs unix milliseconds
-  /// @param random of this node alone; it makes ping tokens, so it must not be guessed
+  /// @param engine polled by [#doWork]; the caller closes it
+  /// @param clockMs Unix time in milliseconds
+  /// @param random used only by this node; must be unpredictable, since it generates ping tokens
   public GossipNode(
       PacketEngine engine,
       PortOptions portOptions,
@@ -119,9 +120,9 @@ public final class GossipNode implements AutoCloseable {
     introduce(nowMs);
   }
 
-  /// Moves datagrams, acts on what was verified, and does what is due. Bounded, never blocks.
+  /// Runs one duty cycle: packet I/O, verified messages and timers. Never blocks.
   ///
-  /// @return how much was done; 0 when idle
+  /// @return the work count; 0 if idle
   public int doWork() {
     int work = engine.doWork();
     long nowMs = clockMs.getAsLong();
@@ -167,7 +168,7 @@ public final class GossipNode implements AutoCloseable {
     return due;
   }
 
-  /// Signs our contact info anew and puts it among the news.
+  /// Signs a fresh contact info and queues it for push.
   private void introduce(long nowMs) {
     table.insertOwn(contactInfo(nowMs), nowMs);
   }
@@ -195,9 +196,9 @@ public final class GossipNode implements AutoCloseable {
     return destinations.allows(address);
   }
 
-  /// Where others reach what we serve, from now on; they are told at once. Any thread.
+  /// Replaces the advertised sockets and pushes the new contact info immediately. Thread-safe.
   ///
-  /// @return false when too many values wait: then they hear of it within 8 s
+  /// @return false if the publish queue is full; the next refresh then advertises them, within 8 s
   public boolean sockets(Map<SocketKey, Endpoint> changed) {
     sockets = Map.copyOf(changed);
     return publish(
@@ -207,22 +208,23 @@ public final class GossipNode implements AutoCloseable {
         });
   }
 
-  /// Where others were told to reach our gossip. Any thread.
+  /// Returns the advertised gossip address. Thread-safe.
   public Endpoint gossip() {
     return Objects.requireNonNull(sockets.get(SocketKey.GOSSIP));
   }
 
-  /// Signs and tells values of our own, made with the time that they are to have. Any thread.
+  /// Queues values of this node to be signed and pushed. Thread-safe.
   ///
-  /// @return false when too many wait
+  /// @param values creates the values from the current wallclock, on the node's thread
+  /// @return false if the publish queue is full
   public boolean publish(LongFunction<List<CrdsData>> values) {
     return published.offer(values);
   }
 
-  /// Tells a proof of two shreds in pieces. Any thread.
+  /// Publishes a duplicate shred proof in chunks. Thread-safe.
   ///
-  /// @param firstIndex of the first piece; 3 higher for the next proof
-  /// @return false when too many wait
+  /// @param firstIndex the CRDS index of the first chunk; add 3 for each further proof
+  /// @return false if the publish queue is full
   public boolean publish(DuplicateProof proof, int firstIndex) {
     return publish(nowMs -> proof.pieces(firstIndex, nowMs));
   }
@@ -234,8 +236,8 @@ public final class GossipNode implements AutoCloseable {
     }
   }
 
-  /// Offers values from elsewhere than the network, as a file, to be checked and taken like pulled
-  /// ones: their owners must answer a ping first. The owner's thread.
+  /// Submits values from a local source, such as saved contacts. They are treated like a pull
+  /// response: signatures are verified, and contacts must answer a ping.
   public void offer(List<CrdsValue> values) {
     for (CrdsValue value : values) {
       var message = new GossipMessage.PullResponse(Pubkey.ZERO, List.of(value));
@@ -243,25 +245,24 @@ public final class GossipNode implements AutoCloseable {
     }
   }
 
-  /// Stakes from now on. Any thread.
+  /// Replaces the stake distribution. Thread-safe.
   public void stakes(Stakes stakes) {
     newStakes = stakes;
   }
 
-  /// Whether the cluster goes by Tower consensus, as is assumed until told otherwise: in whole
-  /// epochs of Alpenglow votes, epoch slots and proofs of duplicate shreds are neither kept nor
-  /// sent. Any thread; within a second.
+  /// Sets whether the cluster runs Tower BFT, which is the default. In full Alpenglow epochs,
+  /// votes, epoch slots and duplicate shred proofs are neither stored nor sent. Takes effect within
+  /// a second. Thread-safe.
   public void tower(boolean goesByTower) {
     isTower = goesByTower;
   }
 
-  /// How many nodes can be sent to: verified, with a gossip address. Any thread; as of the last
-  /// pull round.
+  /// Returns the number of verified peers as of the last pull round. Thread-safe.
   public int peerCount() {
     return peerCount;
   }
 
-  /// All nodes of the cluster that are known, without us. Any thread; as of the last second.
+  /// Returns all known nodes except this one, from a snapshot taken every second. Thread-safe.
   public List<KnownContact> contacts() {
     return contacts;
   }
@@ -279,8 +280,8 @@ public final class GossipNode implements AutoCloseable {
     return List.copyOf(list);
   }
 
-  /// What to save for the next start: the contact infos but ours and the entrypoints', whose shred
-  /// version may be another by then. The owner's thread.
+  /// Returns the contact infos to save for the next start. Excludes this node and the entrypoints,
+  /// whose shred version may have changed by then.
   public List<CrdsValue> toSave() {
     var values = new ArrayList<CrdsValue>();
     table.forEachContact(
@@ -296,22 +297,22 @@ public final class GossipNode implements AutoCloseable {
     return values;
   }
 
-  /// The contact info of a node. The owner's thread.
+  /// Returns the contact info of `identity`, if known.
   public Optional<ContactInfo> contact(Pubkey identity) {
     return table.contact(identity);
   }
 
-  /// Who receives shreds at an address. The owner's thread.
+  /// Returns the identity that advertises this TVU address, if any.
   public Optional<Pubkey> ownerOfTvu(Endpoint tvu) {
     return table.ownerOfTvu(tvu);
   }
 
-  /// What happened so far. Any thread.
+  /// Returns the node's counters. Thread-safe.
   public GossipCounters counters() {
     return counters;
   }
 
-  /// The port.
+  /// Returns the gossip port.
   public PacketPort port() {
     return port;
   }

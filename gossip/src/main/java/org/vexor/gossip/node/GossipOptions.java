@@ -9,16 +9,16 @@ import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.ping.PingCache;
 import org.vexor.packet.Endpoint;
 
-/// What a node tells of itself, and whom it asks first.
+/// The configuration of a [GossipNode].
 ///
-/// @param shredVersion of the cluster
-/// @param sockets what it serves, as others reach it; [SocketKey#GOSSIP] among them, with port 0
-///   for the port that the node gets when it binds
-/// @param outsetUs when the process started, in unix microseconds
-/// @param entrypoints asked as long as nobody else is known; may be empty
-/// @param maximumOwners bound of the table
-/// @param pingCapacity bound of the memory of pings
-/// @param pushQueue how many news may wait to be passed on
+/// @param shredVersion the cluster's shred version
+/// @param sockets the advertised sockets; must include [SocketKey#GOSSIP], where port 0 stands for
+///   the bound port
+/// @param outsetUs process start time in Unix microseconds
+/// @param entrypoints the nodes to pull from until peers are known; may be empty
+/// @param maximumOwners maximum number of identities in the CRDS table
+/// @param pingCapacity capacity of the ping cache
+/// @param pushQueue maximum number of values waiting to be pushed
 public record GossipOptions(
     int shredVersion,
     Map<SocketKey, Endpoint> sockets,
@@ -39,7 +39,7 @@ public record GossipOptions(
     entrypoints = List.copyOf(entrypoints);
   }
 
-  /// Bounds as Agave has them.
+  /// Creates options with Agave's limits.
   public static GossipOptions of(
       int shredVersion,
       Map<SocketKey, Endpoint> sockets,
@@ -59,12 +59,12 @@ public record GossipOptions(
     return new GossipOptions(shredVersion, sockets, outsetUs, entrypoints, owners, pings, news);
   }
 
-  /// Where others reach our gossip.
+  /// Returns the advertised gossip address.
   public Endpoint gossip() {
     return Objects.requireNonNull(sockets.get(SocketKey.GOSSIP));
   }
 
-  /// The same with the port that was bound, unless one was named.
+  /// Returns options that advertise the bound `port`, unless a gossip port was configured.
   GossipOptions bound(int port) {
     if (gossip().port() != 0) {
       return this;
@@ -75,7 +75,7 @@ public record GossipOptions(
         shredVersion, named, outsetUs, entrypoints, maximumOwners, pingCapacity, pushQueue);
   }
 
-  /// What this program tells of itself.
+  /// Returns the advertised software version.
   ClientVersion version() {
     return ClientVersion.VEXOR;
   }

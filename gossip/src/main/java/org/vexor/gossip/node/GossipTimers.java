@@ -2,7 +2,7 @@ package org.vexor.gossip.node;
 
 import java.util.function.LongUnaryOperator;
 
-/// When what is due. Agave's periods: gossip/src/cluster_info.rs.
+/// The node's periodic timers, with Agave's intervals (gossip/src/cluster_info.rs).
 final class GossipTimers {
   private static final long PUSH_MS = 100;
   private static final long PULL_MS = 500;
@@ -14,7 +14,7 @@ final class GossipTimers {
   private final Timer refresh;
   private final Timer purge;
 
-  /// @param phase a time within a period, by which its first end is put forward
+  /// @param phase returns a random offset within the given period, to stagger first expiries
   GossipTimers(long nowMs, LongUnaryOperator phase) {
     push = new Timer(PUSH_MS, nowMs + phase.applyAsLong(PUSH_MS));
     pull = new Timer(PULL_MS, nowMs + phase.applyAsLong(PULL_MS));
@@ -47,7 +47,7 @@ final class GossipTimers {
       this.dueMs = firstMs;
     }
 
-    /// True once, and again a period after it was.
+    /// Returns whether the timer has expired, and restarts it if so.
     private boolean isDue(long nowMs) {
       boolean isDue = nowMs >= dueMs;
       dueMs = isDue ? nowMs + periodMs : dueMs;

@@ -8,7 +8,7 @@ import org.vexor.gossip.table.CrdsEntry;
 import org.vexor.gossip.table.InsertOutcome;
 import org.vexor.gossip.table.TableListener;
 
-/// Tells the listener, by kind, what the table takes and loses; and the rounds what is news.
+/// Dispatches table changes to the [GossipListener] by value type, and queues new values for push.
 final class Hearing implements TableListener {
   private final GossipListener listener;
   private final DuplicateProofs proofs = new DuplicateProofs();

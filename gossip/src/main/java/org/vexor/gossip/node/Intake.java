@@ -25,23 +25,25 @@ import org.vexor.packet.overload.SourceKey;
 import org.vexor.packet.overload.VerificationBudget;
 import org.vexor.solana.Pubkey;
 
-/// From datagram to verifier: what can be told without a signature is settled here.
+/// The receive path before signature verification: rate limits, decodes and deduplicates packets,
+/// then queues them for the verifier.
 final class Intake implements DatagramHandler {
-  /// What one address may send in a second, and at once: each datagram and each value to be checked
-  /// costs one. A cluster of 5000 nodes makes some 4000 values a second, which come by way of
-  /// several peers.
+  /// Rate limit per source address. Each packet and each value to verify costs one token. A cluster
+  /// of 5000 nodes produces about 4000 values per second, spread over several peers.
   private static final double COSTS_PER_SECOND = 4_000;
 
   private static final double BURST = 8_000;
   private static final int MAXIMUM_SENDERS = 16_384;
 
-  /// Twice the owners of Agave's table; a refresh of all of them finds most places of its own.
+  /// Twice the owner limit of Agave's table, so that a refresh of all contacts causes few
+  /// collisions.
   private static final int DECODED_VALUES = 1 << 14;
 
-  /// Signature checks a second for all sources whose last signatures were bad.
+  /// Signature verifications per second, shared by all sources whose recent signatures were
+  /// invalid.
   private static final int DOUBTFUL_PER_SECOND = 200;
 
-  /// Beyond this many waiting messages the verifier's queue is kept for proven sources.
+  /// Queue depth above which unstaked sources without a history are rate limited too.
   private static final int BACKLOG = 1024;
 
   private final Pubkey self;
@@ -145,7 +147,8 @@ final class Intake implements DatagramHandler {
     return news;
   }
 
-  /// What is here already was checked when it came; that it comes again tells who is late.
+  /// Records duplicates in the received cache, which decides whom to prune, and returns the new
+  /// values. Duplicates were verified when they first arrived.
   private List<CrdsValue> newsOfPush(GossipMessage.Push push) {
     for (CrdsValue value : push.values()) {
       if (table.isHere(value)) {
@@ -159,8 +162,8 @@ final class Intake implements DatagramHandler {
     return news(push.values());
   }
 
-  /// Results come back too late to stop a flood, so doubtful sources pay for their checks in
-  /// advance.
+  /// Returns whether a source may use the verifier. Results arrive too late to stop a flood, so
+  /// untrusted sources are charged in advance.
   private boolean admits(long source, boolean isStaked, int checks, long nowMs) {
     int score = verification.score(source);
     if (score > 0 || (score == 0 && (isStaked || queue.waiting() < BACKLOG))) {

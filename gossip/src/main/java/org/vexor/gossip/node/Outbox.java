@@ -14,7 +14,7 @@ import org.vexor.packet.PacketPort;
 import org.vexor.solana.Hash;
 import org.vexor.solana.codec.WireWriter;
 
-/// Writes messages into the port's frames.
+/// Serializes outgoing messages directly into the port's send buffers.
 final class Outbox {
   private final PacketPort port;
   private final Destinations destinations;
@@ -61,7 +61,7 @@ final class Outbox {
     }
   }
 
-  /// In their order, as many in each datagram as fit.
+  /// Splits values into packet-sized groups, preserving their order.
   private static List<List<CrdsValue>> packets(List<CrdsValue> values) {
     var packets = new ArrayList<List<CrdsValue>>();
     int first = 0;

@@ -27,9 +27,9 @@ import org.vexor.gossip.verify.Verified;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.Pubkey;
 
-/// What a node does about a message whose signatures were checked.
+/// Handles incoming messages after signature verification.
 final class Protocol {
-  /// Firedancer's; Agave says 500 ms, which clocks that are not quite equal exceed.
+  /// Maximum age of a prune, as in Firedancer. Agave's 500 ms is exceeded by ordinary clock skew.
   private static final long PRUNE_WINDOW_MS = 1000;
 
   private final GossipSigner signer;
@@ -46,8 +46,8 @@ final class Protocol {
   private final BiConsumer<CrdsValue, InsertOutcome> refusals;
   private final Set<Pubkey> pushedOrigins = new LinkedHashSet<>();
 
-  /// @param pullBudget how much may be answered; its owner lets time pass
-  /// @param refusals hears of values that the table did not take
+  /// @param pullBudget limits the bytes sent in pull responses
+  /// @param rejectionListener notified of values that the table did not store
   Protocol(
       Shared shared,
       PullServer pullServer,
@@ -135,7 +135,7 @@ final class Protocol {
     table.touch(from, nowMs);
   }
 
-  /// Inserts, unless it is the contact info of a node that has not answered.
+  /// Inserts a value, unless it is a contact info whose gossip address is not verified yet.
   private InsertOutcome insert(CrdsValue value, Route route, long nowMs) {
     boolean isForeign = !value.data().owner().equals(signer.publicKey());
     if (isForeign
@@ -172,7 +172,7 @@ final class Protocol {
     contacts.answered(peer).ifPresent(value -> insert(value, Route.PULL_RESPONSE, nowMs));
   }
 
-  /// Asks those who bring news late to stop; after each batch of messages.
+  /// Sends prune messages to redundant peers. Called after each batch of messages.
   void prune(long nowMs) {
     Map<Pubkey, List<Pubkey>> byPeer = new LinkedHashMap<>();
     for (Pubkey origin : pushedOrigins) {
@@ -194,8 +194,9 @@ final class Protocol {
     }
   }
 
-  /// Callers sign their contact info for each pull round. Storing each one would push it through
-  /// the cluster twice a second, so a new wallclock alone counts once per refresh period.
+  /// Returns whether a caller's contact info should be stored. Callers sign a new one for each pull
+  /// round, and storing each would push it through the cluster twice a second, so a change of
+  /// wallclock alone is accepted once per refresh period.
   private boolean isNews(ContactInfo info) {
     return table
         .contact(info.owner())

@@ -4,20 +4,20 @@ import java.util.concurrent.TimeUnit;
 import org.vexor.base.TokenBucket;
 import org.vexor.solana.Pubkey;
 
-/// How many bytes may go out in pull responses: a bucket for all of them, which fills with the
-/// number of staked nodes as Agave's does, and one for each caller.
+/// Rate limits the bytes of pull responses, with one token bucket per caller and a global one that
+/// scales with the number of staked nodes, as in Agave.
 final class PullBudget {
   private static final int BYTES_PER_STAKED = 1024;
   private static final int INTERVAL_MS = 100;
   private static final int BURST_INTERVALS = 5;
 
-  /// What Agave gave to the smallest cluster until 2023: two nodes' worth.
+  /// The minimum per interval that Agave used until 2023: the allowance of two nodes.
   private static final int MINIMUM_BYTES = 2 * 5000;
 
   private static final int MAXIMUM_CALLERS = 16_384;
 
-  /// A caller asks for eight of 64 parts twice a second; in a cluster of two all of them from one
-  /// node.
+  /// A caller requests 8 of 64 partitions twice a second, and in a two-node cluster all from the
+  /// same peer.
   private static final double CALLER_BYTES_PER_SECOND = 1 << 18;
 
   private final SenderBudgets<Pubkey> callers =
@@ -31,7 +31,7 @@ final class PullBudget {
     bytes.setRate(perInterval * 1000 / INTERVAL_MS, BURST_INTERVALS * perInterval);
   }
 
-  /// Bytes that may go to a caller now.
+  /// Returns the number of bytes that may be sent to `caller` now.
   int available(Pubkey caller, long nowMs) {
     return (int)
         Math.min(

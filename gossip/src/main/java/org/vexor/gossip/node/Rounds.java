@@ -22,7 +22,7 @@ import org.vexor.solana.random.ChaCha;
 import org.vexor.solana.random.Uniform;
 import org.vexor.solana.random.WeightedIndex;
 
-/// What a node does by itself: pushes news, asks for what it lacks, changes whom it pushes to.
+/// The node's periodic work: push rounds, pull rounds and rotation of the active set.
 final class Rounds {
   private static final int MAXIMUM_SENDS = 4096;
   private static final long NEWS_WINDOW_MS = 15_000;
@@ -55,7 +55,7 @@ final class Rounds {
     this.random = random;
   }
 
-  /// Something to tell others.
+  /// Queues a value for the next push round, dropping the oldest if the queue is full.
   void news(CrdsEntry entry) {
     if (news.size() >= options.pushQueue()) {
       news.removeFirst();
@@ -64,7 +64,7 @@ final class Rounds {
     news.addLast(entry);
   }
 
-  /// Tells the news, each to the peers of its class, within a bound of sends.
+  /// Pushes queued values to the active set, stopping after [#MAXIMUM_SENDS] value-peer pairs.
   void push(long nowMs) {
     Map<Pubkey, List<CrdsValue>> byPeer = new LinkedHashMap<>();
     int sends = 0;
@@ -83,9 +83,9 @@ final class Rounds {
         (peer, values) -> contacts.address(peer, nowMs).ifPresent(to -> outbox.push(values, to)));
   }
 
-  /// Asks for a part of what we lack: each filter goes to one peer, drawn by weight. Who knows
-  /// nobody asks the entrypoints for everything; one that has not told us who it is is asked as
-  /// long as it has not.
+  /// Sends each filter of a pull round to a stake-weighted random peer. Without peers, all filters
+  /// go to the entrypoints. An entrypoint whose contact info is still unknown gets one filter per
+  /// round.
   void pull(CrdsValue caller, List<Endpoint> entrypoints, long nowMs) {
     contacts.retry(nowMs);
     peers = contacts.verified(nowMs);
@@ -108,9 +108,9 @@ final class Rounds {
     table.entry(caller.label()).ifPresent(own -> introduce(own.value(), entrypoints, nowMs));
   }
 
-  /// Entrypoints hear from us at each refresh, whoever is in the active set: a newcomer that nobody
-  /// knows is not pulled from, and in a large cluster its dozen peers may be slow to pass it on.
-  /// When the first peers come into the active set, what we said at the start is said again.
+  /// Pushes our contact info to the entrypoints once per refresh, even if they are not in the
+  /// active set: nobody pulls from an unknown node, and in a large cluster its few peers may be
+  /// slow to relay it. Also queues it again when the active set gets its first peers.
   private void introduce(CrdsValue self, List<Endpoint> entrypoints, long nowMs) {
     for (Endpoint entrypoint : entrypoints) {
       boolean isVerified =
@@ -129,9 +129,8 @@ final class Rounds {
     }
   }
 
-  /// While we get to know more and more nodes, those of the first second would stay for minutes in
-  /// the active set, everybody's news would go to them, and nobody's to those who came later. So it
-  /// changes with each tenth that we know more.
+  /// Rotates the active set once for each 10% growth in peers. Otherwise the peers found in the
+  /// first second would stay in it for minutes, and later ones would receive no pushes.
   private void keepUp() {
     if (!activeSet.isFilled()) {
       rotate();
@@ -142,7 +141,8 @@ final class Rounds {
     }
   }
 
-  /// Peers of a class like ours are likelier to have what we lack.
+  /// Weights peers by the smaller of their stake and ours, since staked peers are more likely to
+  /// have what we are missing.
   private WeightedIndex weights() {
     Stakes stakes = table.stakes();
     long own = stakes.lamports(self);
@@ -161,7 +161,8 @@ final class Rounds {
     }
   }
 
-  /// We say anew who we are, and change whom we push to.
+  /// Rotates the active set, and lets the next pull round push our contact info to the entrypoints
+  /// again.
   void refresh() {
     told.clear();
     rotate();
@@ -171,12 +172,13 @@ final class Rounds {
     activeSet.rotate(peers.stream().map(Peer::identity).toList(), table.stakes());
   }
 
-  /// How many nodes can be sent to, as of the last round.
+  /// Returns the number of verified peers as of the last pull round.
   int peerCount() {
     return peers.size();
   }
 
-  /// A time within `periodMs`, so that nodes that start together do not act together.
+  /// Returns a random offset below `periodMs`, so that nodes started together do not run in
+  /// lockstep.
   long phase(long periodMs) {
     return Uniform.single(random, periodMs);
   }

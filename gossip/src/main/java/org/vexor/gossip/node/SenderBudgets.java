@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 import org.vexor.base.BoundedMaps;
 import org.vexor.base.TokenBucket;
 
-/// How much each of many may still ask for: a bucket of tokens for each, that fills with time. A
-/// bounded number of them; who was not heard of longest is forgotten, and starts full. One thread.
+/// A token bucket per sender. The least recently seen sender is evicted at capacity, and returns
+/// with a full bucket. Not thread-safe.
 final class SenderBudgets<K> {
   private final double tokensPerSecond;
   private final double burst;
@@ -18,17 +18,17 @@ final class SenderBudgets<K> {
     this.buckets = BoundedMaps.lru(capacity);
   }
 
-  /// Whether there is anything left, before it is known what a request costs.
+  /// Returns whether the sender has any tokens, for use before the cost of a request is known.
   boolean hasAny(K sender, long nowMs) {
     return bucket(sender, nowMs).available(nanos(nowMs)) > 0;
   }
 
-  /// Takes `cost`, if need be on credit.
+  /// Takes `cost` tokens; the balance may go negative.
   void charge(K sender, double cost, long nowMs) {
     bucket(sender, nowMs).take(cost, nanos(nowMs));
   }
 
-  /// Tokens of a sender now.
+  /// Returns the sender's available tokens, at least 0.
   double left(K sender, long nowMs) {
     return Math.max(0, bucket(sender, nowMs).available(nanos(nowMs)));
   }

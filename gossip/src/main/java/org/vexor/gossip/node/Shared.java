@@ -6,7 +6,8 @@ import org.vexor.gossip.push.ReceivedCache;
 import org.vexor.gossip.signature.GossipSigner;
 import org.vexor.gossip.table.CrdsTable;
 
-/// What both halves of a node work on: [Protocol], which answers, and [Rounds], which begin.
+/// The state shared by [Protocol], which handles incoming messages, and [Rounds], which does the
+/// periodic work.
 record Shared(
     GossipSigner signer,
     GossipOptions options,

@@ -1,14 +1,14 @@
-/// One node of gossip on one port.
+/// A gossip node on one port, driven by the caller. Start with [org.vexor.gossip.node.GossipNode].
 ///
 /// ```
-/// PacketPort ─▶ Intake: budget, decode, what is news ─▶ verify ─▶ Protocol: table, answers, prunes, pongs ─▶ Outbox ─▶ PacketPort
-///                                                          timers ─▶ Rounds: push 100 ms, pull 500 ms, refresh 7.5 s
+/// PacketPort ─▶ InboundHandler ─▶ verifier ─▶ MessageHandler ─▶ Outbox ─▶ PacketPort
+/// timers ─▶ Rounds (push 100 ms, pull 500 ms, refresh 7.5 s) ─▶ Outbox
 /// ```
 ///
-/// Invariants: everything but the verifier runs on the thread that calls
-/// [org.vexor.gossip.node.GossipNode#doWork]; to an address that did not answer a ping go nothing
-/// but pings and pongs, and to entrypoints requests; every datagram is counted under what became of
-/// it. Entry type: [org.vexor.gossip.node.GossipNode]. Rules: docs/wire.md §11.
+/// Everything except the verifier runs on the thread that calls
+/// [org.vexor.gossip.node.GossipNode#doWork]. An unverified address is sent only pings and pongs,
+/// or pull requests if it is an entrypoint. Every received packet is counted by outcome. See
+/// docs/wire.md §11 for the protocol rules.
 @NullMarked
 package org.vexor.gossip.node;
 

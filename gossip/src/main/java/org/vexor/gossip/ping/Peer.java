@@ -4,7 +4,7 @@ import java.util.Comparator;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.Pubkey;
 
-/// An identity at an address.
+/// An identity together with the address at which it is pinged.
 public record Peer(Pubkey identity, Endpoint address) implements Comparable<Peer> {
   private static final Comparator<Peer> ORDER =
       Comparator.comparing(Peer::identity)
@@ -12,7 +12,7 @@ public record Peer(Pubkey identity, Endpoint address) implements Comparable<Peer
           .thenComparingLong(peer -> peer.address.low())
           .thenComparingInt(peer -> peer.address.port());
 
-  /// As a record has it; written out since the generated one costs several times as much.
+  /// Equivalent to the generated method, which is several times slower.
   @Override
   public boolean equals(Object other) {
     return other instanceof Peer that

@@ -8,12 +8,12 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.random.ChaCha;
 import org.vexor.solana.random.Uniform;
 
-/// Which peers answered a ping, and which were asked. One thread.
+/// Tracks outstanding pings and the peers that have answered one. Not thread-safe.
 public final class PingCache {
-  /// How long an answer counts.
+  /// How long a pong keeps a peer verified.
   public static final long VALID_MS = 1_280_000;
 
-  /// As many as Agave keeps at most.
+  /// Agave's capacity.
   public static final int DEFAULT_CAPACITY = 126_976;
 
   private static final long RENEW_AFTER_MS = VALID_MS / 8;
@@ -25,27 +25,27 @@ public final class PingCache {
   private final Map<Peer, Asked> asked;
   private final ChaCha random;
 
-  /// @param capacity how many verified peers, and how many asked ones, are remembered
-  /// @param random makes the tokens; whoever can foretell it can answer for others
+  /// @param capacity maximum number of verified peers, and separately of outstanding pings
+  /// @param random generates tokens; must be unpredictable, or pongs can be forged for any address
   public PingCache(int capacity, ChaCha random) {
     this.verified = BoundedMaps.fifo(capacity);
     this.asked = BoundedMaps.fifo(capacity);
     this.random = random;
   }
 
-  /// Whether the peer answered not too long ago.
+  /// Returns whether the peer has answered within [#VALID_MS].
   public boolean isVerified(Peer peer, long nowMs) {
     Long pongMs = verified.get(peer);
     return pongMs != null && nowMs - pongMs <= VALID_MS;
   }
 
-  /// Whether the peer answered so lately that it need not be asked anew.
+  /// Returns whether the peer has answered so recently that no new ping is due.
   public boolean isFresh(Peer peer, long nowMs) {
     Long pongMs = verified.get(peer);
     return pongMs != null && nowMs - pongMs <= RENEW_AFTER_MS;
   }
 
-  /// The token of a ping to send now; none when the peer need not be asked, or was just asked.
+  /// Registers a new ping and returns its token, or empty if no ping is due.
   public Optional<Hash> ask(Peer peer, long nowMs) {
     Long pongMs = verified.get(peer);
     long ageMs = pongMs == null ? Long.MAX_VALUE : nowMs - pongMs;
@@ -65,16 +65,16 @@ public final class PingCache {
       }
     }
     Hash hash = Hash.of(token);
-    asked.remove(peer); // so that it becomes the youngest
+    asked.remove(peer); // move it to the end of the eviction order
     asked.put(
         peer,
         new Asked(Pong.hashOf(hash), nowMs, RETRY_MS + Uniform.single(random, RETRY_JITTER_MS)));
     return Optional.of(hash);
   }
 
-  /// Takes an answer whose signature was checked.
+  /// Records a pong whose signature has been verified.
   ///
-  /// @return whether it answers a ping that is open
+  /// @return whether it matches an outstanding ping
   public boolean answered(Peer peer, Hash hash, long nowMs) {
     Asked last = asked.get(peer);
     if (last == null || !last.expected().equals(hash)) {
@@ -86,12 +86,12 @@ public final class PingCache {
     return true;
   }
 
-  /// How many peers are remembered as verified.
+  /// Returns the number of cached pongs, including expired ones.
   public int verifiedCount() {
     return verified.size();
   }
 
-  /// How many pings are open.
+  /// Returns the number of outstanding pings.
   public int askedCount() {
     return asked.size();
   }

@@ -1,10 +1,10 @@
-/// Who is where it says: a peer answers a ping with a hash that only the one who got the ping can
-/// know, and counts as verified at that address for a while.
+/// Address verification by ping and pong; see [org.vexor.gossip.ping.PingCache] and docs/wire.md
+/// §11.
 ///
-/// Invariants: to an address that is not verified goes nothing but a ping; a pong counts once, for
-/// the very identity and address that was asked; both memories are bounded, and those who never
-/// answer cannot displace those who did. Entry type: [org.vexor.gossip.ping.PingCache]. Rules:
-/// docs/wire.md §11. One thread.
+/// A peer proves that it owns an address by returning the hash of a random token. A pong is
+/// accepted once, and only from the identity and address that were pinged. Outstanding pings and
+/// verified peers are bounded separately, so unresponsive peers cannot evict verified ones. Not
+/// thread-safe.
 @NullMarked
 package org.vexor.gossip.ping;
 

@@ -9,17 +9,18 @@ import org.vexor.gossip.table.CrdsTable;
 import org.vexor.solana.random.ChaCha;
 import org.vexor.solana.random.Uniform;
 
-/// Makes the filters of one round of pull requests: of all parts of the table one in eight, at
-/// random. Sizes: agave gossip/src/crds_gossip_pull.rs.
+/// Builds the filters of a pull round, for a random eighth of the table's partitions. Sizes follow
+/// agave gossip/src/crds_gossip_pull.rs.
 public final class PullFilters {
-  /// Below so many values a table is divided as if it had them, which servers count on.
+  /// A smaller table is partitioned as if it had this many values, because servers require a
+  /// minimum number of mask bits.
   private static final int MINIMUM_ITEMS = 65_536;
 
   private static final int PARTS_PER_ROUND_DIVISOR = 8;
   private static final int MAXIMUM_PARTS_PER_ROUND = 1024;
 
-  /// Bytes of a request that are neither caller nor bits: tag; 8 keys with their count, though 3
-  /// are used; option, count, bits and set bits; mask and mask bits.
+  /// Request size without the caller and the Bloom bits: tag; key count and room for 8 keys (3 are
+  /// used); option tag, word count, bit length and set bit count; mask and mask bits.
   private static final int OVERHEAD_BYTES = 4 + 8 + 8 * 8 + 1 + 8 + 8 + 8 + 8 + 4;
 
   private final CrdsTable table;
@@ -30,9 +31,9 @@ public final class PullFilters {
     this.random = random;
   }
 
-  /// The filters of a round.
+  /// Returns the filters of one round.
   ///
-  /// @param callerBytes length of the contact info that goes with each
+  /// @param callerBytes the serialized size of the contact info sent with each filter
   public List<CrdsFilter> round(int callerBytes) {
     int bits = 8 * (MessageReader.MAXIMUM_BYTES - OVERHEAD_BYTES - callerBytes);
     int items = CrdsFilter.maximumItems(bits);

@@ -8,12 +8,13 @@ import org.vexor.gossip.table.CrdsTable;
 import org.vexor.solana.random.ChaCha;
 import org.vexor.solana.random.Uniform;
 
-/// Finds what a caller lacks.
+/// Selects the values with which to answer a pull request. Not thread-safe.
 public final class PullServer {
-  /// A caller whose clock is farther off is not answered.
+  /// Maximum clock skew of a caller that is served.
   public static final long CALLER_WINDOW_MS = 15_000;
 
-  /// Values that the caller may be about to hear of by push are left out.
+  /// Upper bound of the random tolerance for values newer than the caller's wallclock. Newer ones
+  /// are left to push.
   private static final long JITTER_MS = CALLER_WINDOW_MS / 4;
 
   private final CrdsTable table;
@@ -24,8 +25,8 @@ public final class PullServer {
     this.random = random;
   }
 
-  /// The values of the filter's part that are not in it, nor newer than the caller's clock and a
-  /// bit, as many as `budgetBytes` pay for.
+  /// Returns the values in the filter's partition that the caller is missing, up to `budgetBytes`
+  /// in total. Omits values newer than the caller's wallclock plus a random jitter.
   public List<CrdsValue> missing(CrdsFilter filter, long callerWallclockMs, int budgetBytes) {
     long newestMs = callerWallclockMs + Uniform.single(random, JITTER_MS);
     var missing = new ArrayList<CrdsValue>();

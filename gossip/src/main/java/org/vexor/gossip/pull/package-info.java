@@ -1,13 +1,8 @@
-/// Asking for what we lack, and answering those who ask.
+/// The pull protocol. [org.vexor.gossip.pull.PullFilters] builds the filters for requests, and
+/// [org.vexor.gossip.pull.PullServer] selects the values for responses.
 ///
-/// ```
-/// CrdsTable ──PullFilters──▶ a few of 64 parts, each with a filter of what we have ▶ requests
-/// request ──PullServer──▶ what the caller lacks, as far as the budget goes ▶ responses
-/// ```
-///
-/// Invariants: a response never takes more bytes than the budget has; a filter with its caller fits
-/// one datagram. Entry types: [org.vexor.gossip.pull.PullFilters],
-/// [org.vexor.gossip.pull.PullServer]. Knows nothing of peers and their choice.
+/// A filter and its caller always fit in one packet, and a response never exceeds its byte budget.
+/// Peer selection is up to the node. Not thread-safe.
 @NullMarked
 package org.vexor.gossip.pull;
 

@@ -11,13 +11,14 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.random.ChaCha;
 import org.vexor.solana.random.WeightedShuffle;
 
-/// Whom news are pushed to. There is an entry for each class of stake, since owners with much stake
-/// are to be heard of by way of peers with much. Facts: agave gossip/src/push_active_set.rs.
+/// The peers to which values are pushed. There is one entry per stake bucket, so that values of
+/// highly staked origins travel through highly staked peers (agave gossip/src/push_active_set.rs).
+/// Not thread-safe.
 public final class ActiveSet {
-  /// How many peers a value is pushed to.
+  /// Maximum number of peers to which a value is pushed.
   public static final int FANOUT = 9;
 
-  /// How many peers an entry has.
+  /// Number of peers per entry.
   public static final int PEERS = FANOUT + 3;
 
   private static final double FALSE_RATE = 0.1;
@@ -34,11 +35,11 @@ public final class ActiveSet {
     this.random = random;
   }
 
-  /// Fills entries that lack peers; into each that is full it brings a new one for the oldest.
+  /// Fills entries that are short of peers, and replaces the oldest peer of each full one.
   ///
-  /// @param peers all that may be pushed to, without ourselves
+  /// @param peers the candidates, excluding this node
   public void rotate(List<Pubkey> peers, Stakes stakes) {
-    int classes = Stakes.bucket(stakes.lamports(self)) + 1; // no owner counts for more than we
+    int classes = Stakes.bucket(stakes.lamports(self)) + 1; // an origin's stake is capped at ours
     while (entries.size() < classes) {
       entries.add(new LinkedHashMap<>());
     }
@@ -62,7 +63,7 @@ public final class ActiveSet {
       Pubkey peer = peers.get(i);
       if (!entry.containsKey(peer)) {
         Bloom pruned = Bloom.random(items, FALSE_RATE, MAXIMUM_BITS, random);
-        pruned.add(peer); // it knows its own news
+        pruned.add(peer); // never push a peer its own values
         entry.put(peer, pruned);
       }
     }
@@ -73,13 +74,12 @@ public final class ActiveSet {
     }
   }
 
-  /// Whether every entry has as many peers as it may have.
+  /// Returns whether every entry has [#PEERS] peers.
   public boolean isFilled() {
     return !entries.isEmpty() && entries.stream().allMatch(entry -> entry.size() == PEERS);
   }
 
-  /// Notes that `peer` does not want to hear of `origins` from us. That it does not want our own
-  /// news is not heeded.
+  /// Stops pushing values of `origins` to `peer`. This node's own values cannot be pruned.
   public void prune(Pubkey peer, List<Pubkey> origins, Stakes stakes) {
     for (Pubkey origin : origins) {
       Bloom pruned = entryOf(origin, stakes).get(peer);
@@ -89,7 +89,7 @@ public final class ActiveSet {
     }
   }
 
-  /// Gives the peers that are to hear a value of `origin`, at most [#FANOUT].
+  /// Returns up to [#FANOUT] peers to which a value of `origin` is pushed.
   public List<Pubkey> peersFor(Pubkey origin, Stakes stakes) {
     var chosen = new ArrayList<Pubkey>(FANOUT);
     for (Map.Entry<Pubkey, Bloom> peer : entryOf(origin, stakes).entrySet()) {

@@ -8,10 +8,10 @@ import org.vexor.base.BoundedMaps;
 import org.vexor.gossip.table.Stakes;
 import org.vexor.solana.Pubkey;
 
-/// Who brings us the news of each owner in time, and who only repeats them. Facts: agave
-/// gossip/src/received_cache.rs.
+/// Scores, per origin, how promptly each peer delivers its values, to decide which peers to prune
+/// (agave gossip/src/received_cache.rs). Not thread-safe.
 public final class ReceivedCache {
-  /// What [#record] is told for a value that was outdated when it came.
+  /// The `duplicates` argument of [#record] for a value that was outdated on arrival.
   public static final int NOT_TIMELY = Integer.MAX_VALUE;
 
   private static final int MAXIMUM_ORIGINS = 2 * 8192;
@@ -29,15 +29,16 @@ public final class ReceivedCache {
     this.self = self;
   }
 
-  /// Notes that `peer` pushed a value of `origin`.
+  /// Records that `peer` pushed a value of `origin`.
   ///
-  /// @param duplicates how often the value had come before; 0 for news, [#NOT_TIMELY]
+  /// @param duplicates how often the value had arrived before: 0 if it is new, or [#NOT_TIMELY]
   public void record(Pubkey origin, Pubkey peer, int duplicates) {
     byOrigin.computeIfAbsent(origin, key -> new Deliveries()).record(peer, duplicates);
   }
 
-  /// Once enough news of `origin` came: the peers that are not needed for them, and counting starts
-  /// over. Else none.
+  /// Returns the peers to prune for `origin` and resets its scores, or returns nothing until 20 new
+  /// values have arrived. Keeps at least the two best peers, and enough to cover 15% of the smaller
+  /// of our stake and the origin's.
   public List<Pubkey> superfluous(Pubkey origin, Stakes stakes) {
     Deliveries deliveries = byOrigin.get(origin);
     if (deliveries == null || deliveries.upserts < MINIMUM_UPSERTS) {
@@ -62,7 +63,7 @@ public final class ReceivedCache {
     return superfluous;
   }
 
-  /// A dozen peers bring the news of an owner, so they are looked for one by one.
+  /// The scores for one origin. There are about a dozen peers, so a linear search is enough.
   private static final class Deliveries {
     private final List<Delivery> peers = new ArrayList<>(PEERS_AT_FIRST);
     private int upserts;

@@ -1,16 +1,8 @@
-/// Telling news: whom we tell, and whom we ask to stop telling us.
+/// The push protocol. [org.vexor.gossip.push.ActiveSet] chooses the peers to push to, and
+/// [org.vexor.gossip.push.ReceivedCache] chooses the redundant senders to prune.
 ///
-/// ```
-/// peers by stake ──ActiveSet.rotate──▶ a dozen peers for each class of owners' stake ▶ news go to nine of them
-///                                        └ less those who asked not to hear of an owner (prune)
-/// pushes that come ──ReceivedCache──▶ who brings an owner's news first ▶ the others are asked to stop
-/// ```
-///
-/// Invariants: our own news go to everybody in the set, whatever was asked; at least two peers are
-/// left to bring each owner's news; all memories are bounded.
-///
-/// Entry types: [org.vexor.gossip.push.ActiveSet], [org.vexor.gossip.push.ReceivedCache]. Rules:
-/// docs/wire.md §11. One thread.
+/// A node's own values are never pruned, at least two senders remain for each origin, and all state
+/// is bounded. Not thread-safe. See docs/wire.md §11 for the rules.
 @NullMarked
 package org.vexor.gossip.push;
 

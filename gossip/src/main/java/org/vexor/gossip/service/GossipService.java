@@ -24,25 +24,27 @@ import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.random.ChaCha;
 
-/// Runs a [GossipNode] on two threads of its own until it is closed. Any thread may ask its node
-/// for what [GossipNode] offers to other threads.
+/// Runs a [GossipNode] and its signature verifier on two threads until closed. Other threads may
+/// call the thread-safe methods of [#node].
 public final class GossipService implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(GossipService.class.getName());
   private static final int VERIFY_QUEUE = 8192;
   private static final int VERIFIED_VALUES = 1 << 15;
 
-  /// Decoded keys that are kept: of as many owners as a table holds, since all of them are heard of
-  /// in turn, and a smaller memory of those used last would never find one. About 3 kB each.
+  /// Capacity of the cache of decompressed public keys, at about 3 kB each. It matches the table's
+  /// owner limit: owners refresh in turn, so a smaller LRU cache would never hit.
   private static final int CACHED_KEYS = 8192;
 
-  /// The shortest period of the node is 100 ms; datagrams and the verifier end the sleep.
+  /// Maximum idle wait, well below the node's shortest timer of 100 ms. Packets and verifier
+  /// results end it early.
   private static final long SLEEP_NS = 20_000_000;
 
-  /// The node wakes the verifier; it looks by itself now and then to see whether it is to end.
+  /// Maximum park time, after which the verifier checks for shutdown. The node unparks it when
+  /// there is work.
   private static final long VERIFIER_PARK_NS = 200_000_000;
 
-  /// Contacts are saved so long after the start, then after twice as long each time up to the
-  /// longest period: who ends soon by `kill -9` has something to begin with, too.
+  /// Delay of the first save of the contacts, so that even a short run ended by `kill -9` leaves
+  /// some. The interval then doubles up to a maximum.
   private static final long FIRST_SAVE_MS = 5_000;
 
   private static final long LONGEST_SAVE_MS = 60_000;
@@ -99,12 +101,11 @@ public final class GossipService implements AutoCloseable {
         Thread.ofPlatform().name("gossip-verify").daemon().unstarted(this::runVerifier);
   }
 
-  /// Opens the port and starts.
+  /// Opens the port and starts the threads.
   ///
-  /// @param engine for this node alone; closed with the service
-  /// @param contactFile where known contacts are kept from one run to the next; read now, if there
-  /// @throws org.vexor.packet.PortException when the port cannot be bound; the engine is closed
-  ///   then
+  /// @param engine used only by this service, and closed with it
+  /// @param contactFile persists known contacts across restarts; loaded now if it exists
+  /// @throws org.vexor.packet.PortException if the port cannot be bound; the engine is then closed
   public static GossipService start(
       PacketEngine engine,
       PortOptions port,
@@ -126,10 +127,10 @@ public final class GossipService implements AutoCloseable {
     return service;
   }
 
-  /// As [#start], without threads: the caller drives [#doWork] and [#verify], and stops before
-  /// [#close].
+  /// Like [#start], but starts no threads. The caller drives [#doWork] and [#verify], and must stop
+  /// doing so before [#close].
   ///
-  /// @param clockMs Unix time
+  /// @param clockMs Unix time in milliseconds
   public static GossipService open(
       PacketEngine engine,
       PortOptions port,
@@ -253,17 +254,17 @@ public final class GossipService implements AutoCloseable {
     }
   }
 
-  /// The node, for what it offers to other threads.
+  /// Returns the node. While the service's threads run, use only its thread-safe methods.
   public GossipNode node() {
     return node;
   }
 
-  /// Whether it still runs; it ends by [#close] or by a fault, which the thread's handler reports.
+  /// Returns false after [#close], or after an exception has terminated the node's thread.
   public boolean isRunning() {
     return !ended;
   }
 
-  /// Ends the threads, saves the contacts, closes port and engine.
+  /// Stops the threads, saves the contacts, and closes the port and the engine.
   @Override
   public void close() {
     if (closed.getAndSet(true)) {

@@ -1,11 +1,5 @@
-/// A node with its threads, its file and its IP echo: gossip as a program uses it.
-///
-/// ```
-/// thread "gossip"          GossipNode.doWork, or asleep in the engine
-/// thread "gossip-verify"   VerifierAgent.doWork, or parked
-/// ```
-///
-/// Entry type: [org.vexor.gossip.service.GossipService].
+/// [org.vexor.gossip.service.GossipService] runs a gossip node and persists its contacts. The
+/// thread `gossip` runs the protocol, and `gossip-verify` verifies signatures.
 @NullMarked
 package org.vexor.gossip.service;
 

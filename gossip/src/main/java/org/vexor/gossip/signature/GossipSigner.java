@@ -5,15 +5,15 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
 
-/// Signs as one identity. Owned by one thread.
+/// Signs messages with a node's identity. Not thread-safe.
 public interface GossipSigner {
-  /// The identity.
+  /// Returns the node's identity.
   Pubkey publicKey();
 
-  /// The signature of `message`.
+  /// Returns the signature of `message`.
   Signature sign(byte[] message);
 
-  /// Real signatures of a key pair.
+  /// Returns an Ed25519 signer for `keypair`.
   static GossipSigner of(Keypair keypair) {
     var signer = new Ed25519Signer(keypair);
     return new GossipSigner() {

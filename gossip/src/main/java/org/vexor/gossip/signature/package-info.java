@@ -1,7 +1,6 @@
-/// Signing as gossip asks for it, so that a cluster simulated by the thousand can be given
-/// something cheaper than Ed25519; checking is done by any
-/// [org.vexor.solana.crypto.SignatureVerifier]. Entry type:
-/// [org.vexor.gossip.signature.GossipSigner]. Knows nothing of what is signed.
+/// [org.vexor.gossip.signature.GossipSigner] abstracts signing, so that simulations of thousands of
+/// nodes can use something cheaper than Ed25519. Its counterpart is
+/// [org.vexor.solana.crypto.SignatureVerifier]. Signers are not thread-safe.
 @NullMarked
 package org.vexor.gossip.signature;
 

@@ -5,14 +5,14 @@ import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.solana.Pubkey;
 
-/// Which values of others a table lets in. Numbers: agave gossip/src/{crds_gossip_pull,
-/// cluster_info}.rs; docs/wire.md §11.
+/// The admission and expiry rules for values received from peers. The constants are from agave
+/// gossip/src/{crds_gossip_pull,cluster_info}.rs; see docs/wire.md §11.
 final class AcceptRules {
   private static final long PUSH_WINDOW_MS = 15_000;
   private static final long UNSTAKED_TIMEOUT_MS = 15_000;
   private static final long STAKED_TIMEOUT_MS = 48 * 3600 * 1000L;
 
-  /// From so many staked nodes on, only they may fill tables.
+  /// Values of unstaked owners are filtered only once this many nodes are staked.
   private static final int STAKED_NODES_FOR_FILTER = 500;
 
   private final TableOptions options;
@@ -21,9 +21,9 @@ final class AcceptRules {
     this.options = options;
   }
 
-  /// [InsertOutcome#INSERTED] when nothing speaks against it.
+  /// Returns [InsertOutcome#INSERTED] if the value is admissible, or else the reason to reject it.
   ///
-  /// @param contact of the owner, as far as known
+  /// @param contact the owner's stored contact info, if any
   InsertOutcome judge(
       CrdsValue value, Route route, Stakes stakes, @Nullable ContactInfo contact, long nowMs) {
     Pubkey owner = value.data().owner();
@@ -51,16 +51,16 @@ final class AcceptRules {
     return fresh || contact != null ? InsertOutcome.INSERTED : InsertOutcome.EXPIRED;
   }
 
-  /// Whether others may be told of a value when they ask: not of one that owners without stake
-  /// could fill tables with.
+  /// Returns whether a value may be included in pull responses; see
+  /// [org.vexor.gossip.crds.CrdsKind#needsStake].
   static boolean isTold(CrdsValue value, Stakes stakes) {
     return !value.data().kind().needsStake()
         || stakes.stakedCount() < STAKED_NODES_FOR_FILTER
         || stakes.lamports(value.data().owner()) >= Stakes.LAMPORTS_PER_SOL;
   }
 
-  /// What others have of us from before we started is older than what we say; anything else is a
-  /// second process.
+  /// Classifies a received value with our own identity. A contact info with a later start time than
+  /// ours comes from another running instance.
   private static InsertOutcome own(CrdsValue value, @Nullable ContactInfo contact) {
     if (value.data() instanceof ContactInfo info
         && contact != null
@@ -83,8 +83,8 @@ final class AcceptRules {
     return version == options.shredVersion();
   }
 
-  /// When a value counts as heard of. One that was pulled although it is too old counts from its
-  /// own time, and so goes with the next purge unless its owner is heard of.
+  /// Returns the local timestamp to store with a value. An expired value from a pull response keeps
+  /// its own wallclock, so the next purge removes it unless its owner is still active.
   long localMs(CrdsValue value, Route route, Stakes stakes, long nowMs) {
     long wallclockMs = value.data().wallclockMs();
     boolean old =
@@ -93,7 +93,7 @@ final class AcceptRules {
     return old ? wallclockMs : nowMs;
   }
 
-  /// How long values of an owner are kept after it was heard of last.
+  /// Returns how long an owner's values are kept after its last activity.
   long timeoutMs(Pubkey owner, Stakes stakes) {
     if (owner.equals(options.self())) {
       return Long.MAX_VALUE;

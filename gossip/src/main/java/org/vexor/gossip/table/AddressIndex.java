@@ -8,7 +8,8 @@ import org.vexor.gossip.crds.SocketKey;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.Pubkey;
 
-/// Whose a socket is. Of two that claim one, the later claim counts.
+/// Maps the advertised addresses of one socket type to identities. If two nodes advertise the same
+/// address, the later insert wins.
 final class AddressIndex {
   private final SocketKey key;
   private final Map<Endpoint, Pubkey> owners = new HashMap<>();

@@ -2,7 +2,7 @@ package org.vexor.gossip.table;
 
 import org.vexor.gossip.crds.CrdsValue;
 
-/// A value in the table. Owned by the table's thread.
+/// A stored value with its local metadata. Confined to the table's thread.
 public final class CrdsEntry {
   private final CrdsValue value;
   private final long hashPrefix;
@@ -20,19 +20,19 @@ public final class CrdsEntry {
     return value;
   }
 
-  /// [CrdsValue#hashPrefix].
+  /// Returns the cached [CrdsValue#hashPrefix].
   public long hashPrefix() {
     return hashPrefix;
   }
 
-  /// When the owner was heard of last, by our clock.
+  /// Returns the local time at which the entry was inserted or last refreshed.
   public long localMs() {
     return localMs;
   }
 
-  /// Counts one more push of what is here already.
+  /// Counts a duplicate push of this value.
   ///
-  /// @return how many there were, this one included
+  /// @return the number of duplicates, including this one
   public int countDuplicate() {
     return ++duplicates;
   }

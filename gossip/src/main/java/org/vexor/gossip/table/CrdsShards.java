@@ -4,8 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Entries by the high bits of their hash, so that one part of the table is found without looking
-/// at the rest.
+/// Indexes entries by the high bits of their hash, so that a pull request scans only its partition.
 final class CrdsShards {
   static final int BITS = 8;
 
@@ -23,7 +22,7 @@ final class CrdsShards {
     shard.add(entry);
   }
 
-  /// Takes the entry out; the last of its shard takes its place.
+  /// Removes an entry in constant time by moving the shard's last entry into its position.
   void remove(CrdsEntry entry) {
     List<CrdsEntry> shard = shardOf(entry);
     CrdsEntry last = shard.removeLast();
@@ -33,7 +32,7 @@ final class CrdsShards {
     }
   }
 
-  /// Every entry whose hash begins with the high `maskBits` bits of `mask`.
+  /// Visits the entries whose hash prefix matches the high `maskBits` bits of `mask`.
   void forEach(long mask, int maskBits, Consumer<CrdsEntry> action) {
     int first = (int) (mask >>> (Long.SIZE - BITS));
     int count = 1;

@@ -19,9 +19,10 @@ import org.vexor.gossip.crds.SocketKey;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.Pubkey;
 
-/// The newest value of every label, with the indexes that others ask by. One thread.
+/// The CRDS table: the newest value of each label, indexed by owner, address and hash prefix. Not
+/// thread-safe.
 public final class CrdsTable {
-  private static final long DROPPED_KEPT_MS = 75_000; // Agave: five times the unstaked time-out
+  private static final long DROPPED_KEPT_MS = 75_000; // as in Agave: five times the unstaked timeout
   private static final long FAILED_KEPT_MS = 20_000;
 
   private final TableOptions options;
@@ -38,7 +39,6 @@ public final class CrdsTable {
   private int contacts;
   private boolean isOfTower = true;
 
-  /// An empty table.
   public CrdsTable(TableOptions options, TableListener listener) {
     this.options = options;
     this.rules = new AcceptRules(options);
@@ -47,7 +47,7 @@ public final class CrdsTable {
     this.listener = listener;
   }
 
-  /// Stakes from now on.
+  /// Replaces the stake distribution.
   public void stakes(Stakes newStakes) {
     stakes = newStakes;
   }
@@ -56,8 +56,8 @@ public final class CrdsTable {
     return stakes;
   }
 
-  /// Whether the cluster goes by Tower consensus, as it does until somebody says otherwise. Without
-  /// it, what only Tower needs is neither kept nor taken, from ourselves neither.
+  /// Sets whether the cluster runs Tower BFT, which is the default. If not, Tower-only values are
+  /// removed and no longer accepted, including our own.
   public void tower(boolean isTower, long nowMs) {
     if (isOfTower && !isTower) {
       List.copyOf(entries.values()).stream()
@@ -67,24 +67,23 @@ public final class CrdsTable {
     isOfTower = isTower;
   }
 
-  /// Whether values of a kind are of use to anybody now.
+  /// Returns whether values of this type are currently accepted.
   public boolean takes(CrdsKind kind) {
     return kind.isRelayed() && (isOfTower || !kind.isOfTower());
   }
 
-  /// Whether others may be told of a value when they ask.
+  /// Returns whether a value may be included in pull responses.
   public boolean tells(CrdsValue value) {
     return AcceptRules.isTold(value, stakes);
   }
 
-  /// Takes a value of our own.
+  /// Inserts a value of this node, bypassing the admission rules.
   public InsertOutcome insertOwn(CrdsValue value, long nowMs) {
     return takes(value.data().kind()) ? place(value, nowMs) : InsertOutcome.KIND_REMOVED;
   }
 
-  /// Takes a value of somebody else, if the rules let it in.
-  ///
-  /// @param route how it came
+  /// Inserts a received value if it passes the admission rules. The caller has verified its
+  /// signature.
   public InsertOutcome insert(CrdsValue value, Route route, long nowMs) {
     if (isHere(value)) {
       return InsertOutcome.DUPLICATE;
@@ -107,7 +106,7 @@ public final class CrdsTable {
     return outcome;
   }
 
-  /// Whether this very value is in the table.
+  /// Returns whether the table holds exactly this value.
   public boolean isHere(CrdsValue value) {
     CrdsEntry entry = entries.get(value.label());
     return entry != null && entry.value().equals(value);
@@ -140,7 +139,8 @@ public final class CrdsTable {
     return old == null ? InsertOutcome.INSERTED : InsertOutcome.REPLACED;
   }
 
-  /// The later process, the later wall clock, and between equals the greater hash.
+  /// Returns whether `value` replaces `old`: by start time for contact infos, then by wallclock,
+  /// then by the greater hash.
   private static boolean overrides(CrdsValue value, CrdsValue old) {
     if (value.data() instanceof ContactInfo mine && old.data() instanceof ContactInfo theirs) {
       int age = mine.compareAge(theirs);
@@ -152,7 +152,8 @@ public final class CrdsTable {
     return byTime != 0 ? byTime > 0 : value.hash().compareTo(old.hash()) > 0;
   }
 
-  /// Takes an entry out of every index but that of labels and owners' order.
+  /// Removes an entry from the secondary indexes, but keeps its owner's position in the insertion
+  /// order.
   private void forget(CrdsEntry entry) {
     shards.remove(entry);
     Pubkey owner = entry.value().data().owner();
@@ -174,7 +175,7 @@ public final class CrdsTable {
     listener.removed(entry.value());
   }
 
-  /// Notes that an owner is alive: its contact info counts as heard of now, and with it all else.
+  /// Records activity of an owner, which postpones the expiry of all its values.
   public void touch(Pubkey owner, long nowMs) {
     CrdsEntry contact = entries.get(contactLabel(owner));
     if (contact != null) {
@@ -182,9 +183,9 @@ public final class CrdsTable {
     }
   }
 
-  /// Drops what is too old; call it once a second or so.
+  /// Removes expired values. Call it about once a second.
   ///
-  /// @return how many values went
+  /// @return the number of values removed
   public int purge(long nowMs) {
     dropped.expire(nowMs);
     failed.expire(nowMs);
@@ -206,13 +207,14 @@ public final class CrdsTable {
     return nowMs - entry.localMs() > timeoutMs;
   }
 
-  /// Keeps the number of owners in bounds, a tenth at a time.
+  /// Evicts owners down to the limit once it is exceeded by 10%: lowest stake first, then newest
+  /// first.
   private void trim() {
     int bound = options.maximumOwners();
     if (owners.size() <= bound + bound / 10) {
       return;
     }
-    var candidates = new ArrayList<>(owners.keySet()); // in the order in which they came
+    var candidates = new ArrayList<>(owners.keySet()); // in insertion order
     Collections.reverse(candidates);
     candidates.remove(options.self());
     candidates.sort(Comparator.comparingLong(stakes::lamports));
@@ -224,7 +226,7 @@ public final class CrdsTable {
     }
   }
 
-  /// The contact info of an identity.
+  /// Returns the contact info of `owner`, if stored.
   public Optional<ContactInfo> contact(Pubkey owner) {
     return Optional.ofNullable(contactOrNull(owner));
   }
@@ -238,27 +240,27 @@ public final class CrdsTable {
     return new CrdsLabel(CrdsKind.CONTACT_INFO, owner, 0);
   }
 
-  /// Who receives shreds at an address.
+  /// Returns the identity that advertises this TVU address, if any.
   public Optional<Pubkey> ownerOfTvu(Endpoint tvu) {
     return byTvu.owner(tvu);
   }
 
-  /// Who gossips at an address.
+  /// Returns the identity that advertises this gossip address, if any.
   public Optional<Pubkey> ownerOfGossip(Endpoint gossip) {
     return byGossip.owner(gossip);
   }
 
-  /// The entry of a label.
+  /// Returns the entry for `label`, if any.
   public Optional<CrdsEntry> entry(CrdsLabel label) {
     return Optional.ofNullable(entries.get(label));
   }
 
-  /// All entries, in no order; a view.
+  /// Returns an unordered, unmodifiable view of all entries.
   public Collection<CrdsEntry> entries() {
     return Collections.unmodifiableCollection(entries.values());
   }
 
-  /// Every contact info, in the order in which their owners came.
+  /// Visits all contact infos, in the order in which their owners were first seen.
   public void forEachContact(Consumer<CrdsEntry> action) {
     for (Pubkey owner : owners.keySet()) {
       CrdsEntry entry = entries.get(contactLabel(owner));
@@ -268,32 +270,32 @@ public final class CrdsTable {
     }
   }
 
-  /// How many contact infos there are, ours included.
+  /// Returns the number of contact infos, including our own.
   public int contactCount() {
     return contacts;
   }
 
-  /// How many identities have a value.
+  /// Returns the number of distinct owners.
   public int ownerCount() {
     return owners.size();
   }
 
-  /// How many values there are.
+  /// Returns the number of values.
   public int size() {
     return entries.size();
   }
 
-  /// How many hashes are remembered of values that we do not want again.
+  /// Returns the number of hashes that [#forEachDropped] visits.
   public int droppedCount() {
     return dropped.size() + failed.size();
   }
 
-  /// Every entry whose hash begins with the high `maskBits` bits of `mask`.
+  /// Visits the entries whose hash prefix matches the high `maskBits` bits of `mask`.
   public void forEachInPart(long mask, int maskBits, Consumer<CrdsEntry> action) {
     shards.forEach(mask, maskBits, action);
   }
 
-  /// Every hash that we do not want again.
+  /// Visits the hashes of recently purged or rejected values, which should not be pulled again.
   public void forEachDropped(HashVisitor action) {
     dropped.forEach(action);
     failed.forEach(action);

@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.solana.Hash;
 
-/// Hashes of values that we had or saw and do not want again, for a while. A bounded number: the
-/// oldest go first.
+/// Remembers the hashes of purged or rejected values for a while, so that pull filters can exclude
+/// them. Bounded; the oldest is evicted first.
 final class DroppedHashes {
   private final ArrayDeque<Dropped> dropped = new ArrayDeque<>();
   private final int capacity;

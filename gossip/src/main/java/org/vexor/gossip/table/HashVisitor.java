@@ -2,11 +2,11 @@ package org.vexor.gossip.table;
 
 import org.vexor.solana.Hash;
 
-/// Sees hashes of values one by one.
+/// A callback for iterating over value hashes.
 @FunctionalInterface
 public interface HashVisitor {
-  /// Sees one.
+  /// Visits one hash.
   ///
-  /// @param prefix its first 8 bytes as a number; [org.vexor.gossip.crds.CrdsValue#hashPrefix]
+  /// @param prefix see [org.vexor.gossip.crds.CrdsValue#hashPrefix]
   void visit(long prefix, Hash hash);
 }

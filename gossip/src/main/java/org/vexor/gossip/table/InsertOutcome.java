@@ -1,35 +1,36 @@
 package org.vexor.gossip.table;
 
-/// What became of a value that was offered to the table.
+/// The result of inserting a value into the CRDS table.
 public enum InsertOutcome {
-  /// The first of its label.
+  /// Stored under a new label.
   INSERTED,
-  /// Took the place of an older one.
+  /// Stored in place of an older value.
   REPLACED,
-  /// The very same is there.
+  /// The same value is already stored.
   DUPLICATE,
-  /// A newer one of its label is there.
+  /// A newer value with the same label is stored.
   OUTDATED,
-  /// Another process runs with our identity, and started after us.
+  /// A contact info of a newer instance with this node's identity.
   DUPLICATE_INSTANCE,
-  /// Says it is ours, and is not what we say.
+  /// Another value with this node's identity, such as one from an earlier run.
   OWN_LABEL,
-  /// A contact info whose gossip address did not answer a ping; never reaches the table.
+  /// A contact info whose gossip address has not answered a ping. The node holds it back from the
+  /// table.
   UNREACHABLE,
-  /// Of a kind that the network dropped.
+  /// The type was removed from the protocol, or is Tower-only in an Alpenglow epoch.
   KIND_REMOVED,
-  /// Of a kind for which its owner has too little stake.
+  /// The type requires more stake than the owner has.
   OWNER_UNSTAKED,
-  /// Of another cluster, or of an owner whose cluster is not known.
+  /// The owner's shred version is different or unknown.
   SHRED_VERSION,
-  /// Its wall clock is too far from ours.
+  /// The wallclock is too far from local time.
   WALLCLOCK,
-  /// Older than values of its owner are kept.
+  /// A pulled value of an unknown owner that is already past its timeout.
   EXPIRED,
-  /// Has an IPv6 address, which validators of today refuse.
+  /// A contact info with an IPv6 address, which current validators reject.
   IPV6;
 
-  /// Whether it is in the table now and was not before.
+  /// Returns whether the value was stored.
   public boolean isTaken() {
     return this == INSERTED || this == REPLACED;
   }

@@ -1,11 +1,11 @@
 package org.vexor.gossip.table;
 
-/// How a value came to us; the rules differ.
+/// How a value was received, which determines the admission rules.
 public enum Route {
-  /// Somebody told us news.
+  /// In a push message; the wallclock must be recent.
   PUSH,
-  /// We asked for what we lack, which may be old.
+  /// In a pull response; the value may be old.
   PULL_RESPONSE,
-  /// The caller of a pull request told us who it is.
+  /// As the caller of a pull request; the wallclock must be recent.
   PULL_REQUEST
 }

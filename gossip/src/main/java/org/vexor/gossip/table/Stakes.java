@@ -4,12 +4,11 @@ import java.util.HashMap;
 import java.util.Map;
 import org.vexor.solana.Pubkey;
 
-/// How much stake stands behind each identity. Never changes; safe for all threads.
+/// The stake distribution by node identity. Immutable.
 public final class Stakes {
-  /// Nobody has any, as at the start of a cluster, or when nobody told us.
+  /// The empty distribution, used while stakes are unknown.
   public static final Stakes NONE = new Stakes(Map.of());
 
-  /// Lamports of one SOL.
   public static final long LAMPORTS_PER_SOL = 1_000_000_000L;
 
   private static final int HIGHEST_BUCKET = 24;
@@ -20,7 +19,7 @@ public final class Stakes {
     this.lamports = lamports;
   }
 
-  /// From lamports by identity; zero and less is left out.
+  /// Creates a distribution from lamports by identity, ignoring entries that are not positive.
   public static Stakes of(Map<Pubkey, Long> lamports) {
     var staked = new HashMap<Pubkey, Long>();
     lamports.forEach(
@@ -32,22 +31,22 @@ public final class Stakes {
     return staked.isEmpty() ? NONE : new Stakes(Map.copyOf(staked));
   }
 
-  /// Lamports behind an identity; 0 when there are none.
+  /// Returns the stake of `identity`, or 0.
   public long lamports(Pubkey identity) {
     return lamports.getOrDefault(identity, 0L);
   }
 
-  /// Whether nobody has any.
+  /// Returns whether no identity is staked.
   public boolean isEmpty() {
     return lamports.isEmpty();
   }
 
-  /// How many identities have some.
+  /// Returns the number of staked identities.
   public int stakedCount() {
     return lamports.size();
   }
 
-  /// The class of size of a stake, 0..24: the number of bits of its SOL.
+  /// Returns the stake bucket: the bit length of the stake in whole SOL, capped at 24.
   public static int bucket(long lamports) {
     int bits = Long.SIZE - Long.numberOfLeadingZeros(lamports / LAMPORTS_PER_SOL);
     return Math.min(HIGHEST_BUCKET, bits);

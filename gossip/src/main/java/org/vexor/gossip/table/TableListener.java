@@ -2,14 +2,14 @@ package org.vexor.gossip.table;
 
 import org.vexor.gossip.crds.CrdsValue;
 
-/// Hears what changes in a table, on the table's thread.
+/// Receives changes to a [CrdsTable], on the table's thread.
 public interface TableListener {
-  /// Hears nothing.
+  /// Ignores all changes.
   TableListener NONE = new TableListener() {};
 
-  /// A value is in, for the first time or in place of an older one.
+  /// Called after a value is inserted or replaced.
   default void taken(CrdsEntry entry) {}
 
-  /// A label has no value any more.
+  /// Called after a value is removed without replacement.
   default void removed(CrdsValue value) {}
 }

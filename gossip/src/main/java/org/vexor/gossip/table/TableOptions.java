@@ -2,12 +2,13 @@ package org.vexor.gossip.table;
 
 import org.vexor.solana.Pubkey;
 
-/// Whose table it is, and how much it may hold.
+/// The configuration of a [CrdsTable].
 ///
-/// @param self our identity, whose values never expire
-/// @param shredVersion of our cluster
-/// @param maximumOwners how many identities are kept; Agave keeps 8192
-/// @param maximumDropped how many hashes of dropped values are remembered, of each sort
+/// @param self this node's identity, whose values never expire
+/// @param shredVersion the cluster's shred version
+/// @param maximumOwners maximum number of identities; 8192 in Agave
+/// @param maximumDropped maximum number of remembered hashes, for purged and for rejected values
+///   each
 public record TableOptions(Pubkey self, int shredVersion, int maximumOwners, int maximumDropped) {
   private static final int OWNERS = 8192;
   private static final int DROPPED = 65_536;
@@ -29,7 +30,7 @@ public record TableOptions(Pubkey self, int shredVersion, int maximumOwners, int
     }
   }
 
-  /// Bounds as Agave has them.
+  /// Creates options with Agave's limits.
   public static TableOptions of(Pubkey self, int shredVersion) {
     return new TableOptions(self, shredVersion, OWNERS, DROPPED);
   }

@@ -5,8 +5,9 @@ import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.gossip.message.GossipMessage;
 import org.vexor.packet.Endpoint;
 
-/// A message on its way to the verifier.
+/// A message awaiting signature verification.
 ///
-/// @param values those of its values that are news to us; of other messages none
-/// @param source where it came from
+/// @param values the values of a push message or pull response that are not yet in the table; empty
+///   for other messages
+/// @param source the sender's address
 public record Unverified(GossipMessage message, List<CrdsValue> values, Endpoint source) {}

@@ -3,14 +3,14 @@ package org.vexor.gossip.verify;
 import java.util.List;
 import org.vexor.gossip.crds.CrdsValue;
 
-/// A message whose signatures were looked at.
+/// The result of verifying a message's signatures.
 ///
-/// @param checked what was offered
-/// @param isSigned whether the message's own signature holds: that of a ping, pong or prune, and
-///   the caller's of a pull request; true for those that have none
-/// @param good the values whose owners signed them
+/// @param checked the submitted message
+/// @param isSigned whether the signature of a ping, pong, prune or pull request caller is valid;
+///   true for other messages
+/// @param good the values with valid signatures
 public record Verified(Unverified checked, boolean isSigned, List<CrdsValue> good) {
-  /// How many signatures did not hold.
+  /// Returns the number of invalid signatures.
   public int badCount() {
     return (isSigned ? 0 : 1) + checked.values().size() - good.size();
   }

@@ -6,12 +6,12 @@ import org.vexor.base.BoundedMaps;
 import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.solana.Hash;
 
-/// Values that were checked lately and found good: the same news comes by way of several peers at
-/// nearly the same time. One thread.
+/// A cache of recently verified values, since the same value arrives from several peers at nearly
+/// the same time. Not thread-safe.
 public final class VerifiedValues {
   private final Map<Hash, CrdsValue> values;
 
-  /// @param capacity how many are remembered
+  /// @param capacity maximum number of cached values
   public VerifiedValues(int capacity) {
     values = BoundedMaps.fifo(capacity);
   }

@@ -2,7 +2,8 @@ package org.vexor.gossip.verify;
 
 import org.vexor.solana.crypto.SignatureVerifier;
 
-/// Checks what waits in a [VerifyQueue]. One thread, which may be the node's.
+/// Verifies the signatures of the messages in a [VerifyQueue]. Runs on one thread, which may be the
+/// node's.
 public final class VerifierAgent {
   private static final int BATCH = 64;
 
@@ -10,7 +11,7 @@ public final class VerifierAgent {
   private final VerifyBatch batch;
   private final Runnable wakeup;
 
-  /// @param wakeup called after a batch, so that a sleeping node takes it
+  /// @param wakeup called after each batch, to wake the node's thread
   public VerifierAgent(
       VerifyQueue queue, SignatureVerifier verifier, VerifiedValues known, Runnable wakeup) {
     this.queue = queue;
@@ -18,9 +19,9 @@ public final class VerifierAgent {
     this.wakeup = wakeup;
   }
 
-  /// Checks a bounded number of messages together, as far as there is room for what comes of them.
+  /// Verifies one batch, limited by the free space in the result queue.
   ///
-  /// @return how many
+  /// @return the number of messages verified
   public int doWork() {
     int limit = Math.min(BATCH, queue.room());
     while (batch.size() < limit) {

@@ -13,8 +13,8 @@ import org.vexor.gossip.message.Pong;
 import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.solana.crypto.SignedMessage;
 
-/// Messages whose signatures are checked together, which costs less than one by one. A value that
-/// came by way of several peers is checked once.
+/// Collects messages for batch signature verification, which is faster than verifying them singly.
+/// A value that occurs in several messages is verified once.
 final class VerifyBatch {
   private static final int NONE = -1;
 
@@ -39,7 +39,7 @@ final class VerifyBatch {
           case GossipMessage.PullRequest request -> place(request.caller());
           case Ping ping -> place(ping.signed());
           case Pong pong -> place(pong.signed());
-          case GossipMessage.Prune prune -> NONE; // has two forms, of which the second is rare
+          case GossipMessage.Prune prune -> NONE; // verified singly, since it has two signature formats
           case GossipMessage.Push push -> NONE;
           case GossipMessage.PullResponse response -> NONE;
         };
@@ -47,7 +47,8 @@ final class VerifyBatch {
     pending.add(new Pending(message, place));
   }
 
-  /// Where the answer for a value will be; [#NONE] for one that was found good lately.
+  /// Adds the value's signature to the batch and returns its index, or [#NONE] if it was verified
+  /// recently.
   private int place(CrdsValue value) {
     if (known.find(value) != null) {
       return NONE;
@@ -65,7 +66,7 @@ final class VerifyBatch {
     return signatures.size() - 1;
   }
 
-  /// Checks all of them and hands them on in their order. The batch is empty then.
+  /// Verifies the batch, passes the results to `consumer` in order, and resets it.
   void finish(Consumer<Verified> consumer) {
     BitSet failed = verifier.verifyMany(signatures);
     places.forEach(
@@ -98,6 +99,6 @@ final class VerifyBatch {
     return good;
   }
 
-  /// @param place of the message's own signature among the answers
+  /// @param signatureIndex index of the message's own signature in the batch, or [#NONE]
   private record Pending(Unverified message, int place) {}
 }

@@ -4,35 +4,35 @@ import java.util.function.Consumer;
 import org.jctools.queues.atomic.SpscAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 
-/// What lies between the node and its verifier, to and fro.
+/// The single-producer, single-consumer queues between a node and its signature verifier.
 public final class VerifyQueue {
   private final SpscAtomicArrayQueue<Unverified> staked;
   private final SpscAtomicArrayQueue<Unverified> others;
   private final SpscAtomicArrayQueue<Verified> done;
 
-  /// @param capacity messages that wait at each of the three places
+  /// @param capacity the capacity of each of the three queues: staked, unstaked and results
   public VerifyQueue(int capacity) {
     staked = new SpscAtomicArrayQueue<>(capacity);
     others = new SpscAtomicArrayQueue<>(capacity);
     done = new SpscAtomicArrayQueue<>(capacity);
   }
 
-  /// Offers a message; the node's thread.
+  /// Submits a message for verification. Call on the node's thread.
   ///
-  /// @param isStaked it comes from an address of an identity with stake
-  /// @return whether there was room
+  /// @param isStaked whether the source address belongs to a staked node, which gives it priority
+  /// @return false if the queue is full
   public boolean offer(Unverified message, boolean isStaked) {
     return (isStaked ? staked : others).offer(message);
   }
 
-  /// Takes what was checked; the node's thread.
+  /// Passes up to `limit` results to `consumer`. Call on the node's thread.
   ///
-  /// @return how many
+  /// @return the number of results
   public int drain(Consumer<Verified> consumer, int limit) {
     return done.drain(consumer::accept, limit);
   }
 
-  /// Messages that wait to be checked.
+  /// Returns the number of messages awaiting verification.
   public int waiting() {
     return staked.size() + others.size();
   }
@@ -42,7 +42,7 @@ public final class VerifyQueue {
     return first != null ? first : others.poll();
   }
 
-  /// How many can be finished before the node takes some.
+  /// Returns the free space in the result queue.
   int room() {
     return done.capacity() - done.size();
   }

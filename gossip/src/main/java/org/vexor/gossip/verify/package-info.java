@@ -1,15 +1,9 @@
-/// Signatures, checked in batches on a thread of their own.
+/// Batched signature verification, usually on its own thread. The node submits messages to a
+/// [org.vexor.gossip.verify.VerifyQueue], and a [org.vexor.gossip.verify.VerifierAgent] returns the
+/// results through it.
 ///
-/// ```
-/// node's thread ──VerifyQueue.offer──▶ staked senders' │
-///                                      others'         │──VerifierAgent──▶ done ──drain──▶ node's thread
-///                                                          VerifyBatch: all signatures at once
-/// ```
-///
-/// Invariants: queues are bounded and what does not fit is refused at once; staked senders'
-/// messages are checked first; a value that was checked lately is not checked again. Each queue has
-/// one writer and one reader. Entry types: [org.vexor.gossip.verify.VerifyQueue],
-/// [org.vexor.gossip.verify.VerifierAgent].
+/// The queues are bounded, never block, and have one producer and one consumer each. Staked senders
+/// are served first, and recently verified values are not verified again.
 @NullMarked
 package org.vexor.gossip.verify;
 

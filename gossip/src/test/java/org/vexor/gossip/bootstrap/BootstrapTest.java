@@ -93,7 +93,7 @@ final class BootstrapTest {
     try {
       return socket.getInputStream().readAllBytes().length;
     } catch (java.net.SocketException e) {
-      return 0; // reset, since the server closed before it had read all
+      return 0; // the server closed with unread input, which resets the connection
     }
   }
 

@@ -17,7 +17,7 @@ import org.vexor.solana.codec.WireWriter;
 import org.vexor.solana.transaction.Octets;
 import org.vexor.solana.transaction.WellKnownPrograms;
 
-/// Values of every kind, for tests.
+/// Generates random CRDS values of every supported type.
 public final class MadeValues {
   private MadeValues() {}
 
@@ -112,8 +112,8 @@ public final class MadeValues {
     return Octets.of(bytes);
   }
 
-  /// A legacy transaction with one signer and no instruction. A vote by its first four bytes of
-  /// data.
+  /// Returns a legacy transaction with one signer and a TowerSync instruction that has only its
+  /// tag.
   private static Octets transaction() {
     var writer = new WireWriter(new byte[256]);
     writer.shortVec(1).bytes(new byte[64]);

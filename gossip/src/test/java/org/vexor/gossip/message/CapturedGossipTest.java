@@ -24,7 +24,7 @@ import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.testkit.Fixtures;
 import org.vexor.testkit.Pcap;
 
-/// What real nodes sent: Agave 4.2.2, and mainnet in 2022.
+/// Decodes packets captured from Agave 4.2.2 and from mainnet in 2022.
 final class CapturedGossipTest {
   private static final String CAPTURE = "validator/agave-4.2.2-gossip.pcap";
 
@@ -82,7 +82,7 @@ final class CapturedGossipTest {
   void aChangedByteBreaksTheSignature() {
     byte[] datagram =
         Pcap.solanaDatagrams(CAPTURE).stream().filter(bytes -> bytes[0] == 2).findFirst().get();
-    datagram[datagram.length - 1] ^= 1; // a commit, an extension count or a wall clock, as it comes
+    datagram[datagram.length - 1] ^= 1; // the last field of the last value, whatever its type
     if (new MessageReader().read(datagram, 0, datagram.length)
         instanceof MessageReader.Reading.Read read) {
       assertFalse(verifier.verify(Datagrams.values(read.message()).getLast().signed()));
@@ -125,7 +125,7 @@ final class CapturedGossipTest {
     assertArrayEquals(signedBytes(value), recordBytes(value));
   }
 
-  /// Sizes of mainnet's filters, of which wire.md §10 gives the rule.
+  /// See docs/wire.md §10 for the sizing rule.
   @Test
   void filterOfMainnetHasTheSizesThatTheRulesGive() {
     var request =

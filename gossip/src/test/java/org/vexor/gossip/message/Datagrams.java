@@ -6,7 +6,7 @@ import java.util.List;
 import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.solana.codec.WireWriter;
 
-/// Messages as bytes and back, for tests.
+/// Encodes and decodes messages for tests.
 public final class Datagrams {
   private Datagrams() {}
 
@@ -21,7 +21,7 @@ public final class Datagrams {
     return out.toByteArray();
   }
 
-  /// The values that a message carries, the caller of a pull request included.
+  /// Returns the values in a message, including the caller of a pull request.
   public static List<CrdsValue> values(GossipMessage message) {
     return switch (message) {
       case GossipMessage.PullRequest request -> List.of(request.caller());

@@ -28,9 +28,9 @@ import org.vexor.gossip.message.Pong;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketPort;
 
-/// One node, and one that does not play by the rules.
+/// Tests one node against abusive peers on an in-memory network.
 final class AttackTest {
-  /// With 100,000 it takes some seconds.
+  /// The number of forged identities; 100,000 take a few seconds.
   private static final int FORGED = Integer.getInteger("vexor.gossip.forged", 5_000);
 
   private final SurroundedNode lab = new SurroundedNode();
@@ -115,7 +115,7 @@ final class AttackTest {
       lab.send(port, new GossipMessage.Push(key(i), List.of(signedContact(i, lab.nowMs))));
       if (i % 200 == 0) {
         lab.turn();
-        lab.nowMs += 100; // 2000 a second, within what one sender may send
+        lab.nowMs += 100; // 2000 per second, below the per-sender rate limit
       }
     }
     lab.turn();
@@ -123,7 +123,7 @@ final class AttackTest {
     assertTrue(node.counters().get(GossipCount.CONTACTS_UNVERIFIED) > 0.9 * FORGED);
   }
 
-  /// They all answer, at one address.
+  /// All identities share one address, and answer pings.
   @Test
   void identitiesThatAnswerAreHeldToTheBoundOfTheTable() {
     answersPings = true;
@@ -189,7 +189,7 @@ final class AttackTest {
 
   @Test
   void whatTheVerifierCannotTakeIsShedAndCounted() {
-    for (int i = 0; i < 2560; i++) { // ten times what the queue holds, between two turns
+    for (int i = 0; i < 2560; i++) { // ten times the queue capacity, before the verifier runs
       var data = new CrdsData.LowestSlot(key(3), i, lab.nowMs);
       lab.send(port, new GossipMessage.Push(key(2), List.of(CrdsValue.sign(data, signer(3)))));
     }
@@ -224,7 +224,7 @@ final class AttackTest {
         CrdsFilter.of(everything.bloom(), part(), 6), signedContact(number, lab.nowMs));
   }
 
-  /// The part that the node's own contact info is in.
+  /// Returns the partition that holds the node's own contact info.
   private int part() {
     long[] prefix = new long[1];
     node.table().entries().forEach(entry -> prefix[0] = entry.hashPrefix());

@@ -17,7 +17,7 @@ import org.vexor.packet.memory.MemoryNetwork;
 import org.vexor.solana.Hash;
 import org.vexor.solana.crypto.Keypair;
 
-/// One node on an in-memory network.
+/// Tests the filter for private destination addresses, on an in-memory network.
 final class DestinationsTest {
   private static final Endpoint PUBLIC = Endpoint.parse("192.0.2.1:8001");
   private static final Endpoint PRIVATE = Endpoint.parse("10.0.0.1:8001");

@@ -24,7 +24,8 @@ import org.vexor.gossip.table.Stakes;
 import org.vexor.packet.PacketPort;
 import org.vexor.solana.Pubkey;
 
-/// Valid messages, ten times as many as the node can check, while others go on as ever.
+/// Floods a node with valid messages at ten times its verification capacity, while honest peers
+/// keep sending.
 final class FloodTest {
   private static final int HONEST = 8;
   private static final int FIRST_HONEST = 10;
@@ -33,7 +34,7 @@ final class FloodTest {
 
   private static final long STEP_MS = 100;
 
-  /// What the verifier takes at a time, which is once a step.
+  /// The verifier's batch size; it runs once per step.
   private static final int CHECKED_IN_A_STEP = 64;
 
   private static final int FLOOD_IN_A_STEP = 10 * CHECKED_IN_A_STEP;
@@ -63,7 +64,8 @@ final class FloodTest {
     }
   }
 
-  /// They wait in one line with the flood then, and are heard one time in ten.
+  /// Unstaked peers share a queue with the flood, so about one in ten of their updates gets
+  /// through.
   @Test
   void withoutStakeNobodyIsForgottenInAFlood() {
     flood();
@@ -100,7 +102,7 @@ final class FloodTest {
     requireTableHoldsTogether();
   }
 
-  /// News of a flooder, each under one of its 255 labels, signed as it should be.
+  /// Pushes a validly signed new value from a flooder, cycling through its 255 epoch slots labels.
   private void floodFrom(int number) {
     int index = (int) (sequence++ / FLOODERS % CrdsData.EpochSlots.COUNT);
     push(
@@ -138,7 +140,7 @@ final class FloodTest {
     return lab.count(GossipCount.PUSHES);
   }
 
-  /// Every datagram has one end, and most have that of a verifier that is full.
+  /// Every packet is counted under exactly one outcome, and most are dropped.
   private void requireAccountsClose() {
     long ended = 0;
     for (GossipCount count :

@@ -11,7 +11,7 @@ import org.vexor.packet.Endpoint;
 final class MovedNodeTest {
   private static final int NODES = 8;
 
-  /// Sooner than it introduces itself anew.
+  /// Well below the periodic refresh of the contact info.
   private static final long AT_ONCE_MS = 1_500;
 
   @Test

@@ -18,8 +18,8 @@ import org.vexor.packet.memory.Impairment;
 import org.vexor.packet.memory.MemoryNetwork;
 import org.vexor.solana.random.ChaCha;
 
-/// Many nodes on one thread, on a simulated network and clock. Node 0 is everybody's entrypoint.
-/// Signatures are those of [TestIdentities]. Everything follows from the seed.
+/// Runs many nodes on one thread with a simulated network and clock, deterministically for a seed.
+/// Node 0 is the entrypoint. Uses the fake signatures of [TestIdentities].
 final class SimulatedCluster implements AutoCloseable {
   static final long STEP_MS = 20;
 
@@ -37,7 +37,7 @@ final class SimulatedCluster implements AutoCloseable {
     this.network = new MemoryNetwork(seed, () -> nowMs * 1_000_000);
   }
 
-  /// A node and what drives it.
+  /// A node with its verifier and packet engine.
   static final class Member {
     final int number;
     final GossipNode node;
@@ -122,7 +122,7 @@ final class SimulatedCluster implements AutoCloseable {
     members.remove(member);
   }
 
-  /// Lets time pass.
+  /// Advances simulated time, running all nodes that are not paused.
   void run(long forMs) {
     for (long end = nowMs + forMs; nowMs < end; nowMs += STEP_MS) {
       for (Member member : members) {
@@ -136,9 +136,9 @@ final class SimulatedCluster implements AutoCloseable {
     }
   }
 
-  /// Lets time pass until it is so.
+  /// Runs until `condition` holds.
   ///
-  /// @return how long it took in milliseconds, or -1 when it was not so in time
+  /// @return the elapsed milliseconds, or -1 on timeout
   long runUntil(java.util.function.BooleanSupplier so, long atMostMs) {
     for (long passed = 0; passed <= atMostMs; passed += STEP_MS) {
       if (so.getAsBoolean()) {
@@ -149,7 +149,7 @@ final class SimulatedCluster implements AutoCloseable {
     return -1;
   }
 
-  /// How many know everybody.
+  /// Returns the number of nodes that know all other nodes.
   long complete() {
     return members.stream()
         .filter(member -> member.node.table().contactCount() == members.size())

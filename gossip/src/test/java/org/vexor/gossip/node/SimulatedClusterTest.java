@@ -10,24 +10,24 @@ import org.vexor.gossip.TestIdentities;
 import org.vexor.gossip.crds.CrdsData;
 import org.vexor.packet.memory.Impairment;
 
-/// A cluster that loses every tenth datagram. As many nodes as `-Dvexor.gossip.nodes` says; 1000
-/// take some minutes, and their figures and digest are the same in every run.
+/// Simulates a cluster with 10% packet loss. `-Dvexor.gossip.nodes` sets its size; 1000 nodes take
+/// a few minutes. The results are deterministic.
 final class SimulatedClusterTest {
   private static final System.Logger LOG = System.getLogger(SimulatedClusterTest.class.getName());
   private static final int NODES = Integer.getInteger("vexor.gossip.nodes", 40);
   private static final Impairment LOSSY =
       Impairment.NONE.withLoss(0.1).withDelay(5_000_000, 40_000_000);
 
-  /// From one push to the next, half the longest way, and up to a step at each end.
+  /// One push interval, the mean network delay, and up to one simulation step at each end.
   private static final double ROUND_MS = 100 + 25 + 2 * SimulatedCluster.STEP_MS;
 
   private static Figures figures = new Figures(0, 0, 0, 0, 0, 0);
 
-  /// @param knownMs until everybody knows everybody
-  /// @param newsMs until a value is known to 99 %
-  /// @param before how often each piece of news comes to each node
-  /// @param after the same after prunes
-  /// @param digest of all counters of all nodes
+  /// @param convergenceMs time until all nodes know each other
+  /// @param propagationMs time until a value reaches 99% of the nodes
+  /// @param before mean deliveries per value and node, before pruning
+  /// @param after the same after pruning
+  /// @param digest a hash of the counters of all nodes
   private record Figures(
       long knownMs, long newsMs, double before, double after, long prunes, int digest) {}
 
@@ -53,7 +53,7 @@ final class SimulatedClusterTest {
     }
     boolean isAskedFor = System.getProperty("vexor.gossip.nodes") != null;
     LOG.log(
-        isAskedFor ? System.Logger.Level.WARNING : System.Logger.Level.INFO, // tests print warnings
+        isAskedFor ? System.Logger.Level.WARNING : System.Logger.Level.INFO, // tests only print warnings
         "{0} nodes, predicted rounds {1}: {2}",
         NODES,
         predictedRounds(),
@@ -67,7 +67,8 @@ final class SimulatedClusterTest {
         .hashCode();
   }
 
-  /// Nine peers each round, of which one in ten is lost: the number that heard grows by 9.1.
+  /// With a fanout of 9 and 10% loss, the number of nodes reached grows by a factor of 9.1 per
+  /// round.
   private static double predictedRounds() {
     return Math.log(NODES) / Math.log(1 + 0.9 * 9);
   }
@@ -107,7 +108,8 @@ final class SimulatedClusterTest {
     }
   }
 
-  /// How often each piece of news comes to each node, over `times` from each of ten owners.
+  /// Publishes `times` values from each of ten origins, and returns the mean deliveries per value
+  /// and node.
   private static double redundancy(SimulatedCluster cluster, int times) {
     long fresh = taken(cluster);
     long repeated = cluster.sum(GossipCount.VALUES_DUPLICATE);

@@ -24,8 +24,8 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.memory.MemoryNetwork;
 import org.vexor.solana.random.ChaCha;
 
-/// One node, number 1, with small bounds, and ports around it from which a test speaks to it. Time
-/// stands still but for what the test lets pass.
+/// Node 1 with small limits on an in-memory network, where tests open ports to act as its peers.
+/// The clock advances only when a test changes it.
 final class SurroundedNode implements AutoCloseable {
   static final Endpoint ADDRESS = address(1);
   static final int MAXIMUM_OWNERS = 500;
@@ -62,9 +62,9 @@ final class SurroundedNode implements AutoCloseable {
             GossipListener.NONE);
   }
 
-  /// A port around the node.
+  /// Opens a port for a simulated peer.
   ///
-  /// @param receiver hears each message with its port
+  /// @param receiver called with the port and the payload of each packet
   PacketPort open(Endpoint endpoint, BiConsumer<PacketPort, byte[]> receiver) {
     return around.open(
         PortOptions.bind(endpoint),
@@ -97,7 +97,7 @@ final class SurroundedNode implements AutoCloseable {
     return node.counters().get(count);
   }
 
-  /// Everything that is under way arrives and is acted upon.
+  /// Runs until all packets in flight have been processed.
   void turn() {
     int work;
     do {

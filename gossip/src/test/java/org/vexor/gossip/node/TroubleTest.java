@@ -24,7 +24,7 @@ import org.vexor.packet.Endpoint;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.transaction.Octets;
 
-/// What goes wrong in a cluster, and what comes of it.
+/// Tests how a cluster handles outages, restarts, clock skew and invalid values.
 final class TroubleTest {
   private static final int NODES = 8;
 
@@ -44,7 +44,7 @@ final class TroubleTest {
   @Test
   void aNodeThatWasCutOffIsForgottenAndComesBack() {
     var stakes = new HashMap<Pubkey, Long>();
-    stakes.put(key(99), 1L); // so that the others are kept for 15 s only
+    stakes.put(key(99), 1L); // makes the others unstaked, so they expire after 15 s
     cluster.stakes(Stakes.of(stakes));
     Member lost = cluster.member(3);
     lost.cutOff(true);

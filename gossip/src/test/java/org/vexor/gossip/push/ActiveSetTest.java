@@ -71,7 +71,7 @@ final class ActiveSetTest {
     assertTrue(light < 15, "for an owner without stake all peers are alike: " + light);
   }
 
-  /// All members, found by muting those who are first in line for an owner.
+  /// Returns all members of the entry, by pruning the first nine to expose the rest.
   private Set<Pubkey> everybody(Pubkey origin) {
     List<Pubkey> first = set.peersFor(origin, Stakes.NONE);
     first.forEach(peer -> set.prune(peer, List.of(origin), Stakes.NONE));

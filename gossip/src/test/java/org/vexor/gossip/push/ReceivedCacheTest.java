@@ -43,7 +43,7 @@ final class ReceivedCacheTest {
     assertEquals(List.of(key(4)), cache.superfluous(ORIGIN, Stakes.NONE));
   }
 
-  /// 1 is first, 2 second, 3 third, and 4 always too late.
+  /// Delivers each value from peers 1 to 4 in that order, so only peers 1 and 2 are timely.
   private void deliver(int times) {
     for (int i = 0; i < times; i++) {
       cache.record(ORIGIN, key(1), 0);

@@ -34,8 +34,8 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.solana.crypto.Keypair;
 
-/// Our gossip and Agave's, each as the entrypoint of the other. Needs `gossip-peer`, built from
-/// peers/agave, in the folder that `-Dvexor.peers=DIR` names; skipped without it.
+/// Tests interoperability with Agave's gossip, with each side as the entrypoint. Skipped unless the
+/// directory `-Dvexor.peers=DIR` holds `gossip-peer`, built from peers/agave.
 final class AgaveGossipTest {
   private static final Path PEER =
       Path.of(System.getProperty("vexor.peers", "/nowhere"), "gossip-peer");
@@ -127,7 +127,7 @@ final class AgaveGossipTest {
     Thread.ofVirtual().start(() -> lines.lines().forEach(said::add));
   }
 
-  /// A port that was free a moment ago, for UDP and for TCP.
+  /// Returns a loopback port that was free for TCP a moment ago.
   private static Endpoint freePort() throws IOException {
     try (var socket = new java.net.ServerSocket(0)) {
       return Endpoint.loopback(socket.getLocalPort());

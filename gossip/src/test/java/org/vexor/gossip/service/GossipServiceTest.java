@@ -25,7 +25,7 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.solana.crypto.Keypair;
 
-/// Real sockets, real signatures. As many nodes as `-Dvexor.gossip.udp.nodes` says.
+/// Runs nodes with real sockets and signatures. `-Dvexor.gossip.udp.nodes` sets their number.
 final class GossipServiceTest {
   private static final int NODES = Integer.getInteger("vexor.gossip.udp.nodes", 6);
   private static final EngineOptions ENGINE =
@@ -66,7 +66,7 @@ final class GossipServiceTest {
     saved.close();
     assertTrue(Files.exists(file));
     services.remove(saved);
-    services.removeFirst().close(); // the entrypoint is gone
+    services.removeFirst().close(); // stop the entrypoint
     GossipService again = start(2, freePort(), List.of(entrypoint), Optional.of(file));
     await(() -> again.node().contacts().size() == 1);
     assertEquals(

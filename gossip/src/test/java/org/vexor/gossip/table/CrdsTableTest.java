@@ -224,7 +224,7 @@ final class CrdsTableTest {
     assertFalse(small.contact(key(9_000)).isPresent());
   }
 
-  /// All indexes against a plain look at all values.
+  /// Compares the shard index with a full scan.
   @Property(tries = 50)
   void partsHoldWhatBelongsToThem(
       @ForAll long seed, @ForAll @IntRange(min = 0, max = 12) int bits) {

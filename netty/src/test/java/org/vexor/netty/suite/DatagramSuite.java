@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.vexor.netty.LeakCheck;
 import org.vexor.packet.EngineOptions;
 
-/// Every datagram test of Netty's own test-suite, on one backend.
+/// Runs all datagram tests of Netty's test suite against one backend.
 @ExtendWith(LeakCheck.Extension.class)
 abstract class DatagramSuite {
   static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(256, 64);
@@ -37,20 +37,20 @@ abstract class DatagramSuite {
   private Loops servers;
   private Loops clients;
 
-  /// The loops of servers and, unless [#clients] says otherwise, of clients.
+  /// Creates the servers' event loops.
   abstract Loops servers();
 
-  /// The loops of clients.
+  /// Returns the clients' event loops, by default the servers'.
   Loops clients(Loops ofServers) {
     return ofServers;
   }
 
-  /// An address that the test's own sockets, which are clients, can bind for one that it names.
+  /// Maps an address chosen by a test to one that the client's host can bind.
   SocketAddress reachable(SocketAddress named) {
     return named;
   }
 
-  /// Tests that cannot apply to this backend, as `Class` or `Class.method`, each with its reason.
+  /// Returns the tests to skip on this backend, as `Class` or `Class.method`, with the reason.
   Map<String, String> inapplicable() {
     return Map.of("MulticastIpv6", LINK_LOCAL, "UnicastWildcard.testSimpleSendWithConnect", TOLD);
   }
@@ -76,7 +76,7 @@ abstract class DatagramSuite {
     }
   }
 
-  /// A server that a test of its own may bind.
+  /// Returns a server bootstrap for a subclass's own tests.
   Bootstrap server() {
     return servers.bootstrap();
   }

@@ -14,17 +14,17 @@ import org.vexor.netty.PacketDatagramChannel;
 import org.vexor.netty.PacketIoHandler;
 import org.vexor.packet.PacketEngine;
 
-/// Event loops for Netty's test-suite, on one host.
+/// The event loops of one host in Netty's test suite.
 final class Loops implements AutoCloseable {
   private final EventLoopGroup group;
   private final UnaryOperator<SocketAddress> here;
 
-  /// Two of them, so that server and client may be on different ones.
+  /// Creates two loops, so that the server and the client can run on different ones.
   Loops(Supplier<PacketEngine> engines) {
     this(2, new DefaultThreadFactory("packets", true), engines, UnaryOperator.identity());
   }
 
-  /// @param here gives the host's own address for the one that a test asks for
+  /// @param toHostAddress maps the address that a test binds to one of this host
   Loops(
       int count,
       ThreadFactory threads,

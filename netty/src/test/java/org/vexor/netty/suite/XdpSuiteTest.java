@@ -26,11 +26,8 @@ import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 import org.vexor.testkit.net.VirtualHosts.Host;
 
-/// AF_XDP on both ends of a virtual cable.
-///
-/// ```
-///   left host: servers, AF_XDP on v0  ────────  right host: clients, AF_XDP on v0; the test itself
-/// ```
+/// Runs the suite with AF_XDP on both ends of a veth pair: servers in the left namespace, clients
+/// and the test thread in the right.
 @RequiresRoot
 final class XdpSuiteTest extends DatagramSuite {
   private static final String HOSTS_OWN =

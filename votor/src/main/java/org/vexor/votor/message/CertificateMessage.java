@@ -7,7 +7,7 @@ import org.vexor.solana.certificate.Certificate;
 import org.vexor.solana.certificate.CertificateKind;
 import org.vexor.solana.certificate.Signers;
 
-/// A certificate as it was sent. Immutable.
+/// A received certificate whose signature and bitmap are not yet parsed. Immutable.
 public final class CertificateMessage implements VotorMessage {
   private final CertificateKind kind;
   private final long slot;
@@ -31,17 +31,18 @@ public final class CertificateMessage implements VotorMessage {
     this.shredVersion = shredVersion;
   }
 
-  /// What it would prove.
+  /// Returns the certificate type.
   public CertificateKind kind() {
     return kind;
   }
 
-  /// Of which block, for the kinds that are about one.
+  /// Returns the block id, for types that refer to a block.
   public Optional<Hash> blockId() {
     return blockId;
   }
 
-  /// Empty when signature or bitmap are none; costs some 0.1 ms.
+  /// Parses the certificate, without verifying it, in about 0.1 ms. Empty if the signature or
+  /// bitmap is malformed.
   public Optional<Certificate> certificate() {
     return Signers.parse(signers)
         .flatMap(

@@ -5,7 +5,7 @@ import java.util.OptionalInt;
 import org.vexor.solana.bls.BlsSignature;
 import org.vexor.solana.certificate.Vote;
 
-/// A vote as it was sent. Immutable.
+/// A received vote whose signature is not yet parsed. Immutable.
 public final class VoteMessage implements VotorMessage {
   private final Vote vote;
   private final byte[] signature;
@@ -19,17 +19,17 @@ public final class VoteMessage implements VotorMessage {
     this.shredVersion = shredVersion;
   }
 
-  /// What it says.
+  /// Returns the vote.
   public Vote vote() {
     return vote;
   }
 
-  /// Whose it claims to be; empty when that is left to the sender's identity.
+  /// Returns the voter's claimed rank, or empty if the voter is identified by its connection.
   public OptionalInt rank() {
     return rank;
   }
 
-  /// Empty when it is no signature at all; costs some 0.1 ms.
+  /// Parses the signature, without verifying it, in about 0.1 ms. Empty if it is malformed.
   public Optional<BlsSignature> signature() {
     return BlsSignature.parse(signature);
   }

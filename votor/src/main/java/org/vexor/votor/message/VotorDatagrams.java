@@ -13,10 +13,12 @@ import org.vexor.solana.codec.WireWriter;
 import org.vexor.votor.message.VotorReading.Reason;
 import org.vexor.votor.message.VotorReading.Refused;
 
-/// Reads and writes datagrams: u8 1, kind u8, slot u64, block id if the kind has one, signature
-/// 192, of certificates u64 length and bitmap, of old votes rank u16, shred version u16.
+/// Encodes and decodes Votor datagrams. The layout is: version u8 (1), type u8, slot u64, block id
+/// (if the type has one), 192-byte signature, then a u64 length and bitmap (certificates) or a u16
+/// rank (Agave 4.2 votes), and the shred version u16.
 public final class VotorDatagrams {
-  /// Longest message: a certificate of two kinds of votes of 2,000 validators is 644 bytes.
+  /// Maximum message size. The largest certificate, with two vote types from 2,000 validators, is
+  /// 644 bytes.
   public static final int MOST_BYTES = 1_200;
 
   private static final int VERSION = 1;
@@ -24,7 +26,7 @@ public final class VotorDatagrams {
 
   private VotorDatagrams() {}
 
-  /// Reads a datagram, whatever it holds.
+  /// Decodes a datagram. Never throws on malformed input.
   public static VotorReading read(byte[] datagram) {
     var reader = new WireReader(datagram);
     int version = reader.u8();
@@ -80,12 +82,12 @@ public final class VotorDatagrams {
     return Optional.of(Hash.of(id));
   }
 
-  /// A vote, as nodes send it that know each other by their certificates.
+  /// Encodes a vote without a rank; the receiver identifies the voter by its TLS certificate.
   public static byte[] write(Vote vote, BlsSignature signature, int shredVersion) {
     return write(vote, signature, OptionalInt.empty(), shredVersion);
   }
 
-  /// A vote with the voter's rank, as Agave 4.2 has it.
+  /// Encodes a vote with the voter's rank, as Agave 4.2 does.
   public static byte[] write(Vote vote, BlsSignature signature, int rank, int shredVersion) {
     return write(vote, signature, OptionalInt.of(rank), shredVersion);
   }
@@ -99,7 +101,7 @@ public final class VotorDatagrams {
     return writer.u16(shredVersion).toByteArray();
   }
 
-  /// A certificate.
+  /// Encodes a certificate.
   public static byte[] write(Certificate certificate, int shredVersion) {
     byte[] signers = certificate.signers().bytes();
     int tail = BlsSignature.LENGTH + Long.BYTES + signers.length + Short.BYTES;

@@ -1,10 +1,10 @@
 package org.vexor.votor.message;
 
-/// A vote or a certificate as it was sent; nothing in it is proved yet.
+/// A decoded but unverified vote or certificate.
 public sealed interface VotorMessage extends VotorReading permits VoteMessage, CertificateMessage {
-  /// The slot that it is about.
+  /// Returns the slot that the message refers to.
   long slot();
 
-  /// Of the sender's cluster.
+  /// Returns the sender's shred version.
   int shredVersion();
 }

@@ -1,19 +1,19 @@
 package org.vexor.votor.message;
 
-/// What a datagram is.
+/// The result of decoding a datagram.
 public sealed interface VotorReading permits VotorMessage, VotorReading.Refused {
-  /// Nothing that can be read.
+  /// The datagram is malformed.
   record Refused(Reason why) implements VotorReading {}
 
-  /// Why a datagram is no message.
+  /// The reason why a datagram was rejected.
   enum Reason {
-    /// Its first byte is not 1.
+    /// The version byte is not 1.
     UNKNOWN_VERSION,
 
-    /// Neither a kind of vote nor one of certificate.
+    /// The type is neither a vote nor a certificate.
     UNKNOWN_KIND,
 
-    /// Shorter or longer than its kind is.
+    /// The length does not match the type.
     WRONG_LENGTH
   }
 }

@@ -1,13 +1,7 @@
-/// Votor's datagrams, both ways.
+/// The wire format of Votor messages. Start with [VotorDatagrams].
 ///
-/// ```
-/// bytes ──VotorDatagrams.read──▶ VotorReading: VoteMessage | CertificateMessage | why not
-/// Vote, Certificate ──VotorDatagrams.write──▶ bytes
-/// ```
-///
-/// Invariants: any bytes are read or refused for a named reason, none throws; signatures are not
-/// looked at before somebody asks, since most certificates come many times. A vote of Agave 4.2 has
-/// the voter's rank in it; later ones leave it to the sender's identity.
+/// Decoding never throws: it returns a message or the reason for rejection. Signatures are parsed
+/// only on demand, because most certificates arrive many times. All types are thread-safe.
 @NullMarked
 package org.vexor.votor.message;
 

@@ -11,7 +11,7 @@ import org.vexor.solana.certificate.CertificateKind;
 import org.vexor.solana.certificate.Finality;
 import org.vexor.solana.certificate.RankMap;
 
-/// Certificates that are proved, and what follows from them.
+/// Stores verified certificates, and derives finality and parent-ready events from them.
 final class CertificateShelf {
   private final TreeMap<Long, List<Certificate>> bySlot = new TreeMap<>();
   private final ParentTracker parents;
@@ -47,7 +47,7 @@ final class CertificateShelf {
     proof(slot).filter(_ -> slot > root.slot()).ifPresent(proof -> finish(proof, ranks, events));
   }
 
-  /// Fast, or finalize and notarize.
+  /// Returns the certificates that finalize a slot: fast-finalize alone, or finalize with notarize.
   private Optional<List<Certificate>> proof(long slot) {
     return find(CertificateKind.FAST_FINALIZE, slot)
         .map(List::of)
@@ -75,7 +75,7 @@ final class CertificateShelf {
     return root;
   }
 
-  /// The newest slot that has a certificate.
+  /// Returns the highest slot with a certificate.
   long newest() {
     return newest;
   }

@@ -6,8 +6,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.vexor.solana.certificate.BlockRef;
 
-/// Knows on which blocks a slot can be built: certified ones with nothing but skipped slots
-/// between.
+/// Tracks the valid parents of each slot: certified blocks that are followed only by skipped slots.
 final class ParentTracker {
   private static final int WINDOW_SLOTS = 4;
 
@@ -19,7 +18,7 @@ final class ParentTracker {
     private boolean skipped;
   }
 
-  /// @param root the block that all builds on at first
+  /// @param root the initial parent
   ParentTracker(BlockRef root, List<PoolEvent> events) {
     firstSlot = root.slot() + 1;
     certified(root, events);
@@ -29,12 +28,12 @@ final class ParentTracker {
     return places.computeIfAbsent(slot, _ -> new Place());
   }
 
-  /// A block can be built on.
+  /// Records a certified block as a valid parent of the next slot.
   void certified(BlockRef block, List<PoolEvent> events) {
     offer(block, block.slot() + 1, events);
   }
 
-  /// A slot has no block that must be built on.
+  /// Records a skip certificate, which passes the slot's parents on to the next slot.
   void skipped(long slot, List<PoolEvent> events) {
     Place place = place(slot);
     if (!place.skipped) {

@@ -5,25 +5,25 @@ import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.certificate.Certificate;
 import org.vexor.solana.certificate.Vote;
 
-/// What votes and certificates added up to.
+/// An event derived from the votes and certificates in the pool.
 public sealed interface PoolEvent {
-  /// A certificate that was not known: for everybody, as not all have seen the same votes.
+  /// A new certificate. It should be broadcast, since peers may not have seen the same votes.
   record Certified(Certificate certificate) implements PoolEvent {}
 
-  /// A block is final, and with it its ancestors.
+  /// A block is finalized, and with it its ancestors.
   record Finalized(org.vexor.solana.certificate.Finality finality) implements PoolEvent {}
 
-  /// A window can begin on this block.
+  /// A leader window may be built on `parent`.
   ///
-  /// @param slot the window's first
+  /// @param slot the first slot of the window
   record ParentReady(long slot, BlockRef parent) implements PoolEvent {}
 
-  /// So many notarized a block which we did not that it may be the slot's.
+  /// Enough stake voted for a block that this node did not, so a notarize-fallback vote is safe.
   record SafeToNotarize(BlockRef block) implements PoolEvent {}
 
-  /// So many did not notarize the block which we did that the slot may have none.
+  /// Enough stake did not vote for the leading block, so a skip-fallback vote is safe.
   record SafeToSkip(long slot) implements PoolEvent {}
 
-  /// A vote of this node's turned out to be signed by somebody else, or nobody.
+  /// A vote from `sender` has an invalid signature.
   record Forged(Pubkey sender, Vote vote) implements PoolEvent {}
 }

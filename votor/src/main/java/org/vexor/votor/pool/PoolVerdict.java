@@ -1,41 +1,42 @@
 package org.vexor.votor.pool;
 
-/// What became of a message.
+/// The result of adding a vote or certificate to the pool.
 public enum PoolVerdict {
-  /// It counts.
+  /// Accepted. A vote's signature may be verified later.
   TAKEN,
 
-  /// It was known, and was not read further.
+  /// A duplicate, which was not verified again.
   KNOWN,
 
-  /// Its slot is final, or was passed by one that is.
+  /// The slot is at or below the finalized root.
   TOO_OLD,
 
-  /// Its slot is further ahead than anybody can be.
+  /// The slot is too far ahead of the highest certified slot.
   TOO_NEW,
 
-  /// Of another cluster, or of this one before a restart.
+  /// From another cluster, or from before a cluster restart.
   WRONG_SHRED_VERSION,
 
-  /// It is not known who votes in its slot's epoch.
+  /// The validator set of the slot's epoch is unknown.
   NO_RANKS,
 
   /// The sender has no stake in its slot's epoch.
   NOT_STAKED,
 
-  /// It claims to be another's than the sender's.
+  /// The claimed rank is not the sender's.
   WRONG_RANK,
 
-  /// The sender said something before that excludes it.
+  /// Conflicts with an earlier vote of the sender.
   CONTRADICTING,
 
-  /// Its signature, or one of its signers, is wrong.
+  /// The signature or the signer bitmap is invalid.
   FORGED,
 
-  /// A certificate of too few.
+  /// The certificate's signers are below its stake threshold.
   TOO_LITTLE_STAKE;
 
-  /// Whether no honest node sends such a thing, even late or twice.
+  /// Returns whether the sender should be banned: no honest node sends such a message, even late or
+  /// twice.
   public boolean isOffence() {
     return switch (this) {
       case WRONG_RANK, FORGED, TOO_LITTLE_STAKE, WRONG_SHRED_VERSION -> true;

@@ -22,7 +22,7 @@ import org.vexor.solana.certificate.Vote;
 import org.vexor.solana.certificate.VoteKind;
 import org.vexor.votor.message.VoteMessage;
 
-/// All votes of a slot.
+/// The votes of one slot, tallied by vote type and block.
 final class SlotVotes {
   private static final int SAFE_PERCENT = 40;
   private static final int SAFE_WITH_SKIPS_PERCENT = 20;
@@ -61,9 +61,10 @@ final class SlotVotes {
     return Optional.ofNullable(tallies.get(new Vote(kind, slot, block)));
   }
 
-  /// The certificate, if enough have voted; checks signatures only when they would do.
+  /// Aggregates a certificate if enough stake has voted. Signatures are verified only once the
+  /// unverified stake reaches the threshold.
   ///
-  /// @param forged gets the ranks whose votes were found to be forged
+  /// @param forged receives the votes with invalid signatures, by rank
   Optional<Certificate> certify(
       CertificateKind kind, Optional<Hash> block, Map<Integer, Vote> forged) {
     List<VoteTally> parts = new ArrayList<>();
@@ -106,9 +107,10 @@ final class SlotVotes {
     tally.prove().forEach(rank -> forged.put(rank, tally.vote()));
   }
 
-  /// Whether a node that voted may say, besides, that another block or none may be the slot's.
+  /// Emits the safe-to-notarize and safe-to-skip events that now hold. They apply only after this
+  /// node has voted in the slot.
   ///
-  /// @param rank of that node
+  /// @param rank this node's rank
   void findSafe(int rank, List<PoolEvent> events, Map<Integer, Vote> forged) {
     CastVotes own = voters.get(rank);
     if (own == null || !own.hasVoted()) {

@@ -19,9 +19,10 @@ import org.vexor.solana.certificate.Vote;
 import org.vexor.votor.message.CertificateMessage;
 import org.vexor.votor.message.VoteMessage;
 
-/// All votes and certificates of a node, from the last final slot on. One thread.
+/// Holds votes and certificates from the last finalized slot on, and derives [PoolEvent]s from
+/// them. Not thread-safe.
 public final class VotePool {
-  /// Votes further ahead of the newest slot that can be built on are nobody's yet.
+  /// How far a vote may be ahead of the highest certified slot.
   private static final int MOST_AHEAD = 40;
 
   private final int shredVersion;
@@ -31,9 +32,9 @@ public final class VotePool {
   private final CertificateShelf certificates;
   private final List<PoolEvent> events = new ArrayList<>();
 
-  /// @param ranks by slot; empty while they are not known
-  /// @param self whose votes decide what is safe to say besides them
-  /// @param root a block that is final; with a negative slot when none is known
+  /// @param ranks the validator set by slot, or empty while unknown
+  /// @param self this node, whose own votes determine the fallback events
+  /// @param root a finalized block, with a negative slot if none is known
   public VotePool(
       int shredVersion, LongFunction<Optional<RankMap>> ranks, Pubkey self, BlockRef root) {
     this.shredVersion = shredVersion;
@@ -42,9 +43,9 @@ public final class VotePool {
     this.certificates = new CertificateShelf(root, events);
   }
 
-  /// Takes a vote.
+  /// Adds a vote.
   ///
-  /// @param sender who proved to have sent it: votes are not passed on
+  /// @param sender the authenticated peer, which is the voter because votes are never relayed
   public PoolVerdict add(Pubkey sender, VoteMessage message) {
     long slot = message.slot();
     if (message.shredVersion() != shredVersion) {
@@ -79,7 +80,7 @@ public final class VotePool {
     };
   }
 
-  /// What a new vote changes.
+  /// Creates the certificates and events that a new vote enables.
   private void count(SlotVotes all, Vote vote) {
     Map<Integer, Vote> forged = new HashMap<>();
     for (CertificateKind kind : CertificateKind.values()) {
@@ -98,7 +99,8 @@ public final class VotePool {
             events.add(new PoolEvent.Forged(all.ranks().validators().get(rank).identity(), what)));
   }
 
-  /// Nothing more is to be proved of a final slot, and who notarized needs no fallback.
+  /// Returns whether a certificate would be new and useful. A notarize certificate supersedes
+  /// notarize-fallback.
   private boolean isWanted(CertificateKind kind, Vote vote) {
     return vote.slot() > certificates.root().slot()
         && !certificates.has(kind, vote.slot(), vote.blockId())
@@ -106,7 +108,7 @@ public final class VotePool {
             && certificates.has(CertificateKind.NOTARIZE, vote.slot(), vote.blockId()));
   }
 
-  /// Takes a certificate; reads it only when it tells something new.
+  /// Adds a received certificate, which is parsed and verified only if it is new.
   public PoolVerdict add(CertificateMessage message) {
     if (message.shredVersion() != shredVersion) {
       return PoolVerdict.WRONG_SHRED_VERSION;
@@ -117,13 +119,14 @@ public final class VotePool {
         : verdict;
   }
 
-  /// Takes a certificate that came by another way, such as a block's footer.
+  /// Verifies and adds a certificate from another source, such as a block footer.
   public PoolVerdict add(Certificate certificate) {
     PoolVerdict verdict = look(certificate.kind(), certificate.slot(), certificate.blockId());
     return verdict == PoolVerdict.TAKEN ? check(certificate) : verdict;
   }
 
-  /// Whether a certificate would tell something new, before anybody reads its signature.
+  /// Returns [PoolVerdict#TAKEN] if such a certificate would be new, so that callers can avoid
+  /// parsing its signature.
   public PoolVerdict look(CertificateKind kind, long slot, Optional<Hash> block) {
     long root = certificates.root().slot();
     if (slot <= root) {
@@ -154,7 +157,7 @@ public final class VotePool {
     votes.headMap(certificates.root().slot(), true).clear();
   }
 
-  /// The last block known to be final.
+  /// Returns the last finalized block.
   public BlockRef root() {
     return certificates.root();
   }
@@ -164,12 +167,12 @@ public final class VotePool {
     return certificates.isReady(slot, parent);
   }
 
-  /// Certificates from the last final slot on, for those who missed them.
+  /// Returns the certificates from the last finalized slot on, for retransmission.
   public List<Certificate> certificates() {
     return certificates.all();
   }
 
-  /// What happened since the last call.
+  /// Returns and clears the pending events.
   public List<PoolEvent> drain() {
     List<PoolEvent> drained = List.copyOf(events);
     events.clear();

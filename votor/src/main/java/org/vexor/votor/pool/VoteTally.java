@@ -11,7 +11,8 @@ import org.vexor.solana.certificate.RankMap;
 import org.vexor.solana.certificate.Vote;
 import org.vexor.votor.message.VoteMessage;
 
-/// Who gave one vote. Signatures wait, unread, until their stake would matter.
+/// The validators that cast one particular vote. Their signatures stay unverified until [#prove] is
+/// called.
 final class VoteTally {
   private final Vote vote;
   private final RankMap ranks;
@@ -37,12 +38,12 @@ final class VoteTally {
     return ranks.validators().get(rank).stake();
   }
 
-  /// Lamports, if all signatures are good.
+  /// Returns the stake of all voters in lamports, verified or not.
   long claimedStake() {
     return provedStake + waitingStake;
   }
 
-  /// Lamports whose signatures are good.
+  /// Returns the stake of verified voters in lamports.
   long provedStake() {
     return provedStake;
   }
@@ -55,14 +56,14 @@ final class VoteTally {
     return proved;
   }
 
-  /// Of all that are proved.
+  /// Returns the aggregate of the verified signatures.
   Optional<BlsSignature> sum() {
     return sum;
   }
 
-  /// Checks what waits.
+  /// Verifies the pending signatures as one aggregate, and individually only if that fails.
   ///
-  /// @return ranks whose votes were forged; they are gone
+  /// @return the ranks with invalid signatures, whose votes are discarded
   List<Integer> prove() {
     if (waiting.isEmpty()) {
       return List.of();

@@ -1,18 +1,12 @@
-/// Counts votes by stake, and tells what they add up to.
+/// Tallies votes by stake, aggregates certificates and derives finality. Start with [VotePool],
+/// which returns a [PoolVerdict] for each message and queues [PoolEvent]s.
 ///
-/// ```
-/// VoteMessage ────────▶ VotePool ─▶ PoolVerdict: taken, or which rule it breaks
-/// CertificateMessage ─▶    │ SlotVotes ─ a VoteTally each vote ─▶ certificates of our own
-///                          │ ParentTracker ─ what the next window can build on
-///                          └▶ PoolEvent, drained by whoever votes or reports
-/// ```
+/// Vote signatures are verified in aggregate, and only once they would change the outcome. That
+/// costs a few checks per slot instead of one per vote. If an aggregate is invalid, its votes are
+/// verified individually and the senders are reported.
 ///
-/// Signatures are checked in sums, and no sooner than the votes would change something if all were
-/// good: that costs some checks a slot instead of one a vote. When a sum is wrong each vote in it
-/// is looked at, and the forged ones are named.
-///
-/// Invariants: what an event says is proved; nothing is kept of slots before the last final one;
-/// who contradicts himself counts with his first word. One thread.
+/// Events rest only on verified signatures. State below the finalized root is discarded. Of a
+/// validator's conflicting votes, the first counts. Not thread-safe.
 @NullMarked
 package org.vexor.votor.pool;
 

@@ -2,18 +2,18 @@ package org.vexor.votor.transport;
 
 import org.vexor.base.TokenBucket;
 
-/// What one connection may send. One thread.
+/// The datagram rate limit of one inbound connection. Not thread-safe.
 final class Budget {
-  /// New messages of a slot and old ones that are sent again fit in it.
+  /// Enough for the regular messages of each slot plus retransmissions.
   private static final int PER_SECOND = 50;
 
-  /// Seconds' worth of excess after which it is no accident.
+  /// The connection is closed once the excess amounts to this many seconds of allowance.
   private static final int FLOOD_SECONDS = 10;
 
   private final TokenBucket accepted;
   private final TokenBucket dropped;
 
-  /// What to do with a datagram.
+  /// The action to take for a datagram.
   enum Ruling {
     TAKE,
     DROP,

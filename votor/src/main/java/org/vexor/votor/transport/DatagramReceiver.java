@@ -2,12 +2,13 @@ package org.vexor.votor.transport;
 
 import org.vexor.solana.Pubkey;
 
-/// Takes what peers send. Called on event loops, several at a time; must not block.
+/// Receives datagrams from peers. Called concurrently on event loops, so it must be thread-safe and
+/// must not block.
 @FunctionalInterface
 public interface DatagramReceiver {
-  /// A datagram came.
+  /// Handles a datagram.
   ///
-  /// @param sender whose key the connection proved
-  /// @param datagram the receiver's own from now on
+  /// @param sender the peer's authenticated identity
+  /// @param datagram owned by the receiver from now on
   void received(Pubkey sender, byte[] datagram);
 }

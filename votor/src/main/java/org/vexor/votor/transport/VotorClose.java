@@ -3,40 +3,42 @@ package org.vexor.votor.transport;
 import java.util.Optional;
 import org.vexor.quic.CloseReason;
 
-/// Why a votor connection ended; the numbers and words of the wire.
+/// The application close codes of a Votor connection. The ordinal and the name are sent on the
+/// wire.
 public enum VotorClose {
-  /// Nothing was wrong.
+  /// Closed without an error.
   NORMAL_CLOSE,
 
-  /// The peer has another address now.
+  /// The peer's address has changed.
   PEER_MOVED,
 
   /// The certificate has no Ed25519 key.
   INVALID_IDENTITY,
 
-  /// The peer has no stake, or is not wanted.
+  /// The peer is not in the validator set.
   NOT_ADMITTED,
 
-  /// It sent what no honest node sends.
+  /// The peer sent an invalid message, and is temporarily banned.
   BANNED,
 
-  /// It has its connections already.
+  /// The peer has reached its connection limit.
   TOO_MANY_CONNECTIONS,
 
-  /// It sent far more than it may, for long.
+  /// The peer exceeded its rate limit for too long.
   FLOODING,
 
-  /// This node has another identity now.
+  /// The closing node's identity has changed.
   IDENTITY_CHANGED;
 
   private static final VotorClose[] ALL = values();
 
-  /// On the wire.
+  /// Returns the QUIC application error code.
   public int code() {
     return ordinal();
   }
 
-  /// What a peer said; empty when it was not its application that closed.
+  /// Returns the peer's close code, or empty if the connection did not end with a known application
+  /// close.
   public static Optional<VotorClose> of(CloseReason reason) {
     return reason.kind() == CloseReason.Kind.PEER_APPLICATION
             && reason.code() >= 0

@@ -22,20 +22,20 @@ import org.vexor.quic.tls.Ed25519Key;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
 
-/// Keeps a connection to each peer and sends datagrams to all of them. Who has sent nothing for two
-/// seconds sends the last datagram again, so that the connection does not time out; before the
-/// first one it may, and is opened anew. Any thread.
+/// Keeps an outbound connection to each peer and sends datagrams on it. As a keep-alive, the last
+/// datagram is repeated after two idle seconds; a connection that has sent nothing yet may time
+/// out, and is then reopened. Thread-safe.
 public final class VotorDialler implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(500);
 
-  /// Between attempts that fail. Handshakes of hundreds of peers that begin together may all be too
-  /// slow; those that come again together would be, too.
+  /// Upper bound of the randomized backoff between failed attempts. Hundreds of simultaneous
+  /// handshakes can all time out, and would again if they were retried together.
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
 
-  /// Who banned us does not listen sooner.
+  /// Delay after the peer has closed the connection, which matches the duration of a ban.
   private static final Duration LONG_PAUSE = Duration.ofSeconds(10);
 
-  /// Connections end after 5 s in which nothing was heard.
+  /// Well below the idle timeout of 5 s.
   private static final long SILENCE_NS = 2_000_000_000L;
 
   private static final Duration LOOK = Duration.ofSeconds(1);
@@ -59,16 +59,17 @@ public final class VotorDialler implements AutoCloseable {
         QuicClient.bind(loops.transport(), local, 1, VotorQuic.tls(identity), VotorQuic.OPTIONS);
   }
 
-  /// Binds a port to dial from; nobody is dialled yet.
+  /// Binds the client port. No connection is opened before [#peers].
   ///
-  /// @param opened is told, on an event loop, whenever a peer can be reached
-  /// @throws IllegalStateException when the address cannot be bound
+  /// @param opened called on an event loop whenever a connection is established
+  /// @throws IllegalStateException if the address cannot be bound
   public static VotorDialler bind(
       PortLoops loops, InetSocketAddress local, Keypair identity, Consumer<Pubkey> opened) {
     return new VotorDialler(loops, local, identity, opened);
   }
 
-  /// Sets who the peers are: dials new ones, and leaves those that are gone or moved.
+  /// Sets the peers: connects to new ones, and disconnects from those that were removed or have
+  /// moved.
   public void peers(Map<Pubkey, InetSocketAddress> wanted) {
     links.forEach(
         (peer, link) -> {
@@ -86,40 +87,41 @@ public final class VotorDialler implements AutoCloseable {
         });
   }
 
-  /// Sends to all peers that can be reached now; the others miss it.
+  /// Sends a datagram to all connected peers. It is not queued for the others.
   public void broadcast(byte[] datagram) {
     links.values().forEach(link -> link.send(ByteBuffer.wrap(datagram)));
   }
 
-  /// Sends to one peer, if it can be reached now.
+  /// Sends a datagram to one peer, if it is connected.
   public void send(Pubkey peer, byte[] datagram) {
     Optional.ofNullable(links.get(peer)).ifPresent(link -> link.send(ByteBuffer.wrap(datagram)));
   }
 
-  /// Peers that can be reached now.
+  /// Returns the number of connected peers.
   public int reachable() {
     return (int) links.values().stream().filter(link -> link.connection.isPresent()).count();
   }
 
-  /// Why a peer closed the last connection; empty when none did, or the peer is unknown.
+  /// Returns the last close code received from `peer`, if any.
   public Optional<VotorClose> lastClose(Pubkey peer) {
     return Optional.ofNullable(links.get(peer)).flatMap(link -> link.lastClose);
   }
 
-  /// Datagrams that QUIC took.
+  /// Returns the number of datagrams accepted by QUIC.
   public long sent() {
     return sent.sum();
   }
 
-  /// Datagrams for peers that could not be reached.
+  /// Returns the number of datagrams dropped because a peer was disconnected or its send queue was
+  /// full.
   public long unsent() {
     return unsent.sum();
   }
 
-  /// What went to a peer, and when.
+  /// The last datagram sent to a peer.
   private record Sent(ByteBuffer datagram, long atNs) {}
 
-  /// One peer.
+  /// The connection to one peer, with its reconnect state.
   private final class Link {
     private final Pubkey peer;
     private final InetSocketAddress address;
@@ -127,7 +129,7 @@ public final class VotorDialler implements AutoCloseable {
     private volatile Optional<VotorClose> lastClose = Optional.empty();
     private volatile Optional<Sent> last = Optional.empty();
 
-    /// In a row.
+    /// Consecutive failed attempts.
     private volatile int failures;
 
     private Link(Pubkey peer, InetSocketAddress address) {
@@ -174,8 +176,8 @@ public final class VotorDialler implements AutoCloseable {
       }
     }
 
-    /// Netty has no PING to send. A message that the peer knows already does as well: it is dropped
-    /// unread.
+    /// Netty cannot send a QUIC PING, so this repeats the last message, which the peer drops as a
+    /// duplicate.
     private void keepAlive(QuicConnection open) {
       if (!connection.equals(Optional.of(open))) {
         return;
@@ -206,7 +208,7 @@ public final class VotorDialler implements AutoCloseable {
     }
   }
 
-  /// Tells all peers, and gives the port back. Not from an event loop.
+  /// Closes all connections and the port. Do not call it from an event loop.
   @Override
   public void close() {
     closed = true;

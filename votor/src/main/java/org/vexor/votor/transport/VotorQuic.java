@@ -9,7 +9,7 @@ import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
 import org.vexor.solana.crypto.Keypair;
 
-/// What both ends agree on.
+/// The QUIC and TLS settings shared by the client and the server.
 final class VotorQuic {
 
   private static final int PACKET_BYTES = 1_280;

@@ -22,11 +22,11 @@ import org.vexor.quic.admission.ConnectionLimits;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
 
-/// Listens for the votes and certificates of others.
+/// Accepts QUIC connections from validators and receives their votes and certificates. Thread-safe.
 public final class VotorServer implements AutoCloseable {
   private static final int MOST_PEERS = 2_000;
 
-  /// One more, for a node that takes another's place before its connection has timed out.
+  /// Two, so that a restarted node can connect before its old connection times out.
   private static final int CONNECTIONS_OF_ONE = 2;
 
   private static final long BAN_NS = 10_000_000_000L;
@@ -59,15 +59,15 @@ public final class VotorServer implements AutoCloseable {
             1,
             VotorQuic.tls(identity),
             VotorQuic.OPTIONS,
-            // Many nodes may share an address; whom they are is checked instead.
+            // Many validators may share an address, so the limit is per identity instead.
             ConnectionLimits.DEFAULT.withConnections(most, most),
             new Application.Callbacks(_ -> new Inbound()));
   }
 
-  /// Binds the port and listens from now on.
+  /// Binds the port and starts accepting connections.
   ///
-  /// @param isExpected whom to let in; asked on event loops
-  /// @throws IllegalStateException when the address cannot be bound
+  /// @param isExpected decides which identities are admitted; called on event loops
+  /// @throws IllegalStateException if the address cannot be bound
   public static VotorServer start(
       PortLoops loops,
       InetSocketAddress bind,
@@ -77,8 +77,7 @@ public final class VotorServer implements AutoCloseable {
     return new VotorServer(loops, bind, identity, isExpected, receiver);
   }
 
-  /// Closes a peer's connections and lets it in again after 10 s: it sent what no honest node
-  /// sends. Any thread.
+  /// Closes a peer's connections and rejects new ones for 10 s.
   public void ban(Pubkey peer) {
     List<QuicConnection> connections;
     synchronized (peers) {
@@ -93,7 +92,7 @@ public final class VotorServer implements AutoCloseable {
     connection.close(why.code(), why.name());
   }
 
-  /// Why a peer is not let in; empty when it is.
+  /// Registers the connection, or returns the reason to reject it.
   private Optional<VotorClose> admit(Pubkey peer, QuicConnection connection) {
     if (!isExpected.test(peer)) {
       return Optional.of(VotorClose.NOT_ADMITTED);
@@ -113,7 +112,7 @@ public final class VotorServer implements AutoCloseable {
     }
   }
 
-  /// One connection, on its event loop.
+  /// Handles one connection, on its event loop.
   private final class Inbound implements ConnectionHandler {
     private final Budget budget = new Budget(System.nanoTime());
     private Optional<Pubkey> peer = Optional.empty();
@@ -169,34 +168,34 @@ public final class VotorServer implements AutoCloseable {
     }
   }
 
-  /// Who is connected. Any thread.
+  /// Returns the connected peers.
   public List<Pubkey> peers() {
     synchronized (peers) {
       return List.copyOf(peers.keySet());
     }
   }
 
-  /// Datagrams handed on. Any thread.
+  /// Returns the number of datagrams passed to the receiver.
   public long received() {
     return received.sum();
   }
 
-  /// Datagrams over somebody's budget. Any thread.
+  /// Returns the number of datagrams dropped by the rate limit.
   public long dropped() {
     return dropped.sum();
   }
 
-  /// Connections that were closed here for this reason. Any thread.
+  /// Returns the number of connections that this server closed for a reason.
   public long closed(VotorClose why) {
     return Optional.ofNullable(closed.get(why)).map(LongAdder::sum).orElse(0L);
   }
 
-  /// Where it listens. Any thread.
+  /// Returns the bound address.
   public InetSocketAddress localAddress() {
     return endpoint.localAddress();
   }
 
-  /// Gives the port back. Not from an event loop.
+  /// Closes the port. Do not call it from an event loop.
   @Override
   public void close() {
     endpoint.close();

@@ -1,14 +1,10 @@
-/// Votor's connections: the node that dials sends, the node that listens receives, and each knows
-/// the other by the key in its certificate.
+/// Votor's QUIC transport, compatible with agave-votor-transport. Connections are one-way and carry
+/// only datagrams, from a [VotorDialler] to a [VotorServer]. Both ends are authenticated by the
+/// Ed25519 key in their TLS certificate.
 ///
-/// ```
-/// VotorDialler ─ a connection a peer, datagrams only ─▶ VotorServer ─▶ DatagramReceiver
-///                                                         └ Budget: 50 a second, then dropped,
-///                                                           then closed
-/// ```
-///
-/// Invariants: whom nobody expects is not let in; nobody costs more than his budget; why a
-/// connection ended is told to both sides by a [VotorClose]. Facts: agave-votor-transport.
+/// The server admits only expected identities and limits each connection to 50 datagrams per
+/// second; sustained excess closes it with a [VotorClose] code. Both classes are thread-safe, and
+/// run their callbacks on event loops.
 @NullMarked
 package org.vexor.votor.transport;
 

@@ -1,16 +1,16 @@
 package org.vexor.votor.voter;
 
-/// Whether a vote may be sent.
+/// The vote history's decision on whether a vote may be sent.
 public enum Admission {
-  /// It may: it agrees with all before, and is recorded.
+  /// The vote is consistent with all earlier ones, and has been recorded.
   ADMITTED,
 
-  /// It was cast before; sending the same once more does no harm.
+  /// The same vote was cast before, so sending it again is harmless.
   REPEATED,
 
-  /// An earlier vote excludes it.
+  /// The vote conflicts with an earlier one.
   CONTRADICTING,
 
-  /// Votes for its slot are no longer remembered, as a later one is final.
+  /// The slot is at or below the finalized root, where the history is no longer kept.
   TOO_OLD
 }

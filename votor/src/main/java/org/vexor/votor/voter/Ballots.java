@@ -2,9 +2,9 @@ package org.vexor.votor.voter;
 
 import org.vexor.solana.certificate.Vote;
 
-/// Takes votes that are on disk, to sign and send them.
+/// Signs and sends votes after they have been recorded in the vote history.
 @FunctionalInterface
 public interface Ballots {
-  /// Called by [Voter] on its thread, once a vote.
+  /// Called once per vote, on the [Voter]'s thread.
   void cast(Vote vote);
 }

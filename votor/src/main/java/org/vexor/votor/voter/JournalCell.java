@@ -12,9 +12,13 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.Vote;
 import org.vexor.solana.certificate.VoteKind;
 
-/// 64 bytes of a vote history's file, little-endian. Head: "VXVOTR01", root slot u64, vote account
-/// 32. Vote: kind u64, slot u64, block id 32 or zeros. Both end with the first 16 bytes of the
-/// SHA-256 over the vote account and what stands before.
+/// The 64-byte little-endian records of a vote history file.
+///
+/// - Header: `VXVOTR01`, root slot u64, vote account (32 bytes).
+/// - Vote: type u64, slot u64, block id (32 bytes, or zeros).
+///
+/// Both end with a checksum: the first 16 bytes of the SHA-256 of the vote account and the
+/// preceding 48 bytes.
 final class JournalCell {
   static final int LENGTH = 64;
 
@@ -41,7 +45,7 @@ final class JournalCell {
     return cell.put(digest(cell.array(), voteAccount)).flip();
   }
 
-  /// The root; empty when it is no head of this account.
+  /// Returns the root slot, or empty if this is not a valid header for the account.
   static Optional<Long> readHead(byte[] cell, Pubkey voteAccount) {
     ByteBuffer content = ByteBuffer.wrap(cell).order(ByteOrder.LITTLE_ENDIAN);
     return isSealed(cell, voteAccount) && content.getLong() == MAGIC
@@ -49,7 +53,7 @@ final class JournalCell {
         : Optional.empty();
   }
 
-  /// The vote; empty when it is none of this account.
+  /// Returns the vote, or empty if this is not a valid record for the account.
   static Optional<Vote> readVote(byte[] cell, Pubkey voteAccount) {
     if (!isSealed(cell, voteAccount)) {
       return Optional.empty();

@@ -10,9 +10,9 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.CastVotes;
 import org.vexor.solana.certificate.Vote;
 
-/// What a vote account voted, so that it never contradicts itself. One thread.
+/// Records the votes of one vote account, to prevent equivocation across restarts. Not thread-safe.
 public final class VoteHistory implements AutoCloseable {
-  /// Votes in the file after which those of final slots are thrown out.
+  /// The number of records above which the file is compacted.
   private static final int MOST_RECORDS = 512;
 
   private final Optional<VoteJournal> journal;
@@ -25,16 +25,16 @@ public final class VoteHistory implements AutoCloseable {
     this.root = root;
   }
 
-  /// Forgets all when the process ends: for clusters that end with it.
+  /// Creates a history that is not persisted, for clusters that live only as long as the process.
   public static VoteHistory inMemory() {
     return new VoteHistory(Optional.empty(), -1);
   }
 
-  /// Opens the history of a vote account, which is empty when the folder has none.
+  /// Opens or creates the history of a vote account.
   ///
-  /// @param folder on a disk that keeps what it says it has written; made when it is not there
-  /// @throws IOException when another process has it, when it cannot be read, or is damaged: then
-  ///   nothing may be voted, since nobody knows what was
+  /// @param directory created if missing; must be on storage that honours fsync
+  /// @throws IOException if the file is locked by another process, unreadable or corrupt; the node
+  ///   must not vote then, since its earlier votes are unknown
   public static VoteHistory open(Path folder, Pubkey voteAccount) throws IOException {
     VoteJournal journal = VoteJournal.open(folder, voteAccount);
     VoteHistory history = new VoteHistory(Optional.of(journal), journal.root());
@@ -50,15 +50,15 @@ public final class VoteHistory implements AutoCloseable {
     return joining;
   }
 
-  /// Decides on a vote, and has it on disk when it is admitted.
+  /// Checks a vote against the history and, if it is admitted, syncs it to disk before returning.
   ///
-  /// @throws IOException when the disk does not take it; the vote must not be sent then, nor any
-  ///   other before the history was opened anew
+  /// @throws IOException if the write fails; neither this nor any other vote may be sent until the
+  ///   history is reopened
   public Admission admit(Vote vote) throws IOException {
     if (vote.slot() <= root) {
       return Admission.TOO_OLD;
     }
-    // Remembered before it is written: a write that fails half way counts as one that came.
+    // Record in memory first: a failed write may still have reached the disk.
     return switch (remember(vote)) {
       case REPEATED -> Admission.REPEATED;
       case CONTRADICTING -> Admission.CONTRADICTING;
@@ -71,30 +71,30 @@ public final class VoteHistory implements AutoCloseable {
     };
   }
 
-  /// What was said of a slot; to be read only.
+  /// Returns the votes cast in a slot. The caller must not modify the result.
   public CastVotes of(long slot) {
     return bySlot.getOrDefault(slot, new CastVotes());
   }
 
-  /// All that is remembered, in order.
+  /// Returns all retained votes, in the order in which they were cast.
   public List<Vote> votes() {
     return List.copyOf(votes);
   }
 
-  /// The slot up to which nothing is voted any more.
+  /// Returns the root slot; no votes are admitted at or below it.
   public long root() {
     return root;
   }
 
-  /// A slot is final: what was said of it and those before is no longer needed.
+  /// Advances the root to a finalized slot, and discards the votes below it.
   ///
-  /// @throws IOException as [#admit]
+  /// @throws IOException as for [#admit]
   public void finish(long slot) throws IOException {
     if (slot <= root) {
       return;
     }
     root = slot;
-    // What was said of the final slot itself decides on the next one.
+    // Keep the root's own votes, which determine how to vote in the next slot.
     bySlot.headMap(slot).clear();
     votes.removeIf(vote -> vote.slot() < slot);
     if (journal.isPresent() && journal.get().records() > MOST_RECORDS) {
@@ -102,7 +102,7 @@ public final class VoteHistory implements AutoCloseable {
     }
   }
 
-  /// Lets another process have the file.
+  /// Closes the file and releases its lock.
   @Override
   public void close() throws IOException {
     if (journal.isPresent()) {

@@ -14,9 +14,9 @@ import java.util.Optional;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.Vote;
 
-/// The file of a vote history: a head and votes, each in a [JournalCell]. Votes are appended and
-/// forced to disk; a new file takes the old one's place when it got long. A lock file beside it
-/// keeps other processes away.
+/// The append-only file of a vote history: a header and one [JournalCell] per vote. Each append is
+/// synced to disk, and compaction replaces the file atomically. A separate lock file excludes other
+/// processes.
 final class VoteJournal implements AutoCloseable {
   private final Path folder;
   private final Path file;
@@ -97,7 +97,7 @@ final class VoteJournal implements AutoCloseable {
                 + file
                 + " is corrupt before its last record, so past votes cannot be recovered");
       }
-      // Only the last write can be torn, and what it was to hold was never sent.
+      // Only the last write can be torn, and its vote was never sent.
       ended = vote.isEmpty();
       vote.filter(each -> each.slot() >= root).ifPresent(votes::add);
       records = ended ? records : index;
@@ -110,22 +110,22 @@ final class VoteJournal implements AutoCloseable {
     ByteBuffer cell = ByteBuffer.allocate(JournalCell.LENGTH);
     long at = index * JournalCell.LENGTH;
     while (cell.hasRemaining() && channel.read(cell, at + cell.position()) >= 0) {
-      // A short file leaves zeros, which are no cell.
+      // A short read leaves zeros, which fail the checksum.
     }
     return cell.array();
   }
 
-  /// What was read, from the root on.
+  /// Returns the votes at or above the root that were read on opening.
   List<Vote> votes() {
     return votes;
   }
 
-  /// The last slot that nothing is voted for any more.
+  /// Returns the root slot in the header.
   long root() {
     return root;
   }
 
-  /// Votes in the file.
+  /// Returns the number of votes in the file.
   long records() {
     return records;
   }
@@ -142,7 +142,7 @@ final class VoteJournal implements AutoCloseable {
     channel.force(true);
   }
 
-  /// Keeps these votes alone.
+  /// Atomically replaces the file with one that holds only `kept`.
   void rewrite(long newRoot, List<Vote> kept) throws IOException {
     Path next = file.resolveSibling(file.getFileName() + ".new");
     FileChannel old = channel;

@@ -17,12 +17,12 @@ import org.vexor.solana.certificate.VoteKind;
 import org.vexor.votor.pool.PoolEvent;
 import org.vexor.votor.pool.VotePool;
 
-/// Decides what to vote. Blocks that it is told of count as good: whether their transactions are,
-/// is for the caller to know. One thread.
+/// Applies Votor's voting rules. It trusts that reported blocks are valid; executing them is up to
+/// the caller. Not thread-safe.
 ///
-/// A window's first block is notarized when its parent is certified, the others when the block
-/// before was notarized here or is final; it is finalized once enough notarized it. Blocks that are
-/// late are skipped with the rest of their window.
+/// It votes to notarize a window's first block once its parent is ready, and any other block once
+/// it has voted for the previous one or that one is finalized. It votes to finalize once the block
+/// has a notarize certificate. After a timeout it votes to skip the rest of the window.
 public final class Voter {
   private final VoteHistory history;
   private final VotePool pool;
@@ -36,7 +36,7 @@ public final class Voter {
   private boolean standsStill;
   private Optional<IOException> failure = Optional.empty();
 
-  /// @param slotTimeNs by slot
+  /// @param slotTimeNs the slot duration by slot
   public Voter(VoteHistory history, VotePool pool, LongUnaryOperator slotTimeNs, Ballots ballots) {
     this.history = history;
     this.pool = pool;
@@ -45,7 +45,7 @@ public final class Voter {
     this.firstSlot = pool.root().slot() + 1;
   }
 
-  /// A block is complete and good.
+  /// Reports a complete, valid block.
   public void blockComplete(BlockRef block, BlockRef parent) {
     if (block.slot() > pool.root().slot()) {
       parents.put(block, parent);
@@ -54,7 +54,7 @@ public final class Voter {
     }
   }
 
-  /// Something was proved.
+  /// Handles an event from the vote pool.
   public void happened(PoolEvent event, long nowNs) {
     switch (event) {
       case PoolEvent.Certified certified -> {
@@ -83,7 +83,7 @@ public final class Voter {
     }
   }
 
-  /// Skips what is late.
+  /// Votes to skip the windows whose timeouts have expired.
   public void tick(long nowNs) {
     for (long slot : clock.expire(nowNs)) {
       if (slot > pool.root().slot() && !history.of(slot).hasVoted()) {
@@ -92,13 +92,13 @@ public final class Voter {
     }
   }
 
-  /// Whether nothing got final for long: then blocks get more time.
+  /// Sets whether the cluster is in a standstill, which lengthens the timeouts.
   public void standsStill(boolean now) {
     standsStill = now;
   }
 
   private void notarizeWhatMayBe() {
-    // One notarized block lets the next one of its window be.
+    // In slot order, since each vote can enable the next one in its window.
     List<BlockRef> blocks =
         parents.keySet().stream().sorted(Comparator.comparingLong(BlockRef::slot)).toList();
     for (BlockRef block : blocks) {
@@ -117,7 +117,7 @@ public final class Voter {
     if (slot % Windows.SLOTS == 0 || slot == firstSlot) {
       return pool.isReady(slot, parent);
     }
-    // Who got the block before too late to vote for it may find that it is final meanwhile.
+    // The parent may have been finalized although it arrived too late for our vote.
     return parent.slot() == slot - 1
         && (parent.equals(pool.root())
             || history.of(parent.slot()).notarized().equals(Optional.of(parent.id())));
@@ -141,7 +141,8 @@ public final class Voter {
     }
   }
 
-  /// Inside a window only once the block and its certified parent are known.
+  /// Casts the pending notarize-fallback votes. Except in a window's first slot, the block and its
+  /// certified parent must be known first.
   private void fallBackWhereSafe() {
     for (BlockRef block : List.copyOf(safe)) {
       BlockRef parent = parents.get(block);
@@ -181,7 +182,7 @@ public final class Voter {
     }
   }
 
-  /// Why it votes no more: the disk failed. Empty while all is well.
+  /// Returns the vote history failure that stopped voting, if any.
   public Optional<IOException> failure() {
     return failure;
   }

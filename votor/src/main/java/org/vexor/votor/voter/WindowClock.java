@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Knows by when the blocks of a window must be there. Its time starts when the window can begin.
+/// Tracks the block timeouts of leader windows. A window's timers start when its parent is ready.
 final class WindowClock {
-  /// How long a block may take from its leader to us, besides the time it is given.
+  /// Allowance for a block's propagation, in addition to the slot duration.
   private static final long PATIENCE_NS = 400_000_000;
 
-  /// Each window without finality gives the next ones this much more patience.
+  /// Growth of the allowance per window during a standstill.
   private static final double GROWTH = 1.05;
 
   private static final long MOST_PATIENCE_NS = 3_600_000_000_000L;
@@ -30,9 +30,10 @@ final class WindowClock {
     }
   }
 
-  /// Starts a window's time, unless it runs already.
+  /// Starts a window's timers, unless they are already running.
   ///
-  /// @param windowsInVain since the last final block, when finality stands still; else 0
+  /// @param stalledWindows the number of windows since the last finalized block during a
+  ///   standstill, otherwise 0
   void start(long firstSlot, long slotNs, long windowsInVain, long nowNs) {
     double patience = PATIENCE_NS * Math.pow(GROWTH, (double) windowsInVain);
     long endNs = nowNs + slotNs + (long) Math.min(patience, MOST_PATIENCE_NS);
@@ -40,7 +41,7 @@ final class WindowClock {
         firstSlot, first -> new Window(first, Windows.lastSlot(first), slotNs, endNs));
   }
 
-  /// Slots whose time is up.
+  /// Returns the slots whose timeouts have expired since the last call.
   List<Long> expire(long nowNs) {
     List<Long> late = new ArrayList<>();
     for (Window window : windows.values()) {

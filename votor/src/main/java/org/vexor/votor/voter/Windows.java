@@ -1,6 +1,6 @@
 package org.vexor.votor.voter;
 
-/// Four slots in a row have one leader.
+/// Arithmetic for leader windows, which are four consecutive slots.
 final class Windows {
   static final int SLOTS = 4;
 

@@ -1,14 +1,9 @@
-/// Votes by the rules, and never against an earlier vote.
+/// Votor's voting rules and double-vote protection. [Voter] turns blocks, pool events and timeouts
+/// into votes, and [VoteHistory] admits each one before it is sent.
 ///
-/// ```
-/// complete blocks ─┐
-/// PoolEvents ──────┼▶ Voter ─▶ VoteHistory.admit: on disk, or refused ─▶ Ballots: signed and sent
-/// time ────────────┘  WindowClock
-/// ```
-///
-/// Invariants: a vote is on disk before it leaves; what the disk holds is never contradicted,
-/// whatever ended the process in between. A vote that was recorded and not sent counts as sent.
-/// Rules: Alpenglow white paper 1.1 with the times of Agave 4.5 (votor/src/event_handler.rs).
+/// A vote is synced to disk before it leaves the process, and a recorded vote counts as sent, so no
+/// crash can cause equivocation. The rules are those of the Alpenglow white paper 1.1, with the
+/// timeouts of Agave 4.5 (votor/src/event_handler.rs). Not thread-safe.
 @NullMarked
 package org.vexor.votor.voter;
 

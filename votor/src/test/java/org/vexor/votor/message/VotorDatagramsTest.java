@@ -108,7 +108,7 @@ final class VotorDatagramsTest {
     assertEquals(new Refused(why), VotorDatagrams.read(datagram));
   }
 
-  /// Each datagram: u16 length, then the bytes; the JSON tells what is in them.
+  /// The fixture holds u16 length-prefixed datagrams, and the JSON file describes each.
   @Test
   void messagesOfAgavesValidatorsAreGood() throws IOException {
     JsonNode lines = new JsonMapper().readTree(Fixtures.solanaBytes("alpenglow/votor.json"));

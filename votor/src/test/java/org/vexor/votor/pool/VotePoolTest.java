@@ -139,8 +139,8 @@ final class VotePoolTest {
                 Map.of())));
   }
 
-  /// The thresholds of the white paper: 40 %, or 20 % with 60 % together with skips; and 40 % that
-  /// did not notarize the largest.
+  /// The white paper's thresholds. Safe to notarize: 40%, or 20% that reach 60% with skips. Safe to
+  /// skip: 40% that did not vote for the leading block.
   @Test
   void fallbacksAreSafeWhenEnoughSaidOtherwise() {
     assertEquals(PoolVerdict.TAKEN, vote(0, NOTARIZE));

@@ -11,7 +11,8 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.Vote;
 import org.vexor.solana.certificate.VoteKind;
 
-/// Wants something else in each life, and sends what its history admits: a line to standard output.
+/// A process that tries different votes in each run, and prints those that its history admits to
+/// standard output.
 final class FickleVoter {
   private FickleVoter() {}
 

@@ -43,7 +43,7 @@ final class VoteHistoryTest {
     assertEquals(expected, history.admit(vote), vote::toString);
   }
 
-  /// Slot 10 notarized and slot 11 skipped, as the first release of the format wrote it.
+  /// A version 1 file with a notarize vote for slot 10 and a skip vote for slot 11.
   private static final String VERSION_1 =
       "5658564f54523031ffffffffffffffff070707070707070707070707070707070707070707070707"
           + "0707070707070707187d4939350fb469f61fcec3b6af9baa01000000000000000a00000000000000"
@@ -116,8 +116,8 @@ final class VoteHistoryTest {
     }
   }
 
-  /// A process that votes one thing in one life and another in the next, killed between the disk
-  /// and the wire, before, and after: what it sent in all its lives agrees.
+  /// Repeatedly kills a process that tries to vote differently in each run, and checks that the
+  /// votes sent by all runs are consistent.
   @Test
   void noKillMakesItContradictItself() throws Exception {
     Map<Long, CastVotes> sent = new HashMap<>();
@@ -143,7 +143,7 @@ final class VoteHistoryTest {
           assertEquals(CastVotes.Joining.NEW, join(sent, line), line);
           votes++;
           if (++count == 1 + life % 7) {
-            // By its handle: the process itself would close the pipe with what it sent last.
+            // Process.destroyForcibly would also close the pipe and lose the last votes.
             assertTrue(process.toHandle().destroyForcibly());
           }
         }
