@@ -35,11 +35,11 @@ public final class Gossip {
   /// @param entrypoint `HOST:PORT`
   /// @throws PortException if the entrypoint does not respond, or no port can be bound
   public static GossipService join(String entrypoint) {
-    Endpoint asked = Endpoint.parse(entrypoint);
-    return switch (Bootstrap.learn(List.of(asked), OptionalInt.empty(), ENTRYPOINT_TIMEOUT_MS)) {
+    Endpoint address = Endpoint.parse(entrypoint);
+    return switch (Bootstrap.learn(List.of(address), OptionalInt.empty(), ENTRYPOINT_TIMEOUT_MS)) {
       case Bootstrap.Outcome.Unanswered unanswered -> throw new PortException(unanswered.why());
       case Bootstrap.Outcome.Failed failed -> throw new PortException(failed.why());
-      case Bootstrap.Outcome.Learned learned -> join(asked, learned);
+      case Bootstrap.Outcome.Learned learned -> join(address, learned);
     };
   }
 

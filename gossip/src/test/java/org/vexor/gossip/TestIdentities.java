@@ -41,7 +41,7 @@ public final class TestIdentities {
 
       @Override
       public Signature sign(byte[] message) {
-        return Signature.of(mix(key.bytes(), 0, message, 0, message.length));
+        return Signature.of(fakeSignature(key.bytes(), 0, message, 0, message.length));
       }
     };
   }
@@ -50,7 +50,7 @@ public final class TestIdentities {
   public static SignatureVerifier verifier() {
     return (message, offset, length, signature, signatureOffset, key, keyOffset) ->
         Arrays.equals(
-            mix(key, keyOffset, message, offset, length),
+            fakeSignature(key, keyOffset, message, offset, length),
             0,
             Signature.LENGTH,
             signature,
@@ -58,7 +58,8 @@ public final class TestIdentities {
             signatureOffset + Signature.LENGTH);
   }
 
-  private static byte[] mix(byte[] key, int keyOffset, byte[] message, int offset, int length) {
+  private static byte[] fakeSignature(
+      byte[] key, int keyOffset, byte[] message, int offset, int length) {
     long sum = 0xcbf29ce484222325L;
     for (int i = offset; i < offset + length; i++) {
       sum = (sum ^ message[i]) * 0x100000001b3L;

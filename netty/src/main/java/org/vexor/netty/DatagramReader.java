@@ -20,18 +20,18 @@ import org.vexor.packet.PacketPort;
 final class DatagramReader implements DatagramHandler {
   /// Maximum number of datagrams queued while auto-read is off; further ones are dropped. This is a
   /// quarter of an engine's default frames, so that the loop's other channels are not starved.
-  static final int PARKED = 1024;
+  static final int MAX_QUEUED = 1024;
 
   private final PacketDatagramChannel channel;
-  private final ArrayDeque<DatagramPacket> parked = new ArrayDeque<>();
+  private final ArrayDeque<DatagramPacket> queued = new ArrayDeque<>();
   private final Runnable drain = this::drain;
   private InetSocketAddress local = new InetSocketAddress(0);
   private InetSocketAddress target = local;
   private long targetHigh;
   private long targetLow;
-  private boolean namesItself;
+  private boolean alwaysReportBoundAddress;
   private Optional<Endpoint> peer = Optional.empty();
-  private boolean inTurn;
+  private boolean inReadLoop;
   private boolean readPending;
   private boolean drainScheduled;
   private boolean peerRefused;
@@ -48,14 +48,14 @@ final class DatagramReader implements DatagramHandler {
   ///   is known
   void local(InetSocketAddress address, boolean always) {
     local = address;
-    namesItself = always;
+    alwaysReportBoundAddress = always;
     targetHigh = 0;
     targetLow = 0;
   }
 
   /// Restricts delivery to datagrams from one peer, or lifts the restriction if empty.
-  void peer(Optional<Endpoint> only) {
-    peer = only;
+  void peer(Optional<Endpoint> connectedPeer) {
+    peer = connectedPeer;
   }
 
   /// Returns the number of datagrams dropped because they were not from the connected peer.
@@ -76,13 +76,13 @@ final class DatagramReader implements DatagramHandler {
       droppedFromOthers++;
       return;
     }
-    if (!parked.isEmpty()) {
+    if (!queued.isEmpty()) {
       drain();
     }
-    if (parked.isEmpty() && reading()) {
+    if (queued.isEmpty() && reading()) {
       deliver(message(datagram));
-    } else if (parked.size() < PARKED) {
-      parked.add(message(datagram));
+    } else if (queued.size() < MAX_QUEUED) {
+      queued.add(message(datagram));
     } else {
       droppedUnread++;
     }
@@ -93,7 +93,7 @@ final class DatagramReader implements DatagramHandler {
   @Override
   public void onPeerRefused(PacketPort port) {
     if (reading()) {
-      channel.pipeline().fireExceptionCaught(refusal());
+      channel.pipeline().fireExceptionCaught(portUnreachable());
     } else {
       peerRefused = true;
     }
@@ -106,15 +106,15 @@ final class DatagramReader implements DatagramHandler {
   }
 
   /// Returns and clears the pending port unreachable error, which fails the next write.
-  Optional<PortUnreachableException> takeRefusal() {
+  Optional<PortUnreachableException> takePendingError() {
     if (!peerRefused) {
       return Optional.empty();
     }
     peerRefused = false;
-    return Optional.of(refusal());
+    return Optional.of(portUnreachable());
   }
 
-  private PortUnreachableException refusal() {
+  private PortUnreachableException portUnreachable() {
     return new PortUnreachableException(
         "ICMP port unreachable from " + peer.map(Endpoint::toString).orElse("the peer"));
   }
@@ -144,7 +144,7 @@ final class DatagramReader implements DatagramHandler {
   private InetSocketAddress recipient(Datagram datagram) {
     long high = datagram.targetHigh();
     long low = datagram.targetLow();
-    if (namesItself || (high | low) == 0) {
+    if (alwaysReportBoundAddress || (high | low) == 0) {
       return local;
     }
     if (low != targetLow || high != targetHigh) {
@@ -158,7 +158,7 @@ final class DatagramReader implements DatagramHandler {
   /// Handles `read()`.
   void beginRead() {
     readPending = true;
-    if (!parked.isEmpty() && !drainScheduled) {
+    if (!queued.isEmpty() && !drainScheduled) {
       drainScheduled = true;
       channel.eventLoop().execute(drain);
     }
@@ -171,22 +171,22 @@ final class DatagramReader implements DatagramHandler {
 
   private void drain() {
     drainScheduled = false;
-    while (!parked.isEmpty() && reading()) {
-      deliver(parked.remove());
+    while (!queued.isEmpty() && reading()) {
+      deliver(queued.remove());
     }
-    turnOver();
+    completeRead();
   }
 
   private boolean reading() {
-    return inTurn || readPending || channel.config().isAutoRead();
+    return inReadLoop || readPending || channel.config().isAutoRead();
   }
 
   private void deliver(DatagramPacket message) {
     ExtendedHandle handle = handle();
-    if (!inTurn) {
-      inTurn = true;
+    if (!inReadLoop) {
+      inReadLoop = true;
       handle.reset(channel.config());
-      channel.registration().onTurnOver();
+      channel.registration().requestReadComplete();
     }
     readPending = false;
     int length = message.content().readableBytes();
@@ -195,8 +195,8 @@ final class DatagramReader implements DatagramHandler {
     handle.lastBytesRead(length);
     channel.pipeline().fireChannelRead(message);
     // The handle ends the read loop at its message limit, or after each message without auto-read.
-    if (inTurn && !handle.continueReading(UncheckedBooleanSupplier.TRUE_SUPPLIER)) {
-      turnOver();
+    if (inReadLoop && !handle.continueReading(UncheckedBooleanSupplier.TRUE_SUPPLIER)) {
+      completeRead();
     }
   }
 
@@ -207,9 +207,9 @@ final class DatagramReader implements DatagramHandler {
   }
 
   /// Fires `channelReadComplete` if a read loop is in progress.
-  void turnOver() {
-    if (inTurn) {
-      inTurn = false;
+  void completeRead() {
+    if (inReadLoop) {
+      inReadLoop = false;
       handle().readComplete();
       channel.pipeline().fireChannelReadComplete();
     }
@@ -217,8 +217,8 @@ final class DatagramReader implements DatagramHandler {
 
   /// Releases the queued datagrams.
   void close() {
-    while (!parked.isEmpty()) {
-      boolean _ = parked.remove().release();
+    while (!queued.isEmpty()) {
+      boolean _ = queued.remove().release();
     }
   }
 }

@@ -32,10 +32,10 @@ final class DatagramWriter {
   private final PacketDatagramChannel channel;
   private Optional<Endpoint> peer = Optional.empty();
 
-  private final SendRoom room = new SendRoom();
+  private final ReservationByteBuf sendBuffer = new ReservationByteBuf();
 
   /// Bytes of the current message already written as earlier segments.
-  private int done;
+  private int writtenBytes;
 
   DatagramWriter(PacketDatagramChannel channel) {
     this.channel = channel;
@@ -50,16 +50,16 @@ final class DatagramWriter {
   ///
   /// @param limit maximum number of messages
   /// @param pendingError if present, fails the first message
-  Outcome write(ChannelOutboundBuffer in, int limit, Optional<? extends IOException> earlier) {
-    Optional<? extends IOException> refusal = earlier;
+  Outcome write(ChannelOutboundBuffer in, int limit, Optional<? extends IOException> pendingError) {
+    Optional<? extends IOException> error = pendingError;
     for (int taken = 0; taken < limit; taken++) {
       Object message = in.current();
       if (message == null) {
         return Outcome.DONE;
       }
       try {
-        if (refusal.isPresent()) {
-          throw refusal.get();
+        if (error.isPresent()) {
+          throw error.get();
         }
         if (!commit(message)) {
           return Outcome.FULL;
@@ -69,8 +69,8 @@ final class DatagramWriter {
         // Fail only this message; the others may have different recipients.
         boolean _ = in.remove(e);
       }
-      done = 0;
-      refusal = Optional.empty();
+      writtenBytes = 0;
+      error = Optional.empty();
     }
     return in.isEmpty() ? Outcome.DONE : Outcome.LIMIT;
   }
@@ -85,7 +85,7 @@ final class DatagramWriter {
           envelope instanceof SegmentedDatagramPacket segmented
               ? segmented.segmentSize()
               : Integer.MAX_VALUE;
-      return commit(content, segmentBytes, to, from((InetSocketAddress) envelope.sender()));
+      return commit(content, segmentBytes, to, source((InetSocketAddress) envelope.sender()));
     }
     // Netty replaces a cancelled write with an empty buffer, which must not be sent.
     return message instanceof EmptyByteBuf
@@ -94,7 +94,7 @@ final class DatagramWriter {
 
   /// Returns the source address that a message requests, or [#ANY]. It takes effect only if it is a
   /// local address.
-  private Endpoint from(@Nullable InetSocketAddress sender) {
+  private Endpoint source(@Nullable InetSocketAddress sender) {
     return sender == null || sender.isUnresolved() || sender.getAddress().isAnyLocalAddress()
         ? ANY
         : channel.loop().peers().endpoint(sender);
@@ -104,7 +104,7 @@ final class DatagramWriter {
     return peer.orElseThrow(NotYetConnectedException::new);
   }
 
-  private boolean commit(ByteBuf content, int segmentBytes, Endpoint to, Endpoint from)
+  private boolean commit(ByteBuf content, int segmentBytes, Endpoint to, Endpoint source)
       throws IOException {
     PacketPort port = channel.portTo(to);
     if (port.localEndpoint().isIpv4() != to.isIpv4() || to.port() == 0) {
@@ -117,16 +117,16 @@ final class DatagramWriter {
     }
     int length = content.readableBytes();
     do {
-      int bytes = Math.min(segmentBytes, length - done);
+      int bytes = Math.min(segmentBytes, length - writtenBytes);
       long offset = reserve(port, bytes);
       if (offset == PacketPort.FULL) {
         return false;
       }
       check(offset, bytes, port);
-      copy(content, content.readerIndex() + done, port, offset, bytes);
-      port.commit(bytes, to.high(), to.low(), to.port(), from.high(), from.low());
-      done += bytes;
-    } while (done < length);
+      copy(content, content.readerIndex() + writtenBytes, port, offset, bytes);
+      port.commit(bytes, to.high(), to.low(), to.port(), source.high(), source.low());
+      writtenBytes += bytes;
+    } while (writtenBytes < length);
     return true;
   }
 
@@ -152,9 +152,9 @@ final class DatagramWriter {
   }
 
   private void copy(ByteBuf content, int index, PacketPort port, long offset, int bytes) {
-    room.cover(port.sendSegment(), offset, bytes);
+    sendBuffer.wrap(port.sendSegment(), offset, bytes);
     try {
-      content.getBytes(index, room, 0, bytes);
+      content.getBytes(index, sendBuffer, 0, bytes);
     } catch (RuntimeException e) {
       port.cancel();
       throw e;

@@ -24,10 +24,10 @@ final class FrameByteBuf extends SegmentByteBuf {
 
   /// Reinitializes this as the content of `message`, with one reference and the whole datagram
   /// readable.
-  void begin(FramePacket message, Datagram datagram, long retained) {
+  void init(FramePacket message, Datagram datagram, long retained) {
     packet = message;
     frame = retained;
-    cover(datagram.segment(), datagram.offset(), datagram.length());
+    wrap(datagram.segment(), datagram.offset(), datagram.length());
     leak = LEAKS.track(this);
   }
 

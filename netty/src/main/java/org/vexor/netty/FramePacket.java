@@ -18,7 +18,7 @@ import org.vexor.packet.Datagram;
 /// gets a new one. Apart from a new sender's address, that is the only allocation on the receive
 /// path.
 final class FramePacket extends DatagramPacket {
-  private static final InetSocketAddress NOBODY =
+  private static final InetSocketAddress PLACEHOLDER =
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   private static final VarHandle HOLDS;
 
@@ -32,8 +32,8 @@ final class FramePacket extends DatagramPacket {
 
   private final FramePool pool;
   private FrameByteBuf content;
-  private InetSocketAddress recipient = NOBODY;
-  private InetSocketAddress sender = NOBODY;
+  private InetSocketAddress recipient = PLACEHOLDER;
+  private InetSocketAddress sender = PLACEHOLDER;
   private @Nullable FramePacket next;
 
   /// The reference count of the packet itself, excluding operations on its content.
@@ -41,27 +41,27 @@ final class FramePacket extends DatagramPacket {
 
   FramePacket(FramePool pool, FrameByteBuf content) {
     // The superclass's fields are unused; the accessors are overridden.
-    super(Unpooled.EMPTY_BUFFER, NOBODY, NOBODY);
+    super(Unpooled.EMPTY_BUFFER, PLACEHOLDER, PLACEHOLDER);
     this.pool = pool;
     this.content = content;
   }
 
   /// Reinitializes this packet for a received datagram.
-  void begin(Datagram datagram, long frame, InetSocketAddress to, InetSocketAddress from) {
+  void init(Datagram datagram, long frame, InetSocketAddress to, InetSocketAddress from) {
     recipient = to;
     sender = from;
     HOLDS.set(this, 1);
-    content.begin(this, datagram, frame);
+    content.init(this, datagram, frame);
   }
 
   /// Returns the frame and recycles the packet once its content is deallocated.
   void contentReleased(long frame) {
     pool.release(frame);
     if (holds <= 0) {
-      pool.give(this);
+      pool.recycle(this);
     } else {
-      pool.give(new FramePacket(pool, content));
-      content = pool.ended();
+      pool.recycle(new FramePacket(pool, content));
+      content = pool.releasedBuffer();
     }
   }
 

@@ -29,7 +29,7 @@ final class FramePool {
   private final PacketEngine engine;
   private final ThreadAwareExecutor executor;
   private final ArrayDeque<FramePacket> free = new ArrayDeque<>();
-  private final FrameByteBuf ended = new FrameByteBuf();
+  private final FrameByteBuf releasedBuffer = new FrameByteBuf();
   private volatile @Nullable FramePacket returned;
 
   FramePool(PacketEngine engine, ThreadAwareExecutor executor) {
@@ -43,7 +43,7 @@ final class FramePool {
   FramePacket borrow(
       Datagram datagram, long frame, InetSocketAddress recipient, InetSocketAddress sender) {
     FramePacket packet = take();
-    packet.begin(datagram, frame, recipient, sender);
+    packet.init(datagram, frame, recipient, sender);
     return packet;
   }
 
@@ -53,12 +53,12 @@ final class FramePool {
   }
 
   /// Returns a deallocated placeholder, for a packet whose own buffer has been recycled.
-  FrameByteBuf ended() {
-    return ended;
+  FrameByteBuf releasedBuffer() {
+    return releasedBuffer;
   }
 
   /// Returns an unreferenced packet to the pool. Thread-safe.
-  void give(FramePacket packet) {
+  void recycle(FramePacket packet) {
     if (executor.isExecutorThread(Thread.currentThread())) {
       free.push(packet);
       return;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Reduces the multicast overloads of Netty's `DatagramChannel` to [#membership], and narrows the
 /// address types.
 abstract class MulticastChannel extends AbstractChannel implements DatagramChannel {
-  private static final String NO_SOURCES =
+  private static final String SOURCE_SPECIFIC_UNSUPPORTED =
       "source-specific multicast is not supported; filter by sender in a handler";
 
   MulticastChannel() {
@@ -24,7 +24,8 @@ abstract class MulticastChannel extends AbstractChannel implements DatagramChann
   /// Joins or leaves a group on an interface.
   ///
   /// @throws IOException if the port is closed or the operation fails
-  abstract void membership(InetAddress group, NetworkInterface on, boolean join) throws IOException;
+  abstract void membership(InetAddress group, NetworkInterface networkInterface, boolean join)
+      throws IOException;
 
   /// Returns the interface to use when the caller specifies none.
   abstract NetworkInterface multicastInterface() throws SocketException;
@@ -39,35 +40,38 @@ abstract class MulticastChannel extends AbstractChannel implements DatagramChann
     return (InetSocketAddress) super.remoteAddress();
   }
 
-  private ChannelFuture change(
+  private ChannelFuture changeMembership(
       InetAddress group,
-      @Nullable NetworkInterface on,
+      @Nullable NetworkInterface networkInterface,
       @Nullable InetAddress source,
       boolean join,
       ChannelPromise promise) {
     if (source != null) {
-      return promise.setFailure(new UnsupportedOperationException(NO_SOURCES));
+      return promise.setFailure(new UnsupportedOperationException(SOURCE_SPECIFIC_UNSUPPORTED));
     }
     if (eventLoop().inEventLoop()) {
-      changeOnLoop(group, on, join, promise);
+      changeOnLoop(group, networkInterface, join, promise);
     } else {
-      eventLoop().execute(() -> changeOnLoop(group, on, join, promise));
+      eventLoop().execute(() -> changeOnLoop(group, networkInterface, join, promise));
     }
     return promise;
   }
 
   private void changeOnLoop(
-      InetAddress group, @Nullable NetworkInterface on, boolean join, ChannelPromise promise) {
+      InetAddress group,
+      @Nullable NetworkInterface networkInterface,
+      boolean join,
+      ChannelPromise promise) {
     try {
-      membership(group, on == null ? multicastInterface() : on, join);
+      membership(group, networkInterface == null ? multicastInterface() : networkInterface, join);
       promise.setSuccess();
     } catch (IOException | RuntimeException e) {
       promise.setFailure(e);
     }
   }
 
-  private ChannelFuture refuseBlock(ChannelPromise promise) {
-    return promise.setFailure(new UnsupportedOperationException(NO_SOURCES));
+  private ChannelFuture failUnsupported(ChannelPromise promise) {
+    return promise.setFailure(new UnsupportedOperationException(SOURCE_SPECIFIC_UNSUPPORTED));
   }
 
   @Override
@@ -77,33 +81,33 @@ abstract class MulticastChannel extends AbstractChannel implements DatagramChann
 
   @Override
   public final ChannelFuture joinGroup(InetAddress group, ChannelPromise promise) {
-    return change(group, null, null, true, promise);
+    return changeMembership(group, null, null, true, promise);
   }
 
   @Override
-  public final ChannelFuture joinGroup(InetSocketAddress group, NetworkInterface on) {
-    return joinGroup(group, on, newPromise());
-  }
-
-  @Override
-  public final ChannelFuture joinGroup(
-      InetSocketAddress group, NetworkInterface on, ChannelPromise promise) {
-    return change(group.getAddress(), on, null, true, promise);
+  public final ChannelFuture joinGroup(InetSocketAddress group, NetworkInterface networkInterface) {
+    return joinGroup(group, networkInterface, newPromise());
   }
 
   @Override
   public final ChannelFuture joinGroup(
-      InetAddress group, NetworkInterface on, @Nullable InetAddress source) {
-    return joinGroup(group, on, source, newPromise());
+      InetSocketAddress group, NetworkInterface networkInterface, ChannelPromise promise) {
+    return changeMembership(group.getAddress(), networkInterface, null, true, promise);
+  }
+
+  @Override
+  public final ChannelFuture joinGroup(
+      InetAddress group, NetworkInterface networkInterface, @Nullable InetAddress source) {
+    return joinGroup(group, networkInterface, source, newPromise());
   }
 
   @Override
   public final ChannelFuture joinGroup(
       InetAddress group,
-      NetworkInterface on,
+      NetworkInterface networkInterface,
       @Nullable InetAddress source,
       ChannelPromise promise) {
-    return change(group, on, source, true, promise);
+    return changeMembership(group, networkInterface, source, true, promise);
   }
 
   @Override
@@ -113,53 +117,58 @@ abstract class MulticastChannel extends AbstractChannel implements DatagramChann
 
   @Override
   public final ChannelFuture leaveGroup(InetAddress group, ChannelPromise promise) {
-    return change(group, null, null, false, promise);
-  }
-
-  @Override
-  public final ChannelFuture leaveGroup(InetSocketAddress group, NetworkInterface on) {
-    return leaveGroup(group, on, newPromise());
+    return changeMembership(group, null, null, false, promise);
   }
 
   @Override
   public final ChannelFuture leaveGroup(
-      InetSocketAddress group, NetworkInterface on, ChannelPromise promise) {
-    return change(group.getAddress(), on, null, false, promise);
+      InetSocketAddress group, NetworkInterface networkInterface) {
+    return leaveGroup(group, networkInterface, newPromise());
   }
 
   @Override
   public final ChannelFuture leaveGroup(
-      InetAddress group, NetworkInterface on, @Nullable InetAddress source) {
-    return leaveGroup(group, on, source, newPromise());
+      InetSocketAddress group, NetworkInterface networkInterface, ChannelPromise promise) {
+    return changeMembership(group.getAddress(), networkInterface, null, false, promise);
+  }
+
+  @Override
+  public final ChannelFuture leaveGroup(
+      InetAddress group, NetworkInterface networkInterface, @Nullable InetAddress source) {
+    return leaveGroup(group, networkInterface, source, newPromise());
   }
 
   @Override
   public final ChannelFuture leaveGroup(
       InetAddress group,
-      NetworkInterface on,
+      NetworkInterface networkInterface,
       @Nullable InetAddress source,
       ChannelPromise promise) {
-    return change(group, on, source, false, promise);
-  }
-
-  @Override
-  public final ChannelFuture block(InetAddress group, NetworkInterface on, InetAddress source) {
-    return refuseBlock(newPromise());
+    return changeMembership(group, networkInterface, source, false, promise);
   }
 
   @Override
   public final ChannelFuture block(
-      InetAddress group, NetworkInterface on, InetAddress source, ChannelPromise promise) {
-    return refuseBlock(promise);
+      InetAddress group, NetworkInterface networkInterface, InetAddress source) {
+    return failUnsupported(newPromise());
+  }
+
+  @Override
+  public final ChannelFuture block(
+      InetAddress group,
+      NetworkInterface networkInterface,
+      InetAddress source,
+      ChannelPromise promise) {
+    return failUnsupported(promise);
   }
 
   @Override
   public final ChannelFuture block(InetAddress group, InetAddress source) {
-    return refuseBlock(newPromise());
+    return failUnsupported(newPromise());
   }
 
   @Override
   public final ChannelFuture block(InetAddress group, InetAddress source, ChannelPromise promise) {
-    return refuseBlock(promise);
+    return failUnsupported(promise);
   }
 }

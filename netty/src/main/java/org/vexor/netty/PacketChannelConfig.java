@@ -106,12 +106,12 @@ public final class PacketChannelConfig extends DefaultChannelConfig
     settings.forEach(
         (setting, value) -> {
           if (!port.set(setting, value)) {
-            throw new PortException(refusal(port, setting));
+            throw new PortException(unsupportedMessage(port, setting));
           }
         });
   }
 
-  private static String refusal(PacketPort port, PortSetting setting) {
+  private static String unsupportedMessage(PacketPort port, PortSetting setting) {
     return "the backend of port " + port.localEndpoint() + " does not support " + setting;
   }
 
@@ -122,7 +122,7 @@ public final class PacketChannelConfig extends DefaultChannelConfig
             port -> {
               try {
                 if (!port.set(setting, value)) {
-                  throw new ChannelException(refusal(port, setting));
+                  throw new ChannelException(unsupportedMessage(port, setting));
                 }
               } catch (PortException e) {
                 throw new ChannelException(e.getMessage(), e);
@@ -131,11 +131,11 @@ public final class PacketChannelConfig extends DefaultChannelConfig
     settings.put(setting, value);
   }
 
-  private synchronized int get(PortSetting setting, int otherwise) {
-    return settings.getOrDefault(setting, otherwise);
+  private synchronized int get(PortSetting setting, int defaultValue) {
+    return settings.getOrDefault(setting, defaultValue);
   }
 
-  private void beforeBind(String option) {
+  private void checkUnbound(String option) {
     if (socket.port().isPresent()) {
       throw new ChannelException(option + " must be set before the channel is bound");
     }
@@ -191,7 +191,7 @@ public final class PacketChannelConfig extends DefaultChannelConfig
 
   /// Sets `SO_REUSEPORT`, so that a channel on each event loop can share one port number.
   public PacketChannelConfig setReusePort(boolean reuse) {
-    beforeBind("SO_REUSEPORT");
+    checkUnbound("SO_REUSEPORT");
     reusePort = reuse;
     return this;
   }
@@ -203,7 +203,7 @@ public final class PacketChannelConfig extends DefaultChannelConfig
 
   @Override
   public PacketChannelConfig setSendBufferSize(int bytes) {
-    beforeBind("SO_SNDBUF");
+    checkUnbound("SO_SNDBUF");
     sendBufferBytes = bytes;
     return this;
   }
@@ -215,7 +215,7 @@ public final class PacketChannelConfig extends DefaultChannelConfig
 
   @Override
   public PacketChannelConfig setReceiveBufferSize(int bytes) {
-    beforeBind("SO_RCVBUF");
+    checkUnbound("SO_RCVBUF");
     receiveBufferBytes = bytes;
     return this;
   }
@@ -238,7 +238,7 @@ public final class PacketChannelConfig extends DefaultChannelConfig
 
   @Override
   public PacketChannelConfig setReuseAddress(boolean reuse) {
-    beforeBind("SO_REUSEADDR");
+    checkUnbound("SO_REUSEADDR");
     reuseAddress = reuse;
     return this;
   }

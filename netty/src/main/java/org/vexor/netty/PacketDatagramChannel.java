@@ -124,9 +124,9 @@ public final class PacketDatagramChannel extends MulticastChannel {
     } catch (PortException e) {
       port.ifPresent(PacketPort::close);
       port = Optional.empty();
-      var refused = new BindException(e.getMessage());
-      refused.initCause(e);
-      throw refused;
+      var failure = new BindException(e.getMessage());
+      failure.initCause(e);
+      throw failure;
     }
   }
 
@@ -178,18 +178,18 @@ public final class PacketDatagramChannel extends MulticastChannel {
         .addListener(
             registered -> {
               if (registered.isSuccess()) {
-                begin((IoRegistration) registered.getNow(), promise);
+                onRegistered((IoRegistration) registered.getNow(), promise);
               } else {
                 promise.setFailure(registered.cause());
               }
             });
   }
 
-  private void begin(IoRegistration wrapped, ChannelPromise promise) {
-    PacketRegistration own = wrapped.attachment();
-    registration = Optional.of(own);
+  private void onRegistered(IoRegistration wrapped, ChannelPromise promise) {
+    PacketRegistration packetRegistration = wrapped.attachment();
+    registration = Optional.of(packetRegistration);
     cancellation = Optional.of(() -> wrapped.cancel());
-    attr(BACKEND_REPORT).set(own.loop().engine()::report);
+    attr(BACKEND_REPORT).set(packetRegistration.loop().engine()::report);
     try {
       if (local.isPresent()) {
         open(Endpoint.of(local.get()));
@@ -198,7 +198,7 @@ public final class PacketDatagramChannel extends MulticastChannel {
         boolean _ = port.orElseThrow().connect(Endpoint.of(remote.get()));
       }
       // Resume writes that were blocked on the previous event loop.
-      own.onWritable();
+      packetRegistration.requestWritable();
       promise.setSuccess();
     } catch (IOException | PortException e) {
       promise.setFailure(e);
@@ -223,11 +223,11 @@ public final class PacketDatagramChannel extends MulticastChannel {
   }
 
   private static InetSocketAddress resolved(SocketAddress address) {
-    var internet = (InetSocketAddress) address;
-    if (internet.isUnresolved()) {
+    var inetAddress = (InetSocketAddress) address;
+    if (inetAddress.isUnresolved()) {
       throw new UnresolvedAddressException();
     }
-    return internet;
+    return inetAddress;
   }
 
   private void doConnect(SocketAddress to, @Nullable SocketAddress from) throws IOException {
@@ -243,9 +243,9 @@ public final class PacketDatagramChannel extends MulticastChannel {
       // If the backend cannot connect, the reader still filters by sender.
       boolean _ = portTo(endpoint).connect(endpoint);
     } catch (PortException e) {
-      var refused = new ConnectException(e.getMessage());
-      refused.initCause(e);
-      throw refused;
+      var failure = new ConnectException(e.getMessage());
+      failure.initCause(e);
+      throw failure;
     }
     remote = Optional.of(peer);
     reader.peer(Optional.of(endpoint));
@@ -308,11 +308,12 @@ public final class PacketDatagramChannel extends MulticastChannel {
 
   @Override
   protected void doWrite(ChannelOutboundBuffer in) {
-    DatagramWriter.Outcome outcome = writer.write(in, maxMessagesPerWrite(), reader.takeRefusal());
-    registration().onFlush();
+    DatagramWriter.Outcome outcome =
+        writer.write(in, maxMessagesPerWrite(), reader.takePendingError());
+    registration().requestFlush();
     switch (outcome) {
       case DONE -> {}
-      case FULL -> registration().onWritable();
+      case FULL -> registration().requestWritable();
       case LIMIT -> eventLoop().execute(((ChannelUnsafe) unsafe()).flush);
     }
   }
@@ -378,7 +379,7 @@ public final class PacketDatagramChannel extends MulticastChannel {
     @Override
     public void handle(IoRegistration on, IoEvent event) {
       switch ((PacketIoEvent) event) {
-        case TURN_OVER -> reader.turnOver();
+        case READ_COMPLETE -> reader.completeRead();
         case FLUSH -> {
           if (port.isPresent()) {
             int _ = port.get().flush();

@@ -25,19 +25,20 @@ public final class PacketIoHandler implements IoHandler {
   /// transports pause as long.
   private static final long FAILURE_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
-  /// [IdleMode#MODERATE] sleeps if an iteration's work count is at least this and below [#FULL], at
-  /// which datagrams were probably left over. A forwarded datagram counts twice.
-  private static final int BUSY = 8;
+  /// [IdleMode#MODERATE] sleeps if an iteration's work count is at least this and below
+  /// [#MODERATION_MAX_WORK], at which datagrams were probably left over. A forwarded datagram
+  /// counts twice.
+  private static final int MODERATION_MIN_WORK = 8;
 
-  private static final int FULL = 256;
+  private static final int MODERATION_MAX_WORK = 256;
 
   /// The shortest possible sleep; Linux adds its timer slack of 50 µs.
-  private static final long NAP_NS = 1;
+  private static final long MODERATION_SLEEP_NS = 1;
 
   private final PacketLoop loop;
   private final ThreadAwareExecutor executor;
   private final IdleMode idleMode;
-  private boolean busy;
+  private boolean moderating;
 
   private PacketIoHandler(PacketEngine engine, ThreadAwareExecutor executor, IdleMode idleMode) {
     this.loop = new PacketLoop(engine, executor);
@@ -70,15 +71,18 @@ public final class PacketIoHandler implements IoHandler {
   @Override
   public int run(IoHandlerContext context) {
     try {
-      if (busy && context.canBlock()) {
-        LockSupport.parkNanos(NAP_NS);
+      if (moderating && context.canBlock()) {
+        LockSupport.parkNanos(MODERATION_SLEEP_NS);
       }
-      int handled = turn(context);
+      int handled = runOnce(context);
       if (handled == 0 && context.canBlock()) {
         idle(context);
-        handled = turn(context);
+        handled = runOnce(context);
       }
-      busy = idleMode == IdleMode.MODERATE && handled >= BUSY && handled < FULL;
+      moderating =
+          idleMode == IdleMode.MODERATE
+              && handled >= MODERATION_MIN_WORK
+              && handled < MODERATION_MAX_WORK;
       return handled;
     } catch (RuntimeException e) {
       LOG.log(System.Logger.Level.WARNING, "the packet engine failed; the event loop continues", e);
@@ -87,14 +91,14 @@ public final class PacketIoHandler implements IoHandler {
     }
   }
 
-  private int turn(IoHandlerContext context) {
+  private int runOnce(IoHandlerContext context) {
     if (!context.shouldReportActiveIoTime()) {
-      return loop.turn();
+      return loop.runOnce();
     }
-    long beganNs = System.nanoTime();
-    int handled = loop.turn();
+    long startNs = System.nanoTime();
+    int handled = loop.runOnce();
     if (handled > 0) {
-      context.reportActiveIoTime(System.nanoTime() - beganNs);
+      context.reportActiveIoTime(System.nanoTime() - startNs);
     }
     return handled;
   }

@@ -12,10 +12,10 @@ final class PacketLoop {
   private final FramePool frames;
   private final PeerTable peers = new PeerTable();
   private final List<PacketRegistration> registrations = new ArrayList<>();
-  private final List<PacketRegistration> turns = new ArrayList<>();
-  private final List<PacketRegistration> flushes = new ArrayList<>();
-  private List<PacketRegistration> writes = new ArrayList<>();
-  private List<PacketRegistration> spareWrites = new ArrayList<>();
+  private final List<PacketRegistration> pendingReadCompletes = new ArrayList<>();
+  private final List<PacketRegistration> pendingFlushes = new ArrayList<>();
+  private List<PacketRegistration> blockedWrites = new ArrayList<>();
+  private List<PacketRegistration> spareBlockedWrites = new ArrayList<>();
 
   PacketLoop(PacketEngine engine, ThreadAwareExecutor executor) {
     this.engine = engine;
@@ -49,46 +49,46 @@ final class PacketLoop {
     return List.copyOf(registrations);
   }
 
-  void onTurnOver(PacketRegistration registration) {
-    turns.add(registration);
+  void requestReadComplete(PacketRegistration registration) {
+    pendingReadCompletes.add(registration);
   }
 
-  void onFlush(PacketRegistration registration) {
-    flushes.add(registration);
+  void requestFlush(PacketRegistration registration) {
+    pendingFlushes.add(registration);
   }
 
-  void onWritable(PacketRegistration registration) {
-    writes.add(registration);
+  void requestWritable(PacketRegistration registration) {
+    blockedWrites.add(registration);
   }
 
   /// Runs one iteration: flushes what tasks have written, polls the engine and dispatches events.
   ///
   /// @return the engine's work count plus the number of events that made progress
-  int turn() {
-    int told = tell(flushes, PacketIoEvent.FLUSH);
+  int runOnce() {
+    int dispatched = dispatch(pendingFlushes, PacketIoEvent.FLUSH);
     int work = engine.doWork();
-    told += tell(turns, PacketIoEvent.TURN_OVER);
-    told += resumeWrites();
+    dispatched += dispatch(pendingReadCompletes, PacketIoEvent.READ_COMPLETE);
+    dispatched += resumeWrites();
     // Flush what handlers wrote during the last two steps.
-    return told + work + tell(flushes, PacketIoEvent.FLUSH);
+    return dispatched + work + dispatch(pendingFlushes, PacketIoEvent.FLUSH);
   }
 
   /// Retries blocked writes. A channel that is still blocked does not count as work, so the loop
   /// can sleep: the engine's `await` returns when the port is writable.
   private int resumeWrites() {
-    List<PacketRegistration> now = writes;
-    writes = spareWrites;
-    spareWrites = now;
-    return tell(now, PacketIoEvent.WRITABLE) - writes.size();
+    List<PacketRegistration> retrying = blockedWrites;
+    blockedWrites = spareBlockedWrites;
+    spareBlockedWrites = retrying;
+    return dispatch(retrying, PacketIoEvent.WRITABLE) - blockedWrites.size();
   }
 
-  private static int tell(List<PacketRegistration> who, PacketIoEvent event) {
+  private static int dispatch(List<PacketRegistration> targets, PacketIoEvent event) {
     // A handler may close its channel or append to the list.
-    int told = 0;
-    while (told < who.size()) {
-      who.get(told++).tell(event);
+    int dispatched = 0;
+    while (dispatched < targets.size()) {
+      targets.get(dispatched++).dispatch(event);
     }
-    who.clear();
-    return told;
+    targets.clear();
+    return dispatched;
   }
 }

@@ -8,7 +8,7 @@ final class PacketRegistration implements IoRegistration {
   private final PacketLoop loop;
   private final PacketHandle handle;
   private volatile boolean valid = true;
-  private boolean turnPending;
+  private boolean readCompletePending;
   private boolean flushPending;
   private boolean writePending;
 
@@ -25,33 +25,33 @@ final class PacketRegistration implements IoRegistration {
     return handle;
   }
 
-  /// Schedules [PacketIoEvent#TURN_OVER], unless it is already pending.
-  void onTurnOver() {
-    if (!turnPending) {
-      turnPending = true;
-      loop.onTurnOver(this);
+  /// Schedules [PacketIoEvent#READ_COMPLETE], unless it is already pending.
+  void requestReadComplete() {
+    if (!readCompletePending) {
+      readCompletePending = true;
+      loop.requestReadComplete(this);
     }
   }
 
   /// Schedules [PacketIoEvent#FLUSH], unless it is already pending.
-  void onFlush() {
+  void requestFlush() {
     if (!flushPending) {
       flushPending = true;
-      loop.onFlush(this);
+      loop.requestFlush(this);
     }
   }
 
   /// Schedules [PacketIoEvent#WRITABLE], unless it is already pending.
-  void onWritable() {
+  void requestWritable() {
     if (!writePending) {
       writePending = true;
-      loop.onWritable(this);
+      loop.requestWritable(this);
     }
   }
 
-  void tell(PacketIoEvent event) {
+  void dispatch(PacketIoEvent event) {
     switch (event) {
-      case TURN_OVER -> turnPending = false;
+      case READ_COMPLETE -> readCompletePending = false;
       case FLUSH -> flushPending = false;
       case WRITABLE -> writePending = false;
     }

@@ -11,10 +11,10 @@ import org.vexor.packet.select.PacketEngines;
 public final class PacketTransport {
   private PacketTransport() {}
 
-  private static final class Found {
-    static final Optional<String> REASON = tryOne();
+  private static final class Availability {
+    static final Optional<String> REASON = probe();
 
-    private static Optional<String> tryOne() {
+    private static Optional<String> probe() {
       try {
         PacketEngines.local(new EngineOptions(64, 2, 1)).close();
         return Optional.empty();
@@ -26,12 +26,12 @@ public final class PacketTransport {
 
   /// Returns whether an engine can be opened. The result of the first call is cached.
   public static boolean isAvailable() {
-    return Found.REASON.isEmpty();
+    return Availability.REASON.isEmpty();
   }
 
   /// Returns why no engine can be opened, or null if the transport is available.
   public static @Nullable Throwable unavailabilityCause() {
-    return Found.REASON.map(PortException::new).orElse(null);
+    return Availability.REASON.map(PortException::new).orElse(null);
   }
 
   /// Ensures that the transport is available.

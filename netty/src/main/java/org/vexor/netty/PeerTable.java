@@ -8,44 +8,44 @@ import org.vexor.packet.Endpoint;
 /// datagrams from or to a recent peer allocate nothing. Confined to the event loop.
 final class PeerTable {
   /// A collision only costs an allocation.
-  private static final int PLACE_BITS = 12;
+  private static final int INDEX_BITS = 12;
 
-  private static final int PLACES = 1 << PLACE_BITS;
+  private static final int CAPACITY = 1 << INDEX_BITS;
 
-  private final @Nullable Peer[] byNumbers = new @Nullable Peer[PLACES];
-  private final @Nullable Peer[] byAddress = new @Nullable Peer[PLACES];
+  private final @Nullable Peer[] byEndpoint = new @Nullable Peer[CAPACITY];
+  private final @Nullable Peer[] byAddress = new @Nullable Peer[CAPACITY];
 
   private record Peer(InetSocketAddress address, Endpoint endpoint) {
-    boolean is(long high, long low, int port) {
+    boolean matches(long high, long low, int port) {
       return endpoint.low() == low && endpoint.port() == port && endpoint.high() == high;
     }
   }
 
   /// Returns the socket address for the fields of an [Endpoint].
   InetSocketAddress address(long high, long low, int port) {
-    int place = place(Long.hashCode(high * 31 + low) * 31 + port);
-    Peer peer = byNumbers[place];
-    if (peer == null || !peer.is(high, low, port)) {
+    int index = index(Long.hashCode(high * 31 + low) * 31 + port);
+    Peer peer = byEndpoint[index];
+    if (peer == null || !peer.matches(high, low, port)) {
       var endpoint = new Endpoint(high, low, port);
       peer = new Peer(endpoint.toSocketAddress(), endpoint);
-      byNumbers[place] = peer;
+      byEndpoint[index] = peer;
     }
     return peer.address();
   }
 
   /// Returns the endpoint for a resolved address.
   Endpoint endpoint(InetSocketAddress address) {
-    int place = place(address.hashCode());
-    Peer peer = byAddress[place];
+    int index = index(address.hashCode());
+    Peer peer = byAddress[index];
     if (peer == null || !peer.address().equals(address)) {
       peer = new Peer(address, Endpoint.of(address));
-      byAddress[place] = peer;
+      byAddress[index] = peer;
     }
     return peer.endpoint();
   }
 
-  private static int place(int hash) {
+  private static int index(int hash) {
     // Fibonacci hashing spreads adjacent addresses and ports.
-    return (hash * 0x9E3779B9) >>> (Integer.SIZE - PLACE_BITS);
+    return (hash * 0x9E3779B9) >>> (Integer.SIZE - INDEX_BITS);
   }
 }

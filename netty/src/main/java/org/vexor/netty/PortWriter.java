@@ -25,18 +25,18 @@ public final class PortWriter {
   ///
   /// @param lengthBytes the maximum length of the datagrams to be written
   public boolean begin(int lengthBytes) {
-    if (isWaiting()) {
+    if (hasQueuedMessages()) {
       var _ = channel.flush();
     }
     return channel.port().isPresent()
-        && !isWaiting()
+        && !hasQueuedMessages()
         && lengthBytes <= port().maxPayloadBytes()
         && port().sendSegment().isNative();
   }
 
-  private boolean isWaiting() {
-    ChannelOutboundBuffer waiting = channel.unsafe().outboundBuffer();
-    return waiting == null || waiting.totalPendingWriteBytes() > 0;
+  private boolean hasQueuedMessages() {
+    ChannelOutboundBuffer outbound = channel.unsafe().outboundBuffer();
+    return outbound == null || outbound.totalPendingWriteBytes() > 0;
   }
 
   private PacketPort port() {
@@ -67,6 +67,6 @@ public final class PortWriter {
 
   /// Schedules a flush of the committed datagrams.
   public void end() {
-    channel.registration().onFlush();
+    channel.registration().requestFlush();
   }
 }

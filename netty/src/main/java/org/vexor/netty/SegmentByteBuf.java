@@ -49,15 +49,15 @@ abstract class SegmentByteBuf extends AbstractReferenceCountedByteBuf {
   }
 
   /// Points this buffer at a range, with one reference and all bytes readable.
-  protected final void cover(MemorySegment segment, long offset, int length) {
-    boolean oneView = segment.byteSize() <= Integer.MAX_VALUE;
-    if (!oneView || !segment.equals(memory)) {
+  protected final void wrap(MemorySegment segment, long offset, int length) {
+    boolean fitsOneView = segment.byteSize() <= Integer.MAX_VALUE;
+    if (!fitsOneView || !segment.equals(memory)) {
       // Reuse the view while the segment is the same and fits in a ByteBuffer.
-      view = (oneView ? segment : segment.asSlice(offset, length)).asByteBuffer();
+      view = (fitsOneView ? segment : segment.asSlice(offset, length)).asByteBuffer();
       scratch = view.duplicate();
       memory = segment;
     }
-    viewBase = oneView ? (int) offset : 0;
+    viewBase = fitsOneView ? (int) offset : 0;
     base = offset;
     capacity = length;
     maxCapacity(length);

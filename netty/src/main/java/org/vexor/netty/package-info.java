@@ -12,8 +12,8 @@
 ///
 /// **Receiving.** A message wraps the engine's frame without copying, and its last release returns
 /// the frame. If the engine is short of frames, the payload is copied into a buffer from the
-/// channel's allocator. With auto-read off, up to [DatagramReader#PARKED] datagrams are queued for
-/// `read()`; further ones are dropped and counted.
+/// channel's allocator. With auto-read off, up to [DatagramReader#MAX_QUEUED] datagrams are queued
+/// for `read()`; further ones are dropped and counted.
 ///
 /// **Sending.** The payload is copied once, into the port's send segment. A write succeeds when the
 /// engine accepts the datagram; later drops appear in the port's counters. A full port applies

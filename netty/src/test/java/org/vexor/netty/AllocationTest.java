@@ -28,24 +28,24 @@ final class AllocationTest {
   private static final int ROUND = 20_000;
 
   /// The JDK's foreign calls allocate until they are compiled, so the best round counts.
-  private static final int MOST_ROUNDS = 30;
+  private static final int MAX_ROUNDS = 30;
 
   /// Less than one object per hundred datagrams.
-  private static final double MOST_BYTES = 0.2;
+  private static final double MAX_BYTES_PER_DATAGRAM = 0.2;
 
-  private static final long PATIENCE_NS = 60_000_000_000L;
+  private static final long TIMEOUT_NS = 60_000_000_000L;
 
   private final Level level = ResourceLeakDetector.getLevel();
   private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-  private int answers;
+  private int acknowledged;
 
   @BeforeEach
-  void followNoBuffers() {
+  void disableLeakDetection() {
     ResourceLeakDetector.setLevel(Level.DISABLED);
   }
 
   @AfterEach
-  void followThemAgain() {
+  void restoreLeakDetection() {
     ResourceLeakDetector.setLevel(level);
   }
 
@@ -94,27 +94,28 @@ final class AllocationTest {
 
   private static void report(String what, double bytes) {
     System.out.printf("allocated per datagram %s: %.3f B%n", what, bytes);
-    assertTrue(bytes <= MOST_BYTES, () -> what + ": " + bytes + " B for each datagram");
+    assertTrue(bytes <= MAX_BYTES_PER_DATAGRAM, () -> what + ": " + bytes + " B for each datagram");
   }
 
-  private double perDatagram(ChannelInboundHandlerAdapter handler, boolean counted)
+  private double perDatagram(ChannelInboundHandlerAdapter handler, boolean repliesCarryCount)
       throws Exception {
-    try (Lab lab = new Lab(1, () -> new BatchEngine(EngineOptions.DEFAULT), IdleMode.BLOCK);
+    try (TestLoops lab =
+            new TestLoops(1, () -> new BatchEngine(EngineOptions.DEFAULT), IdleMode.BLOCK);
         PacketEngine engine = new BatchEngine(EngineOptions.DEFAULT)) {
       PacketPort client =
           engine.open(
               PortOptions.bind(Endpoint.loopback(0)),
               (_, datagram) ->
-                  answers +=
-                      counted
+                  acknowledged +=
+                      repliesCarryCount
                           ? datagram.segment().asSlice(datagram.offset(), 4).asByteBuffer().getInt()
                           : 1);
       PacketDatagramChannel channel = lab.bind(handler);
       channel.connect(client.localEndpoint().toSocketAddress()).sync();
       long loop = lab.group().submit(() -> Thread.currentThread().threadId()).get();
-      Endpoint to = Endpoint.of(Lab.at(channel));
+      Endpoint to = Endpoint.of(TestLoops.addressOf(channel));
       double best = Double.MAX_VALUE;
-      for (int round = 0; round < MOST_ROUNDS && best > MOST_BYTES; round++) {
+      for (int round = 0; round < MAX_ROUNDS && best > MAX_BYTES_PER_DATAGRAM; round++) {
         long before = threads.getThreadAllocatedBytes(loop);
         exchange(engine, client, to, ROUND);
         best = Math.min(best, (double) (threads.getThreadAllocatedBytes(loop) - before) / ROUND);
@@ -126,16 +127,16 @@ final class AllocationTest {
   private void exchange(PacketEngine engine, PacketPort client, Endpoint to, int datagrams) {
     var bytes = MemorySegment.ofArray(new byte[64]);
     long start = System.nanoTime();
-    answers = 0;
+    acknowledged = 0;
     for (int sent = 0; sent < datagrams; sent += BURST) {
       for (int i = 0; i < BURST; i++) {
         assertTrue(client.send(bytes, 0, 64, to));
       }
-      while (answers < sent + BURST) {
+      while (acknowledged < sent + BURST) {
         if (engine.doWork() == 0) {
           engine.await(1_000_000);
         }
-        assertTrue(System.nanoTime() - start < PATIENCE_NS, "only " + answers + " came back");
+        assertTrue(System.nanoTime() - start < TIMEOUT_NS, "only " + acknowledged + " came back");
       }
     }
   }

@@ -19,25 +19,27 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.vexor.netty.Lab.Inbox;
+import org.vexor.netty.TestLoops.Inbox;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.memory.MemoryNetwork;
 
 /// Tests that a full port makes the channel unwritable without losing datagrams.
 @ExtendWith(LeakCheck.Extension.class)
 final class BackPressureTest {
-  private static final int PORT_HOLDS = Lab.OPTIONS.sendFrames();
+  private static final int PORT_CAPACITY = TestLoops.OPTIONS.sendFrames();
 
   private final AtomicBoolean stuck = new AtomicBoolean();
   private final MemoryNetwork network = new MemoryNetwork(1);
-  private final Lab lab =
-      new Lab(1, () -> new StickyEngine(network.engine(Lab.OPTIONS), stuck), IdleMode.BLOCK);
-  private final Lab far = new Lab(1, () -> network.engine(Lab.OPTIONS), IdleMode.BLOCK);
+  private final TestLoops lab =
+      new TestLoops(
+          1, () -> new StallingEngine(network.engine(TestLoops.OPTIONS), stuck), IdleMode.BLOCK);
+  private final TestLoops remote =
+      new TestLoops(1, () -> network.engine(TestLoops.OPTIONS), IdleMode.BLOCK);
   private final Inbox inbox = new Inbox();
   private final LinkedBlockingQueue<Boolean> writability = new LinkedBlockingQueue<>();
-  private final PacketDatagramChannel receiver = far.bind(inbox);
+  private final PacketDatagramChannel receiver = remote.bind(inbox);
   private final PacketDatagramChannel sender =
-      Lab.bind(
+      TestLoops.bind(
           lab.bootstrap(
                   new ChannelInboundHandlerAdapter() {
                     @Override
@@ -51,7 +53,7 @@ final class BackPressureTest {
   void close() {
     stuck.set(false);
     lab.close();
-    far.close();
+    remote.close();
     inbox.packets.forEach(DatagramPacket::release);
   }
 
@@ -59,24 +61,24 @@ final class BackPressureTest {
     stuck.set(true);
     var writes = new ArrayList<ChannelFuture>();
     for (int i = 0; i < datagrams; i++) {
-      writes.add(sender.writeAndFlush(Lab.packet(i, Lab.at(receiver))));
+      writes.add(sender.writeAndFlush(TestLoops.packet(i, TestLoops.addressOf(receiver))));
     }
-    writes.get(PORT_HOLDS - 1).awaitUninterruptibly();
+    writes.get(PORT_CAPACITY - 1).awaitUninterruptibly();
     return writes;
   }
 
   @Test
-  void goesOnWhereItStoppedWhenThereIsRoom() throws InterruptedException {
+  void resumesInOrderWhenPortDrains() throws InterruptedException {
     List<ChannelFuture> writes = writeWhileStuck(200);
     assertFalse(writability.take());
     assertFalse(sender.isWritable());
-    assertTrue(writes.get(PORT_HOLDS - 1).isSuccess(), "the port took it");
-    assertFalse(writes.get(PORT_HOLDS).isDone(), "the port had no room for it");
+    assertTrue(writes.get(PORT_CAPACITY - 1).isSuccess(), "the port took it");
+    assertFalse(writes.get(PORT_CAPACITY).isDone(), "the port had no room for it");
     stuck.set(false);
     // Wake the loop, as a socket engine would when its socket becomes writable.
     lab.group().next().execute(() -> {});
     for (int i = 0; i < 200; i++) {
-      assertEquals(i, inbox.number());
+      assertEquals(i, inbox.takeInt());
     }
     assertTrue(writability.take());
     for (ChannelFuture write : writes) {
@@ -85,20 +87,20 @@ final class BackPressureTest {
   }
 
   @Test
-  void goesOnAfterAMoveToAnotherLoop() {
+  void resumesAfterReregistration() {
     List<ChannelFuture> writes = writeWhileStuck(40);
     sender.deregister().syncUninterruptibly();
     stuck.set(false);
-    far.group().register(sender).syncUninterruptibly();
+    remote.group().register(sender).syncUninterruptibly();
     // The old port flushed the first datagrams when it closed.
     for (int i = 0; i < 40; i++) {
-      assertEquals(i, inbox.number());
+      assertEquals(i, inbox.takeInt());
     }
     assertTrue(writes.get(39).awaitUninterruptibly().isSuccess());
   }
 
   @Test
-  void aCloseFailsWhatTheEngineHadNotTakenAndCountsTheRest() {
+  void closeFailsPendingWritesAndCountsCommittedOnes() {
     List<ChannelFuture> writes = writeWhileStuck(40);
     var port = sender.port().orElseThrow();
     stuck.set(true);
@@ -106,6 +108,6 @@ final class BackPressureTest {
     assertInstanceOf(ClosedChannelException.class, writes.get(39).awaitUninterruptibly().cause());
     // The simulated port's final flush on close succeeds even while it is stuck.
     assertEquals(
-        PORT_HOLDS, port.counters().sent() + port.counters().dropped(DropReason.PORT_CLOSED));
+        PORT_CAPACITY, port.counters().sent() + port.counters().dropped(DropReason.PORT_CLOSED));
   }
 }

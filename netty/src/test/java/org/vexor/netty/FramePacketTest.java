@@ -35,7 +35,8 @@ final class FramePacketTest {
 
   private final PacketEngine engine =
       new MemoryNetwork(1).engine(EngineOptions.DEFAULT.withFrames(4, 4));
-  private final FramePool pool = new FramePool(engine, new OwnThread(Thread.currentThread()));
+  private final FramePool pool =
+      new FramePool(engine, new SingleThreadExecutor(Thread.currentThread()));
   private final List<FramePacket> borrowed = new ArrayList<>();
   private final PacketPort port =
       engine.open(
@@ -46,7 +47,7 @@ final class FramePacketTest {
             borrowed.add(pool.borrow(datagram, frame, FIRST, borrowed.isEmpty() ? FIRST : SECOND));
           });
 
-  private record OwnThread(Thread thread) implements ThreadAwareExecutor {
+  private record SingleThreadExecutor(Thread thread) implements ThreadAwareExecutor {
     @Override
     public boolean isExecutorThread(Thread other) {
       return other == thread;
@@ -75,7 +76,7 @@ final class FramePacketTest {
   }
 
   @Test
-  void isUsedAgainAfterItsRelease() {
+  void isRecycledAfterRelease() {
     for (int i = 0; i < 20; i++) {
       FramePacket packet = receive(i);
       assertEquals(i, packet.content().getIntLE(0));
@@ -87,7 +88,7 @@ final class FramePacketTest {
   }
 
   @Test
-  void isUsedAgainAfterAReleaseOnAnotherThread() throws InterruptedException {
+  void isRecycledAfterReleaseOnAnotherThread() throws InterruptedException {
     for (int i = 0; i < 20; i++) {
       FramePacket packet = receive(i);
       assertSame(borrowed.getFirst(), packet);
@@ -98,7 +99,7 @@ final class FramePacketTest {
   }
 
   @Test
-  void livesAsLongAsItsContentIsHeld() {
+  void isNotRecycledWhileContentIsRetained() {
     FramePacket packet = receive(1);
     ByteBuf slice = packet.content().retainedSlice(0, 2);
     assertFalse(packet.release(), "a slice holds the frame");
@@ -113,7 +114,7 @@ final class FramePacketTest {
   }
 
   @Test
-  void tellsItsSenderAfterOnlyTheContentWasReleased() {
+  void keepsSenderIfOnlyContentIsReleased() {
     FramePacket packet = receive(1);
     ByteBuf buffer = packet.content();
     assertTrue(packet.content().release());
@@ -128,7 +129,7 @@ final class FramePacketTest {
   }
 
   @Test
-  void countsItsOwnRetainsWithThoseOfTheContent() {
+  void sharesReferenceCountWithContent() {
     FramePacket packet = receive(1);
     assertSame(packet, packet.retain());
     assertFalse(packet.release());

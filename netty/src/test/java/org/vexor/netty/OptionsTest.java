@@ -15,7 +15,7 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.vexor.netty.Lab.Inbox;
+import org.vexor.netty.TestLoops.Inbox;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.batch.BatchEngine;
 
@@ -23,16 +23,16 @@ import org.vexor.packet.batch.BatchEngine;
 final class OptionsTest {
   private final Inbox inbox = new Inbox();
 
-  private static Lab sockets() {
-    return new Lab(2, () -> new BatchEngine(Lab.OPTIONS), IdleMode.BLOCK);
+  private static TestLoops sockets() {
+    return new TestLoops(2, () -> new BatchEngine(TestLoops.OPTIONS), IdleMode.BLOCK);
   }
 
   @Test
-  void everyOptionOfASocketIsKeptAndCanBeRead() throws Exception {
+  void socketOptionsCanBeSetAndRead() throws Exception {
     NetworkInterface loopback = NetworkInterface.getByName("lo");
-    try (Lab lab = sockets()) {
+    try (TestLoops lab = sockets()) {
       PacketDatagramChannel channel =
-          Lab.bind(
+          TestLoops.bind(
               lab.bootstrap(inbox)
                   .option(ChannelOption.SO_RCVBUF, 100_000)
                   .option(ChannelOption.SO_SNDBUF, 50_000)
@@ -56,8 +56,8 @@ final class OptionsTest {
   }
 
   @Test
-  void whatComesTooLateOrDoesNotExistIsRefusedWithTheReason() {
-    try (Lab lab = sockets()) {
+  void rejectsLateInvalidAndUnsupportedOptions() {
+    try (TestLoops lab = sockets()) {
       PacketDatagramChannel channel = lab.bind(inbox);
       var late =
           assertThrows(
@@ -68,7 +68,7 @@ final class OptionsTest {
           assertThrows(ChannelException.class, () -> channel.config().setTimeToLive(999));
       assertTrue(String.valueOf(impossible.getMessage()).contains("MULTICAST_HOPS=999"));
     }
-    try (Lab lab = Lab.simulated(1)) {
+    try (TestLoops lab = TestLoops.simulated(1)) {
       var bind = lab.bootstrap(inbox).option(ChannelOption.IP_TOS, 1).bind("127.0.0.1", 0);
       var refused = assertInstanceOf(BindException.class, bind.awaitUninterruptibly().cause());
       assertTrue(String.valueOf(refused.getMessage()).contains("TRAFFIC_CLASS"));
@@ -81,13 +81,13 @@ final class OptionsTest {
   }
 
   @Test
-  void oneChannelOnEachLoopSharesANumber() {
-    try (Lab lab = sockets()) {
+  void reusePortSharesPortAcrossLoops() {
+    try (TestLoops lab = sockets()) {
       var bootstrap = lab.bootstrap(inbox).option(UnixChannelOption.SO_REUSEPORT, true);
-      PacketDatagramChannel first = Lab.bind(bootstrap);
-      InetSocketAddress shared = Lab.at(first);
+      PacketDatagramChannel first = TestLoops.bind(bootstrap);
+      InetSocketAddress shared = TestLoops.addressOf(first);
       var second = (PacketDatagramChannel) bootstrap.bind(shared).syncUninterruptibly().channel();
-      assertEquals(shared, Lab.at(second));
+      assertEquals(shared, TestLoops.addressOf(second));
       assertNotEquals(first.eventLoop(), second.eventLoop());
     }
   }

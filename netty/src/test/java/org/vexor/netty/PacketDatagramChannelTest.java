@@ -23,13 +23,13 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.vexor.netty.Lab.Inbox;
+import org.vexor.netty.TestLoops.Inbox;
 import org.vexor.packet.Backend;
 import org.vexor.packet.Endpoint;
 
 @ExtendWith(LeakCheck.Extension.class)
 final class PacketDatagramChannelTest {
-  private final Lab lab = Lab.simulated(2);
+  private final TestLoops lab = TestLoops.simulated(2);
   private final Inbox inbox = new Inbox();
 
   @AfterEach
@@ -43,116 +43,118 @@ final class PacketDatagramChannelTest {
   }
 
   @Test
-  void saysWhatCarriesIt() {
+  void reportsItsBackend() {
     PacketDatagramChannel channel = lab.bind(inbox);
     assertEquals(Backend.MEMORY, channel.report().orElseThrow().backend());
     var report = channel.attr(PacketDatagramChannel.BACKEND_REPORT).get().get();
     assertEquals(Backend.MEMORY, report.backend());
     channel.close().syncUninterruptibly();
-    Lab.await(() -> channel.report().isEmpty());
+    TestLoops.await(() -> channel.report().isEmpty());
   }
 
   @Test
-  void deliversTheEnginesOwnFrame() {
+  void deliversFrameWithoutCopying() {
     PacketDatagramChannel receiver = lab.bind(inbox);
     PacketDatagramChannel sender = sender();
-    sender.writeAndFlush(Lab.packet(7, Lab.at(receiver))).syncUninterruptibly();
+    sender.writeAndFlush(TestLoops.packet(7, TestLoops.addressOf(receiver))).syncUninterruptibly();
     DatagramPacket packet = inbox.take();
     assertInstanceOf(FramePacket.class, packet);
-    assertEquals(Lab.at(sender), packet.sender());
-    assertEquals(Lab.at(receiver), packet.recipient());
+    assertEquals(TestLoops.addressOf(sender), packet.sender());
+    assertEquals(TestLoops.addressOf(receiver), packet.recipient());
     assertEquals(7, packet.content().readInt());
     assertTrue(packet.release());
   }
 
   @Test
-  void aConnectedChannelHearsItsPeerOnly() {
+  void connectedChannelReceivesOnlyFromPeer() {
     PacketDatagramChannel peer = sender();
     PacketDatagramChannel other = sender();
     PacketDatagramChannel receiver = lab.bind(inbox);
-    receiver.connect(Lab.at(peer)).syncUninterruptibly();
-    other.writeAndFlush(Lab.packet(1, Lab.at(receiver))).syncUninterruptibly();
-    Lab.await(() -> receiver.droppedFromOthers() == 1);
-    peer.writeAndFlush(Lab.packet(2, Lab.at(receiver))).syncUninterruptibly();
-    assertEquals(2, inbox.number());
+    receiver.connect(TestLoops.addressOf(peer)).syncUninterruptibly();
+    other.writeAndFlush(TestLoops.packet(1, TestLoops.addressOf(receiver))).syncUninterruptibly();
+    TestLoops.await(() -> receiver.droppedFromOthers() == 1);
+    peer.writeAndFlush(TestLoops.packet(2, TestLoops.addressOf(receiver))).syncUninterruptibly();
+    assertEquals(2, inbox.takeInt());
     receiver.disconnect().syncUninterruptibly();
-    other.writeAndFlush(Lab.packet(3, Lab.at(receiver))).syncUninterruptibly();
-    assertEquals(3, inbox.number());
+    other.writeAndFlush(TestLoops.packet(3, TestLoops.addressOf(receiver))).syncUninterruptibly();
+    assertEquals(3, inbox.takeInt());
   }
 
   @Test
   void withoutAutoReadEachReadGivesOneDatagramAndNoneIsLost() {
     PacketDatagramChannel receiver =
-        Lab.bind(lab.bootstrap(inbox).option(ChannelOption.AUTO_READ, false));
+        TestLoops.bind(lab.bootstrap(inbox).option(ChannelOption.AUTO_READ, false));
     PacketDatagramChannel sender = sender();
     for (int i = 0; i < 10; i++) {
-      sender.writeAndFlush(Lab.packet(i, Lab.at(receiver))).syncUninterruptibly();
+      sender
+          .writeAndFlush(TestLoops.packet(i, TestLoops.addressOf(receiver)))
+          .syncUninterruptibly();
     }
-    Lab.await(() -> receiver.port().orElseThrow().counters().received() == 10);
-    assertEquals(0, inbox.completed);
+    TestLoops.await(() -> receiver.port().orElseThrow().counters().received() == 10);
+    assertEquals(0, inbox.readCompleteCount);
     for (int i = 0; i < 3; i++) {
       receiver.read();
-      assertEquals(i, inbox.number());
+      assertEquals(i, inbox.takeInt());
       int due = i + 1;
-      Lab.await(() -> inbox.completed == due);
+      TestLoops.await(() -> inbox.readCompleteCount == due);
     }
     assertTrue(inbox.packets.isEmpty());
     receiver.config().setAutoRead(true);
     for (int i = 3; i < 10; i++) {
-      assertEquals(i, inbox.number());
+      assertEquals(i, inbox.takeInt());
     }
   }
 
   @Test
-  void whatNobodyReadsIsBoundedAndCounted() {
+  void unreadDatagramsAreBoundedAndCounted() {
     PacketDatagramChannel receiver =
-        Lab.bind(lab.bootstrap(inbox).option(ChannelOption.AUTO_READ, false));
+        TestLoops.bind(lab.bootstrap(inbox).option(ChannelOption.AUTO_READ, false));
     PacketDatagramChannel sender = sender();
-    int sent = DatagramReader.PARKED + 5;
+    int sent = DatagramReader.MAX_QUEUED + 5;
     for (int i = 0; i < sent; i++) {
-      Object _ = sender.write(Lab.packet(i, Lab.at(receiver)));
+      Object _ = sender.write(TestLoops.packet(i, TestLoops.addressOf(receiver)));
     }
     sender.flush();
-    Lab.await(() -> receiver.droppedUnread() == 5);
+    TestLoops.await(() -> receiver.droppedUnread() == 5);
     receiver.config().setAutoRead(true);
-    for (int i = 0; i < DatagramReader.PARKED; i++) {
-      assertEquals(i, inbox.number());
+    for (int i = 0; i < DatagramReader.MAX_QUEUED; i++) {
+      assertEquals(i, inbox.takeInt());
     }
   }
 
   @Test
-  void aTurnIsAsLongAsTheOptionSays() {
+  void honoursMaxMessagesPerRead() {
     var reads = new ArrayList<Integer>();
     var handler =
         new ChannelInboundHandlerAdapter() {
-          private int inTurn;
+          private int readCount;
 
           @Override
           public void channelRead(io.netty.channel.ChannelHandlerContext context, Object message) {
-            inTurn++;
+            readCount++;
             boolean _ = ((DatagramPacket) message).release();
           }
 
           @Override
           public void channelReadComplete(io.netty.channel.ChannelHandlerContext context) {
             synchronized (reads) {
-              reads.add(inTurn);
+              reads.add(readCount);
             }
-            inTurn = 0;
+            readCount = 0;
           }
         };
     PacketDatagramChannel receiver =
-        Lab.bind(
+        TestLoops.bind(
             lab.bootstrap(handler)
                 .option(
                     ChannelOption.RECVBUF_ALLOCATOR,
                     new io.netty.channel.FixedRecvByteBufAllocator(2048).maxMessagesPerRead(3)));
     PacketDatagramChannel sender = sender();
     for (int i = 0; i < 10; i++) {
-      Object _ = sender.write(Lab.packet(i, Lab.at(receiver)));
+      Object _ = sender.write(TestLoops.packet(i, TestLoops.addressOf(receiver)));
     }
     sender.flush();
-    Lab.await(
+    TestLoops.await(
         () -> {
           synchronized (reads) {
             return reads.stream().mapToInt(n -> n).sum() == 10;
@@ -162,23 +164,23 @@ final class PacketDatagramChannelTest {
   }
 
   @Test
-  void opensAgainWhereItWasClosed() {
+  void addressCanBeReboundAfterClose() {
     PacketDatagramChannel first = lab.bind(inbox);
-    InetSocketAddress address = Lab.at(first);
+    InetSocketAddress address = TestLoops.addressOf(first);
     first.close().syncUninterruptibly();
     assertFalse(first.isOpen());
-    var write = first.writeAndFlush(Lab.packet(1, address)).awaitUninterruptibly();
+    var write = first.writeAndFlush(TestLoops.packet(1, address)).awaitUninterruptibly();
     assertInstanceOf(ClosedChannelException.class, write.cause());
     Channel second = lab.bootstrap(inbox).bind(address).syncUninterruptibly().channel();
-    sender().writeAndFlush(Lab.packet(2, address)).syncUninterruptibly();
-    assertEquals(2, inbox.number());
+    sender().writeAndFlush(TestLoops.packet(2, address)).syncUninterruptibly();
+    assertEquals(2, inbox.takeInt());
     second.close().syncUninterruptibly();
   }
 
   @Test
   void movesToAnotherLoopWithItsAddress() {
     PacketDatagramChannel receiver = lab.bind(inbox);
-    InetSocketAddress address = Lab.at(receiver);
+    InetSocketAddress address = TestLoops.addressOf(receiver);
     var before = receiver.eventLoop();
     receiver.deregister().syncUninterruptibly();
     assertTrue(receiver.isOpen());
@@ -188,35 +190,36 @@ final class PacketDatagramChannelTest {
     }
     after.register(receiver).syncUninterruptibly();
     assertEquals(after, receiver.eventLoop());
-    assertEquals(address, Lab.at(receiver));
-    sender().writeAndFlush(Lab.packet(5, address)).syncUninterruptibly();
-    assertEquals(5, inbox.number());
+    assertEquals(address, TestLoops.addressOf(receiver));
+    sender().writeAndFlush(TestLoops.packet(5, address)).syncUninterruptibly();
+    assertEquals(5, inbox.takeInt());
   }
 
   @Test
-  void refusesWhatCannotBeSentAndSaysWhy() {
+  void failsInvalidWritesWithCause() {
     PacketDatagramChannel channel = sender();
-    InetSocketAddress to = Lab.at(channel);
+    InetSocketAddress to = TestLoops.addressOf(channel);
     var tooLarge =
         channel.writeAndFlush(new DatagramPacket(Unpooled.buffer(2000).writeZero(1473), to));
     var large = assertInstanceOf(IOException.class, tooLarge.awaitUninterruptibly().cause());
     assertTrue(
         String.valueOf(large.getMessage()).contains("1473")
             && String.valueOf(large.getMessage()).contains("1472"));
-    var family = channel.writeAndFlush(Lab.packet(1, Endpoint.parse("[::1]:9").toSocketAddress()));
+    var family =
+        channel.writeAndFlush(TestLoops.packet(1, Endpoint.parse("[::1]:9").toSocketAddress()));
     assertInstanceOf(SocketException.class, family.awaitUninterruptibly().cause());
-    var noPort = channel.writeAndFlush(Lab.packet(1, Endpoint.loopback(0).toSocketAddress()));
+    var noPort = channel.writeAndFlush(TestLoops.packet(1, Endpoint.loopback(0).toSocketAddress()));
     assertInstanceOf(SocketException.class, noPort.awaitUninterruptibly().cause());
     var unknown = channel.writeAndFlush("text");
     assertInstanceOf(UnsupportedOperationException.class, unknown.awaitUninterruptibly().cause());
     assertTrue(channel.isOpen());
-    assertTrue(channel.writeAndFlush(Lab.packet(1, to)).awaitUninterruptibly().isSuccess());
+    assertTrue(channel.writeAndFlush(TestLoops.packet(1, to)).awaitUninterruptibly().isSuccess());
   }
 
   @Test
-  void bindsOnceAndTellsWhatIsInTheWay() {
+  void rejectsSecondBindAndAddressInUse() {
     PacketDatagramChannel channel = sender();
-    InetSocketAddress taken = Lab.at(channel);
+    InetSocketAddress taken = TestLoops.addressOf(channel);
     assertThrows(AlreadyBoundException.class, () -> channel.bind(taken).syncUninterruptibly());
     var second = lab.bootstrap(inbox).bind(taken).awaitUninterruptibly();
     var refused = assertInstanceOf(BindException.class, second.cause());
@@ -224,7 +227,7 @@ final class PacketDatagramChannelTest {
   }
 
   @Test
-  void cutsASegmentedPacket() {
+  void splitsSegmentedPacket() {
     PacketDatagramChannel receiver = lab.bind(inbox);
     // 100 full segments and a short one, more than the 16 that the port can queue.
     var content = Unpooled.buffer(1000);
@@ -233,10 +236,10 @@ final class PacketDatagramChannelTest {
     }
     content.writeShort(77);
     sender()
-        .writeAndFlush(new SegmentedDatagramPacket(content, 4, Lab.at(receiver)))
+        .writeAndFlush(new SegmentedDatagramPacket(content, 4, TestLoops.addressOf(receiver)))
         .syncUninterruptibly();
     for (int i = 0; i < 100; i++) {
-      assertEquals(i, inbox.number());
+      assertEquals(i, inbox.takeInt());
     }
     DatagramPacket last = inbox.take();
     assertEquals(2, last.content().readableBytes());
@@ -248,34 +251,36 @@ final class PacketDatagramChannelTest {
   void sendsEmptyDatagramsAndSkipsCancelledOnes() {
     PacketDatagramChannel receiver = lab.bind(inbox);
     PacketDatagramChannel sender = sender();
-    sender.connect(Lab.at(receiver)).syncUninterruptibly();
+    sender.connect(TestLoops.addressOf(receiver)).syncUninterruptibly();
     sender
-        .writeAndFlush(new DatagramPacket(Unpooled.EMPTY_BUFFER, Lab.at(receiver)))
+        .writeAndFlush(new DatagramPacket(Unpooled.EMPTY_BUFFER, TestLoops.addressOf(receiver)))
         .syncUninterruptibly();
     DatagramPacket empty = inbox.take();
     assertEquals(0, empty.content().readableBytes());
     assertTrue(empty.release());
-    var cancelled = sender.write(Lab.bytes(1));
+    var cancelled = sender.write(TestLoops.bytes(1));
     assertTrue(cancelled.cancel(false));
-    sender.writeAndFlush(Lab.bytes(2)).syncUninterruptibly();
-    assertEquals(2, inbox.number());
+    sender.writeAndFlush(TestLoops.bytes(2)).syncUninterruptibly();
+    assertEquals(2, inbox.takeInt());
   }
 
   @Test
-  void holdsMoreThanTheEngineCanLendByCopying() {
+  void copiesWhenEngineIsShortOfFrames() {
     PacketDatagramChannel receiver = lab.bind(inbox);
     PacketDatagramChannel sender = sender();
-    int held = Lab.OPTIONS.receiveFrames() + 20;
+    int held = TestLoops.OPTIONS.receiveFrames() + 20;
     for (int i = 0; i < held; i++) {
-      sender.writeAndFlush(Lab.packet(i, Lab.at(receiver))).syncUninterruptibly();
+      sender
+          .writeAndFlush(TestLoops.packet(i, TestLoops.addressOf(receiver)))
+          .syncUninterruptibly();
     }
-    Lab.await(() -> inbox.packets.size() == held);
+    TestLoops.await(() -> inbox.packets.size() == held);
     List<DatagramPacket> all = List.copyOf(inbox.packets);
     assertTrue(all.stream().anyMatch(packet -> !(packet instanceof FramePacket)));
     for (int i = 0; i < held; i++) {
-      assertEquals(i, inbox.number());
+      assertEquals(i, inbox.takeInt());
     }
-    sender.writeAndFlush(Lab.packet(9, Lab.at(receiver))).syncUninterruptibly();
+    sender.writeAndFlush(TestLoops.packet(9, TestLoops.addressOf(receiver))).syncUninterruptibly();
     DatagramPacket next = inbox.take();
     assertInstanceOf(FramePacket.class, next, "the frames came back from this thread");
     assertTrue(next.release());
@@ -294,7 +299,7 @@ final class PacketDatagramChannelTest {
     PacketDatagramChannel receiver = lab.bind(closing);
     PacketDatagramChannel sender = sender();
     for (int i = 0; i < 8; i++) {
-      Object _ = sender.write(Lab.packet(i, Lab.at(receiver)));
+      Object _ = sender.write(TestLoops.packet(i, TestLoops.addressOf(receiver)));
     }
     sender.flush();
     assertTrue(receiver.closeFuture().awaitUninterruptibly(10_000));

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.vexor.netty.Lab.Inbox;
+import org.vexor.netty.TestLoops.Inbox;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
 import org.vexor.packet.batch.BatchEngine;
@@ -29,7 +29,8 @@ final class PacketIoHandlerTest {
   @Test
   void aSleepingLoopIsWokenByEveryTask() throws Exception {
     int tasks = 200;
-    try (Lab lab = new Lab(1, () -> new BatchEngine(Lab.OPTIONS), IdleMode.BLOCK)) {
+    try (TestLoops lab =
+        new TestLoops(1, () -> new BatchEngine(TestLoops.OPTIONS), IdleMode.BLOCK)) {
       lab.bind(new Inbox());
       long start = System.nanoTime();
       for (int i = 0; i < tasks; i++) {
@@ -41,36 +42,40 @@ final class PacketIoHandlerTest {
 
   @Test
   void timersRunWhileNothingIsReceived() throws Exception {
-    try (Lab lab = Lab.simulated(1)) {
+    try (TestLoops lab = TestLoops.simulated(1)) {
       lab.bind(new Inbox());
       assertEquals(5, lab.group().schedule(() -> 5, 3, TimeUnit.MILLISECONDS).get());
     }
   }
 
   @Test
-  void aBusyLoopDoesAllThatASleepingOneDoes() throws Exception {
+  void busyPollHandlesDatagramsAndTasks() throws Exception {
     var network = new MemoryNetwork(1);
-    try (Lab lab = new Lab(1, () -> network.engine(Lab.OPTIONS), IdleMode.BUSY_POLL)) {
+    try (TestLoops lab =
+        new TestLoops(1, () -> network.engine(TestLoops.OPTIONS), IdleMode.BUSY_POLL)) {
       var inbox = new Inbox();
       PacketDatagramChannel channel = lab.bind(inbox);
-      channel.writeAndFlush(Lab.packet(4, Lab.at(channel))).syncUninterruptibly();
-      assertEquals(4, inbox.number());
+      channel
+          .writeAndFlush(TestLoops.packet(4, TestLoops.addressOf(channel)))
+          .syncUninterruptibly();
+      assertEquals(4, inbox.takeInt());
       assertEquals(1, lab.group().submit(() -> 1).get());
     }
   }
 
   @Test
-  void aModerateLoopMovesAllOfManyDatagramsAndRunsTasksBetween() throws Exception {
+  void moderateModeHandlesBurstsTasksAndTimers() throws Exception {
     var network = new MemoryNetwork(1);
-    try (Lab lab = new Lab(1, () -> network.engine(Lab.OPTIONS), IdleMode.MODERATE)) {
+    try (TestLoops lab =
+        new TestLoops(1, () -> network.engine(TestLoops.OPTIONS), IdleMode.MODERATE)) {
       var inbox = new Inbox();
       PacketDatagramChannel channel = lab.bind(inbox);
       for (int i = 0; i < 40; i++) {
-        var _ = channel.write(Lab.packet(i, Lab.at(channel)));
+        var _ = channel.write(TestLoops.packet(i, TestLoops.addressOf(channel)));
       }
       var _ = channel.flush();
       for (int i = 0; i < 40; i++) {
-        assertEquals(i, inbox.number());
+        assertEquals(i, inbox.takeInt());
       }
       assertEquals(1, lab.group().submit(() -> 1).get());
       assertEquals(5, lab.group().schedule(() -> 5, 3, TimeUnit.MILLISECONDS).get());
@@ -82,11 +87,11 @@ final class PacketIoHandlerTest {
     var engines = new ArrayList<PacketEngine>();
     var network = new MemoryNetwork(1);
     PacketDatagramChannel channel;
-    try (Lab lab =
-        new Lab(
+    try (TestLoops lab =
+        new TestLoops(
             2,
             () -> {
-              engines.add(network.engine(Lab.OPTIONS));
+              engines.add(network.engine(TestLoops.OPTIONS));
               return engines.getLast();
             },
             IdleMode.BLOCK)) {
@@ -107,7 +112,7 @@ final class PacketIoHandlerTest {
         assertThrows(
             IllegalStateException.class,
             () ->
-                new Lab(
+                new TestLoops(
                     1,
                     () -> {
                       throw refusal;
@@ -117,8 +122,8 @@ final class PacketIoHandlerTest {
   }
 
   @Test
-  void channelsOfOtherTransportsAreRefusedAndOursByOtherLoops() throws Exception {
-    try (Lab lab = Lab.simulated(1)) {
+  void rejectsMixingWithOtherTransports() throws Exception {
+    try (TestLoops lab = TestLoops.simulated(1)) {
       var foreign =
           new Bootstrap()
               .group(lab.group())

@@ -13,7 +13,7 @@ final class PeerTableTest {
   private final PeerTable table = new PeerTable();
 
   @Test
-  void knowsPeersInBothForms() {
+  void convertsAndCachesInBothDirections() {
     var random = new SplittableRandom(3);
     for (int i = 0; i < 20_000; i++) {
       boolean ipv4 = random.nextBoolean();
@@ -28,7 +28,7 @@ final class PeerTableTest {
   }
 
   @Test
-  void tellsNeighboursApart() {
+  void distinguishesAdjacentPorts() {
     for (int port = 1; port < 5000; port++) {
       assertEquals(port, table.address(0, Endpoint.ipv4Low(0x7f000001), port).getPort());
       assertEquals(

@@ -25,24 +25,24 @@ final class RecipientTest {
   }
 
   @Test
-  void theRecipientIsTheAddressThatWasAskedAndAnswersComeFromThere() {
-    try (Lab lab = new Lab(1, () -> new BatchEngine(OPTIONS), IdleMode.BLOCK)) {
-      var asked = new Lab.Inbox();
-      var answered = new Lab.Inbox();
-      var all = new InetSocketAddress("0.0.0.0", 0);
-      var server = (PacketDatagramChannel) bind(lab, asked, all);
-      var echo = (PacketDatagramChannel) bind(lab, new Echo(), all);
-      PacketDatagramChannel client = lab.bind(answered);
+  void reportsDestinationAddressAndRepliesFromIt() {
+    try (TestLoops lab = new TestLoops(1, () -> new BatchEngine(OPTIONS), IdleMode.BLOCK)) {
+      var requests = new TestLoops.Inbox();
+      var replies = new TestLoops.Inbox();
+      var wildcard = new InetSocketAddress("0.0.0.0", 0);
+      var server = (PacketDatagramChannel) bind(lab, requests, wildcard);
+      var echo = (PacketDatagramChannel) bind(lab, new Echo(), wildcard);
+      PacketDatagramChannel client = lab.bind(replies);
       for (String host : new String[] {"127.0.0.1", "127.0.0.2", "127.0.0.1"}) {
-        var to = new InetSocketAddress(host, Lab.at(server).getPort());
-        client.writeAndFlush(Lab.packet(1, to)).syncUninterruptibly();
-        DatagramPacket packet = asked.take();
+        var to = new InetSocketAddress(host, TestLoops.addressOf(server).getPort());
+        client.writeAndFlush(TestLoops.packet(1, to)).syncUninterruptibly();
+        DatagramPacket packet = requests.take();
         assertEquals(to, packet.recipient());
         assertTrue(packet.release());
 
-        var from = new InetSocketAddress(host, Lab.at(echo).getPort());
-        client.writeAndFlush(Lab.packet(2, from)).syncUninterruptibly();
-        DatagramPacket answer = answered.take();
+        var from = new InetSocketAddress(host, TestLoops.addressOf(echo).getPort());
+        client.writeAndFlush(TestLoops.packet(2, from)).syncUninterruptibly();
+        DatagramPacket answer = replies.take();
         assertEquals(from, answer.sender());
         assertTrue(answer.release());
       }
@@ -50,7 +50,7 @@ final class RecipientTest {
   }
 
   private static io.netty.channel.Channel bind(
-      Lab lab, io.netty.channel.ChannelHandler handler, InetSocketAddress address) {
+      TestLoops lab, io.netty.channel.ChannelHandler handler, InetSocketAddress address) {
     return lab.bootstrap(handler).bind(address).syncUninterruptibly().channel();
   }
 }

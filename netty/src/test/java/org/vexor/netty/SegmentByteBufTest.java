@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Compares [SegmentByteBuf] with Netty's heap buffer.
 @ExtendWith(LeakCheck.Extension.class)
 final class SegmentByteBufTest {
-  private static final int BEFORE = 13;
+  private static final int GUARD_BYTES = 13;
 
   private static final ByteBuf DIRECT = Unpooled.directBuffer().writeShort(0x0304);
 
@@ -74,7 +74,7 @@ final class SegmentByteBufTest {
     byte[] content = new byte[length];
     random.nextBytes(content);
     ByteBuf expected = Unpooled.copiedBuffer(content);
-    Covering buffer = cover(content);
+    GuardedBuffer buffer = wrap(content);
     for (int i = 0; i < 50; i++) {
       var access = ACCESSES.get(random.nextInt(ACCESSES.size()));
       int at = random.nextInt(length - 8);
@@ -90,7 +90,7 @@ final class SegmentByteBufTest {
   @Test
   void copiesToEveryKindOfDestination() throws IOException {
     byte[] content = {1, 2, 3, 4, 5, 6, 7, 8};
-    Covering buffer = cover(content);
+    GuardedBuffer buffer = wrap(content);
     assertEquals(Unpooled.wrappedBuffer(content), Unpooled.buffer().writeBytes(buffer, 0, 8));
     assertEquals(
         Unpooled.wrappedBuffer(content),
@@ -114,11 +114,11 @@ final class SegmentByteBufTest {
   }
 
   @Test
-  void goesToAndFromFiles(@TempDir Path folder) throws IOException {
-    Covering buffer = cover(new byte[] {1, 2, 3, 4, 5, 6, 7, 8});
+  void transfersToAndFromFileChannel(@TempDir Path directory) throws IOException {
+    GuardedBuffer buffer = wrap(new byte[] {1, 2, 3, 4, 5, 6, 7, 8});
     try (var file =
         FileChannel.open(
-            folder.resolve("f"),
+            directory.resolve("f"),
             StandardOpenOption.CREATE,
             StandardOpenOption.READ,
             StandardOpenOption.WRITE)) {
@@ -133,15 +133,15 @@ final class SegmentByteBufTest {
   }
 
   @Test
-  void readsByItsAddress() {
-    Covering buffer = cover(new byte[] {1, 2, 3, 4});
+  void exposesMemoryAddress() {
+    GuardedBuffer buffer = wrap(new byte[] {1, 2, 3, 4});
     assertTrue(buffer.hasMemoryAddress() && buffer.isDirect());
-    assertEquals(buffer.memory.address() + BEFORE, buffer.memoryAddress());
+    assertEquals(buffer.memory.address() + GUARD_BYTES, buffer.memoryAddress());
   }
 
   @Test
-  void endsWhereTheDatagramEnds() {
-    Covering buffer = cover(new byte[] {1, 2, 3, 4});
+  void enforcesBoundsAndReferenceCount() {
+    GuardedBuffer buffer = wrap(new byte[] {1, 2, 3, 4});
     assertThrows(IndexOutOfBoundsException.class, () -> buffer.getInt(1));
     assertThrows(IndexOutOfBoundsException.class, () -> buffer.writeByte(1));
     assertThrows(IllegalArgumentException.class, () -> buffer.capacity(5));
@@ -152,11 +152,11 @@ final class SegmentByteBufTest {
   }
 
   @Test
-  void coversAnotherStretchWithFreshIndexes() {
-    Covering buffer = cover(new byte[] {1, 2, 3, 4});
+  void reuseResetsIndexesAndMarks() {
+    GuardedBuffer buffer = wrap(new byte[] {1, 2, 3, 4});
     buffer.skipBytes(2).markReaderIndex();
     assertTrue(buffer.release());
-    buffer.cover(buffer.memory, 0, 3);
+    buffer.wrap(buffer.memory, 0, 3);
     assertEquals(3, buffer.readableBytes());
     buffer.skipBytes(1).resetReaderIndex();
     assertEquals(0, buffer.readerIndex(), "no mark of an earlier life");
@@ -169,25 +169,25 @@ final class SegmentByteBufTest {
     return copy;
   }
 
-  private static Covering cover(byte[] content) {
-    var buffer = new Covering(content.length);
-    buffer.cover(buffer.memory, BEFORE, content.length);
+  private static GuardedBuffer wrap(byte[] content) {
+    var buffer = new GuardedBuffer(content.length);
+    buffer.wrap(buffer.memory, GUARD_BYTES, content.length);
     buffer.setBytes(0, content);
     return buffer;
   }
 
-  private static final class Covering extends SegmentByteBuf {
+  private static final class GuardedBuffer extends SegmentByteBuf {
     private static final byte UNTOUCHED = 0x55;
 
     private final MemorySegment memory;
 
-    Covering(int length) {
-      memory = Arena.ofAuto().allocate(BEFORE + length + BEFORE);
+    GuardedBuffer(int length) {
+      memory = Arena.ofAuto().allocate(GUARD_BYTES + length + GUARD_BYTES);
       memory.fill(UNTOUCHED);
     }
 
     void assertNothingElseTouched() {
-      for (int i = 0; i < BEFORE; i++) {
+      for (int i = 0; i < GUARD_BYTES; i++) {
         assertEquals(UNTOUCHED, memory.get(java.lang.foreign.ValueLayout.JAVA_BYTE, i));
         assertEquals(
             UNTOUCHED,

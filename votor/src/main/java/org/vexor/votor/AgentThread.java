@@ -9,13 +9,14 @@ import java.util.function.Consumer;
 /// Runs a [VotorAgent] on its own thread with the system clock. Thread-safe; only [#close] blocks.
 public final class AgentThread implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(AgentThread.class.getName());
-  private static final int QUEUE = 16_384;
+  private static final int QUEUE_CAPACITY = 16_384;
   private static final long VOTER_SLEEP_MS = 5;
 
   /// A listener has no vote timers.
   private static final long LISTENER_SLEEP_MS = 100;
 
-  private final BlockingQueue<Consumer<VotorAgent>> tasks = new ArrayBlockingQueue<>(QUEUE);
+  private final BlockingQueue<Consumer<VotorAgent>> tasks =
+      new ArrayBlockingQueue<>(QUEUE_CAPACITY);
   private final LongAdder shed = new LongAdder();
   private final VotorAgent agent;
   private final long sleepMs;
@@ -55,11 +56,11 @@ public final class AgentThread implements AutoCloseable {
 
   private void run() {
     while (!closed) {
-      attempt(consensus -> consensus.doWork(System.nanoTime()));
+      runSafely(consensus -> consensus.doWork(System.nanoTime()));
       try {
         Consumer<VotorAgent> task = tasks.poll(sleepMs, TimeUnit.MILLISECONDS);
         while (task != null) {
-          attempt(task);
+          runSafely(task);
           task = tasks.poll();
         }
       } catch (InterruptedException _) {
@@ -69,7 +70,7 @@ public final class AgentThread implements AutoCloseable {
   }
 
   /// Runs a task and logs its exception, so that one bad message does not stop the thread.
-  private void attempt(Consumer<VotorAgent> task) {
+  private void runSafely(Consumer<VotorAgent> task) {
     try {
       task.accept(agent);
     } catch (RuntimeException e) {

@@ -6,34 +6,34 @@ import java.util.function.Supplier;
 /// Detects a standstill, in which nothing is finalized for 10 s, and paces the retransmission of
 /// votes and certificates while it lasts.
 final class Standstill {
-  private static final long AFTER_NS = 10_000_000_000L;
-  private static final long EVERY_NS = 1_000_000_000;
+  private static final long TIMEOUT_NS = 10_000_000_000L;
+  private static final long RETRANSMIT_INTERVAL_NS = 1_000_000_000;
   private static final int BATCH = 20;
 
-  private long finalNs;
-  private long sentNs;
+  private long lastFinalizedNs;
+  private long lastSentNs;
   private int next;
 
   Standstill(long nowNs) {
-    finalNs = nowNs;
+    lastFinalizedNs = nowNs;
   }
 
   void finalized(long nowNs) {
-    finalNs = nowNs;
+    lastFinalizedNs = nowNs;
     next = 0;
   }
 
-  boolean isOn(long nowNs) {
-    return nowNs - finalNs >= AFTER_NS;
+  boolean isActive(long nowNs) {
+    return nowNs - lastFinalizedNs >= TIMEOUT_NS;
   }
 
-  /// Returns the next batch to retransmit, cycling through `messages`, or nothing if none is due.
-  List<byte[]> messages(long nowNs, Supplier<List<byte[]>> memory) {
-    if (!isOn(nowNs) || nowNs - sentNs < EVERY_NS) {
+  /// Returns the next batch to retransmit, cycling through `nextBatch`, or nothing if none is due.
+  List<byte[]> nextBatch(long nowNs, Supplier<List<byte[]>> candidates) {
+    if (!isActive(nowNs) || nowNs - lastSentNs < RETRANSMIT_INTERVAL_NS) {
       return List.of();
     }
-    sentNs = nowNs;
-    List<byte[]> all = memory.get();
+    lastSentNs = nowNs;
+    List<byte[]> all = candidates.get();
     int from = next < all.size() ? next : 0;
     int to = Math.min(all.size(), from + BATCH);
     next = to;

@@ -46,7 +46,7 @@ public final class VotorAgent {
     this.standstill = new Standstill(nowNs);
     // Votes from before a restart still count, and peers may have missed them.
     setup.voter().ifPresent(rights -> rights.history().votes().forEach(this::send));
-    settle(nowNs);
+    processEvents(nowNs);
   }
 
   /// Handles a received datagram.
@@ -64,15 +64,15 @@ public final class VotorAgent {
         if (verdict == PoolVerdict.TAKEN || verdict == PoolVerdict.TOO_OLD) {
           listener.heard(sender, vote.vote());
         }
-        yield judge(sender, verdict, nowNs);
+        yield onVerdict(sender, verdict, nowNs);
       }
-      case CertificateMessage certificate -> judge(sender, pool.add(certificate), nowNs);
+      case CertificateMessage certificate -> onVerdict(sender, pool.add(certificate), nowNs);
     };
   }
 
-  private boolean judge(Pubkey sender, PoolVerdict verdict, long nowNs) {
+  private boolean onVerdict(Pubkey sender, PoolVerdict verdict, long nowNs) {
     switch (verdict) {
-      case TAKEN -> settle(nowNs);
+      case TAKEN -> processEvents(nowNs);
       case KNOWN, TOO_OLD -> {}
       default -> listener.refused(sender, verdict);
     }
@@ -82,33 +82,33 @@ public final class VotorAgent {
   /// Adds a certificate from another source, such as a block footer.
   public PoolVerdict certificate(Certificate certificate, long nowNs) {
     PoolVerdict verdict = pool.add(certificate);
-    settle(nowNs);
+    processEvents(nowNs);
     return verdict;
   }
 
   /// Reports a complete, valid block.
   public void blockComplete(BlockRef block, BlockRef parent, long nowNs) {
     voter.ifPresent(each -> each.blockComplete(block, parent));
-    settle(nowNs);
+    processEvents(nowNs);
   }
 
   /// Runs timeouts and retransmissions. Call it every few milliseconds.
   ///
   /// @return the work count
   public int doWork(long nowNs) {
-    List<byte[]> again = standstill.messages(nowNs, this::memory);
-    again.forEach(broadcast);
+    List<byte[]> retransmits = standstill.nextBatch(nowNs, this::retransmittable);
+    retransmits.forEach(broadcast);
     voter.ifPresent(
         each -> {
-          each.standsStill(standstill.isOn(nowNs));
+          each.standsStill(standstill.isActive(nowNs));
           each.tick(nowNs);
         });
-    return again.size() + settle(nowNs);
+    return retransmits.size() + processEvents(nowNs);
   }
 
   /// Returns what peers may have missed: the certificates and own votes since the last finalized
   /// block.
-  List<byte[]> memory() {
+  List<byte[]> retransmittable() {
     List<byte[]> messages = new ArrayList<>();
     pool.certificates()
         .forEach(each -> messages.add(VotorDatagrams.write(each, setup.shredVersion())));
@@ -139,11 +139,11 @@ public final class VotorAgent {
 
   /// Processes pool events until none are left, since votes produce certificates and certificates
   /// produce votes.
-  private int settle(long nowNs) {
+  private int processEvents(long nowNs) {
     int count = 0;
     for (List<PoolEvent> events = pool.drain(); !events.isEmpty(); events = pool.drain()) {
       for (PoolEvent event : events) {
-        tell(event, nowNs);
+        publish(event, nowNs);
         voter.ifPresent(each -> each.happened(event, nowNs));
         count++;
       }
@@ -155,7 +155,7 @@ public final class VotorAgent {
     return count;
   }
 
-  private void tell(PoolEvent event, long nowNs) {
+  private void publish(PoolEvent event, long nowNs) {
     switch (event) {
       case PoolEvent.Certified made -> {
         listener.certified(made.certificate());

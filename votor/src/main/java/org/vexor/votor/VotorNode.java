@@ -18,7 +18,7 @@ import org.vexor.votor.transport.VotorServer;
 /// Runs a [VotorAgent] on its own thread, with QUIC transport. Thread-safe and non-blocking.
 public final class VotorNode implements AutoCloseable {
   /// Maximum number of messages sent to a newly connected peer, which keeps within its rate limit.
-  private static final int GREETING = 40;
+  private static final int MAX_CATCH_UP_MESSAGES = 40;
 
   private final LongFunction<Optional<RankMap>> ranks;
   private final VotorDialler dialler;
@@ -36,9 +36,9 @@ public final class VotorNode implements AutoCloseable {
     nextSlot = setup.root().slot() + 1;
     dialler =
         VotorDialler.bind(
-            loops, new InetSocketAddress(bind.getAddress(), 0), identity, this::greet);
+            loops, new InetSocketAddress(bind.getAddress(), 0), identity, this::sendCatchUp);
     agent = AgentThread.start(setup, dialler::broadcast, listener);
-    server = VotorServer.start(loops, bind, identity, this::isExpected, this::received);
+    server = VotorServer.start(loops, bind, identity, this::isStaked, this::received);
   }
 
   /// Binds the port and starts the node.
@@ -55,7 +55,7 @@ public final class VotorNode implements AutoCloseable {
     return new VotorNode(loops, bind, identity, setup, listener);
   }
 
-  private boolean isExpected(Pubkey peer) {
+  private boolean isStaked(Pubkey peer) {
     return ranks.apply(nextSlot).filter(map -> map.rankOf(peer).isPresent()).isPresent();
   }
 
@@ -71,12 +71,12 @@ public final class VotorNode implements AutoCloseable {
   }
 
   /// Sends a newly connected peer the latest messages that it may have missed.
-  private void greet(Pubkey peer) {
+  private void sendCatchUp(Pubkey peer) {
     submit(
         consensus -> {
-          List<byte[]> messages = consensus.memory();
+          List<byte[]> messages = consensus.retransmittable();
           messages
-              .subList(Math.max(0, messages.size() - GREETING), messages.size())
+              .subList(Math.max(0, messages.size() - MAX_CATCH_UP_MESSAGES), messages.size())
               .forEach(each -> dialler.send(peer, each));
         });
   }

@@ -12,12 +12,12 @@ import org.vexor.solana.certificate.Finality;
 import org.vexor.solana.certificate.VoteKind;
 
 final class ConsensusTest {
-  private final VotorLab lab = new VotorLab(5);
+  private final TestValidators validators = new TestValidators(5);
 
   /// Asserts that no two nodes finalized different blocks in the same slot.
   private static void assertAgreed(SimulatedCluster cluster) {
     Map<Long, Hash> blocks = new HashMap<>();
-    for (Map<Long, Finality> finals : cluster.finals) {
+    for (Map<Long, Finality> finals : cluster.finalizedByRank) {
       finals.forEach(
           (slot, last) -> {
             Hash id = last.block().id();
@@ -27,47 +27,48 @@ final class ConsensusTest {
   }
 
   @Test
-  void everyBlockIsFinalEverywhereAfterOneRound() {
-    var cluster = new SimulatedCluster(lab, 1, 0, (_, _) -> true);
+  void allNodesFinalizeEveryBlock() {
+    var cluster = new SimulatedCluster(validators, 1, 0, (_, _) -> true);
     cluster.run(3);
     assertAgreed(cluster);
-    for (Map<Long, Finality> finals : cluster.finals) {
+    for (Map<Long, Finality> finals : cluster.finalizedByRank) {
       for (long slot : LongStream.rangeClosed(1, 9).toArray()) {
         assertTrue(finals.containsKey(slot), () -> "slot " + slot + " of " + finals.keySet());
       }
     }
-    assertTrue(cluster.finals.getFirst().values().stream().anyMatch(Finality::isFast));
+    assertTrue(cluster.finalizedByRank.getFirst().values().stream().anyMatch(Finality::isFast));
   }
 
   @Test
-  void finalityGoesOnWithLostMessages() {
-    var cluster = new SimulatedCluster(lab, 2, 0.3, (_, _) -> true);
+  void finalizesDespiteMessageLoss() {
+    var cluster = new SimulatedCluster(validators, 2, 0.3, (_, _) -> true);
     cluster.run(6);
     assertAgreed(cluster);
-    for (Map<Long, Finality> finals : cluster.finals) {
+    for (Map<Long, Finality> finals : cluster.finalizedByRank) {
       assertTrue(finals.size() >= 12, () -> "final: " + finals.keySet());
     }
   }
 
   @Test
   void slotsOfADeadLeaderAreSkipped() {
-    var cluster = new SimulatedCluster(lab, 3, 0, (from, to) -> from != 1 && to != 1);
+    var cluster = new SimulatedCluster(validators, 3, 0, (from, to) -> from != 1 && to != 1);
     cluster.run(6);
     assertAgreed(cluster);
     assertTrue(cluster.skips.keySet().containsAll(java.util.Set.of(4L, 5L, 6L, 7L)));
-    assertTrue(cluster.finals.getFirst().containsKey(8L), "the next leader builds past them");
-    assertEquals(Map.of(), cluster.finals.get(1), "who hears nothing knows nothing");
+    assertTrue(
+        cluster.finalizedByRank.getFirst().containsKey(8L), "the next leader builds past them");
+    assertEquals(Map.of(), cluster.finalizedByRank.get(1), "who hears nothing knows nothing");
   }
 
   /// Neither half can notarize its block alone, so both fall back and the next leader continues.
   @Test
-  void aLeaderOfTwoBlocksSplitsNobody() {
-    var cluster = new SimulatedCluster(new VotorLab(6), 5, 0, (_, _) -> true);
+  void equivocatingLeaderDoesNotForkCluster() {
+    var cluster = new SimulatedCluster(new TestValidators(6), 5, 0, (_, _) -> true);
     cluster.splitFrom = 3;
     cluster.run(8);
     assertAgreed(cluster);
     assertTrue(cluster.votes.stream().anyMatch(vote -> vote.kind() == VoteKind.NOTARIZE_FALLBACK));
-    for (Map<Long, Finality> finals : cluster.finals) {
+    for (Map<Long, Finality> finals : cluster.finalizedByRank) {
       assertTrue(
           finals.keySet().stream().anyMatch(slot -> slot > 8), () -> "final: " + finals.keySet());
     }
@@ -75,9 +76,10 @@ final class ConsensusTest {
 
   @Test
   void nothingIsFinalWithoutEnoughStake() {
-    var cluster = new SimulatedCluster(lab, 4, 0, (from, to) -> from < 2 == to < 2 && from != 4);
+    var cluster =
+        new SimulatedCluster(validators, 4, 0, (from, to) -> from < 2 == to < 2 && from != 4);
     cluster.run(4);
-    for (Map<Long, Finality> finals : cluster.finals) {
+    for (Map<Long, Finality> finals : cluster.finalizedByRank) {
       assertEquals(Map.of(), finals, "two of five here, two there: neither is 60 %");
     }
   }

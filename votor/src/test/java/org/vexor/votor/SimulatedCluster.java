@@ -22,13 +22,13 @@ final class SimulatedCluster {
   private static final long STEP_NS = 5_000_000;
   private static final long SLOT_NS = 250_000_000;
 
-  private final VotorLab lab;
+  private final TestValidators validators;
   private final Random random;
   private final List<VotorAgent> agents = new ArrayList<>();
   private final PriorityQueue<Event> events = new PriorityQueue<>();
   private final BiPredicate<Integer, Integer> isLinked;
   private final double loss;
-  final List<Map<Long, Finality>> finals = new ArrayList<>();
+  final List<Map<Long, Finality>> finalizedByRank = new ArrayList<>();
   final List<Vote> votes = new ArrayList<>();
   final Map<Long, Certificate> skips = new HashMap<>();
 
@@ -37,24 +37,27 @@ final class SimulatedCluster {
   int splitFrom = Integer.MAX_VALUE;
 
   private long nowNs;
-  private long order;
+  private long sequence;
 
-  private record Event(long atNs, long order, Runnable what) implements Comparable<Event> {
+  private record Event(long atNs, long sequence, Runnable action) implements Comparable<Event> {
     @Override
     public int compareTo(Event other) {
-      return atNs == other.atNs ? Long.compare(order, other.order) : Long.compare(atNs, other.atNs);
+      return atNs == other.atNs
+          ? Long.compare(sequence, other.sequence)
+          : Long.compare(atNs, other.atNs);
     }
   }
 
   /// @param isLinked whether one rank can reach another
-  SimulatedCluster(VotorLab lab, long seed, double loss, BiPredicate<Integer, Integer> isLinked) {
-    this.lab = lab;
+  SimulatedCluster(
+      TestValidators validators, long seed, double loss, BiPredicate<Integer, Integer> isLinked) {
+    this.validators = validators;
     this.random = new Random(seed);
     this.loss = loss;
     this.isLinked = isLinked;
-    int count = lab.ranks().validators().size();
+    int count = validators.ranks().validators().size();
     for (int rank = 0; rank < count; rank++) {
-      finals.add(new HashMap<>());
+      finalizedByRank.add(new HashMap<>());
     }
     for (int rank = 0; rank < count; rank++) {
       agents.add(agent(rank));
@@ -64,16 +67,16 @@ final class SimulatedCluster {
   private VotorAgent agent(int rank) {
     VotorSetup setup =
         VotorSetup.listener(
-                lab.identity(rank).publicKey(),
-                VotorLab.SHRED_VERSION,
-                _ -> Optional.of(lab.ranks()),
-                VotorLab.GENESIS)
-            .withVoter(lab.key(rank), VoteHistory.inMemory());
+                validators.identity(rank).publicKey(),
+                TestValidators.SHRED_VERSION,
+                _ -> Optional.of(validators.ranks()),
+                TestValidators.GENESIS)
+            .withVoter(validators.key(rank), VoteHistory.inMemory());
     VotorListener listener =
         new VotorListener() {
           @Override
           public void finalized(Finality finality) {
-            finals.get(rank).put(finality.block().slot(), finality);
+            finalizedByRank.get(rank).put(finality.block().slot(), finality);
           }
 
           @Override
@@ -91,7 +94,7 @@ final class SimulatedCluster {
           @Override
           public void parentReady(long slot, BlockRef parent) {
             if (rank == leader(slot) && isLinked.test(rank, rank)) {
-              lead(slot, parent);
+              produceWindow(slot, parent);
             }
           }
         };
@@ -103,20 +106,20 @@ final class SimulatedCluster {
   }
 
   private List<Map<Long, Finality>> agents() {
-    return finals;
+    return finalizedByRank;
   }
 
-  private void lead(long first, BlockRef parent) {
-    for (int rank = 0; rank < finals.size(); rank++) {
+  private void produceWindow(long first, BlockRef parent) {
+    for (int rank = 0; rank < finalizedByRank.size(); rank++) {
       int to = rank;
       int variant = first == 4 && rank >= splitFrom ? 1 : 0;
       BlockRef last = parent;
       for (long slot = first; slot <= (first | 3); slot++) {
-        BlockRef block = VotorLab.block(slot, variant);
-        BlockRef before = last;
+        BlockRef block = TestValidators.block(slot, variant);
+        BlockRef blockParent = last;
         if (isLinked.test(leader(first), to)) {
           long atNs = nowNs + (slot - first + 1) * SLOT_NS - 50_000_000;
-          at(atNs + delayNs(), () -> agents.get(to).blockComplete(block, before, nowNs));
+          schedule(atNs + delayNs(), () -> agents.get(to).blockComplete(block, blockParent, nowNs));
         }
         last = block;
       }
@@ -127,16 +130,16 @@ final class SimulatedCluster {
     return 5_000_000L + random.nextInt(40_000_000);
   }
 
-  private void at(long atNs, Runnable what) {
-    events.add(new Event(atNs, order++, what));
+  private void schedule(long atNs, Runnable action) {
+    events.add(new Event(atNs, sequence++, action));
   }
 
   private void broadcast(int from, byte[] datagram) {
-    Pubkey sender = lab.identity(from).publicKey();
-    for (int rank = 0; rank < finals.size(); rank++) {
+    Pubkey sender = validators.identity(from).publicKey();
+    for (int rank = 0; rank < finalizedByRank.size(); rank++) {
       int to = rank;
       if (to != from && isLinked.test(from, to) && random.nextDouble() >= loss) {
-        at(
+        schedule(
             nowNs + delayNs(),
             () -> {
               if (agents.get(to).received(sender, datagram, nowNs)) {
@@ -151,7 +154,7 @@ final class SimulatedCluster {
     long endNs = nowNs + seconds * 1_000_000_000L;
     for (; nowNs < endNs; nowNs += STEP_NS) {
       while (!events.isEmpty() && events.element().atNs() <= nowNs) {
-        events.remove().what().run();
+        events.remove().action().run();
       }
       agents.forEach(agent -> agent.doWork(nowNs));
     }

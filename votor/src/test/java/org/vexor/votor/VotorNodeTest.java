@@ -27,33 +27,34 @@ import org.vexor.votor.voter.VoteHistory;
 final class VotorNodeTest {
   @Test
   void nodesAgreeOverTheNetwork() throws InterruptedException {
-    var lab = new VotorLab(4);
+    var validators = new TestValidators(4);
     var done = new CountDownLatch(4);
-    Map<Integer, BlockRef> finals = new ConcurrentHashMap<>();
+    Map<Integer, BlockRef> finalizedByRank = new ConcurrentHashMap<>();
     List<VotorNode> nodes = new ArrayList<>();
     PortLoops loops =
         PortLoops.start("votor-test", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
     try {
       for (int rank = 0; rank < 4; rank++) {
-        nodes.add(node(lab, rank, loops, finals, done));
+        nodes.add(node(validators, rank, loops, finalizedByRank, done));
       }
       for (int rank = 0; rank < 4; rank++) {
         Map<Pubkey, InetSocketAddress> peers = new HashMap<>();
         for (int other = 0; other < 4; other++) {
           if (other != rank) {
-            peers.put(lab.identity(other).publicKey(), nodes.get(other).server().localAddress());
+            peers.put(
+                validators.identity(other).publicKey(), nodes.get(other).server().localAddress());
           }
         }
         nodes.get(rank).peers(peers);
       }
-      BlockRef block = VotorLab.block(1, 0);
-      nodes.forEach(node -> node.blockComplete(block, VotorLab.GENESIS));
-      assertTrue(done.await(30, TimeUnit.SECONDS), () -> "final on " + finals);
+      BlockRef block = TestValidators.block(1, 0);
+      nodes.forEach(node -> node.blockComplete(block, TestValidators.GENESIS));
+      assertTrue(done.await(30, TimeUnit.SECONDS), () -> "final on " + finalizedByRank);
       for (VotorNode node : nodes) {
         assertEquals(0, node.server().closed(VotorClose.BANNED));
         assertEquals(0, node.shed());
       }
-      finals.values().forEach(last -> assertEquals(block, last));
+      finalizedByRank.values().forEach(last -> assertEquals(block, last));
     } finally {
       nodes.forEach(VotorNode::close);
       loops.close();
@@ -61,25 +62,29 @@ final class VotorNodeTest {
   }
 
   private static VotorNode node(
-      VotorLab lab, int rank, PortLoops loops, Map<Integer, BlockRef> finals, CountDownLatch done) {
+      TestValidators validators,
+      int rank,
+      PortLoops loops,
+      Map<Integer, BlockRef> finalizedByRank,
+      CountDownLatch done) {
     VotorSetup setup =
         VotorSetup.listener(
-                lab.identity(rank).publicKey(),
-                VotorLab.SHRED_VERSION,
-                _ -> Optional.of(lab.ranks()),
-                VotorLab.GENESIS)
+                validators.identity(rank).publicKey(),
+                TestValidators.SHRED_VERSION,
+                _ -> Optional.of(validators.ranks()),
+                TestValidators.GENESIS)
             // Long enough that no slot is skipped on a busy machine.
             .withSlotTime(_ -> 20_000_000_000L)
-            .withVoter(lab.key(rank), VoteHistory.inMemory());
+            .withVoter(validators.key(rank), VoteHistory.inMemory());
     return VotorNode.start(
         loops,
         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-        lab.identity(rank),
+        validators.identity(rank),
         setup,
         new VotorListener() {
           @Override
           public void finalized(Finality finality) {
-            if (finals.put(rank, finality.block()) == null) {
+            if (finalizedByRank.put(rank, finality.block()) == null) {
               done.countDown();
             }
           }

@@ -34,7 +34,8 @@ public final class Bootstrap {
   ///
   /// @param expectedVersion the configured shred version, if any; the entrypoints must not report
   ///   another
-  public static Outcome learn(List<Endpoint> entrypoints, OptionalInt wanted, int timeoutMs) {
+  public static Outcome learn(
+      List<Endpoint> entrypoints, OptionalInt expectedVersion, int timeoutMs) {
     List<IpEchoClient.Outcome> outcomes = askAll(entrypoints, timeoutMs);
     Map<Endpoint, EchoAnswer> answers = new LinkedHashMap<>();
     for (IpEchoClient.Outcome outcome : outcomes) {
@@ -57,13 +58,13 @@ public final class Bootstrap {
       return new Outcome.Failed(
           "the entrypoints report different shred versions: " + byVersion(answers));
     }
-    if (wanted.isPresent()) {
-      boolean fits = versions.isEmpty() || versions.getFirst() == wanted.getAsInt();
-      return fits
-          ? new Outcome.Learned(address, wanted.getAsInt())
+    if (expectedVersion.isPresent()) {
+      boolean matches = versions.isEmpty() || versions.getFirst() == expectedVersion.getAsInt();
+      return matches
+          ? new Outcome.Learned(address, expectedVersion.getAsInt())
           : new Outcome.Failed(
               "expected shred version "
-                  + wanted.getAsInt()
+                  + expectedVersion.getAsInt()
                   + ", but the cluster has "
                   + versions.getFirst());
     }
@@ -76,20 +77,21 @@ public final class Bootstrap {
   public static List<IpEchoClient.Outcome> askAll(List<Endpoint> entrypoints, int timeoutMs) {
     var outcomes = new ArrayList<IpEchoClient.Outcome>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      List<Future<IpEchoClient.Outcome>> asked =
+      List<Future<IpEchoClient.Outcome>> future =
           entrypoints.stream()
               .map(entrypoint -> threads.submit(() -> IpEchoClient.ask(entrypoint, timeoutMs)))
               .toList();
-      for (int i = 0; i < asked.size(); i++) {
-        outcomes.add(get(asked.get(i), entrypoints.get(i)));
+      for (int i = 0; i < future.size(); i++) {
+        outcomes.add(get(future.get(i), entrypoints.get(i)));
       }
     }
     return outcomes;
   }
 
-  private static IpEchoClient.Outcome get(Future<IpEchoClient.Outcome> asked, Endpoint entrypoint) {
+  private static IpEchoClient.Outcome get(
+      Future<IpEchoClient.Outcome> future, Endpoint entrypoint) {
     try {
-      return asked.get();
+      return future.get();
     } catch (ExecutionException e) {
       return new IpEchoClient.Outcome.Failed(entrypoint, String.valueOf(e.getCause()));
     } catch (InterruptedException e) {

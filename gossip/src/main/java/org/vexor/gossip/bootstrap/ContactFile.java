@@ -15,7 +15,7 @@ import org.vexor.solana.codec.WireWriter;
 /// Persists contact infos across restarts in the format of Agave's `contact-info.bin`: a u64 count
 /// followed by serialized CRDS values. Does not verify signatures.
 public final class ContactFile {
-  private static final int SHORTEST_VALUE_BYTES = 115;
+  private static final int MIN_VALUE_BYTES = 115;
   private static final int MAXIMUM_VALUES = 1 << 17;
 
   private ContactFile() {}
@@ -41,9 +41,10 @@ public final class ContactFile {
     var out = new WireWriter(bytes);
     out.vecLength(values.size());
     values.forEach(value -> value.write(out));
-    Path fresh = file.resolveSibling(file.getFileName() + ".new");
-    Files.write(fresh, bytes);
-    Files.move(fresh, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+    Path temporary = file.resolveSibling(file.getFileName() + ".new");
+    Files.write(temporary, bytes);
+    Files.move(
+        temporary, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
   }
 
   /// Reads and decodes the file.
@@ -56,7 +57,7 @@ public final class ContactFile {
   static Reading parse(byte[] bytes) {
     var in = new WireReader(bytes);
     var reader = new CrdsReader();
-    int count = in.vecLength(SHORTEST_VALUE_BYTES, MAXIMUM_VALUES);
+    int count = in.vecLength(MIN_VALUE_BYTES, MAXIMUM_VALUES);
     var values = new ArrayList<CrdsValue>(count);
     for (int i = 0; i < count && in.ok(); i++) {
       values.add(reader.readValue(in, bytes));

@@ -48,12 +48,12 @@ final class IpEcho {
   /// Decodes a request; empty if it is malformed.
   static Optional<Ports> readRequest(byte[] bytes) {
     var in = new WireReader(bytes);
-    boolean isOurs = in.u32() == 0;
+    boolean valid = in.u32() == 0;
     List<Integer> tcp = ports(in);
     List<Integer> udp = ports(in);
-    isOurs &= in.u8() == '\n';
+    valid &= in.u8() == '\n';
     in.expectEnd();
-    return isOurs && in.ok() ? Optional.of(new Ports(tcp, udp)) : Optional.empty();
+    return valid && in.ok() ? Optional.of(new Ports(tcp, udp)) : Optional.empty();
   }
 
   private static List<Integer> ports(WireReader in) {
@@ -82,18 +82,18 @@ final class IpEcho {
   /// Decodes a response, ignoring trailing padding; empty if it is malformed.
   static Optional<EchoAnswer> readResponse(byte[] bytes) {
     var in = new WireReader(bytes);
-    boolean isOurs = in.u32() == 0;
+    boolean valid = in.u32() == 0;
     int family = in.u32();
     IpAddress address;
     if (family == IPV6) {
       long high = Long.reverseBytes(in.u64());
       address = new IpAddress(high, Long.reverseBytes(in.u64()), true);
     } else {
-      isOurs &= family == IPV4;
+      valid &= family == IPV4;
       address = new IpAddress(0, Endpoint.ipv4Low(Integer.reverseBytes(in.u32())), false);
     }
     boolean hasVersion = in.remaining() > 0 && in.option();
     OptionalInt version = hasVersion ? OptionalInt.of(in.u16()) : OptionalInt.empty();
-    return isOurs && in.ok() ? Optional.of(new EchoAnswer(address, version)) : Optional.empty();
+    return valid && in.ok() ? Optional.of(new EchoAnswer(address, version)) : Optional.empty();
   }
 }

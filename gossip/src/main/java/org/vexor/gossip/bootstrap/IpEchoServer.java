@@ -21,7 +21,7 @@ public final class IpEchoServer implements AutoCloseable {
   public static final int MAXIMUM_CONNECTIONS = 64;
 
   private static final System.Logger LOG = System.getLogger(IpEchoServer.class.getName());
-  private static final int QUESTION_TIMEOUT_MS = 5_000;
+  private static final int REQUEST_TIMEOUT_MS = 5_000;
   private static final int PROBE_TIMEOUT_MS = 1_000;
 
   private final ServerSocket server;
@@ -72,9 +72,9 @@ public final class IpEchoServer implements AutoCloseable {
 
   private void serve(Socket client) {
     try (client) {
-      client.setSoTimeout(QUESTION_TIMEOUT_MS);
-      byte[] question = client.getInputStream().readNBytes(IpEcho.REQUEST_BYTES);
-      Optional<IpEcho.Ports> ports = IpEcho.readRequest(question);
+      client.setSoTimeout(REQUEST_TIMEOUT_MS);
+      byte[] request = client.getInputStream().readNBytes(IpEcho.REQUEST_BYTES);
+      Optional<IpEcho.Ports> ports = IpEcho.readRequest(request);
       if (ports.isEmpty()) {
         refused.incrementAndGet();
         return;
@@ -82,7 +82,8 @@ public final class IpEchoServer implements AutoCloseable {
       InetAddress from = client.getInetAddress();
       probe(from, ports.get());
       IpAddress address = IpAddress.of(Endpoint.of(from, 0));
-      answered.incrementAndGet(); // before the write, so that a client with a response sees the count
+      answered
+          .incrementAndGet(); // before the write, so that a client with a response sees the count
       client
           .getOutputStream()
           .write(IpEcho.response(new EchoAnswer(address, OptionalInt.of(shredVersion))));

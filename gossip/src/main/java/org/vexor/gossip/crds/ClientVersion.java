@@ -56,9 +56,9 @@ public record ClientVersion(
   /// Returns `major.minor.patch`, or for a pre-release such as a beta, `major.minor.0-beta.patch`.
   public String number() {
     int stage = minor >>> PRE_RELEASE_SHIFT;
-    int plain = minor & MINOR_MASK;
+    int minorNumber = minor & MINOR_MASK;
     return stage == 0
-        ? major + "." + plain + "." + patch
-        : major + "." + plain + ".0-" + PRE_RELEASES[stage] + "." + patch;
+        ? major + "." + minorNumber + "." + patch
+        : major + "." + minorNumber + ".0-" + PRE_RELEASES[stage] + "." + patch;
   }
 }

@@ -23,7 +23,7 @@ final class ContactInfoCodec {
 
   /// Decodes the bytes after the type tag. The result is valid only if `in` is still ok and `fault`
   /// is not set.
-  static ContactInfo read(WireReader in, Fault fault) {
+  static ContactInfo read(WireReader in, ValidationError fault) {
     Pubkey owner = Wire.pubkey(in);
     long wallclockMs = in.varintU64();
     long outsetUs = in.u64();
@@ -44,13 +44,13 @@ final class ContactInfoCodec {
       extensions.add(new Extension(type, Wire.octets(in, in.shortVecLength(1, 1232))));
     }
     if (in.ok()) {
-      check(addresses, sockets, fault);
+      validate(addresses, sockets, fault);
     }
     return new ContactInfo(
         owner, wallclockMs, outsetUs, shredVersion, version, addresses, sockets, extensions);
   }
 
-  private static List<ContactSocket> sockets(WireReader in, Fault fault) {
+  private static List<ContactSocket> sockets(WireReader in, ValidationError fault) {
     int count = in.shortVecLength(SOCKET_BYTES, 256);
     var sockets = new ArrayList<ContactSocket>(count);
     int port = 0;
@@ -66,21 +66,23 @@ final class ContactInfoCodec {
     return sockets;
   }
 
-  private static void check(List<IpAddress> addresses, List<ContactSocket> sockets, Fault fault) {
+  private static void validate(
+      List<IpAddress> addresses, List<ContactSocket> sockets, ValidationError fault) {
     var keys = new BitSet();
     var used = new BitSet();
-    boolean fits = addresses.size() == 1 || new HashSet<>(addresses).size() == addresses.size();
+    boolean consistent =
+        addresses.size() == 1 || new HashSet<>(addresses).size() == addresses.size();
     for (ContactSocket socket : sockets) {
-      fits &= !keys.get(socket.key()) && socket.addressIndex() < addresses.size();
+      consistent &= !keys.get(socket.key()) && socket.addressIndex() < addresses.size();
       keys.set(socket.key());
       used.set(socket.addressIndex());
     }
-    if (!fits || used.cardinality() != addresses.size()) {
+    if (!consistent || used.cardinality() != addresses.size()) {
       fault.set(GossipRefusal.CONTACT_INFO);
     }
   }
 
-  private static IpAddress ip(WireReader in, Fault fault) {
+  private static IpAddress ip(WireReader in, ValidationError fault) {
     int family = in.u32();
     if (family == IPV4) {
       return new IpAddress(0, Endpoint.ipv4Low(Integer.reverseBytes(in.u32())), false);

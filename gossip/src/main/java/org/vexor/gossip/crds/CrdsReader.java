@@ -23,9 +23,10 @@ import org.vexor.solana.transaction.TransactionView;
 /// gossip/src/crds_data.rs.
 public final class CrdsReader {
   private static final int DATAGRAM_BYTES = 1232;
-  private static final int SLOTS_BYTES = 4 + 8 + 8 + 8; // tag, first slot, slot count, vector length
+  private static final int SLOTS_BYTES =
+      4 + 8 + 8 + 8; // tag, first slot, slot count, vector length
 
-  private final Fault fault = new Fault();
+  private final ValidationError fault = new ValidationError();
   private final TransactionView transaction = new TransactionView();
   private final DecodedValues decoded;
 
@@ -45,10 +46,10 @@ public final class CrdsReader {
   public CrdsValue readValue(WireReader in, byte[] source) {
     fault.clear();
     int start = (int) in.segmentOffset();
-    CrdsValue same = in.ok() ? decoded.find(source, start, start + (int) in.remaining()) : null;
-    if (same != null) {
-      in.skip(same.length());
-      return same;
+    CrdsValue cached = in.ok() ? decoded.find(source, start, start + (int) in.remaining()) : null;
+    if (cached != null) {
+      in.skip(cached.length());
+      return cached;
     }
     in.skip(Signature.LENGTH);
     CrdsData data = read(in, source);
@@ -65,10 +66,10 @@ public final class CrdsReader {
 
   /// Returns why `in` failed: this reader's validation error, or else the wire error.
   public GossipRefusal refusal(WireReader in) {
-    return fault.reason() != GossipRefusal.NONE ? fault.reason() : of(in.failure());
+    return fault.reason() != GossipRefusal.NONE ? fault.reason() : toRefusal(in.failure());
   }
 
-  private static GossipRefusal of(WireFailure failure) {
+  private static GossipRefusal toRefusal(WireFailure failure) {
     return switch (failure) {
       case NONE -> GossipRefusal.NONE;
       case PAST_END -> GossipRefusal.TRUNCATED;
@@ -172,19 +173,19 @@ public final class CrdsReader {
   }
 
   private CompressedSlots compressedSlots(WireReader in) {
-    int form = in.u32();
+    int variant = in.u32();
     long first = requireBelowLimit(in.u64());
     long count = in.u64();
     if (Long.compareUnsigned(count, CompressedSlots.MAXIMUM_SLOTS) >= 0) {
       fault.set(GossipRefusal.OUT_OF_RANGE);
       count = 0;
     }
-    if (form == 0) {
+    if (variant == 0) {
       return new CompressedSlots.Flate2(
           first, (int) count, Wire.octets(in, in.vecLength(1, DATAGRAM_BYTES)));
     }
     Bits bits = bits(in);
-    if (form != 1 || bits.bitLength() % 8 != 0) {
+    if (variant != 1 || bits.bitLength() % 8 != 0) {
       fault.set(GossipRefusal.OUT_OF_RANGE);
     }
     return new CompressedSlots.Uncompressed(first, (int) count, bits);
@@ -231,8 +232,8 @@ public final class CrdsReader {
   }
 
   private SlotOffsets offsets(WireReader in) {
-    int form = in.u32();
-    if (form == 0) {
+    int variant = in.u32();
+    if (variant == 0) {
       int count = in.vecLength(1, DATAGRAM_BYTES);
       List<Integer> lengths = new ArrayList<>(count);
       for (int i = 0; i < count; i++) {
@@ -240,7 +241,7 @@ public final class CrdsReader {
       }
       return new SlotOffsets.RunLengths(lengths);
     }
-    if (form != 1) {
+    if (variant != 1) {
       fault.set(GossipRefusal.OUT_OF_RANGE);
     }
     return new SlotOffsets.Raw(bits(in));

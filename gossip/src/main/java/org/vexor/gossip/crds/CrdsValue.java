@@ -57,10 +57,10 @@ public final class CrdsValue {
           data.kind() + " of " + data.owner() + " exceeds " + MAXIMUM_BYTES + " bytes");
     }
     byte[] message = writer.toByteArray();
-    byte[] whole = new byte[SIGNATURE_BYTES + message.length];
-    signer.sign(message).copyTo(whole, 0);
-    System.arraycopy(message, 0, whole, SIGNATURE_BYTES, message.length);
-    return new CrdsValue(whole, data);
+    byte[] serialized = new byte[SIGNATURE_BYTES + message.length];
+    signer.sign(message).copyTo(serialized, 0);
+    System.arraycopy(message, 0, serialized, SIGNATURE_BYTES, message.length);
+    return new CrdsValue(serialized, data);
   }
 
   /// Returns the decoded payload.

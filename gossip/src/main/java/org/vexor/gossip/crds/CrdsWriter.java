@@ -44,11 +44,11 @@ public final class CrdsWriter {
 
   private static void epochSlots(CrdsData.EpochSlots slots, WireWriter out) {
     out.u8(slots.index()).bytes(slots.owner().bytes()).vecLength(slots.slots().size());
-    for (CompressedSlots stretch : slots.slots()) {
-      out.u32(stretch instanceof CompressedSlots.Flate2 ? 0 : 1)
-          .u64(stretch.firstSlot())
-          .u64(stretch.slotCount());
-      switch (stretch) {
+    for (CompressedSlots range : slots.slots()) {
+      out.u32(range instanceof CompressedSlots.Flate2 ? 0 : 1)
+          .u64(range.firstSlot())
+          .u64(range.slotCount());
+      switch (range) {
         case CompressedSlots.Flate2 flate2 -> octets(flate2.deflated(), out);
         case CompressedSlots.Uncompressed uncompressed -> bits(uncompressed.bits(), out);
       }

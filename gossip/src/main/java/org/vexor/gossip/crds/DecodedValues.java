@@ -27,17 +27,17 @@ public final class DecodedValues {
     if (limit - offset < Signature.LENGTH) {
       return null;
     }
-    CrdsValue value = places[place((long) LONG.get(source, offset))];
+    CrdsValue value = places[indexOf((long) LONG.get(source, offset))];
     return value != null && value.matches(source, offset, limit) ? value : null;
   }
 
   void add(CrdsValue value) {
-    places[place(value.signaturePrefix())] = value;
+    places[indexOf(value.signaturePrefix())] = value;
   }
 
   /// Spreads honest signatures only: a signer can force collisions, which merely cause cache
   /// misses.
-  private int place(long signaturePrefix) {
+  private int indexOf(long signaturePrefix) {
     return (int) ((signaturePrefix * 0x9e3779b97f4a7c15L) >>> 40) & (places.length - 1);
   }
 }

@@ -9,7 +9,7 @@ import org.vexor.solana.transaction.WellKnownPrograms;
 final class VoteRule {
   /// Bit set of the vote program's voting instructions: Vote, UpdateVoteState,
   /// CompactUpdateVoteState, TowerSync, and the Switch variant of each.
-  private static final int VOTING =
+  private static final int VOTE_INSTRUCTIONS =
       1 << 2 | 1 << 6 | 1 << 8 | 1 << 9 | 1 << 12 | 1 << 13 | 1 << 14 | 1 << 15;
 
   private VoteRule() {}
@@ -30,6 +30,6 @@ final class VoteRule {
         && bytes[data + 3] == 0
         && bytes[data] >= 0
         && bytes[data] < Integer.SIZE
-        && (VOTING >>> bytes[data] & 1) == 1;
+        && (VOTE_INSTRUCTIONS >>> bytes[data] & 1) == 1;
   }
 }

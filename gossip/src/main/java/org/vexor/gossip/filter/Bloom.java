@@ -12,7 +12,7 @@ import org.vexor.solana.random.ChaCha;
 public final class Bloom {
   private static final long FNV_PRIME = 0x100000001b3L;
   private static final int MAXIMUM_WORDS = 1232 / Long.BYTES;
-  private static final int BYTES_OF_ITEM = 32;
+  private static final int ITEM_BYTES = 32;
 
   private final long[] keys;
   private final long[] words;
@@ -45,8 +45,9 @@ public final class Bloom {
 
   /// Returns the size in bits for `items` at that false positive rate, clamped to 1..`maximumBits`.
   public static int bitsFor(int items, double falseRate, int maximumBits) {
-    double wanted = Math.ceil(items * Math.log(falseRate) / Math.log(1 / Math.pow(2, Math.log(2))));
-    return (int) Math.max(1, Math.min(maximumBits, wanted));
+    double optimal =
+        Math.ceil(items * Math.log(falseRate) / Math.log(1 / Math.pow(2, Math.log(2))));
+    return (int) Math.max(1, Math.min(maximumBits, optimal));
   }
 
   /// Returns the optimal number of hash keys.
@@ -107,7 +108,7 @@ public final class Bloom {
 
   private long position(FixedBytes item, long key) {
     long hash = key;
-    for (int i = 0; i < BYTES_OF_ITEM; i++) {
+    for (int i = 0; i < ITEM_BYTES; i++) {
       hash = (hash ^ (item.byteAt(i) & 0xff)) * FNV_PRIME;
     }
     return Long.remainderUnsigned(hash, bitLength);

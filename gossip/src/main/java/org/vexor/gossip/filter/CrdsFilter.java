@@ -20,14 +20,14 @@ public record CrdsFilter(Bloom bloom, long mask, int maskBits) {
 
   /// Creates the filter for partition `part` of 2^`maskBits`.
   public static CrdsFilter of(Bloom bloom, int part, int maskBits) {
-    long rest = rest(maskBits);
-    return new CrdsFilter(bloom, (long) part << (Long.SIZE - maskBits) | rest, maskBits);
+    long lowBits = lowBits(maskBits);
+    return new CrdsFilter(bloom, (long) part << (Long.SIZE - maskBits) | lowBits, maskBits);
   }
 
   /// Returns whether a value with this hash prefix belongs to the partition.
   public boolean covers(long hashPrefix) {
-    long rest = rest(maskBits);
-    return (hashPrefix | rest) == (mask | rest);
+    long lowBits = lowBits(maskBits);
+    return (hashPrefix | lowBits) == (mask | lowBits);
   }
 
   /// Returns the high `bits` bits of the mask as a partition number.
@@ -35,7 +35,7 @@ public record CrdsFilter(Bloom bloom, long mask, int maskBits) {
     return bits == 0 ? 0 : (int) (mask >>> (Long.SIZE - bits));
   }
 
-  private static long rest(int maskBits) {
+  private static long lowBits(int maskBits) {
     return maskBits >= 0 && maskBits < Long.SIZE ? -1L >>> maskBits : 0;
   }
 

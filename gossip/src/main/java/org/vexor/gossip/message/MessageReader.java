@@ -26,14 +26,14 @@ public final class MessageReader {
   static final int PONG = 5;
 
   /// The size of the smallest value, which is of a removed type.
-  private static final int SHORTEST_VALUE_BYTES = 115;
+  private static final int MIN_VALUE_BYTES = 115;
 
   /// Firedancer's limit; no packet can hold more values.
   private static final int MAXIMUM_VALUES = 17;
 
   private final WireReader in = new WireReader();
   private final CrdsReader values;
-  private boolean sendersDiffer;
+  private boolean pruneSenderMismatch;
 
   /// Creates a reader without a shared cache of decoded values.
   public MessageReader() {
@@ -63,7 +63,7 @@ public final class MessageReader {
       return new Reading.Refused(GossipRefusal.TOO_LONG);
     }
     in.wrap(java.lang.foreign.MemorySegment.ofArray(source), offset, length);
-    sendersDiffer = false;
+    pruneSenderMismatch = false;
     int tag = in.u32();
     GossipMessage message =
         switch (tag) {
@@ -83,11 +83,12 @@ public final class MessageReader {
     if (in.ok()) {
       return new Reading.Read(message);
     }
-    return new Reading.Refused(sendersDiffer ? GossipRefusal.PRUNE_SENDER : values.refusal(in));
+    return new Reading.Refused(
+        pruneSenderMismatch ? GossipRefusal.PRUNE_SENDER : values.refusal(in));
   }
 
   private List<CrdsValue> values(byte[] source) {
-    int count = in.vecLength(SHORTEST_VALUE_BYTES, MAXIMUM_VALUES);
+    int count = in.vecLength(MIN_VALUE_BYTES, MAXIMUM_VALUES);
     var list = new ArrayList<CrdsValue>(count);
     for (int i = 0; i < count && in.ok(); i++) {
       list.add(values.readValue(in, source));
@@ -106,7 +107,7 @@ public final class MessageReader {
     Signature signature = Wire.signature(in);
     var data = new PruneData(owner, origins, signature, Wire.pubkey(in), in.u64());
     if (in.ok() && !from.equals(owner)) {
-      sendersDiffer = true;
+      pruneSenderMismatch = true;
       in.fail(org.vexor.solana.codec.WireFailure.REJECTED);
     }
     return new GossipMessage.Prune(data);

@@ -28,9 +28,9 @@ public record DuplicateProof(Pubkey witness, long slot, Octets first, Octets sec
     byte[] first = shred(in);
     byte[] second = shred(in);
     in.expectEnd();
-    boolean holds =
+    boolean valid =
         in.ok() && slotOf(first) == slot && slotOf(second) == slot && !Arrays.equals(first, second);
-    return holds
+    return valid
         ? Optional.of(new DuplicateProof(witness, slot, Octets.of(first), Octets.of(second)))
         : Optional.empty();
   }
@@ -50,21 +50,21 @@ public record DuplicateProof(Pubkey witness, long slot, Octets first, Octets sec
   /// Splits this proof into CRDS values.
   ///
   /// @param firstIndex the CRDS index of the first chunk; the others follow consecutively
-  List<CrdsData> pieces(int firstIndex, long nowMs) {
+  List<CrdsData> chunks(int firstIndex, long nowMs) {
     var out = new WireWriter(new byte[16 + first.length() + second.length()]);
     out.vecLength(first.length()).bytes(first.bytes());
     out.vecLength(second.length()).bytes(second.bytes());
     byte[] bytes = out.toByteArray();
     int count = (bytes.length + CHUNK_BYTES - 1) / CHUNK_BYTES;
-    var pieces = new ArrayList<CrdsData>(count);
+    var chunks = new ArrayList<CrdsData>(count);
     for (int i = 0; i < count; i++) {
       int start = i * CHUNK_BYTES;
       int length = Math.min(CHUNK_BYTES, bytes.length - start);
       int index = (firstIndex + i) % CrdsData.DuplicateShred.COUNT;
-      pieces.add(
+      chunks.add(
           new CrdsData.DuplicateShred(
               index, witness, nowMs, slot, 0, 0, count, i, Octets.of(bytes, start, length)));
     }
-    return pieces;
+    return chunks;
   }
 }

@@ -22,7 +22,7 @@ public final class GossipCounters {
 
   GossipCounters() {}
 
-  void blame(Endpoint source) {
+  void recordRejectedSource(Endpoint source) {
     rejected.add(SourceKey.of(source.high(), source.low()));
   }
 
@@ -39,8 +39,8 @@ public final class GossipCounters {
     add(count, 1);
   }
 
-  void refused(GossipRefusal why) {
-    add(refusals, why.ordinal(), 1);
+  void refused(GossipRefusal reason) {
+    add(refusals, reason.ordinal(), 1);
     count(GossipCount.UNREADABLE);
   }
 
@@ -75,8 +75,8 @@ public final class GossipCounters {
   }
 
   /// Returns the number of packets rejected for this reason.
-  public long get(GossipRefusal why) {
-    return refusals.getAcquire(why.ordinal());
+  public long get(GossipRefusal reason) {
+    return refusals.getAcquire(reason.ordinal());
   }
 
   /// Returns the number of values with this insert outcome.
@@ -91,8 +91,8 @@ public final class GossipCounters {
     for (GossipCount count : COUNTS) {
       put(all, count.text(), get(count));
     }
-    for (GossipRefusal why : GossipRefusal.values()) {
-      put(all, "unreadable_" + why.name().toLowerCase(java.util.Locale.ROOT), get(why));
+    for (GossipRefusal reason : GossipRefusal.values()) {
+      put(all, "unreadable_" + reason.name().toLowerCase(java.util.Locale.ROOT), get(reason));
     }
     for (InsertOutcome outcome : InsertOutcome.values()) {
       put(all, "value_" + outcome.name().toLowerCase(java.util.Locale.ROOT), get(outcome));

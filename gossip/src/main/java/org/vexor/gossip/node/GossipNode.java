@@ -39,8 +39,8 @@ import org.vexor.solana.random.ChaCha;
 /// are verified by a [org.vexor.gossip.verify.VerifierAgent] that shares the [VerifyQueue], on the
 /// same or another thread.
 public final class GossipNode implements AutoCloseable {
-  private static final int VERIFIED_PER_TURN = 256;
-  private static final int MAXIMUM_PUBLISHED = 256;
+  private static final int MAX_VERIFIED_PER_CYCLE = 256;
+  private static final int PUBLISH_QUEUE_CAPACITY = 256;
 
   private final GossipSigner signer;
   private final GossipOptions options;
@@ -51,14 +51,14 @@ public final class GossipNode implements AutoCloseable {
   private final GossipCounters counters = new GossipCounters();
   private final CrdsTable table;
   private final ReceivedCache received;
-  private final Intake intake;
-  private final Protocol protocol;
+  private final InboundHandler intake;
+  private final MessageHandler protocol;
   private final Rounds rounds;
   private final PullBudget pullBudget = new PullBudget();
   private final GossipTimers timers;
-  private final MpscAtomicArrayQueue<LongFunction<List<CrdsData>>> published =
-      new MpscAtomicArrayQueue<>(MAXIMUM_PUBLISHED);
-  private final Hearing hearing;
+  private final MpscAtomicArrayQueue<LongFunction<List<CrdsData>>> publishQueue =
+      new MpscAtomicArrayQueue<>(PUBLISH_QUEUE_CAPACITY);
+  private final TableEventDispatcher dispatcher;
   private final Destinations destinations;
   private volatile Stakes newStakes = Stakes.NONE;
   private volatile boolean isTower = true;
@@ -75,7 +75,7 @@ public final class GossipNode implements AutoCloseable {
       PacketEngine engine,
       PortOptions portOptions,
       GossipSigner signer,
-      GossipOptions wanted,
+      GossipOptions requested,
       VerifyQueue queue,
       LongSupplier clockMs,
       ChaCha random,
@@ -85,26 +85,26 @@ public final class GossipNode implements AutoCloseable {
     this.clockMs = clockMs;
     this.engine = engine;
     Pubkey identity = signer.publicKey();
-    this.hearing = new Hearing(listener);
+    this.dispatcher = new TableEventDispatcher(listener);
     this.table =
         new CrdsTable(
-            TableOptions.of(identity, wanted.shredVersion())
-                .withMaximumOwners(wanted.maximumOwners()),
-            hearing);
+            TableOptions.of(identity, requested.shredVersion())
+                .withMaximumOwners(requested.maximumOwners()),
+            dispatcher);
     this.received = new ReceivedCache(identity);
-    this.intake = new Intake(identity, table, received, queue, counters, clockMs);
+    this.intake = new InboundHandler(identity, table, received, queue, counters, clockMs);
     this.port = engine.open(portOptions, intake);
-    this.options = wanted.bound(port.localEndpoint().port());
+    this.options = requested.withBoundPort(port.localEndpoint().port());
     this.sockets = options.sockets();
     this.destinations = new Destinations(options);
     var outbox = new Outbox(port, signer, counters, destinations);
     var pings = new PingCache(options.pingCapacity(), random);
     var shared =
-        new Shared(
+        new NodeState(
             signer,
             options,
             table,
-            new Contacts(identity, table, pings, outbox),
+            new PeerVerifier(identity, table, pings, outbox),
             pings,
             new ActiveSet(identity, random),
             received,
@@ -112,12 +112,13 @@ public final class GossipNode implements AutoCloseable {
             counters);
     this.rounds = new Rounds(shared, new PullFilters(table, random), random);
     this.protocol =
-        new Protocol(shared, new PullServer(table, random), pullBudget, hearing::refused);
+        new MessageHandler(
+            shared, new PullServer(table, random), pullBudget, dispatcher::onRejected);
     long nowMs = clockMs.getAsLong();
     pullBudget.resize(0);
     this.timers = new GossipTimers(nowMs, rounds::phase);
-    hearing.onTaken(rounds::news, counters);
-    introduce(nowMs);
+    dispatcher.connect(rounds::pushQueue, counters);
+    refreshContactInfo(nowMs);
   }
 
   /// Runs one duty cycle: packet I/O, verified messages and timers. Never blocks.
@@ -126,9 +127,9 @@ public final class GossipNode implements AutoCloseable {
   public int doWork() {
     int work = engine.doWork();
     long nowMs = clockMs.getAsLong();
-    work += queue.drain(this::onVerified, VERIFIED_PER_TURN);
-    work += published.drain(this::publishNow);
-    work += onTime(nowMs);
+    work += queue.drain(this::onVerified, MAX_VERIFIED_PER_CYCLE);
+    work += publishQueue.drain(this::publishNow);
+    work += runTimers(nowMs);
     protocol.prune(nowMs);
     port.flush();
     return work;
@@ -136,14 +137,14 @@ public final class GossipNode implements AutoCloseable {
 
   private void onVerified(Verified verified) {
     long nowMs = clockMs.getAsLong();
-    intake.verified(verified.checked().source(), verified.badCount());
+    intake.onVerified(verified.checked().source(), verified.badCount());
     protocol.onVerified(verified, nowMs);
   }
 
-  private int onTime(long nowMs) {
+  private int runTimers(long nowMs) {
     int due = 0;
     if (timers.isRefreshDue(nowMs)) {
-      introduce(nowMs);
+      refreshContactInfo(nowMs);
       rounds.refresh();
       due++;
     }
@@ -169,7 +170,7 @@ public final class GossipNode implements AutoCloseable {
   }
 
   /// Signs a fresh contact info and queues it for push.
-  private void introduce(long nowMs) {
+  private void refreshContactInfo(long nowMs) {
     table.insertOwn(contactInfo(nowMs), nowMs);
   }
 
@@ -203,7 +204,7 @@ public final class GossipNode implements AutoCloseable {
     sockets = Map.copyOf(changed);
     return publish(
         nowMs -> {
-          introduce(nowMs);
+          refreshContactInfo(nowMs);
           return List.of();
         });
   }
@@ -218,7 +219,7 @@ public final class GossipNode implements AutoCloseable {
   /// @param values creates the values from the current wallclock, on the node's thread
   /// @return false if the publish queue is full
   public boolean publish(LongFunction<List<CrdsData>> values) {
-    return published.offer(values);
+    return publishQueue.offer(values);
   }
 
   /// Publishes a duplicate shred proof in chunks. Thread-safe.
@@ -226,7 +227,7 @@ public final class GossipNode implements AutoCloseable {
   /// @param firstIndex the CRDS index of the first chunk; add 3 for each further proof
   /// @return false if the publish queue is full
   public boolean publish(DuplicateProof proof, int firstIndex) {
-    return publish(nowMs -> proof.pieces(firstIndex, nowMs));
+    return publish(nowMs -> proof.chunks(firstIndex, nowMs));
   }
 
   private void publishNow(LongFunction<List<CrdsData>> values) {
@@ -253,8 +254,8 @@ public final class GossipNode implements AutoCloseable {
   /// Sets whether the cluster runs Tower BFT, which is the default. In full Alpenglow epochs,
   /// votes, epoch slots and duplicate shred proofs are neither stored nor sent. Takes effect within
   /// a second. Thread-safe.
-  public void tower(boolean goesByTower) {
-    isTower = goesByTower;
+  public void tower(boolean towerEnabled) {
+    isTower = towerEnabled;
   }
 
   /// Returns the number of verified peers as of the last pull round. Thread-safe.

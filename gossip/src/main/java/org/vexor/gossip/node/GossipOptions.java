@@ -27,8 +27,8 @@ public record GossipOptions(
     int maximumOwners,
     int pingCapacity,
     int pushQueue) {
-  private static final int OWNERS = 8192;
-  private static final int PUSH_QUEUE = 1 << 16;
+  private static final int DEFAULT_MAX_OWNERS = 8192;
+  private static final int DEFAULT_PUSH_QUEUE = 1 << 16;
 
   public GossipOptions {
     if (!sockets.containsKey(SocketKey.GOSSIP)) {
@@ -50,13 +50,14 @@ public record GossipOptions(
         sockets,
         outsetUs,
         entrypoints,
-        OWNERS,
+        DEFAULT_MAX_OWNERS,
         PingCache.DEFAULT_CAPACITY,
-        PUSH_QUEUE);
+        DEFAULT_PUSH_QUEUE);
   }
 
-  public GossipOptions withBounds(int owners, int pings, int news) {
-    return new GossipOptions(shredVersion, sockets, outsetUs, entrypoints, owners, pings, news);
+  public GossipOptions withBounds(int owners, int pings, int pushQueueCapacity) {
+    return new GossipOptions(
+        shredVersion, sockets, outsetUs, entrypoints, owners, pings, pushQueueCapacity);
   }
 
   /// Returns the advertised gossip address.
@@ -65,14 +66,14 @@ public record GossipOptions(
   }
 
   /// Returns options that advertise the bound `port`, unless a gossip port was configured.
-  GossipOptions bound(int port) {
+  GossipOptions withBoundPort(int port) {
     if (gossip().port() != 0) {
       return this;
     }
-    var named = new EnumMap<>(sockets);
-    named.put(SocketKey.GOSSIP, gossip().withPort(port));
+    var resolved = new EnumMap<>(sockets);
+    resolved.put(SocketKey.GOSSIP, gossip().withPort(port));
     return new GossipOptions(
-        shredVersion, named, outsetUs, entrypoints, maximumOwners, pingCapacity, pushQueue);
+        shredVersion, resolved, outsetUs, entrypoints, maximumOwners, pingCapacity, pushQueue);
   }
 
   /// Returns the advertised software version.

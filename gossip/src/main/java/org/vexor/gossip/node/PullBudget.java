@@ -35,7 +35,8 @@ final class PullBudget {
   int available(Pubkey caller, long nowMs) {
     return (int)
         Math.min(
-            bytes.available(TimeUnit.MILLISECONDS.toNanos(nowMs)), callers.left(caller, nowMs));
+            bytes.available(TimeUnit.MILLISECONDS.toNanos(nowMs)),
+            callers.available(caller, nowMs));
   }
 
   void spend(Pubkey caller, int count, long nowMs) {

@@ -25,25 +25,25 @@ import org.vexor.solana.random.WeightedIndex;
 /// The node's periodic work: push rounds, pull rounds and rotation of the active set.
 final class Rounds {
   private static final int MAXIMUM_SENDS = 4096;
-  private static final long NEWS_WINDOW_MS = 15_000;
+  private static final long PUSH_WINDOW_MS = 15_000;
   private static final int GROWTH_DIVISOR = 10;
 
   private final Pubkey self;
   private final GossipOptions options;
   private final CrdsTable table;
-  private final Contacts contacts;
+  private final PeerVerifier contacts;
   private final ActiveSet activeSet;
   private final PullFilters filters;
   private final Outbox outbox;
   private final GossipCounters counters;
   private final ChaCha random;
-  private final ArrayDeque<CrdsEntry> news = new ArrayDeque<>();
+  private final ArrayDeque<CrdsEntry> pushQueue = new ArrayDeque<>();
   private List<Peer> peers = List.of();
   private int peersAtRotation;
-  private final Set<Endpoint> told = new HashSet<>();
-  private boolean introduced;
+  private final Set<Endpoint> announcedTo = new HashSet<>();
+  private boolean initialPushQueued;
 
-  Rounds(Shared shared, PullFilters filters, ChaCha random) {
+  Rounds(NodeState shared, PullFilters filters, ChaCha random) {
     this.self = shared.signer().publicKey();
     this.options = shared.options();
     this.table = shared.table();
@@ -56,23 +56,23 @@ final class Rounds {
   }
 
   /// Queues a value for the next push round, dropping the oldest if the queue is full.
-  void news(CrdsEntry entry) {
-    if (news.size() >= options.pushQueue()) {
-      news.removeFirst();
+  void pushQueue(CrdsEntry entry) {
+    if (pushQueue.size() >= options.pushQueue()) {
+      pushQueue.removeFirst();
       counters.count(GossipCount.PUSH_QUEUE_FULL);
     }
-    news.addLast(entry);
+    pushQueue.addLast(entry);
   }
 
   /// Pushes queued values to the active set, stopping after [#MAXIMUM_SENDS] value-peer pairs.
   void push(long nowMs) {
     Map<Pubkey, List<CrdsValue>> byPeer = new LinkedHashMap<>();
     int sends = 0;
-    while (!news.isEmpty() && sends < MAXIMUM_SENDS) {
-      CrdsValue value = news.removeFirst().value();
-      boolean isNews =
-          Math.abs(nowMs - value.data().wallclockMs()) <= NEWS_WINDOW_MS && table.isHere(value);
-      if (isNews) {
+    while (!pushQueue.isEmpty() && sends < MAXIMUM_SENDS) {
+      CrdsValue value = pushQueue.removeFirst().value();
+      boolean isCurrent =
+          Math.abs(nowMs - value.data().wallclockMs()) <= PUSH_WINDOW_MS && table.isHere(value);
+      if (isCurrent) {
         for (Pubkey peer : activeSet.peersFor(value.data().owner(), table.stakes())) {
           byPeer.computeIfAbsent(peer, key -> new ArrayList<>()).add(value);
           sends++;
@@ -88,7 +88,7 @@ final class Rounds {
   /// round.
   void pull(CrdsValue caller, List<Endpoint> entrypoints, long nowMs) {
     contacts.retry(nowMs);
-    peers = contacts.verified(nowMs);
+    peers = contacts.verifiedPeers(nowMs);
     List<CrdsFilter> round = filters.round(caller.length());
     for (Endpoint entrypoint : entrypoints) {
       boolean isMissing = table.ownerOfGossip(entrypoint).isEmpty();
@@ -104,14 +104,14 @@ final class Rounds {
         request(filter, caller, peers.get(weights.sample(random)).address());
       }
     }
-    keepUp();
-    table.entry(caller.label()).ifPresent(own -> introduce(own.value(), entrypoints, nowMs));
+    rotateOnGrowth();
+    table.entry(caller.label()).ifPresent(own -> announce(own.value(), entrypoints, nowMs));
   }
 
   /// Pushes our contact info to the entrypoints once per refresh, even if they are not in the
   /// active set: nobody pulls from an unknown node, and in a large cluster its few peers may be
   /// slow to relay it. Also queues it again when the active set gets its first peers.
-  private void introduce(CrdsValue self, List<Endpoint> entrypoints, long nowMs) {
+  private void announce(CrdsValue self, List<Endpoint> entrypoints, long nowMs) {
     for (Endpoint entrypoint : entrypoints) {
       boolean isVerified =
           table
@@ -119,19 +119,19 @@ final class Rounds {
               .flatMap(owner -> contacts.address(owner, nowMs))
               .filter(entrypoint::equals)
               .isPresent();
-      if (isVerified && told.add(entrypoint)) {
+      if (isVerified && announcedTo.add(entrypoint)) {
         outbox.push(List.of(self), entrypoint);
       }
     }
-    if (!introduced && !activeSet.peersFor(this.self, table.stakes()).isEmpty()) {
-      introduced = true;
-      table.entry(self.label()).ifPresent(this::news);
+    if (!initialPushQueued && !activeSet.peersFor(this.self, table.stakes()).isEmpty()) {
+      initialPushQueued = true;
+      table.entry(self.label()).ifPresent(this::pushQueue);
     }
   }
 
   /// Rotates the active set once for each 10% growth in peers. Otherwise the peers found in the
   /// first second would stay in it for minutes, and later ones would receive no pushes.
-  private void keepUp() {
+  private void rotateOnGrowth() {
     if (!activeSet.isFilled()) {
       rotate();
     }
@@ -164,7 +164,7 @@ final class Rounds {
   /// Rotates the active set, and lets the next pull round push our contact info to the entrypoints
   /// again.
   void refresh() {
-    told.clear();
+    announcedTo.clear();
     rotate();
   }
 

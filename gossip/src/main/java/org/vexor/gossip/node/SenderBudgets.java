@@ -19,7 +19,7 @@ final class SenderBudgets<K> {
   }
 
   /// Returns whether the sender has any tokens, for use before the cost of a request is known.
-  boolean hasAny(K sender, long nowMs) {
+  boolean hasTokens(K sender, long nowMs) {
     return bucket(sender, nowMs).available(nanos(nowMs)) > 0;
   }
 
@@ -29,7 +29,7 @@ final class SenderBudgets<K> {
   }
 
   /// Returns the sender's available tokens, at least 0.
-  double left(K sender, long nowMs) {
+  double available(K sender, long nowMs) {
     return Math.max(0, bucket(sender, nowMs).available(nanos(nowMs)));
   }
 

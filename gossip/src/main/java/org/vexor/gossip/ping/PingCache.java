@@ -22,14 +22,14 @@ public final class PingCache {
   private static final long RETRY_JITTER_MS = 1_000;
 
   private final Map<Peer, Long> verified;
-  private final Map<Peer, Asked> asked;
+  private final Map<Peer, OutstandingPing> outstanding;
   private final ChaCha random;
 
   /// @param capacity maximum number of verified peers, and separately of outstanding pings
   /// @param random generates tokens; must be unpredictable, or pongs can be forged for any address
   public PingCache(int capacity, ChaCha random) {
     this.verified = BoundedMaps.fifo(capacity);
-    this.asked = BoundedMaps.fifo(capacity);
+    this.outstanding = BoundedMaps.fifo(capacity);
     this.random = random;
   }
 
@@ -53,8 +53,8 @@ public final class PingCache {
     if (ageMs <= RENEW_AFTER_MS) {
       return Optional.empty();
     }
-    Asked last = asked.get(peer);
-    if (last != null && nowMs - last.sinceMs() < (valid ? RENEW_EVERY_MS : last.retryMs())) {
+    OutstandingPing last = outstanding.get(peer);
+    if (last != null && nowMs - last.sentMs() < (valid ? RENEW_EVERY_MS : last.retryMs())) {
       return Optional.empty();
     }
     byte[] token = new byte[Hash.LENGTH];
@@ -65,10 +65,11 @@ public final class PingCache {
       }
     }
     Hash hash = Hash.of(token);
-    asked.remove(peer); // move it to the end of the eviction order
-    asked.put(
+    outstanding.remove(peer); // move it to the end of the eviction order
+    outstanding.put(
         peer,
-        new Asked(Pong.hashOf(hash), nowMs, RETRY_MS + Uniform.single(random, RETRY_JITTER_MS)));
+        new OutstandingPing(
+            Pong.hashOf(hash), nowMs, RETRY_MS + Uniform.single(random, RETRY_JITTER_MS)));
     return Optional.of(hash);
   }
 
@@ -76,11 +77,11 @@ public final class PingCache {
   ///
   /// @return whether it matches an outstanding ping
   public boolean answered(Peer peer, Hash hash, long nowMs) {
-    Asked last = asked.get(peer);
+    OutstandingPing last = outstanding.get(peer);
     if (last == null || !last.expected().equals(hash)) {
       return false;
     }
-    asked.remove(peer);
+    outstanding.remove(peer);
     verified.remove(peer);
     verified.put(peer, nowMs);
     return true;
@@ -93,8 +94,8 @@ public final class PingCache {
 
   /// Returns the number of outstanding pings.
   public int askedCount() {
-    return asked.size();
+    return outstanding.size();
   }
 
-  private record Asked(Hash expected, long sinceMs, long retryMs) {}
+  private record OutstandingPing(Hash expected, long sentMs, long retryMs) {}
 }

@@ -37,16 +37,16 @@ public final class PullFilters {
   public List<CrdsFilter> round(int callerBytes) {
     int bits = 8 * (MessageReader.MAXIMUM_BYTES - OVERHEAD_BYTES - callerBytes);
     int items = CrdsFilter.maximumItems(bits);
-    int known = Math.max(MINIMUM_ITEMS, table.size() + table.droppedCount());
-    int maskBits = CrdsFilter.maskBits(known, items);
+    int itemCount = Math.max(MINIMUM_ITEMS, table.size() + table.droppedCount());
+    int maskBits = CrdsFilter.maskBits(itemCount, items);
     int parts = 1 << maskBits;
-    int wanted =
+    int filterCount =
         Math.min(
             MAXIMUM_PARTS_PER_ROUND,
             (parts + PARTS_PER_ROUND_DIVISOR - 1) / PARTS_PER_ROUND_DIVISOR);
     var byPart = new CrdsFilter[parts];
-    var filters = new ArrayList<CrdsFilter>(wanted);
-    while (filters.size() < wanted) {
+    var filters = new ArrayList<CrdsFilter>(filterCount);
+    while (filters.size() < filterCount) {
       int part = (int) Uniform.single(random, parts);
       if (byPart[part] == null) {
         Bloom bloom = Bloom.random(items, CrdsFilter.FALSE_RATE, bits, random);

@@ -39,8 +39,9 @@ public final class ActiveSet {
   ///
   /// @param peers the candidates, excluding this node
   public void rotate(List<Pubkey> peers, Stakes stakes) {
-    int classes = Stakes.bucket(stakes.lamports(self)) + 1; // an origin's stake is capped at ours
-    while (entries.size() < classes) {
+    int bucketCount =
+        Stakes.bucket(stakes.lamports(self)) + 1; // an origin's stake is capped at ours
+    while (entries.size() < bucketCount) {
       entries.add(new LinkedHashMap<>());
     }
     long[] weights = new long[peers.size()];

@@ -16,14 +16,14 @@ public final class ReceivedCache {
 
   private static final int MAXIMUM_ORIGINS = 2 * 8192;
   private static final int MAXIMUM_PEERS = 50;
-  private static final int PEERS_AT_FIRST = 12;
+  private static final int INITIAL_PEER_CAPACITY = 12;
   private static final int TIMELY_DUPLICATES = 2;
   private static final int MINIMUM_UPSERTS = 20;
   private static final int MINIMUM_PEERS = 2;
-  private static final double MINIMUM_STAKE = 0.15;
+  private static final double MIN_STAKE_FRACTION = 0.15;
 
   private final Pubkey self;
-  private final Map<Pubkey, Deliveries> byOrigin = BoundedMaps.lru(MAXIMUM_ORIGINS);
+  private final Map<Pubkey, OriginScores> byOrigin = BoundedMaps.lru(MAXIMUM_ORIGINS);
 
   public ReceivedCache(Pubkey self) {
     this.self = self;
@@ -33,29 +33,29 @@ public final class ReceivedCache {
   ///
   /// @param duplicates how often the value had arrived before: 0 if it is new, or [#NOT_TIMELY]
   public void record(Pubkey origin, Pubkey peer, int duplicates) {
-    byOrigin.computeIfAbsent(origin, key -> new Deliveries()).record(peer, duplicates);
+    byOrigin.computeIfAbsent(origin, key -> new OriginScores()).record(peer, duplicates);
   }
 
   /// Returns the peers to prune for `origin` and resets its scores, or returns nothing until 20 new
   /// values have arrived. Keeps at least the two best peers, and enough to cover 15% of the smaller
   /// of our stake and the origin's.
   public List<Pubkey> superfluous(Pubkey origin, Stakes stakes) {
-    Deliveries deliveries = byOrigin.get(origin);
-    if (deliveries == null || deliveries.upserts < MINIMUM_UPSERTS) {
+    OriginScores scores = byOrigin.get(origin);
+    if (scores == null || scores.upserts < MINIMUM_UPSERTS) {
       return List.of();
     }
     byOrigin.remove(origin);
-    double needed = MINIMUM_STAKE * Math.min(stakes.lamports(self), stakes.lamports(origin));
-    List<Delivery> peers = deliveries.peers;
+    double minStake = MIN_STAKE_FRACTION * Math.min(stakes.lamports(self), stakes.lamports(origin));
+    List<PeerScore> peers = scores.peers;
     peers.sort(
-        Comparator.<Delivery>comparingInt(peer -> peer.score)
+        Comparator.<PeerScore>comparingInt(peer -> peer.score)
             .thenComparingLong(peer -> stakes.lamports(peer.peer))
             .reversed());
     var superfluous = new ArrayList<Pubkey>();
     double stake = 0;
     for (int i = 0; i < peers.size(); i++) {
       Pubkey peer = peers.get(i).peer;
-      if (i >= MINIMUM_PEERS && stake >= needed && !peer.equals(origin)) {
+      if (i >= MINIMUM_PEERS && stake >= minStake && !peer.equals(origin)) {
         superfluous.add(peer);
       }
       stake += stakes.lamports(peer);
@@ -64,8 +64,8 @@ public final class ReceivedCache {
   }
 
   /// The scores for one origin. There are about a dozen peers, so a linear search is enough.
-  private static final class Deliveries {
-    private final List<Delivery> peers = new ArrayList<>(PEERS_AT_FIRST);
+  private static final class OriginScores {
+    private final List<PeerScore> peers = new ArrayList<>(INITIAL_PEER_CAPACITY);
     private int upserts;
 
     private void record(Pubkey peer, int duplicates) {
@@ -75,24 +75,24 @@ public final class ReceivedCache {
       int timely = duplicates < TIMELY_DUPLICATES ? 1 : 0;
       int hash = peer.hashCode();
       for (int i = 0; i < peers.size(); i++) {
-        Delivery known = peers.get(i);
+        PeerScore known = peers.get(i);
         if (known.hash == hash && known.peer.equals(peer)) {
           known.score += timely;
           return;
         }
       }
       if (timely > 0 || peers.size() < MAXIMUM_PEERS) {
-        peers.add(new Delivery(peer, timely));
+        peers.add(new PeerScore(peer, timely));
       }
     }
   }
 
-  private static final class Delivery {
+  private static final class PeerScore {
     private final Pubkey peer;
     private final int hash;
     private int score;
 
-    private Delivery(Pubkey peer, int score) {
+    private PeerScore(Pubkey peer, int score) {
       this.peer = peer;
       this.hash = peer.hashCode();
       this.score = score;

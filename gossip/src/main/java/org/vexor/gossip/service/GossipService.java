@@ -37,7 +37,7 @@ public final class GossipService implements AutoCloseable {
 
   /// Maximum idle wait, well below the node's shortest timer of 100 ms. Packets and verifier
   /// results end it early.
-  private static final long SLEEP_NS = 20_000_000;
+  private static final long IDLE_WAIT_NS = 20_000_000;
 
   /// Maximum park time, after which the verifier checks for shutdown. The node unparks it when
   /// there is work.
@@ -47,8 +47,8 @@ public final class GossipService implements AutoCloseable {
   /// some. The interval then doubles up to a maximum.
   private static final long FIRST_SAVE_MS = 5_000;
 
-  private static final long LONGEST_SAVE_MS = 60_000;
-  private static final long END_MS = 2_000;
+  private static final long MAX_SAVE_INTERVAL_MS = 60_000;
+  private static final long JOIN_TIMEOUT_MS = 2_000;
 
   private final PacketEngine engine;
   private final VerifyQueue queue;
@@ -59,9 +59,9 @@ public final class GossipService implements AutoCloseable {
   private final Thread verifierThread;
   private final AtomicBoolean closed = new AtomicBoolean();
   private final LongSupplier clockMs;
-  private volatile boolean ended;
+  private volatile boolean stopped;
   private volatile @Nullable Thread parkedVerifier;
-  private long saveMs;
+  private long nextSaveMs;
   private long savePeriodMs = FIRST_SAVE_MS;
 
   private GossipService(
@@ -74,7 +74,7 @@ public final class GossipService implements AutoCloseable {
       LongSupplier clockMs,
       RandomGenerator random) {
     this.clockMs = clockMs;
-    saveMs = clockMs.getAsLong() + FIRST_SAVE_MS;
+    nextSaveMs = clockMs.getAsLong() + FIRST_SAVE_MS;
     this.engine = engine;
     this.contactFile = contactFile;
     this.queue = new VerifyQueue(VERIFY_QUEUE);
@@ -188,17 +188,17 @@ public final class GossipService implements AutoCloseable {
       LockSupport.unpark(parkedVerifier);
     }
     long nowMs = clockMs.getAsLong();
-    if (nowMs >= saveMs) {
+    if (nowMs >= nextSaveMs) {
       save();
-      savePeriodMs = Math.min(2 * savePeriodMs, LONGEST_SAVE_MS);
-      saveMs = nowMs + savePeriodMs;
+      savePeriodMs = Math.min(2 * savePeriodMs, MAX_SAVE_INTERVAL_MS);
+      nextSaveMs = nowMs + savePeriodMs;
     }
     return work;
   }
 
   /// Blocks the thread of [#doWork] until there may be work.
   public void await() {
-    engine.await(SLEEP_NS);
+    engine.await(IDLE_WAIT_NS);
   }
 
   /// One duty cycle of signature verification, which may have its own thread; returns the work
@@ -215,7 +215,7 @@ public final class GossipService implements AutoCloseable {
 
   private void runNode() {
     try {
-      while (!ended) {
+      while (!stopped) {
         if (doWork() == 0) {
           await();
         }
@@ -226,7 +226,7 @@ public final class GossipService implements AutoCloseable {
   }
 
   private void release() {
-    ended = true;
+    stopped = true;
     try {
       save();
     } finally {
@@ -247,7 +247,7 @@ public final class GossipService implements AutoCloseable {
   }
 
   private void runVerifier() {
-    while (!ended) {
+    while (!stopped) {
       if (verify() == 0) {
         awaitUnverified();
       }
@@ -261,7 +261,7 @@ public final class GossipService implements AutoCloseable {
 
   /// Returns false after [#close], or after an exception has terminated the node's thread.
   public boolean isRunning() {
-    return !ended;
+    return !stopped;
   }
 
   /// Stops the threads, saves the contacts, and closes the port and the engine.
@@ -274,12 +274,12 @@ public final class GossipService implements AutoCloseable {
       release();
       return;
     }
-    ended = true;
+    stopped = true;
     engine.wakeup();
     LockSupport.unpark(verifierThread);
     try {
-      nodeThread.join(END_MS);
-      verifierThread.join(END_MS);
+      nodeThread.join(JOIN_TIMEOUT_MS);
+      verifierThread.join(JOIN_TIMEOUT_MS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -24,16 +24,16 @@ final class AcceptRules {
   /// Returns [InsertOutcome#INSERTED] if the value is admissible, or else the reason to reject it.
   ///
   /// @param contact the owner's stored contact info, if any
-  InsertOutcome judge(
+  InsertOutcome check(
       CrdsValue value, Route route, Stakes stakes, @Nullable ContactInfo contact, long nowMs) {
     Pubkey owner = value.data().owner();
     if (owner.equals(options.self())) {
-      return own(value, contact);
+      return checkOwnValue(value, contact);
     }
     if (value.data() instanceof ContactInfo info && info.hasIpv6()) {
       return InsertOutcome.IPV6;
     }
-    if (!isOfOurCluster(value, contact)) {
+    if (!hasOurShredVersion(value, contact)) {
       return InsertOutcome.SHRED_VERSION;
     }
     if (value.data().kind().needsStakeToEnter()
@@ -53,7 +53,7 @@ final class AcceptRules {
 
   /// Returns whether a value may be included in pull responses; see
   /// [org.vexor.gossip.crds.CrdsKind#needsStake].
-  static boolean isTold(CrdsValue value, Stakes stakes) {
+  static boolean isServed(CrdsValue value, Stakes stakes) {
     return !value.data().kind().needsStake()
         || stakes.stakedCount() < STAKED_NODES_FOR_FILTER
         || stakes.lamports(value.data().owner()) >= Stakes.LAMPORTS_PER_SOL;
@@ -61,7 +61,7 @@ final class AcceptRules {
 
   /// Classifies a received value with our own identity. A contact info with a later start time than
   /// ours comes from another running instance.
-  private static InsertOutcome own(CrdsValue value, @Nullable ContactInfo contact) {
+  private static InsertOutcome checkOwnValue(CrdsValue value, @Nullable ContactInfo contact) {
     if (value.data() instanceof ContactInfo info
         && contact != null
         && info.wallclockMs() > contact.wallclockMs()
@@ -75,7 +75,7 @@ final class AcceptRules {
         : InsertOutcome.OWN_LABEL;
   }
 
-  private boolean isOfOurCluster(CrdsValue value, @Nullable ContactInfo contact) {
+  private boolean hasOurShredVersion(CrdsValue value, @Nullable ContactInfo contact) {
     int version =
         value.data() instanceof ContactInfo info
             ? info.shredVersion()
@@ -87,10 +87,10 @@ final class AcceptRules {
   /// its own wallclock, so the next purge removes it unless its owner is still active.
   long localMs(CrdsValue value, Route route, Stakes stakes, long nowMs) {
     long wallclockMs = value.data().wallclockMs();
-    boolean old =
+    boolean expired =
         route == Route.PULL_RESPONSE
             && nowMs - wallclockMs > timeoutMs(value.data().owner(), stakes);
-    return old ? wallclockMs : nowMs;
+    return expired ? wallclockMs : nowMs;
   }
 
   /// Returns how long an owner's values are kept after its last activity.
@@ -98,7 +98,7 @@ final class AcceptRules {
     if (owner.equals(options.self())) {
       return Long.MAX_VALUE;
     }
-    boolean longKept = stakes.isEmpty() || stakes.lamports(owner) > 0;
-    return longKept ? STAKED_TIMEOUT_MS : UNSTAKED_TIMEOUT_MS;
+    boolean treatAsStaked = stakes.isEmpty() || stakes.lamports(owner) > 0;
+    return treatAsStaked ? STAKED_TIMEOUT_MS : UNSTAKED_TIMEOUT_MS;
   }
 }

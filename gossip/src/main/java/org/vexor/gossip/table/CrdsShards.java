@@ -40,10 +40,10 @@ final class CrdsShards {
       count = 1 << (BITS - maskBits);
       first &= -count;
     }
-    long rest = maskBits < Long.SIZE ? -1L >>> maskBits : 0;
+    long lowBits = maskBits < Long.SIZE ? -1L >>> maskBits : 0;
     for (int i = first; i < first + count; i++) {
       for (CrdsEntry entry : shards.get(i)) {
-        if ((entry.hashPrefix() | rest) == (mask | rest)) {
+        if ((entry.hashPrefix() | lowBits) == (mask | lowBits)) {
           action.accept(entry);
         }
       }

@@ -22,8 +22,9 @@ import org.vexor.solana.Pubkey;
 /// The CRDS table: the newest value of each label, indexed by owner, address and hash prefix. Not
 /// thread-safe.
 public final class CrdsTable {
-  private static final long DROPPED_KEPT_MS = 75_000; // as in Agave: five times the unstaked timeout
-  private static final long FAILED_KEPT_MS = 20_000;
+  private static final long DROPPED_RETENTION_MS =
+      75_000; // as in Agave: five times the unstaked timeout
+  private static final long FAILED_RETENTION_MS = 20_000;
 
   private final TableOptions options;
   private final AcceptRules rules;
@@ -36,14 +37,14 @@ public final class CrdsTable {
   private final DroppedHashes failed;
   private final TableListener listener;
   private Stakes stakes = Stakes.NONE;
-  private int contacts;
-  private boolean isOfTower = true;
+  private int contactCount;
+  private boolean towerEnabled = true;
 
   public CrdsTable(TableOptions options, TableListener listener) {
     this.options = options;
     this.rules = new AcceptRules(options);
-    this.dropped = new DroppedHashes(options.maximumDropped(), DROPPED_KEPT_MS);
-    this.failed = new DroppedHashes(options.maximumDropped(), FAILED_KEPT_MS);
+    this.dropped = new DroppedHashes(options.maximumDropped(), DROPPED_RETENTION_MS);
+    this.failed = new DroppedHashes(options.maximumDropped(), FAILED_RETENTION_MS);
     this.listener = listener;
   }
 
@@ -59,27 +60,27 @@ public final class CrdsTable {
   /// Sets whether the cluster runs Tower BFT, which is the default. If not, Tower-only values are
   /// removed and no longer accepted, including our own.
   public void tower(boolean isTower, long nowMs) {
-    if (isOfTower && !isTower) {
+    if (towerEnabled && !isTower) {
       List.copyOf(entries.values()).stream()
           .filter(entry -> entry.value().data().kind().isOfTower())
           .forEach(entry -> remove(entry, nowMs));
     }
-    isOfTower = isTower;
+    towerEnabled = isTower;
   }
 
   /// Returns whether values of this type are currently accepted.
   public boolean takes(CrdsKind kind) {
-    return kind.isRelayed() && (isOfTower || !kind.isOfTower());
+    return kind.isRelayed() && (towerEnabled || !kind.isOfTower());
   }
 
   /// Returns whether a value may be included in pull responses.
   public boolean tells(CrdsValue value) {
-    return AcceptRules.isTold(value, stakes);
+    return AcceptRules.isServed(value, stakes);
   }
 
   /// Inserts a value of this node, bypassing the admission rules.
   public InsertOutcome insertOwn(CrdsValue value, long nowMs) {
-    return takes(value.data().kind()) ? place(value, nowMs) : InsertOutcome.KIND_REMOVED;
+    return takes(value.data().kind()) ? upsert(value, nowMs) : InsertOutcome.KIND_REMOVED;
   }
 
   /// Inserts a received value if it passes the admission rules. The caller has verified its
@@ -92,14 +93,14 @@ public final class CrdsTable {
       return InsertOutcome.KIND_REMOVED;
     }
     InsertOutcome refusal =
-        rules.judge(value, route, stakes, contactOrNull(value.data().owner()), nowMs);
+        rules.check(value, route, stakes, contactOrNull(value.data().owner()), nowMs);
     if (refusal != InsertOutcome.INSERTED) {
       if (route == Route.PULL_RESPONSE && refusal == InsertOutcome.EXPIRED) {
         failed.add(value, nowMs);
       }
       return refusal;
     }
-    InsertOutcome outcome = place(value, rules.localMs(value, route, stakes, nowMs));
+    InsertOutcome outcome = upsert(value, rules.localMs(value, route, stakes, nowMs));
     if (outcome == InsertOutcome.OUTDATED) {
       (route == Route.PUSH ? dropped : failed).add(value, nowMs);
     }
@@ -112,7 +113,7 @@ public final class CrdsTable {
     return entry != null && entry.value().equals(value);
   }
 
-  private InsertOutcome place(CrdsValue value, long localMs) {
+  private InsertOutcome upsert(CrdsValue value, long localMs) {
     CrdsLabel label = value.label();
     CrdsEntry old = entries.get(label);
     if (old != null && old.value().equals(value)) {
@@ -123,7 +124,7 @@ public final class CrdsTable {
     }
     var entry = new CrdsEntry(value, localMs);
     if (old != null) {
-      forget(old);
+      unindex(old);
       dropped.add(old.value(), localMs);
     }
     entries.put(label, entry);
@@ -132,7 +133,7 @@ public final class CrdsTable {
     if (value.data() instanceof ContactInfo info) {
       byTvu.add(info);
       byGossip.add(info);
-      contacts++;
+      contactCount++;
     }
     listener.taken(entry);
     trim();
@@ -142,8 +143,8 @@ public final class CrdsTable {
   /// Returns whether `value` replaces `old`: by start time for contact infos, then by wallclock,
   /// then by the greater hash.
   private static boolean overrides(CrdsValue value, CrdsValue old) {
-    if (value.data() instanceof ContactInfo mine && old.data() instanceof ContactInfo theirs) {
-      int age = mine.compareAge(theirs);
+    if (value.data() instanceof ContactInfo incoming && old.data() instanceof ContactInfo stored) {
+      int age = incoming.compareAge(stored);
       if (age != 0) {
         return age > 0;
       }
@@ -154,23 +155,23 @@ public final class CrdsTable {
 
   /// Removes an entry from the secondary indexes, but keeps its owner's position in the insertion
   /// order.
-  private void forget(CrdsEntry entry) {
+  private void unindex(CrdsEntry entry) {
     shards.remove(entry);
     Pubkey owner = entry.value().data().owner();
-    List<CrdsEntry> rest = owners.get(owner);
-    if (rest != null) {
-      rest.remove(entry);
+    List<CrdsEntry> ownerEntries = owners.get(owner);
+    if (ownerEntries != null) {
+      ownerEntries.remove(entry);
     }
     if (entry.value().data() instanceof ContactInfo info) {
       byTvu.remove(info);
       byGossip.remove(info);
-      contacts--;
+      contactCount--;
     }
   }
 
   private void remove(CrdsEntry entry, long nowMs) {
     entries.remove(entry.value().label());
-    forget(entry);
+    unindex(entry);
     dropped.add(entry.value(), nowMs);
     listener.removed(entry.value());
   }
@@ -194,8 +195,8 @@ public final class CrdsTable {
         (owner, values) -> {
           long timeoutMs = rules.timeoutMs(owner, stakes);
           CrdsEntry contact = entries.get(contactLabel(owner));
-          if (contact == null || isOld(contact, timeoutMs, nowMs)) {
-            values.stream().filter(entry -> isOld(entry, timeoutMs, nowMs)).forEach(old::add);
+          if (contact == null || isExpired(contact, timeoutMs, nowMs)) {
+            values.stream().filter(entry -> isExpired(entry, timeoutMs, nowMs)).forEach(old::add);
           }
         });
     old.forEach(entry -> remove(entry, nowMs));
@@ -203,7 +204,7 @@ public final class CrdsTable {
     return old.size();
   }
 
-  private static boolean isOld(CrdsEntry entry, long timeoutMs, long nowMs) {
+  private static boolean isExpired(CrdsEntry entry, long timeoutMs, long nowMs) {
     return nowMs - entry.localMs() > timeoutMs;
   }
 
@@ -272,7 +273,7 @@ public final class CrdsTable {
 
   /// Returns the number of contact infos, including our own.
   public int contactCount() {
-    return contacts;
+    return contactCount;
   }
 
   /// Returns the number of distinct owners.

@@ -9,11 +9,11 @@ import org.vexor.solana.Hash;
 final class DroppedHashes {
   private final ArrayDeque<Dropped> dropped = new ArrayDeque<>();
   private final int capacity;
-  private final long keptMs;
+  private final long retentionMs;
 
-  DroppedHashes(int capacity, long keptMs) {
+  DroppedHashes(int capacity, long retentionMs) {
     this.capacity = capacity;
-    this.keptMs = keptMs;
+    this.retentionMs = retentionMs;
   }
 
   void add(CrdsValue value, long nowMs) {
@@ -24,7 +24,7 @@ final class DroppedHashes {
   }
 
   void expire(long nowMs) {
-    while (!dropped.isEmpty() && dropped.getFirst().sinceMs() + keptMs < nowMs) {
+    while (!dropped.isEmpty() && dropped.getFirst().sinceMs() + retentionMs < nowMs) {
       dropped.removeFirst();
     }
   }

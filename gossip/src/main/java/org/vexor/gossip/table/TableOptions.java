@@ -10,8 +10,8 @@ import org.vexor.solana.Pubkey;
 /// @param maximumDropped maximum number of remembered hashes, for purged and for rejected values
 ///   each
 public record TableOptions(Pubkey self, int shredVersion, int maximumOwners, int maximumDropped) {
-  private static final int OWNERS = 8192;
-  private static final int DROPPED = 65_536;
+  private static final int DEFAULT_MAX_OWNERS = 8192;
+  private static final int DEFAULT_MAX_DROPPED = 65_536;
 
   public TableOptions {
     if (shredVersion < 1 || shredVersion > 0xffff) {
@@ -32,7 +32,7 @@ public record TableOptions(Pubkey self, int shredVersion, int maximumOwners, int
 
   /// Creates options with Agave's limits.
   public static TableOptions of(Pubkey self, int shredVersion) {
-    return new TableOptions(self, shredVersion, OWNERS, DROPPED);
+    return new TableOptions(self, shredVersion, DEFAULT_MAX_OWNERS, DEFAULT_MAX_DROPPED);
   }
 
   public TableOptions withMaximumOwners(int owners) {

@@ -13,9 +13,9 @@ public final class VerifierAgent {
 
   /// @param wakeup called after each batch, to wake the node's thread
   public VerifierAgent(
-      VerifyQueue queue, SignatureVerifier verifier, VerifiedValues known, Runnable wakeup) {
+      VerifyQueue queue, SignatureVerifier verifier, VerifiedValues cache, Runnable wakeup) {
     this.queue = queue;
-    this.batch = new VerifyBatch(verifier, known);
+    this.batch = new VerifyBatch(verifier, cache);
     this.wakeup = wakeup;
   }
 
@@ -23,7 +23,7 @@ public final class VerifierAgent {
   ///
   /// @return the number of messages verified
   public int doWork() {
-    int limit = Math.min(BATCH, queue.room());
+    int limit = Math.min(BATCH, queue.resultCapacity());
     while (batch.size() < limit) {
       Unverified next = queue.next();
       if (next == null) {

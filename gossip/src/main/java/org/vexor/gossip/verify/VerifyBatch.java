@@ -19,14 +19,14 @@ final class VerifyBatch {
   private static final int NONE = -1;
 
   private final SignatureVerifier verifier;
-  private final VerifiedValues known;
+  private final VerifiedValues cache;
   private final List<Pending> pending = new ArrayList<>();
   private final List<SignedMessage> signatures = new ArrayList<>();
-  private final Map<CrdsValue, Integer> places = new HashMap<>();
+  private final Map<CrdsValue, Integer> indexByValue = new HashMap<>();
 
-  VerifyBatch(SignatureVerifier verifier, VerifiedValues known) {
+  VerifyBatch(SignatureVerifier verifier, VerifiedValues cache) {
     this.verifier = verifier;
-    this.known = known;
+    this.cache = cache;
   }
 
   int size() {
@@ -34,34 +34,35 @@ final class VerifyBatch {
   }
 
   void add(Unverified message) {
-    int place =
+    int signatureIndex =
         switch (message.message()) {
-          case GossipMessage.PullRequest request -> place(request.caller());
-          case Ping ping -> place(ping.signed());
-          case Pong pong -> place(pong.signed());
-          case GossipMessage.Prune prune -> NONE; // verified singly, since it has two signature formats
+          case GossipMessage.PullRequest request -> signatureIndex(request.caller());
+          case Ping ping -> signatureIndex(ping.signed());
+          case Pong pong -> signatureIndex(pong.signed());
+          case GossipMessage.Prune prune ->
+              NONE; // verified singly, since it has two signature formats
           case GossipMessage.Push push -> NONE;
           case GossipMessage.PullResponse response -> NONE;
         };
-    message.values().forEach(this::place);
-    pending.add(new Pending(message, place));
+    message.values().forEach(this::signatureIndex);
+    pending.add(new Pending(message, signatureIndex));
   }
 
   /// Adds the value's signature to the batch and returns its index, or [#NONE] if it was verified
   /// recently.
-  private int place(CrdsValue value) {
-    if (known.find(value) != null) {
+  private int signatureIndex(CrdsValue value) {
+    if (cache.find(value) != null) {
       return NONE;
     }
-    Integer place = places.get(value);
-    if (place == null) {
-      place = place(value.signed());
-      places.put(value, place);
+    Integer signatureIndex = indexByValue.get(value);
+    if (signatureIndex == null) {
+      signatureIndex = signatureIndex(value.signed());
+      indexByValue.put(value, signatureIndex);
     }
-    return place;
+    return signatureIndex;
   }
 
-  private int place(SignedMessage signed) {
+  private int signatureIndex(SignedMessage signed) {
     signatures.add(signed);
     return signatures.size() - 1;
   }
@@ -69,36 +70,36 @@ final class VerifyBatch {
   /// Verifies the batch, passes the results to `consumer` in order, and resets it.
   void finish(Consumer<Verified> consumer) {
     BitSet failed = verifier.verifyMany(signatures);
-    places.forEach(
-        (value, place) -> {
-          if (!failed.get(place)) {
-            known.add(value);
+    indexByValue.forEach(
+        (value, signatureIndex) -> {
+          if (!failed.get(signatureIndex)) {
+            cache.add(value);
           }
         });
     for (Pending next : pending) {
       boolean isSigned =
           next.message().message() instanceof GossipMessage.Prune prune
               ? prune.data().isSigned(verifier)
-              : next.place() == NONE || !failed.get(next.place());
-      consumer.accept(new Verified(next.message(), isSigned, good(next.message(), failed)));
+              : next.signatureIndex() == NONE || !failed.get(next.signatureIndex());
+      consumer.accept(new Verified(next.message(), isSigned, validValues(next.message(), failed)));
     }
     pending.clear();
     signatures.clear();
-    places.clear();
+    indexByValue.clear();
   }
 
-  private List<CrdsValue> good(Unverified message, BitSet failed) {
-    var good = new ArrayList<CrdsValue>(message.values().size());
+  private List<CrdsValue> validValues(Unverified message, BitSet failed) {
+    var validValues = new ArrayList<CrdsValue>(message.values().size());
     for (CrdsValue value : message.values()) {
-      Integer place = places.get(value);
-      if (place == null || !failed.get(place)) {
-        CrdsValue same = known.find(value);
-        good.add(same != null ? same : value);
+      Integer signatureIndex = indexByValue.get(value);
+      if (signatureIndex == null || !failed.get(signatureIndex)) {
+        CrdsValue cached = cache.find(value);
+        validValues.add(cached != null ? cached : value);
       }
     }
-    return good;
+    return validValues;
   }
 
   /// @param signatureIndex index of the message's own signature in the batch, or [#NONE]
-  private record Pending(Unverified message, int place) {}
+  private record Pending(Unverified message, int signatureIndex) {}
 }

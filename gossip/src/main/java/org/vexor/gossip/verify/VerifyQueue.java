@@ -7,14 +7,14 @@ import org.jspecify.annotations.Nullable;
 /// The single-producer, single-consumer queues between a node and its signature verifier.
 public final class VerifyQueue {
   private final SpscAtomicArrayQueue<Unverified> staked;
-  private final SpscAtomicArrayQueue<Unverified> others;
-  private final SpscAtomicArrayQueue<Verified> done;
+  private final SpscAtomicArrayQueue<Unverified> unstaked;
+  private final SpscAtomicArrayQueue<Verified> results;
 
   /// @param capacity the capacity of each of the three queues: staked, unstaked and results
   public VerifyQueue(int capacity) {
     staked = new SpscAtomicArrayQueue<>(capacity);
-    others = new SpscAtomicArrayQueue<>(capacity);
-    done = new SpscAtomicArrayQueue<>(capacity);
+    unstaked = new SpscAtomicArrayQueue<>(capacity);
+    results = new SpscAtomicArrayQueue<>(capacity);
   }
 
   /// Submits a message for verification. Call on the node's thread.
@@ -22,33 +22,33 @@ public final class VerifyQueue {
   /// @param isStaked whether the source address belongs to a staked node, which gives it priority
   /// @return false if the queue is full
   public boolean offer(Unverified message, boolean isStaked) {
-    return (isStaked ? staked : others).offer(message);
+    return (isStaked ? staked : unstaked).offer(message);
   }
 
   /// Passes up to `limit` results to `consumer`. Call on the node's thread.
   ///
   /// @return the number of results
   public int drain(Consumer<Verified> consumer, int limit) {
-    return done.drain(consumer::accept, limit);
+    return results.drain(consumer::accept, limit);
   }
 
   /// Returns the number of messages awaiting verification.
   public int waiting() {
-    return staked.size() + others.size();
+    return staked.size() + unstaked.size();
   }
 
   @Nullable Unverified next() {
     Unverified first = staked.poll();
-    return first != null ? first : others.poll();
+    return first != null ? first : unstaked.poll();
   }
 
   /// Returns the free space in the result queue.
-  int room() {
-    return done.capacity() - done.size();
+  int resultCapacity() {
+    return results.capacity() - results.size();
   }
 
   void finish(Verified verified) {
-    if (!done.offer(verified)) {
+    if (!results.offer(verified)) {
       throw new IllegalStateException("the verification queue is full despite a capacity check");
     }
   }

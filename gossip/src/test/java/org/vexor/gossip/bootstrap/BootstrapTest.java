@@ -31,10 +31,10 @@ import org.vexor.packet.Endpoint;
 final class BootstrapTest {
   private static final int TIMEOUT_MS = 5_000;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
-  void oneEntrypointTellsAddressAndShredVersion() throws IOException {
+  void learnsAddressAndShredVersion() throws IOException {
     try (IpEchoServer server = IpEchoServer.start(Endpoint.loopback(0), 4242)) {
       assertEquals(
           new Bootstrap.Outcome.Learned(IpAddress.of(Endpoint.loopback(0)), 4242),
@@ -44,7 +44,7 @@ final class BootstrapTest {
   }
 
   @Test
-  void entrypointsMustAgreeAmongThemselvesAndWithTheUser() throws IOException {
+  void rejectsConflictingShredVersions() throws IOException {
     try (IpEchoServer one = IpEchoServer.start(Endpoint.loopback(0), 1);
         IpEchoServer other = IpEchoServer.start(Endpoint.loopback(0), 2)) {
       var failed =
@@ -60,23 +60,24 @@ final class BootstrapTest {
   }
 
   @Test
-  void whoDoesNotAnswerIsLeftOutUnlessNobodyDoes() throws IOException {
-    Endpoint nobody;
+  void needsOnlyOneResponsiveEntrypoint() throws IOException {
+    Endpoint closedPort;
     try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      nobody = Endpoint.loopback(socket.getLocalPort());
+      closedPort = Endpoint.loopback(socket.getLocalPort());
     }
     try (IpEchoServer server = IpEchoServer.start(Endpoint.loopback(0), 9)) {
       assertInstanceOf(
           Bootstrap.Outcome.Learned.class,
-          learn(OptionalInt.empty(), nobody, server.localEndpoint()));
+          learn(OptionalInt.empty(), closedPort, server.localEndpoint()));
     }
     var unanswered =
-        assertInstanceOf(Bootstrap.Outcome.Unanswered.class, learn(OptionalInt.empty(), nobody));
-    assertTrue(unanswered.why().contains(nobody.toString()), unanswered.why());
+        assertInstanceOf(
+            Bootstrap.Outcome.Unanswered.class, learn(OptionalInt.empty(), closedPort));
+    assertTrue(unanswered.why().contains(closedPort.toString()), unanswered.why());
   }
 
   @Test
-  void whatIsNoQuestionGetsNoAnswer() throws IOException {
+  void closesConnectionOnInvalidRequest() throws IOException {
     try (IpEchoServer server = IpEchoServer.start(Endpoint.loopback(0), 9);
         var socket = new Socket()) {
       socket.connect(
@@ -98,21 +99,21 @@ final class BootstrapTest {
   }
 
   @Test
-  void answersOfBothFamiliesComeBack() {
+  void ipv4AndIpv6ResponsesRoundTrip() {
     for (String host : List.of("192.0.2.7:0", "[2001:db8::7]:0")) {
       var answer = new EchoAnswer(IpAddress.of(Endpoint.parse(host)), OptionalInt.of(50093));
       byte[] bytes = IpEcho.response(answer);
       assertEquals(IpEcho.RESPONSE_BYTES, bytes.length);
       assertEquals(Optional.of(answer), IpEcho.readResponse(bytes));
     }
-    var silent = new EchoAnswer(IpAddress.of(Endpoint.loopback(0)), OptionalInt.empty());
-    assertEquals(Optional.of(silent), IpEcho.readResponse(IpEcho.response(silent)));
+    var withoutVersion = new EchoAnswer(IpAddress.of(Endpoint.loopback(0)), OptionalInt.empty());
+    assertEquals(Optional.of(withoutVersion), IpEcho.readResponse(IpEcho.response(withoutVersion)));
     assertTrue(IpEcho.readRequest(IpEcho.request()).isPresent());
   }
 
   @Test
-  void contactsComeBackFromDisk() throws IOException {
-    Path file = folder.resolve("contact-info.bin");
+  void contactFileRoundTrips() throws IOException {
+    Path file = directory.resolve("contact-info.bin");
     List<CrdsValue> values =
         List.of(
             TestIdentities.signedContact(1, TestIdentities.START_MS),
@@ -125,14 +126,14 @@ final class BootstrapTest {
     assertEquals(
         new ContactFile.Reading.Refused(GossipRefusal.COUNT_BEYOND_BOUND),
         ContactFile.parse(bytes));
-    try (Stream<Path> files = Files.list(folder)) {
+    try (Stream<Path> files = Files.list(directory)) {
       assertEquals(1, files.count(), "nothing is left behind");
     }
   }
 
   @MethodSource("seeds")
   @FuzzTest
-  void neverThrowsWhateverTheBytes(byte[] bytes) {
+  void parsersNeverThrow(byte[] bytes) {
     IpEcho.readRequest(bytes);
     IpEcho.readResponse(bytes)
         .ifPresent(
@@ -148,7 +149,7 @@ final class BootstrapTest {
     return Stream.of(answer, IpEcho.request(), new byte[8]).map(Arguments::of);
   }
 
-  private static Bootstrap.Outcome learn(OptionalInt wanted, Endpoint... entrypoints) {
-    return Bootstrap.learn(List.of(entrypoints), wanted, TIMEOUT_MS);
+  private static Bootstrap.Outcome learn(OptionalInt expectedVersion, Endpoint... entrypoints) {
+    return Bootstrap.learn(List.of(entrypoints), expectedVersion, TIMEOUT_MS);
   }
 }

@@ -26,13 +26,13 @@ final class ContactInfoTest {
   private static final IpAddress LOOPBACK = IpAddress.of(Endpoint.loopback(0));
 
   @Test
-  void readsWhatAgaveWrote() throws IOException {
+  void decodesAgaveVector() throws IOException {
     JsonNode vector =
         new ObjectMapper()
             .readTree(Fixtures.solanaBytes("sig/kat-gossip-repair.json"))
             .path("contact_info");
     byte[] bytes = HexFormat.of().parseHex(vector.path("hex").asText());
-    var fault = new Fault();
+    var fault = new ValidationError();
     var in = new WireReader(bytes);
     ContactInfo info = ContactInfoCodec.read(in, fault);
     in.expectEnd();
@@ -56,7 +56,7 @@ final class ContactInfoTest {
   }
 
   @Test
-  void versionsBeforeReleaseAreNamed() {
+  void formatsPreReleaseVersionsAndClientNames() {
     assertEquals("4.3.0-beta.1", new ClientVersion(4, 0x8003, 1, 0, 0, 3).number());
     assertEquals("4.0.0-alpha.2", new ClientVersion(4, 0xc000, 2, 0, 0, 3).number());
     assertEquals("client 77", new ClientVersion(4, 0, 0, 0, 0, 77).clientName());
@@ -64,18 +64,18 @@ final class ContactInfoTest {
   }
 
   @Test
-  void socketsThatNothingCanBeSentToAreNotThere() {
+  void omitsUnusableSockets() {
     for (String host : List.of("0.0.0.0", "224.0.0.1", "[::]", "[ff02::1]")) {
       Endpoint endpoint = Endpoint.parse(host + ":8001");
-      assertEquals(Optional.empty(), with(endpoint).socket(SocketKey.GOSSIP), host);
+      assertEquals(Optional.empty(), withGossip(endpoint).socket(SocketKey.GOSSIP), host);
     }
-    assertEquals(Optional.empty(), with(Endpoint.loopback(0)).socket(SocketKey.GOSSIP));
-    assertEquals(Optional.empty(), with(Endpoint.loopback(8001)).socket(SocketKey.TVU));
-    assertTrue(with(Endpoint.parse("[::1]:8001")).hasIpv6());
+    assertEquals(Optional.empty(), withGossip(Endpoint.loopback(0)).socket(SocketKey.GOSSIP));
+    assertEquals(Optional.empty(), withGossip(Endpoint.loopback(8001)).socket(SocketKey.TVU));
+    assertTrue(withGossip(Endpoint.parse("[::1]:8001")).hasIpv6());
   }
 
   @Test
-  void addressesAndSocketsMustFit() {
+  void rejectsInconsistentAddressesAndSockets() {
     assertEquals(GossipRefusal.NONE, fault(List.of(LOOPBACK), new ContactSocket(0, 0, 5)));
     assertEquals(GossipRefusal.NONE, fault(List.of(LOOPBACK), new ContactSocket(200, 0, 5)));
     assertEquals(GossipRefusal.CONTACT_INFO, fault(List.of(), new ContactSocket(0, 0, 5)));
@@ -91,31 +91,31 @@ final class ContactInfoTest {
   }
 
   @Test
-  void portsMayNotOverflow() {
+  void rejectsPortOverflow() {
     byte[] bytes =
         bytes(contact(List.of(LOOPBACK), new ContactSocket(0, 0, 5), new ContactSocket(1, 0, 300)));
     var in = new WireReader(bytes);
     bytes[bytes.length - 3] = (byte) 0xff;
     bytes[bytes.length - 2] = (byte) 0x7f; // 5 + 16383
-    var fault = new Fault();
+    var fault = new ValidationError();
     ContactInfoCodec.read(in, fault);
     assertEquals(GossipRefusal.NONE, fault.reason());
-    byte[] over =
+    byte[] overflowing =
         bytes(
             contact(
                 List.of(LOOPBACK),
                 new ContactSocket(0, 0, 60_000),
                 new ContactSocket(1, 0, 65_535)));
-    over[over.length - 4] ^= 0x40;
-    over[over.length - 3] = (byte) 0xff;
-    over[over.length - 2] = (byte) 0x7f;
+    overflowing[overflowing.length - 4] ^= 0x40;
+    overflowing[overflowing.length - 3] = (byte) 0xff;
+    overflowing[overflowing.length - 2] = (byte) 0x7f;
     fault.clear();
-    ContactInfoCodec.read(in.wrap(over), fault);
+    ContactInfoCodec.read(in.wrap(overflowing), fault);
     assertFalse(in.ok() && fault.reason() == GossipRefusal.NONE);
   }
 
   @Test
-  void theLaterProcessThenTheLaterValueCounts() {
+  void comparesByStartTimeThenWallclock() {
     ContactInfo first = contact(List.of());
     ContactInfo restarted =
         new ContactInfo(Pubkey.ZERO, 1, 9, 0, ClientVersion.VEXOR, List.of(), List.of(), List.of());
@@ -125,14 +125,14 @@ final class ContactInfoTest {
   }
 
   @Property(tries = 200)
-  void everyContactComesBack(@ForAll long seed) {
-    ContactInfo info = MadeValues.contactInfo(Pubkey.ZERO, new Random(seed));
-    var fault = new Fault();
+  void roundTrips(@ForAll long seed) {
+    ContactInfo info = RandomValues.contactInfo(Pubkey.ZERO, new Random(seed));
+    var fault = new ValidationError();
     assertEquals(info, ContactInfoCodec.read(new WireReader(bytes(info)), fault));
     assertEquals(GossipRefusal.NONE, fault.reason());
   }
 
-  private static ContactInfo with(Endpoint gossip) {
+  private static ContactInfo withGossip(Endpoint gossip) {
     return ContactInfo.of(
         Pubkey.ZERO, 5, 7, 0, ClientVersion.VEXOR, Map.of(SocketKey.GOSSIP, gossip));
   }
@@ -143,7 +143,7 @@ final class ContactInfoTest {
   }
 
   private static GossipRefusal fault(List<IpAddress> addresses, ContactSocket... sockets) {
-    var fault = new Fault();
+    var fault = new ValidationError();
     var in = new WireReader(bytes(contact(addresses, sockets)));
     ContactInfoCodec.read(in, fault);
     assertTrue(in.ok());

@@ -43,7 +43,7 @@ final class VoteRuleTest {
   }
 
   @Test
-  void onlyWhatVotesIsAVote() {
+  void acceptsOnlyVotingInstructions() {
     assertTrue(isVote(vote(14, 0, 0, 0)));
     assertTrue(isVote(vote(2, 0, 0, 0, 1)));
     assertFalse(isVote(vote(3, 0, 0, 0)), "a withdrawal");

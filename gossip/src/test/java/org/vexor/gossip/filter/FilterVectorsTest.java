@@ -19,7 +19,7 @@ import org.vexor.testkit.Fixtures;
 
 final class FilterVectorsTest {
   @Test
-  void bitsLieWhereAgavePutsThem() throws IOException {
+  void bitPositionsMatchAgave() throws IOException {
     Bloom one = Bloom.of(128, 1);
     one.add(new byte[] {1});
     assertEquals(vector("bloom_128bits_key1_add01"), hex(one));
@@ -30,7 +30,7 @@ final class FilterVectorsTest {
   }
 
   @Test
-  void theEmptyFilterOfAgaveIsReadAndServedToNobody() throws IOException {
+  void decodesButDoesNotServeAgavesDefaultFilter() throws IOException {
     byte[] bytes = HexFormat.of().parseHex(vector("default_crds_filter"));
     var in = new WireReader(bytes);
     CrdsFilter filter = CrdsFilter.read(in);
@@ -44,7 +44,7 @@ final class FilterVectorsTest {
   }
 
   @Test
-  void sizesFollowAgavesRules() {
+  void sizesMatchAgave() {
     int bits = 8 * 928;
     int items = CrdsFilter.maximumItems(bits);
     assertEquals(1287, items);
@@ -55,7 +55,7 @@ final class FilterVectorsTest {
   }
 
   @Test
-  void partsCoverEveryHashOnce() {
+  void partitionsCoverEveryHashOnce() {
     ChaCha random = ChaCha.chaCha8();
     for (int i = 0; i < 100; i++) {
       long prefix = random.nextLong();
@@ -70,7 +70,7 @@ final class FilterVectorsTest {
   }
 
   @Test
-  void wrongAnswersAreAsRareAsAskedFor() {
+  void falsePositiveRateIsNearTarget() {
     Bloom bloom = Bloom.random(1287, CrdsFilter.FALSE_RATE, 8 * 928, ChaCha.chaCha8());
     var random = new Random(1);
     for (int i = 0; i < 1287; i++) {
@@ -78,11 +78,11 @@ final class FilterVectorsTest {
       bloom.add(hash);
       assertTrue(bloom.contains(hash));
     }
-    int wrong = 0;
+    int falsePositives = 0;
     for (int i = 0; i < 10_000; i++) {
-      wrong += bloom.contains(hash(random)) ? 1 : 0;
+      falsePositives += bloom.contains(hash(random)) ? 1 : 0;
     }
-    assertTrue(wrong > 500 && wrong < 1500, "one in ten: " + wrong);
+    assertTrue(falsePositives > 500 && falsePositives < 1500, "one in ten: " + falsePositives);
   }
 
   private static Hash hash(Random random) {

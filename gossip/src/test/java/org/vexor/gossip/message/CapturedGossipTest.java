@@ -31,7 +31,7 @@ final class CapturedGossipTest {
   private final SignatureVerifier verifier = new Ed25519Verifier();
 
   @Test
-  void everyCapturedDatagramDecodesToItsLastByteAndBack() {
+  void everyCapturedPacketRoundTrips() {
     List<byte[]> datagrams = Pcap.solanaDatagrams(CAPTURE);
     Map<String, Integer> messages = new TreeMap<>();
     Map<CrdsKind, Integer> values = new EnumMap<>(CrdsKind.class);
@@ -59,7 +59,7 @@ final class CapturedGossipTest {
   }
 
   @Test
-  void everyCapturedSignatureHolds() {
+  void everyCapturedSignatureIsValid() {
     int signatures = 0;
     for (byte[] datagram : Pcap.solanaDatagrams(CAPTURE)) {
       GossipMessage message = Datagrams.read(datagram);
@@ -127,7 +127,7 @@ final class CapturedGossipTest {
 
   /// See docs/wire.md §10 for the sizing rule.
   @Test
-  void filterOfMainnetHasTheSizesThatTheRulesGive() {
+  void mainnetFilterHasExpectedSizes() {
     var request =
         (GossipMessage.PullRequest)
             Datagrams.read(Fixtures.solanaBytes("radiance/pull_request.bin"));

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.gossip.crds.GossipRefusal;
-import org.vexor.gossip.crds.MadeValues;
+import org.vexor.gossip.crds.RandomValues;
 import org.vexor.gossip.filter.Bloom;
 import org.vexor.gossip.filter.CrdsFilter;
 import org.vexor.gossip.signature.GossipSigner;
@@ -57,7 +57,7 @@ final class MessageCodecTest {
   }
 
   @Test
-  void pongAnswersItsPingAndNoOther() {
+  void pongIsBoundToItsPingAndSigner() {
     Ping ping = Ping.sign(SIGNER, Hash.ZERO);
     Pong pong = Pong.answer(SIGNER, ping);
     assertTrue(verifier.verify(pong.signed()));
@@ -67,7 +67,7 @@ final class MessageCodecTest {
   }
 
   @Test
-  void pruneIsTakenWithAndWithoutPrefix() {
+  void acceptsPruneSignedWithOrWithoutPrefix() {
     List<Pubkey> origins = List.of(Pubkey.ZERO, SIGNER.publicKey());
     PruneData plain = PruneData.sign(SIGNER, origins, Pubkey.ZERO, 1_700_000_000_000L);
     byte[] prefixed =
@@ -86,7 +86,7 @@ final class MessageCodecTest {
   }
 
   @Test
-  void refusesByName() {
+  void reportsRejectionReason() {
     assertEquals(GossipRefusal.TRUNCATED, refusal(new byte[3]));
     assertEquals(GossipRefusal.UNKNOWN_MESSAGE, refusal(new byte[] {6, 0, 0, 0}));
     assertEquals(GossipRefusal.TOO_LONG, refusal(new byte[1233]));
@@ -107,18 +107,18 @@ final class MessageCodecTest {
   }
 
   @Property(tries = 200)
-  void everyMessageComesBack(@ForAll long seed, @ForAll @IntRange(min = 0, max = 5) int form) {
+  void everyMessageRoundTrips(@ForAll long seed, @ForAll @IntRange(min = 0, max = 5) int tag) {
     var random = new Random(seed);
-    CrdsValue value = CrdsValue.sign(MadeValues.any(SIGNER.publicKey(), random), SIGNER);
+    CrdsValue value = CrdsValue.sign(RandomValues.any(SIGNER.publicKey(), random), SIGNER);
     List<CrdsValue> values = List.of(value);
-    Hash token = MadeValues.hash(random);
+    Hash token = RandomValues.hash(random);
     ChaCha chaCha = ChaCha.chaCha8();
     GossipMessage message =
-        switch (form) {
+        switch (tag) {
           case 0 ->
               new GossipMessage.PullRequest(
                   CrdsFilter.of(Bloom.random(100, 0.1, 1 << 9, chaCha), random.nextInt(64), 6),
-                  CrdsValue.sign(MadeValues.contactInfo(SIGNER.publicKey(), random), SIGNER));
+                  CrdsValue.sign(RandomValues.contactInfo(SIGNER.publicKey(), random), SIGNER));
           case 1 -> new GossipMessage.PullResponse(Pubkey.ZERO, values);
           case 2 -> new GossipMessage.Push(Pubkey.ZERO, values);
           case 3 ->
@@ -139,7 +139,7 @@ final class MessageCodecTest {
 
   @MethodSource("seeds")
   @FuzzTest
-  void neverThrowsAndWritesBackWhatItTook(byte[] datagram) {
+  void neverThrowsAndRoundTripsAcceptedInput(byte[] datagram) {
     var reader = new MessageReader();
     if (reader.read(datagram, 0, datagram.length) instanceof MessageReader.Reading.Read read) {
       assertArrayEquals(datagram, Datagrams.write(read.message()));
@@ -153,7 +153,7 @@ final class MessageCodecTest {
   static Stream<Arguments> seeds() {
     var random = new Random(3);
     Stream<byte[]> pushes =
-        Stream.generate(() -> MadeValues.any(SIGNER.publicKey(), random))
+        Stream.generate(() -> RandomValues.any(SIGNER.publicKey(), random))
             .limit(20)
             .map(data -> List.of(CrdsValue.sign(data, SIGNER)))
             .map(values -> Datagrams.write(new GossipMessage.Push(Pubkey.ZERO, values)));

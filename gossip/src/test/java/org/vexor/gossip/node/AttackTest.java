@@ -33,23 +33,23 @@ final class AttackTest {
   /// The number of forged identities; 100,000 take a few seconds.
   private static final int FORGED = Integer.getInteger("vexor.gossip.forged", 5_000);
 
-  private final SurroundedNode lab = new SurroundedNode();
-  private final GossipNode node = lab.node;
-  private final List<GossipMessage> got = new ArrayList<>();
-  private long gotBytes;
+  private final NodeFixture fixture = new NodeFixture();
+  private final GossipNode node = fixture.node;
+  private final List<GossipMessage> received = new ArrayList<>();
+  private long receivedBytes;
   private boolean answersPings;
   private final PacketPort port = open(address(2));
 
   private PacketPort open(Endpoint endpoint) {
-    return lab.open(
+    return fixture.open(
         endpoint,
         (in, bytes) -> {
-          gotBytes += bytes.length;
+          receivedBytes += bytes.length;
           GossipMessage message = Datagrams.read(bytes);
-          got.add(message);
+          received.add(message);
           if (answersPings && message instanceof Ping ping) {
             for (int number : identities) {
-              lab.send(in, Pong.answer(signer(number), ping));
+              fixture.send(in, Pong.answer(signer(number), ping));
             }
           }
         });
@@ -59,73 +59,73 @@ final class AttackTest {
 
   @AfterEach
   void close() {
-    lab.close();
+    fixture.close();
   }
 
   @Test
   void anUnverifiedCallerGetsNothingButAPing() {
-    lab.send(port, request(2));
-    lab.turn();
-    assertEquals(1, got.size());
-    assertTrue(got.getFirst() instanceof Ping);
+    fixture.send(port, request(2));
+    fixture.runUntilIdle();
+    assertEquals(1, received.size());
+    assertTrue(received.getFirst() instanceof Ping);
     for (int i = 0; i < 100; i++) {
-      lab.send(port, request(2));
-      lab.turn();
+      fixture.send(port, request(2));
+      fixture.runUntilIdle();
     }
-    assertEquals(1, got.size(), "one ping a second at most");
-    assertTrue(gotBytes < lab.sentBytes());
+    assertEquals(1, received.size(), "one ping a second at most");
+    assertTrue(receivedBytes < fixture.sentBytes());
     assertEquals(101, node.counters().get(GossipCount.CALLERS_UNVERIFIED));
   }
 
   @Test
-  void aVerifiedCallerGetsItsAnswerWithinTheBudget() {
+  void pullResponsesStayWithinBudget() {
     answersPings = true;
-    lab.send(port, request(2));
-    lab.turn();
-    lab.turn();
-    got.clear();
-    long before = gotBytes;
+    fixture.send(port, request(2));
+    fixture.runUntilIdle();
+    fixture.runUntilIdle();
+    received.clear();
+    long before = receivedBytes;
     for (int i = 0; i < 1000; i++) {
-      lab.send(port, request(2));
-      lab.turn();
+      fixture.send(port, request(2));
+      fixture.runUntilIdle();
     }
-    assertTrue(got.stream().anyMatch(GossipMessage.PullResponse.class::isInstance));
-    assertTrue(gotBytes - before < 120_000, "two answers' worth: " + (gotBytes - before));
+    assertTrue(received.stream().anyMatch(GossipMessage.PullResponse.class::isInstance));
+    assertTrue(receivedBytes - before < 120_000, "two answers' worth: " + (receivedBytes - before));
     assertTrue(node.counters().get(GossipCount.PULL_BUDGET_EMPTY) > 0);
   }
 
   @Test
-  void contactsAtAnAddressThatDoesNotAnswerCostTheirSenderMoreThanTheVictim() {
-    Endpoint elsewhere = address(77);
-    long[] toElsewhere = new long[1];
-    PacketPort innocent = lab.open(elsewhere, (in, bytes) -> toElsewhere[0] += bytes.length);
-    lab.send(port, new GossipMessage.Push(key(2), List.of(signedContact(77, lab.nowMs))));
+  void unresponsiveAddressGetsOnlyThreePings() {
+    Endpoint victim = address(77);
+    long[] bytesToVictim = new long[1];
+    PacketPort victimPort = fixture.open(victim, (in, bytes) -> bytesToVictim[0] += bytes.length);
+    fixture.send(port, new GossipMessage.Push(key(2), List.of(signedContact(77, fixture.nowMs))));
     for (int i = 0; i < 1500; i++) {
-      lab.turn();
-      lab.nowMs += 20;
+      fixture.runUntilIdle();
+      fixture.nowMs += 20;
     }
-    assertEquals(3 * Ping.MESSAGE_BYTES, toElsewhere[0], "a ping and two retries");
+    assertEquals(3 * Ping.MESSAGE_BYTES, bytesToVictim[0], "a ping and two retries");
     assertEquals(0, node.contacts().size());
-    innocent.close();
+    victimPort.close();
   }
 
   @Test
-  void forgedIdentitiesFillNothing() {
+  void unverifiedIdentitiesAreNotStored() {
     for (int i = 100; i < 100 + FORGED; i++) {
-      lab.send(port, new GossipMessage.Push(key(i), List.of(signedContact(i, lab.nowMs))));
+      fixture.send(port, new GossipMessage.Push(key(i), List.of(signedContact(i, fixture.nowMs))));
       if (i % 200 == 0) {
-        lab.turn();
-        lab.nowMs += 100; // 2000 per second, below the per-sender rate limit
+        fixture.runUntilIdle();
+        fixture.nowMs += 100; // 2000 per second, below the per-sender rate limit
       }
     }
-    lab.turn();
+    fixture.runUntilIdle();
     assertEquals(0, node.table().contactCount() - 1, "none of them answers at its address");
     assertTrue(node.counters().get(GossipCount.CONTACTS_UNVERIFIED) > 0.9 * FORGED);
   }
 
   /// All identities share one address, and answer pings.
   @Test
-  void identitiesThatAnswerAreHeldToTheBoundOfTheTable() {
+  void verifiedIdentitiesAreCappedByOwnerLimit() {
     answersPings = true;
     for (int i = 100; i < 2_100; i++) {
       identities = List.of(i);
@@ -133,16 +133,16 @@ final class AttackTest {
           CrdsValue.sign(
               org.vexor.gossip.crds.ContactInfo.of(
                   key(i),
-                  lab.nowMs,
+                  fixture.nowMs,
                   START_MS,
                   SHRED_VERSION,
                   org.vexor.gossip.crds.ClientVersion.VEXOR,
                   Map.of(SocketKey.GOSSIP, address(2))),
               signer(i));
-      lab.send(port, new GossipMessage.Push(key(i), List.of(contact)));
-      lab.turn();
-      lab.turn();
-      lab.nowMs += 2;
+      fixture.send(port, new GossipMessage.Push(key(i), List.of(contact)));
+      fixture.runUntilIdle();
+      fixture.runUntilIdle();
+      fixture.nowMs += 2;
     }
     int owners = node.table().ownerCount();
     assertTrue(owners > 400 && owners <= 550, owners + " owners");
@@ -153,19 +153,19 @@ final class AttackTest {
   @Test
   void badSignaturesUseUpTheBudgetOfTheirSender() {
     for (int i = 0; i < 200; i++) {
-      var data = new CrdsData.LowestSlot(key(3), i, lab.nowMs);
+      var data = new CrdsData.LowestSlot(key(3), i, fixture.nowMs);
       byte[] bytes =
           Datagrams.write(new GossipMessage.Push(key(2), List.of(CrdsValue.sign(data, signer(3)))));
       bytes[60] ^= 1;
-      lab.sendBytes(port, bytes);
-      lab.turn();
+      fixture.sendBytes(port, bytes);
+      fixture.runUntilIdle();
     }
     assertTrue(node.counters().get(GossipCount.BAD_SIGNATURES) < 100);
     assertTrue(node.counters().get(GossipCount.OVER_BUDGET) > 100);
     PacketPort honest = open(address(3));
     long before = node.counters().get(GossipCount.OVER_BUDGET);
-    lab.send(honest, request(3));
-    lab.turn();
+    fixture.send(honest, request(3));
+    fixture.runUntilIdle();
     assertEquals(before, node.counters().get(GossipCount.OVER_BUDGET), "others are not touched");
   }
 
@@ -173,42 +173,42 @@ final class AttackTest {
   void manySendersOfBadSignaturesShareOneBudget() {
     List<PacketPort> flooders = IntStream.range(10, 60).mapToObj(i -> open(address(i))).toList();
     for (int i = 0; i < 1000; i++) {
-      var data = new CrdsData.LowestSlot(key(3), i, lab.nowMs);
+      var data = new CrdsData.LowestSlot(key(3), i, fixture.nowMs);
       byte[] bytes =
           Datagrams.write(new GossipMessage.Push(key(2), List.of(CrdsValue.sign(data, signer(3)))));
       bytes[60] ^= 1;
-      lab.sendBytes(flooders.get(i % flooders.size()), bytes);
-      lab.turn();
+      fixture.sendBytes(flooders.get(i % flooders.size()), bytes);
+      fixture.runUntilIdle();
     }
     long shed = node.counters().get(GossipCount.OVER_BUDGET);
     assertTrue(shed > 600, shed + " shed");
-    lab.send(open(address(3)), request(3));
-    lab.turn();
+    fixture.send(open(address(3)), request(3));
+    fixture.runUntilIdle();
     assertEquals(shed, node.counters().get(GossipCount.OVER_BUDGET), "a new peer is admitted");
   }
 
   @Test
-  void whatTheVerifierCannotTakeIsShedAndCounted() {
+  void verifierOverflowIsDroppedAndCounted() {
     for (int i = 0; i < 2560; i++) { // ten times the queue capacity, before the verifier runs
-      var data = new CrdsData.LowestSlot(key(3), i, lab.nowMs);
-      lab.send(port, new GossipMessage.Push(key(2), List.of(CrdsValue.sign(data, signer(3)))));
+      var data = new CrdsData.LowestSlot(key(3), i, fixture.nowMs);
+      fixture.send(port, new GossipMessage.Push(key(2), List.of(CrdsValue.sign(data, signer(3)))));
     }
-    lab.around.doWork();
+    fixture.peerEngine.doWork();
     for (int i = 0; i < 20; i++) {
       node.doWork();
     }
-    assertEquals(256, lab.queue.waiting());
+    assertEquals(256, fixture.queue.waiting());
     assertEquals(2560 - 256, node.counters().get(GossipCount.VERIFIER_FULL));
-    lab.turn();
-    assertEquals(0, lab.queue.waiting());
+    fixture.runUntilIdle();
+    assertEquals(0, fixture.queue.waiting());
   }
 
   @Test
-  void whatIsNoMessageIsCountedByItsReason() {
-    lab.sendBytes(port, new byte[] {9, 0, 0, 0});
-    lab.sendBytes(port, new byte[] {1});
-    lab.send(port, Ping.sign(signer(1), org.vexor.solana.Hash.ZERO));
-    lab.turn();
+  void malformedPacketsAreCountedByReason() {
+    fixture.sendBytes(port, new byte[] {9, 0, 0, 0});
+    fixture.sendBytes(port, new byte[] {1});
+    fixture.send(port, Ping.sign(signer(1), org.vexor.solana.Hash.ZERO));
+    fixture.runUntilIdle();
     assertEquals(2, node.counters().get(GossipCount.UNREADABLE));
     assertEquals(
         1L,
@@ -221,7 +221,7 @@ final class AttackTest {
   private GossipMessage request(int number) {
     CrdsFilter everything = new CrdsFilter(Bloom.of(64, 1), -1L >>> 6, 6);
     return new GossipMessage.PullRequest(
-        CrdsFilter.of(everything.bloom(), part(), 6), signedContact(number, lab.nowMs));
+        CrdsFilter.of(everything.bloom(), part(), 6), signedContact(number, fixture.nowMs));
   }
 
   /// Returns the partition that holds the node's own contact info.

@@ -35,71 +35,71 @@ final class FloodTest {
   private static final long STEP_MS = 100;
 
   /// The verifier's batch size; it runs once per step.
-  private static final int CHECKED_IN_A_STEP = 64;
+  private static final int VERIFIED_PER_STEP = 64;
 
-  private static final int FLOOD_IN_A_STEP = 10 * CHECKED_IN_A_STEP;
+  private static final int FLOOD_PER_STEP = 10 * VERIFIED_PER_STEP;
   private static final int SECONDS = 5;
 
-  private final SurroundedNode lab = new SurroundedNode();
+  private final NodeFixture fixture = new NodeFixture();
   private final Map<Integer, PacketPort> ports = new HashMap<>();
-  private final List<Long> toldMs = new ArrayList<>();
+  private final List<Long> honestPushTimesMs = new ArrayList<>();
   private long sequence;
 
   @AfterEach
   void close() {
-    lab.close();
+    fixture.close();
   }
 
   @Test
-  void whoHasStakeIsHeardInAFloodOfTenTimesTheCapacity() {
+  void stakedUpdatesSurviveFlood() {
     var stakes = new HashMap<Pubkey, Long>();
     for (int i = FIRST_HONEST; i < FIRST_HONEST + HONEST; i++) {
       stakes.put(key(i), Stakes.LAMPORTS_PER_SOL);
     }
-    lab.node.stakes(Stakes.of(stakes));
+    fixture.node.stakes(Stakes.of(stakes));
     flood();
-    long latestMs = toldMs.getLast();
+    long latestMs = honestPushTimesMs.getLast();
     for (int i = FIRST_HONEST; i < FIRST_HONEST + HONEST; i++) {
-      assertEquals(latestMs, lab.node.contact(key(i)).orElseThrow().wallclockMs(), "node " + i);
+      assertEquals(latestMs, fixture.node.contact(key(i)).orElseThrow().wallclockMs(), "node " + i);
     }
   }
 
   /// Unstaked peers share a queue with the flood, so about one in ten of their updates gets
   /// through.
   @Test
-  void withoutStakeNobodyIsForgottenInAFlood() {
+  void unstakedPeersStayKnownDuringFlood() {
     flood();
     for (int i = FIRST_HONEST; i < FIRST_HONEST + HONEST; i++) {
-      assertTrue(lab.node.contact(key(i)).isPresent(), "node " + i);
+      assertTrue(fixture.node.contact(key(i)).isPresent(), "node " + i);
     }
   }
 
   private void flood() {
-    introduce(FIRST_HONEST, HONEST);
-    introduce(FIRST_FLOODER, FLOODERS);
-    assertEquals(1 + HONEST + FLOODERS, lab.node.table().contactCount());
+    join(FIRST_HONEST, HONEST);
+    join(FIRST_FLOODER, FLOODERS);
+    assertEquals(1 + HONEST + FLOODERS, fixture.node.table().contactCount());
     long checkedBefore = checked();
     int steps = (int) (SECONDS * 1000 / STEP_MS);
     for (int step = 0; step < steps; step++) {
-      lab.nowMs += STEP_MS;
-      for (int i = 0; i < FLOOD_IN_A_STEP; i++) {
+      fixture.nowMs += STEP_MS;
+      for (int i = 0; i < FLOOD_PER_STEP; i++) {
         floodFrom(FIRST_FLOODER + i % FLOODERS);
       }
       if (step % 10 == 0) {
-        toldMs.add(lab.nowMs);
+        honestPushTimesMs.add(fixture.nowMs);
         for (int i = FIRST_HONEST; i < FIRST_HONEST + HONEST; i++) {
-          push(i, signedContact(i, lab.nowMs));
+          push(i, signedContact(i, fixture.nowMs));
         }
       }
-      while (lab.around.doWork() + lab.node.doWork() > 0) {}
-      lab.verifier.doWork();
-      assertTrue(lab.queue.waiting() <= 2 * SurroundedNode.QUEUE);
+      while (fixture.peerEngine.doWork() + fixture.node.doWork() > 0) {}
+      fixture.verifier.doWork();
+      assertTrue(fixture.queue.waiting() <= 2 * NodeFixture.QUEUE);
     }
-    lab.turn();
-    long capacity = (long) steps * CHECKED_IN_A_STEP + 2 * SurroundedNode.QUEUE;
+    fixture.runUntilIdle();
+    long capacity = (long) steps * VERIFIED_PER_STEP + 2 * NodeFixture.QUEUE;
     assertTrue(checked() - checkedBefore <= capacity, "the flood is above what can be checked");
-    requireAccountsClose();
-    requireTableHoldsTogether();
+    assertCountersReconcile();
+    assertTableIsConsistent();
   }
 
   /// Pushes a validly signed new value from a flooder, cycling through its 255 epoch slots labels.
@@ -109,40 +109,40 @@ final class FloodTest {
         number,
         signed(
             number,
-            new CrdsData.EpochSlots(index, key(number), List.of(), lab.nowMs - sequence % 7)));
+            new CrdsData.EpochSlots(index, key(number), List.of(), fixture.nowMs - sequence % 7)));
   }
 
   private void push(int number, CrdsValue value) {
-    lab.send(port(number), new GossipMessage.Push(key(number), List.of(value)));
+    fixture.send(port(number), new GossipMessage.Push(key(number), List.of(value)));
   }
 
-  private void introduce(int first, int count) {
+  private void join(int first, int count) {
     for (int i = first; i < first + count; i++) {
-      push(i, signedContact(i, lab.nowMs));
+      push(i, signedContact(i, fixture.nowMs));
     }
-    lab.turn();
+    fixture.runUntilIdle();
   }
 
   private PacketPort port(int number) {
     return ports.computeIfAbsent(
         number,
         n ->
-            lab.open(
+            fixture.open(
                 address(n),
                 (in, bytes) -> {
                   if (Datagrams.read(bytes) instanceof Ping ping) {
-                    lab.send(in, Pong.answer(signer(n), ping));
+                    fixture.send(in, Pong.answer(signer(n), ping));
                   }
                 }));
   }
 
   private long checked() {
-    return lab.count(GossipCount.PUSHES);
+    return fixture.count(GossipCount.PUSHES);
   }
 
   /// Every packet is counted under exactly one outcome, and most are dropped.
-  private void requireAccountsClose() {
-    long ended = 0;
+  private void assertCountersReconcile() {
+    long accounted = 0;
     for (GossipCount count :
         List.of(
             GossipCount.OVER_BUDGET,
@@ -156,17 +156,18 @@ final class FloodTest {
             GossipCount.PRUNES,
             GossipCount.PINGS,
             GossipCount.PONGS)) {
-      ended += lab.count(count);
+      accounted += fixture.count(count);
     }
-    assertEquals(lab.count(GossipCount.DATAGRAMS), ended, lab.node.counters().all()::toString);
-    long shed = lab.count(GossipCount.VERIFIER_FULL) + lab.count(GossipCount.NOTHING_NEW);
-    assertTrue(shed > 0.8 * SECONDS * 1000 / STEP_MS * FLOOD_IN_A_STEP, () -> "shed " + shed);
-    assertTrue(lab.count(GossipCount.VERIFIER_FULL) > 0);
-    assertEquals(0, lab.count(GossipCount.BAD_SIGNATURES));
+    assertEquals(
+        fixture.count(GossipCount.DATAGRAMS), accounted, fixture.node.counters().all()::toString);
+    long shed = fixture.count(GossipCount.VERIFIER_FULL) + fixture.count(GossipCount.NOTHING_NEW);
+    assertTrue(shed > 0.8 * SECONDS * 1000 / STEP_MS * FLOOD_PER_STEP, () -> "shed " + shed);
+    assertTrue(fixture.count(GossipCount.VERIFIER_FULL) > 0);
+    assertEquals(0, fixture.count(GossipCount.BAD_SIGNATURES));
   }
 
-  private void requireTableHoldsTogether() {
-    var table = lab.node.table();
+  private void assertTableIsConsistent() {
+    var table = fixture.node.table();
     assertEquals(1 + HONEST + FLOODERS, table.ownerCount());
     assertTrue(
         table.size() <= 1 + HONEST + FLOODERS * (1 + CrdsData.EpochSlots.COUNT),

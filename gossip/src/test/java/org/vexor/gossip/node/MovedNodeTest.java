@@ -12,17 +12,16 @@ final class MovedNodeTest {
   private static final int NODES = 8;
 
   /// Well below the periodic refresh of the contact info.
-  private static final long AT_ONCE_MS = 1_500;
+  private static final long PROPAGATION_TIMEOUT_MS = 1_500;
 
   @Test
-  void othersHearAtOnceWhereANodeIsReachedNow() {
+  void socketChangePropagatesImmediately() {
     try (var cluster = new SimulatedCluster(3)) {
       cluster.add(0, NODES);
-      assertTrue(cluster.runUntil(() -> cluster.complete() == NODES, 60_000) >= 0);
-      Endpoint elsewhere = Endpoint.parse("192.0.2.7:9000");
+      assertTrue(cluster.runUntil(() -> cluster.convergedCount() == NODES, 60_000) >= 0);
+      Endpoint newTvu = Endpoint.parse("192.0.2.7:9000");
       GossipNode moving = cluster.member(5).node;
-      assertTrue(
-          moving.sockets(Map.of(SocketKey.GOSSIP, moving.gossip(), SocketKey.TVU, elsewhere)));
+      assertTrue(moving.sockets(Map.of(SocketKey.GOSSIP, moving.gossip(), SocketKey.TVU, newTvu)));
       long tookMs =
           cluster.runUntil(
               () ->
@@ -34,10 +33,10 @@ final class MovedNodeTest {
                                   .node
                                   .contact(TestIdentities.key(5))
                                   .flatMap(contact -> contact.socket(SocketKey.TVU))
-                                  .filter(elsewhere::equals)
+                                  .filter(newTvu::equals)
                                   .isPresent()),
-              AT_ONCE_MS);
-      assertTrue(tookMs >= 0, "not within " + AT_ONCE_MS + " ms");
+              PROPAGATION_TIMEOUT_MS);
+      assertTrue(tookMs >= 0, "not within " + PROPAGATION_TIMEOUT_MS + " ms");
     }
   }
 }

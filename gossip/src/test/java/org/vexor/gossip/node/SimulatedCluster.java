@@ -41,11 +41,11 @@ final class SimulatedCluster implements AutoCloseable {
   static final class Member {
     final int number;
     final GossipNode node;
-    final List<Object> heard = new ArrayList<>();
+    final List<Object> events = new ArrayList<>();
     long clockOffsetMs;
     private final VerifierAgent verifier;
     private final PacketEngine engine;
-    private boolean isCutOff;
+    private boolean isPaused;
 
     private Member(
         SimulatedCluster cluster, int number, Endpoint bind, long outsetUs, int version) {
@@ -70,13 +70,13 @@ final class SimulatedCluster implements AutoCloseable {
               queue,
               () -> cluster.nowMs + clockOffsetMs,
               ChaCha.chaCha8().seed(seed, 0),
-              new Recorder(heard));
+              new Recorder(events));
       this.verifier =
           new VerifierAgent(queue, TestIdentities.verifier(), cluster.verified, () -> {});
     }
 
-    void cutOff(boolean cut) {
-      isCutOff = cut;
+    void setPaused(boolean paused) {
+      isPaused = paused;
     }
 
     long count(GossipCount count) {
@@ -123,10 +123,10 @@ final class SimulatedCluster implements AutoCloseable {
   }
 
   /// Advances simulated time, running all nodes that are not paused.
-  void run(long forMs) {
-    for (long end = nowMs + forMs; nowMs < end; nowMs += STEP_MS) {
+  void run(long durationMs) {
+    for (long end = nowMs + durationMs; nowMs < end; nowMs += STEP_MS) {
       for (Member member : members) {
-        if (!member.isCutOff) {
+        if (!member.isPaused) {
           member.node.doWork();
           while (member.verifier.doWork() > 0) {
             member.node.doWork();
@@ -139,10 +139,10 @@ final class SimulatedCluster implements AutoCloseable {
   /// Runs until `condition` holds.
   ///
   /// @return the elapsed milliseconds, or -1 on timeout
-  long runUntil(java.util.function.BooleanSupplier so, long atMostMs) {
-    for (long passed = 0; passed <= atMostMs; passed += STEP_MS) {
-      if (so.getAsBoolean()) {
-        return passed;
+  long runUntil(java.util.function.BooleanSupplier condition, long timeoutMs) {
+    for (long elapsedMs = 0; elapsedMs <= timeoutMs; elapsedMs += STEP_MS) {
+      if (condition.getAsBoolean()) {
+        return elapsedMs;
       }
       run(STEP_MS);
     }
@@ -150,7 +150,7 @@ final class SimulatedCluster implements AutoCloseable {
   }
 
   /// Returns the number of nodes that know all other nodes.
-  long complete() {
+  long convergedCount() {
     return members.stream()
         .filter(member -> member.node.table().contactCount() == members.size())
         .count();
@@ -177,20 +177,20 @@ final class SimulatedCluster implements AutoCloseable {
     List.copyOf(members).forEach(this::remove);
   }
 
-  private record Recorder(List<Object> heard) implements GossipListener {
+  private record Recorder(List<Object> events) implements GossipListener {
     @Override
     public void lowestSlot(CrdsData.LowestSlot slot) {
-      heard.add(slot);
+      events.add(slot);
     }
 
     @Override
     public void duplicateShreds(DuplicateProof proof) {
-      heard.add(proof);
+      events.add(proof);
     }
 
     @Override
     public void duplicateInstance(org.vexor.gossip.crds.ContactInfo other) {
-      heard.add("duplicate " + other.outsetUs());
+      events.add("duplicate " + other.outsetUs());
     }
   }
 }

@@ -21,43 +21,50 @@ final class SimulatedClusterTest {
   /// One push interval, the mean network delay, and up to one simulation step at each end.
   private static final double ROUND_MS = 100 + 25 + 2 * SimulatedCluster.STEP_MS;
 
-  private static Figures figures = new Figures(0, 0, 0, 0, 0, 0);
+  private static Results results = new Results(0, 0, 0, 0, 0, 0);
 
   /// @param convergenceMs time until all nodes know each other
   /// @param propagationMs time until a value reaches 99% of the nodes
   /// @param before mean deliveries per value and node, before pruning
   /// @param after the same after pruning
   /// @param digest a hash of the counters of all nodes
-  private record Figures(
-      long knownMs, long newsMs, double before, double after, long prunes, int digest) {}
+  private record Results(
+      long convergenceMs,
+      long propagationMs,
+      double before,
+      double after,
+      long prunes,
+      int digest) {}
 
   @BeforeAll
   static void simulate() {
     try (var cluster = new SimulatedCluster(1)) {
       cluster.impair(LOSSY);
       cluster.add(0, NODES);
-      long knownMs = cluster.runUntil(() -> cluster.complete() == NODES, 90_000);
+      long convergenceMs = cluster.runUntil(() -> cluster.convergedCount() == NODES, 90_000);
       cluster.member(7).node.publish(nowMs -> slot(7, nowMs));
-      long newsMs = cluster.runUntil(() -> heard(cluster) >= 0.99 * NODES, 5_000);
+      long propagationMs = cluster.runUntil(() -> reachedCount(cluster) >= 0.99 * NODES, 5_000);
       double before = redundancy(cluster, 10);
       redundancy(cluster, 30);
       double after = redundancy(cluster, 10);
-      figures =
-          new Figures(
-              knownMs,
-              newsMs,
+      results =
+          new Results(
+              convergenceMs,
+              propagationMs,
               before,
               after,
               cluster.sum(GossipCount.SENT_PRUNES),
               digest(cluster));
     }
-    boolean isAskedFor = System.getProperty("vexor.gossip.nodes") != null;
+    boolean isExplicitRun = System.getProperty("vexor.gossip.nodes") != null;
     LOG.log(
-        isAskedFor ? System.Logger.Level.WARNING : System.Logger.Level.INFO, // tests only print warnings
+        isExplicitRun
+            ? System.Logger.Level.WARNING
+            : System.Logger.Level.INFO, // tests only print warnings
         "{0} nodes, predicted rounds {1}: {2}",
         NODES,
         predictedRounds(),
-        figures);
+        results);
   }
 
   private static int digest(SimulatedCluster cluster) {
@@ -74,22 +81,22 @@ final class SimulatedClusterTest {
   }
 
   @Test
-  void everybodyGetsToKnowEverybody() {
-    assertTrue(figures.knownMs > 0, figures::toString);
+  void clusterConverges() {
+    assertTrue(results.convergenceMs > 0, results::toString);
   }
 
   @Test
-  void newsTravelWithinTheRoundsThatTheFanoutPredicts() {
+  void valuesPropagateWithinPredictedRounds() {
     assertTrue(
-        figures.newsMs > 0 && figures.newsMs < (predictedRounds() + 3) * ROUND_MS,
-        figures::toString);
+        results.propagationMs > 0 && results.propagationMs < (predictedRounds() + 3) * ROUND_MS,
+        results::toString);
   }
 
   @Test
-  void prunesMakeNewsComeLessOften() {
-    assertTrue(figures.before > 6, () -> "fan-out 9, of which some are lost: " + figures);
-    assertTrue(figures.after < 0.75 * figures.before, figures::toString);
-    assertTrue(figures.prunes > 0, figures::toString);
+  void pruningReducesRedundancy() {
+    assertTrue(results.before > 6, () -> "fan-out 9, of which some are lost: " + results);
+    assertTrue(results.after < 0.75 * results.before, results::toString);
+    assertTrue(results.prunes > 0, results::toString);
   }
 
   @Test
@@ -111,7 +118,7 @@ final class SimulatedClusterTest {
   /// Publishes `times` values from each of ten origins, and returns the mean deliveries per value
   /// and node.
   private static double redundancy(SimulatedCluster cluster, int times) {
-    long fresh = taken(cluster);
+    long fresh = storedCount(cluster);
     long repeated = cluster.sum(GossipCount.VALUES_DUPLICATE);
     for (int i = 0; i < times; i++) {
       for (int owner = 1; owner <= 10; owner++) {
@@ -120,17 +127,17 @@ final class SimulatedClusterTest {
       }
       cluster.run(200);
     }
-    fresh = taken(cluster) - fresh;
+    fresh = storedCount(cluster) - fresh;
     repeated = cluster.sum(GossipCount.VALUES_DUPLICATE) - repeated;
     return (double) (fresh + repeated) / fresh;
   }
 
-  private static long taken(SimulatedCluster cluster) {
+  private static long storedCount(SimulatedCluster cluster) {
     return cluster.sum(GossipCount.VALUES_INSERTED) + cluster.sum(GossipCount.VALUES_REPLACED);
   }
 
-  private static long heard(SimulatedCluster cluster) {
-    return cluster.members().stream().filter(member -> !member.heard.isEmpty()).count();
+  private static long reachedCount(SimulatedCluster cluster) {
+    return cluster.members().stream().filter(member -> !member.events.isEmpty()).count();
   }
 
   private static List<CrdsData> slot(int number, long nowMs) {

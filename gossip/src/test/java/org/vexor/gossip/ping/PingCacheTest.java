@@ -19,7 +19,7 @@ final class PingCacheTest {
   private final PingCache cache = new PingCache(100, ChaCha.chaCha20());
 
   @Test
-  void aPeerIsVerifiedByTheAnswerToItsOwnPing() {
+  void onlyMatchingPongVerifiesPeer() {
     Hash token = cache.ask(PEER, 0).orElseThrow();
     Hash answer = Pong.hashOf(token);
     assertFalse(cache.answered(new Peer(key(2), address(1)), answer, 1), "another identity");
@@ -32,7 +32,7 @@ final class PingCacheTest {
   }
 
   @Test
-  void anAnswerCountsForAWhileAndIsRenewedBefore() {
+  void renewsVerificationBeforeItExpires() {
     verify(PEER, 0);
     assertEquals(Optional.empty(), cache.ask(PEER, PingCache.VALID_MS / 8));
     assertTrue(cache.ask(PEER, PingCache.VALID_MS / 8 + 1).isPresent());
@@ -43,7 +43,7 @@ final class PingCacheTest {
   }
 
   @Test
-  void whoDoesNotAnswerIsAskedAgainAfterASecondOrTwo() {
+  void retriesUnansweredPingWithNewToken() {
     Hash first = cache.ask(PEER, 0).orElseThrow();
     assertEquals(Optional.empty(), cache.ask(PEER, 999));
     Hash second = cache.ask(PEER, 2_000).orElseThrow();

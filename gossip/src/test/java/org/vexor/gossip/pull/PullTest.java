@@ -34,7 +34,7 @@ final class PullTest {
   }
 
   @Test
-  void aRoundAsksForOnePartInEightInOneDatagramEach() {
+  void roundRequestsOneEighthOfPartitionsInOnePacketEach() {
     CrdsValue caller = signedContact(1, START_MS);
     List<CrdsFilter> round = pullFilters.round(caller.length());
     assertEquals(8, round.size());
@@ -47,16 +47,16 @@ final class PullTest {
   }
 
   @Test
-  void roundsBringEverythingButTheFiltersWrongAnswers() {
+  void repeatedRoundsFetchEveryValueOnce() {
     for (int i = 1; i <= 2000; i++) {
       server.insert(signedContact(i, START_MS), Route.PUSH, START_MS);
     }
-    Set<CrdsValue> got = new HashSet<>();
+    Set<CrdsValue> received = new HashSet<>();
     for (int round = 0; round < 100; round++) {
       for (CrdsFilter filter : pullFilters.round(200)) {
         for (CrdsValue value : pullServer.missing(filter, START_MS, 1 << 20)) {
           client.insert(value, Route.PULL_RESPONSE, START_MS);
-          assertTrue(got.add(value), "what the filter has is not sent again");
+          assertTrue(received.add(value), "what the filter has is not sent again");
         }
       }
     }
@@ -64,7 +64,7 @@ final class PullTest {
   }
 
   @Test
-  void budgetAndClockBoundTheAnswer() {
+  void responseIsLimitedByBudgetAndCallerWallclock() {
     for (int i = 1; i <= 500; i++) {
       server.insert(signedContact(i, START_MS), Route.PUSH, START_MS);
     }

@@ -27,16 +27,16 @@ final class ActiveSetTest {
     assertFalse(set.isFilled());
     set.rotate(PEERS, Stakes.NONE);
     assertTrue(set.isFilled());
-    Set<Pubkey> before = everybody(key(1000));
+    Set<Pubkey> before = allMembers(key(1000));
     set.rotate(PEERS, Stakes.NONE);
-    Set<Pubkey> after = everybody(key(1001));
+    Set<Pubkey> after = allMembers(key(1001));
     assertEquals(ActiveSet.PEERS, after.size());
     after.removeAll(before);
     assertEquals(1, after.size());
   }
 
   @Test
-  void newsGoToNinePeersButNotToTheirOwner() {
+  void pushesToNinePeersExcludingOrigin() {
     set.rotate(PEERS, Stakes.NONE);
     Pubkey member = set.peersFor(key(99), Stakes.NONE).getFirst();
     assertEquals(ActiveSet.FANOUT, set.peersFor(key(99), Stakes.NONE).size());
@@ -44,7 +44,7 @@ final class ActiveSetTest {
   }
 
   @Test
-  void pruningMutesOneOwnerAtOnePeerAndNeverUs() {
+  void pruneAffectsOneOriginAndNeverOwnValues() {
     set.rotate(PEERS, Stakes.NONE);
     Pubkey peer = set.peersFor(key(99), Stakes.NONE).getFirst();
     set.prune(peer, List.of(key(99), SELF), Stakes.NONE);
@@ -54,9 +54,9 @@ final class ActiveSetTest {
   }
 
   @Test
-  void ownersWithMuchStakeAreToldToPeersWithMuch() {
-    long much = 1_000_000 * Stakes.LAMPORTS_PER_SOL;
-    Stakes stakes = Stakes.of(Map.of(SELF, much, key(1), much, key(2), much));
+  void stakedOriginsArePushedToStakedPeers() {
+    long highStake = 1_000_000 * Stakes.LAMPORTS_PER_SOL;
+    Stakes stakes = Stakes.of(Map.of(SELF, highStake, key(1), highStake, key(2), highStake));
     int heavy = 0;
     int light = 0;
     for (int seed = 0; seed < 20; seed++) {
@@ -72,7 +72,7 @@ final class ActiveSetTest {
   }
 
   /// Returns all members of the entry, by pruning the first nine to expose the rest.
-  private Set<Pubkey> everybody(Pubkey origin) {
+  private Set<Pubkey> allMembers(Pubkey origin) {
     List<Pubkey> first = set.peersFor(origin, Stakes.NONE);
     first.forEach(peer -> set.prune(peer, List.of(origin), Stakes.NONE));
     var all = new HashSet<>(first);

@@ -16,7 +16,7 @@ final class ReceivedCacheTest {
   private final ReceivedCache cache = new ReceivedCache(SELF);
 
   @Test
-  void nobodyIsPrunedBeforeTwentyNews() {
+  void prunesOnlyAfterTwentyNewValues() {
     deliver(19);
     assertEquals(List.of(), cache.superfluous(ORIGIN, Stakes.NONE));
     deliver(1);
@@ -25,7 +25,7 @@ final class ReceivedCacheTest {
   }
 
   @Test
-  void asManyStayAsBringEnoughStake() {
+  void keepsPeersUntilStakeThresholdIsMet() {
     Stakes stakes =
         Stakes.of(Map.of(SELF, 1000L, ORIGIN, 1000L, key(1), 50L, key(2), 50L, key(3), 60L));
     deliver(20);

@@ -45,7 +45,7 @@ final class AgaveGossipTest {
       EngineOptions.DEFAULT.withMaxPayloadBytes(1232).withFrames(512, 256);
 
   private final List<AutoCloseable> open = new ArrayList<>();
-  private final List<String> said = new CopyOnWriteArrayList<>();
+  private final List<String> peerOutput = new CopyOnWriteArrayList<>();
 
   @BeforeEach
   void requireThePeer() {
@@ -62,10 +62,10 @@ final class AgaveGossipTest {
   }
 
   @Test
-  void weFindEachOtherByAgaveAndItKnowsWhereWeServe() throws IOException {
+  void joinsThroughAgaveAndAdvertisesTvu() throws IOException {
     Endpoint entrypoint = freePort();
-    peer("--bind", entrypoint.toString());
-    await(() -> said.stream().anyMatch(line -> line.contains("listening")));
+    startPeer("--bind", entrypoint.toString());
+    await(() -> peerOutput.stream().anyMatch(line -> line.contains("listening")));
     assertEquals(
         VERSION,
         switch (Bootstrap.learn(List.of(entrypoint), OptionalInt.empty(), 5_000)) {
@@ -76,23 +76,24 @@ final class AgaveGossipTest {
     GossipService first = service(List.of(entrypoint));
     GossipService second = service(List.of(entrypoint));
     await(() -> first.node().contacts().size() == 2 && second.node().contacts().size() == 2);
-    await(() -> said.stream().anyMatch(line -> line.contains("\"tvu_peers\":2")));
-    requireNothingRefused(first);
-    requireNothingRefused(second);
+    await(() -> peerOutput.stream().anyMatch(line -> line.contains("\"tvu_peers\":2")));
+    assertNothingRejected(first);
+    assertNothingRejected(second);
   }
 
   @Test
-  void agaveJoinsByUsAndOurIpEcho() throws IOException {
+  void agaveJoinsThroughVexorEntrypoint() throws IOException {
     GossipService service = service(List.of());
     Endpoint entrypoint = service.node().port().localEndpoint();
     open.add(IpEchoServer.start(entrypoint, VERSION));
-    peer("--bind", freePort().toString(), "--entrypoint", entrypoint.toString(), "--until", "2");
+    startPeer(
+        "--bind", freePort().toString(), "--entrypoint", entrypoint.toString(), "--until", "2");
     await(() -> service.node().contacts().size() == 1);
-    await(() -> said.stream().anyMatch(line -> line.contains(TVU.toString())));
-    requireNothingRefused(service);
+    await(() -> peerOutput.stream().anyMatch(line -> line.contains(TVU.toString())));
+    assertNothingRejected(service);
   }
 
-  private static void requireNothingRefused(GossipService service) {
+  private static void assertNothingRejected(GossipService service) {
     assertEquals(0, service.node().counters().get(GossipCount.UNREADABLE));
     assertEquals(0, service.node().counters().get(GossipCount.BAD_SIGNATURES));
     assertEquals(0, service.node().counters().get(GossipCount.VALUES_REFUSED));
@@ -115,7 +116,7 @@ final class AgaveGossipTest {
     return service;
   }
 
-  private void peer(String... arguments) throws IOException {
+  private void startPeer(String... arguments) throws IOException {
     List<String> command = new ArrayList<>(List.of(PEER.toString()));
     command.addAll(List.of("--shred-version", String.valueOf(VERSION), "--seconds", "90"));
     command.addAll(List.of(arguments));
@@ -124,7 +125,7 @@ final class AgaveGossipTest {
     open.add(process::destroyForcibly);
     BufferedReader lines =
         new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
-    Thread.ofVirtual().start(() -> lines.lines().forEach(said::add));
+    Thread.ofVirtual().start(() -> lines.lines().forEach(peerOutput::add));
   }
 
   /// Returns a loopback port that was free for TCP a moment ago.
@@ -134,10 +135,11 @@ final class AgaveGossipTest {
     }
   }
 
-  private void await(BooleanSupplier so) {
-    long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    while (!so.getAsBoolean()) {
-      assertTrue(System.nanoTime() < endNs, () -> "not so within a minute; it said " + said);
+  private void await(BooleanSupplier condition) {
+    long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+    while (!condition.getAsBoolean()) {
+      assertTrue(
+          System.nanoTime() < deadlineNs, () -> "not so within a minute; it said " + peerOutput);
       LockSupport.parkNanos(20_000_000);
     }
   }

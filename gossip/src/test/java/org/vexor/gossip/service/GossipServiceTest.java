@@ -33,7 +33,7 @@ final class GossipServiceTest {
 
   private final List<GossipService> services = new ArrayList<>();
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @AfterEach
   void close() {
@@ -41,7 +41,7 @@ final class GossipServiceTest {
   }
 
   @Test
-  void nodesOnLoopbackFindEachOtherByOneEntrypoint() {
+  void nodesDiscoverEachOtherThroughOneEntrypoint() {
     start(0, freePort(), List.of(), Optional.empty());
     Endpoint entrypoint = services.getFirst().node().port().localEndpoint();
     for (int i = 1; i < NODES; i++) {
@@ -56,8 +56,8 @@ final class GossipServiceTest {
   }
 
   @Test
-  void knownNodesAreBackFromDiskWithoutTheEntrypoint() {
-    Path file = folder.resolve("contact-info.bin");
+  void rejoinsFromSavedContactsWithoutEntrypoint() {
+    Path file = directory.resolve("contact-info.bin");
     start(0, freePort(), List.of(), Optional.empty());
     Endpoint entrypoint = services.getFirst().node().port().localEndpoint();
     start(1, freePort(), List.of(entrypoint), Optional.empty());
@@ -67,11 +67,11 @@ final class GossipServiceTest {
     assertTrue(Files.exists(file));
     services.remove(saved);
     services.removeFirst().close(); // stop the entrypoint
-    GossipService again = start(2, freePort(), List.of(entrypoint), Optional.of(file));
-    await(() -> again.node().contacts().size() == 1);
+    GossipService restarted = start(2, freePort(), List.of(entrypoint), Optional.of(file));
+    await(() -> restarted.node().contacts().size() == 1);
     assertEquals(
         services.getFirst().node().port().localEndpoint(),
-        again.node().contacts().getFirst().info().socket(SocketKey.GOSSIP).orElseThrow());
+        restarted.node().contacts().getFirst().info().socket(SocketKey.GOSSIP).orElseThrow());
   }
 
   private GossipService start(
@@ -105,10 +105,10 @@ final class GossipServiceTest {
     }
   }
 
-  private static void await(BooleanSupplier so) {
-    long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    while (!so.getAsBoolean()) {
-      assertTrue(System.nanoTime() < endNs, "not so within a minute");
+  private static void await(BooleanSupplier condition) {
+    long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+    while (!condition.getAsBoolean()) {
+      assertTrue(System.nanoTime() < deadlineNs, "not so within a minute");
       LockSupport.parkNanos(20_000_000);
     }
   }

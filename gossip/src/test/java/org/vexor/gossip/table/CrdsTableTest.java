@@ -26,7 +26,7 @@ import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.CrdsData;
 import org.vexor.gossip.crds.CrdsKind;
 import org.vexor.gossip.crds.CrdsValue;
-import org.vexor.gossip.crds.MadeValues;
+import org.vexor.gossip.crds.RandomValues;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.Pubkey;
@@ -50,7 +50,7 @@ final class CrdsTableTest {
   }
 
   @Test
-  void theLaterValueStays() {
+  void newerValueWins() {
     assertEquals(InsertOutcome.INSERTED, push(signedContact(1, START_MS)));
     assertEquals(InsertOutcome.DUPLICATE, push(signedContact(1, START_MS)));
     assertEquals(InsertOutcome.REPLACED, push(signedContact(1, START_MS + 5)));
@@ -61,7 +61,7 @@ final class CrdsTableTest {
   }
 
   @Test
-  void theRestartedProcessStaysWhateverItsClock() {
+  void laterStartTimeWinsOverWallclock() {
     push(signedContact(1, START_MS));
     var restarted = contact(1, START_MS - 10_000, START_MS * 1000 + 1, SHRED_VERSION);
     assertEquals(InsertOutcome.REPLACED, push(signed(1, restarted)));
@@ -69,7 +69,7 @@ final class CrdsTableTest {
   }
 
   @Test
-  void ofTwoAtOneTimeTheGreaterHashStays() {
+  void greaterHashBreaksWallclockTie() {
     push(signedContact(1, START_MS));
     CrdsValue one = signed(1, new CrdsData.LowestSlot(key(1), 7, START_MS));
     CrdsValue other = signed(1, new CrdsData.LowestSlot(key(1), 8, START_MS));
@@ -101,7 +101,7 @@ final class CrdsTableTest {
   }
 
   @Test
-  void otherClustersAndIpv6AndRemovedKindsStayOut() {
+  void rejectsOtherClustersIpv6AndRemovedTypes() {
     assertEquals(
         InsertOutcome.SHRED_VERSION, push(signed(1, contact(1, START_MS, 1, SHRED_VERSION + 1))));
     assertEquals(
@@ -123,7 +123,7 @@ final class CrdsTableTest {
   }
 
   @Test
-  void whatOnlyTowerNeedsGoesWithIt() {
+  void dropsTowerValuesWhenTowerIsDisabled() {
     push(signedContact(1, START_MS));
     CrdsValue slots = signed(1, new CrdsData.EpochSlots(0, key(1), List.of(), START_MS));
     assertEquals(InsertOutcome.INSERTED, push(slots));
@@ -138,7 +138,7 @@ final class CrdsTableTest {
   }
 
   @Test
-  void pushesMustBeOfOurTime() {
+  void rejectsPushesOutsideWallclockWindow() {
     assertEquals(InsertOutcome.INSERTED, push(signedContact(1, START_MS - 15_000)));
     assertEquals(InsertOutcome.INSERTED, push(signedContact(2, START_MS + 15_000)));
     assertEquals(InsertOutcome.WALLCLOCK, push(signedContact(3, START_MS - 15_001)));
@@ -146,7 +146,7 @@ final class CrdsTableTest {
   }
 
   @Test
-  void pulledValuesMayBeAsOldAsTheyAreKept() {
+  void acceptsPulledValuesUntilOwnerTimeout() {
     table.stakes(Stakes.of(Map.of(key(1), 1L)));
     assertEquals(InsertOutcome.INSERTED, pull(signedContact(1, START_MS - 3_600_000)));
     assertEquals(InsertOutcome.EXPIRED, pull(signedContact(2, START_MS - 15_001)), "no stake");
@@ -158,7 +158,7 @@ final class CrdsTableTest {
   }
 
   @Test
-  void valuesGoWhenTheirOwnerIsNotHeardOf() {
+  void purgesValuesOfInactiveOwners() {
     table.stakes(Stakes.of(Map.of(key(1), 1L)));
     table.insertOwn(signedContact(SELF, START_MS), START_MS);
     push(signedContact(1, START_MS));
@@ -176,13 +176,13 @@ final class CrdsTableTest {
   }
 
   @Test
-  void withoutAnyStakeEverybodyIsKeptLong() {
+  void usesStakedTimeoutWhileStakesAreUnknown() {
     push(signedContact(1, START_MS));
     assertEquals(0, table.purge(START_MS + 3_600_000));
   }
 
   @Test
-  void onlyTheStakedFillTablesOfALargeCluster() {
+  void filtersUnstakedOwnersInLargeCluster() {
     var stakes = new HashMap<Pubkey, Long>();
     for (int i = 2; i < 502; i++) {
       stakes.put(key(i), Stakes.LAMPORTS_PER_SOL);
@@ -198,7 +198,7 @@ final class CrdsTableTest {
   }
 
   @Test
-  void aSecondProcessWithOurIdentityIsNoticed() {
+  void detectsDuplicateInstance() {
     table.insertOwn(signedContact(SELF, START_MS), START_MS);
     var earlier = contact(SELF, START_MS + 9, START_MS * 1000 - 1, SHRED_VERSION);
     var later = contact(SELF, START_MS, START_MS * 1000 + 1, SHRED_VERSION);
@@ -226,7 +226,7 @@ final class CrdsTableTest {
 
   /// Compares the shard index with a full scan.
   @Property(tries = 50)
-  void partsHoldWhatBelongsToThem(
+  void partitionsCoverEveryEntryOnce(
       @ForAll long seed, @ForAll @IntRange(min = 0, max = 12) int bits) {
     var random = new Random(seed);
     CrdsTable any = table(50);
@@ -237,7 +237,7 @@ final class CrdsTableTest {
               ? contact(number, START_MS + random.nextInt(100))
               : new CrdsData.SnapshotHashes(
                   key(number),
-                  new CrdsData.SlotHash(1, MadeValues.hash(random)),
+                  new CrdsData.SlotHash(1, RandomValues.hash(random)),
                   List.of(),
                   START_MS + random.nextInt(100));
       any.insert(signed(number, data), Route.PUSH, START_MS);

@@ -20,6 +20,6 @@ final class ChannelSuiteTest extends DatagramSuite {
         "ConnectedWriteException", NO_CONNECT,
         "Multicast", NO_MULTICAST,
         "MulticastIpv6", NO_MULTICAST,
-        "UnicastWildcard.testSimpleSendWithConnect", TOLD);
+        "UnicastWildcard.testSimpleSendWithConnect", WILDCARD_RECIPIENT);
   }
 }

@@ -31,7 +31,7 @@ abstract class DatagramSuite {
   private static final String LINK_LOCAL =
       "it binds an interface's first address, which is link-local; Endpoint carries no scope";
 
-  static final String TOLD =
+  static final String WILDCARD_RECIPIENT =
       "it wants 0.0.0.0 as the recipient; a channel here names the address that was asked";
 
   private Loops servers;
@@ -41,18 +41,22 @@ abstract class DatagramSuite {
   abstract Loops servers();
 
   /// Returns the clients' event loops, by default the servers'.
-  Loops clients(Loops ofServers) {
-    return ofServers;
+  Loops clients(Loops serverLoops) {
+    return serverLoops;
   }
 
   /// Maps an address chosen by a test to one that the client's host can bind.
-  SocketAddress reachable(SocketAddress named) {
-    return named;
+  SocketAddress reachable(SocketAddress requested) {
+    return requested;
   }
 
   /// Returns the tests to skip on this backend, as `Class` or `Class.method`, with the reason.
   Map<String, String> inapplicable() {
-    return Map.of("MulticastIpv6", LINK_LOCAL, "UnicastWildcard.testSimpleSendWithConnect", TOLD);
+    return Map.of(
+        "MulticastIpv6",
+        LINK_LOCAL,
+        "UnicastWildcard.testSimpleSendWithConnect",
+        WILDCARD_RECIPIENT);
   }
 
   @BeforeEach
@@ -81,11 +85,11 @@ abstract class DatagramSuite {
     return servers.bootstrap();
   }
 
-  private List<BootstrapFactory<Bootstrap>> one() {
+  private List<BootstrapFactory<Bootstrap>> clientFactories() {
     return List.of(clients::bootstrap);
   }
 
-  private List<BootstrapComboFactory<Bootstrap, Bootstrap>> pair() {
+  private List<BootstrapComboFactory<Bootstrap, Bootstrap>> serverAndClientFactories() {
     return List.of(
         new BootstrapComboFactory<>() {
           @Override
@@ -104,7 +108,7 @@ abstract class DatagramSuite {
   class Unicast extends DatagramUnicastInetTest {
     @Override
     protected List<BootstrapComboFactory<Bootstrap, Bootstrap>> newFactories() {
-      return pair();
+      return serverAndClientFactories();
     }
 
     @Override
@@ -117,7 +121,7 @@ abstract class DatagramSuite {
   class UnicastIpv6 extends DatagramUnicastIPv6Test {
     @Override
     protected List<BootstrapComboFactory<Bootstrap, Bootstrap>> newFactories() {
-      return pair();
+      return serverAndClientFactories();
     }
 
     @Override
@@ -130,7 +134,7 @@ abstract class DatagramSuite {
   class UnicastWildcard extends DatagramUnicastIPv6MappedTest {
     @Override
     protected List<BootstrapComboFactory<Bootstrap, Bootstrap>> newFactories() {
-      return pair();
+      return serverAndClientFactories();
     }
   }
 
@@ -138,7 +142,7 @@ abstract class DatagramSuite {
   class Multicast extends DatagramMulticastTest {
     @Override
     protected List<BootstrapComboFactory<Bootstrap, Bootstrap>> newFactories() {
-      return pair();
+      return serverAndClientFactories();
     }
   }
 
@@ -146,7 +150,7 @@ abstract class DatagramSuite {
   class MulticastIpv6 extends DatagramMulticastIPv6Test {
     @Override
     protected List<BootstrapComboFactory<Bootstrap, Bootstrap>> newFactories() {
-      return pair();
+      return serverAndClientFactories();
     }
   }
 
@@ -154,7 +158,7 @@ abstract class DatagramSuite {
   class ConnectNotExists extends DatagramConnectNotExistsTest {
     @Override
     protected List<BootstrapFactory<Bootstrap>> newFactories() {
-      return one();
+      return clientFactories();
     }
   }
 
@@ -162,7 +166,7 @@ abstract class DatagramSuite {
   class ConnectedWriteException extends DatagramConnectedWriteExceptionTest {
     @Override
     protected List<BootstrapFactory<Bootstrap>> newFactories() {
-      return one();
+      return clientFactories();
     }
   }
 }

@@ -17,7 +17,7 @@ import org.vexor.packet.PacketEngine;
 /// The event loops of one host in Netty's test suite.
 final class Loops implements AutoCloseable {
   private final EventLoopGroup group;
-  private final UnaryOperator<SocketAddress> here;
+  private final UnaryOperator<SocketAddress> toHostAddress;
 
   /// Creates two loops, so that the server and the client can run on different ones.
   Loops(Supplier<PacketEngine> engines) {
@@ -29,9 +29,9 @@ final class Loops implements AutoCloseable {
       int count,
       ThreadFactory threads,
       Supplier<PacketEngine> engines,
-      UnaryOperator<SocketAddress> here) {
+      UnaryOperator<SocketAddress> toHostAddress) {
     group = new MultiThreadIoEventLoopGroup(count, threads, PacketIoHandler.newFactory(engines));
-    this.here = here;
+    this.toHostAddress = toHostAddress;
   }
 
   Bootstrap bootstrap() {
@@ -46,7 +46,7 @@ final class Loops implements AutoCloseable {
   private final class HostBootstrap extends Bootstrap {
     @Override
     public ChannelFuture bind(SocketAddress address) {
-      return super.bind(here.apply(address));
+      return super.bind(toHostAddress.apply(address));
     }
   }
 }

@@ -8,7 +8,7 @@ import org.vexor.packet.uring.UringEngine;
 
 final class UringSuiteTest extends DatagramSuite {
   @BeforeAll
-  static void assumeThereIsOne() {
+  static void assumeIoUring() {
     var probe = UringProbe.run();
     assumeTrue(!(probe instanceof UringProbe.Unsupported), () -> "no io_uring here: " + probe);
   }

@@ -30,12 +30,12 @@ import org.vexor.testkit.net.VirtualHosts.Host;
 /// and the test thread in the right.
 @RequiresRoot
 final class XdpSuiteTest extends DatagramSuite {
-  private static final String HOSTS_OWN =
+  private static final String INTERFACES_CACHED =
       "Netty looks up the interfaces once, those of the host that the tests began on";
 
   private static VirtualHosts hosts;
 
-  private NetworkNamespace visit;
+  private NetworkNamespace namespace;
 
   @BeforeAll
   static void makeHosts() {
@@ -49,41 +49,42 @@ final class XdpSuiteTest extends DatagramSuite {
 
   @BeforeEach
   void enter() {
-    visit = NetworkNamespace.enter(hosts.right().path());
+    namespace = NetworkNamespace.enter(hosts.right().path());
   }
 
   @AfterEach
   void leave() {
-    if (visit != null) {
-      visit.close();
+    if (namespace != null) {
+      namespace.close();
     }
   }
 
   @Override
   Loops servers() {
-    return loops(hosts.left(), address -> own(hosts.left(), address));
+    return loops(hosts.left(), address -> hostAddress(hosts.left(), address));
   }
 
   @Override
-  Loops clients(Loops ofServers) {
+  Loops clients(Loops serverLoops) {
     return loops(hosts.right(), this::reachable);
   }
 
   @Override
-  SocketAddress reachable(SocketAddress named) {
-    return named instanceof InetSocketAddress address && address.getAddress().isAnyLocalAddress()
+  SocketAddress reachable(SocketAddress requested) {
+    return requested instanceof InetSocketAddress address
+            && address.getAddress().isAnyLocalAddress()
         ? address
-        : own(hosts.right(), named);
+        : hostAddress(hosts.right(), requested);
   }
 
-  private static SocketAddress own(Host host, SocketAddress named) {
-    var address = (InetSocketAddress) named;
+  private static SocketAddress hostAddress(Host host, SocketAddress requested) {
+    var address = (InetSocketAddress) requested;
     boolean ipv4 = address.getAddress() instanceof Inet4Address;
-    String own = ipv4 ? host.ipv4() : "[" + host.ipv6() + "]";
-    return Endpoint.parse(own + ":" + address.getPort()).toSocketAddress();
+    String hostAddress = ipv4 ? host.ipv4() : "[" + host.ipv6() + "]";
+    return Endpoint.parse(hostAddress + ":" + address.getPort()).toSocketAddress();
   }
 
-  private static Loops loops(Host host, UnaryOperator<SocketAddress> here) {
+  private static Loops loops(Host host, UnaryOperator<SocketAddress> toHostAddress) {
     ThreadFactory threads = new DefaultThreadFactory(host.namespace(), true);
     return new Loops(
         1,
@@ -100,11 +101,11 @@ final class XdpSuiteTest extends DatagramSuite {
             return XdpEngine.open(options, new BatchEngine(OPTIONS), OPTIONS);
           }
         },
-        here);
+        toHostAddress);
   }
 
   @Test
-  void saysThatItIsAfXdp() {
+  void reportsAfXdpBackend() {
     var channel =
         (PacketDatagramChannel)
             server()
@@ -117,6 +118,6 @@ final class XdpSuiteTest extends DatagramSuite {
 
   @Override
   Map<String, String> inapplicable() {
-    return Map.of("Multicast", HOSTS_OWN, "MulticastIpv6", HOSTS_OWN);
+    return Map.of("Multicast", INTERFACES_CACHED, "MulticastIpv6", INTERFACES_CACHED);
   }
 }

@@ -46,9 +46,9 @@ public final class CertificateMessage implements VotorMessage {
   public Optional<Certificate> certificate() {
     return Signers.parse(signers)
         .flatMap(
-            who ->
+            ranks ->
                 BlsSignature.parse(signature)
-                    .map(sum -> new Certificate(kind, slot, blockId, sum, who)));
+                    .map(aggregate -> new Certificate(kind, slot, blockId, aggregate, ranks)));
   }
 
   @Override

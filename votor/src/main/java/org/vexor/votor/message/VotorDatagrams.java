@@ -22,7 +22,7 @@ public final class VotorDatagrams {
   public static final int MOST_BYTES = 1_200;
 
   private static final int VERSION = 1;
-  private static final int HEAD = 2 + Long.BYTES;
+  private static final int HEADER_BYTES = 2 + Long.BYTES;
 
   private VotorDatagrams() {}
 
@@ -95,7 +95,7 @@ public final class VotorDatagrams {
   private static byte[] write(
       Vote vote, BlsSignature signature, OptionalInt rank, int shredVersion) {
     int tail = BlsSignature.LENGTH + (rank.isPresent() ? 2 : 1) * Short.BYTES;
-    WireWriter writer = head(vote.kind().tag(), vote.slot(), vote.blockId(), tail);
+    WireWriter writer = header(vote.kind().tag(), vote.slot(), vote.blockId(), tail);
     writer.bytes(signature.bytes());
     rank.ifPresent(writer::u16);
     return writer.u16(shredVersion).toByteArray();
@@ -105,7 +105,7 @@ public final class VotorDatagrams {
   public static byte[] write(Certificate certificate, int shredVersion) {
     byte[] signers = certificate.signers().bytes();
     int tail = BlsSignature.LENGTH + Long.BYTES + signers.length + Short.BYTES;
-    return head(certificate.kind().tag(), certificate.slot(), certificate.blockId(), tail)
+    return header(certificate.kind().tag(), certificate.slot(), certificate.blockId(), tail)
         .bytes(certificate.signature().bytes())
         .vecLength(signers.length)
         .bytes(signers)
@@ -113,8 +113,8 @@ public final class VotorDatagrams {
         .toByteArray();
   }
 
-  private static WireWriter head(int tag, long slot, Optional<Hash> block, int tailBytes) {
-    int length = HEAD + (block.isPresent() ? Hash.LENGTH : 0) + tailBytes;
+  private static WireWriter header(int tag, long slot, Optional<Hash> block, int tailBytes) {
+    int length = HEADER_BYTES + (block.isPresent() ? Hash.LENGTH : 0) + tailBytes;
     WireWriter writer = new WireWriter(new byte[length]).u8(VERSION).u8(tag).u64(slot);
     block.ifPresent(id -> writer.bytes(id.bytes()));
     return writer;

@@ -10,10 +10,10 @@ import org.vexor.solana.certificate.BlockRef;
 final class ParentTracker {
   private static final int WINDOW_SLOTS = 4;
 
-  private final TreeMap<Long, Place> places = new TreeMap<>();
+  private final TreeMap<Long, SlotState> slots = new TreeMap<>();
   private final long firstSlot;
 
-  private static final class Place {
+  private static final class SlotState {
     private final Set<BlockRef> parents = new LinkedHashSet<>();
     private boolean skipped;
   }
@@ -24,30 +24,30 @@ final class ParentTracker {
     certified(root, events);
   }
 
-  private Place place(long slot) {
-    return places.computeIfAbsent(slot, _ -> new Place());
+  private SlotState state(long slot) {
+    return slots.computeIfAbsent(slot, _ -> new SlotState());
   }
 
   /// Records a certified block as a valid parent of the next slot.
   void certified(BlockRef block, List<PoolEvent> events) {
-    offer(block, block.slot() + 1, events);
+    addParent(block, block.slot() + 1, events);
   }
 
   /// Records a skip certificate, which passes the slot's parents on to the next slot.
   void skipped(long slot, List<PoolEvent> events) {
-    Place place = place(slot);
-    if (!place.skipped) {
-      place.skipped = true;
-      List.copyOf(place.parents).forEach(parent -> offer(parent, slot + 1, events));
+    SlotState state = state(slot);
+    if (!state.skipped) {
+      state.skipped = true;
+      List.copyOf(state.parents).forEach(parent -> addParent(parent, slot + 1, events));
     }
   }
 
-  private void offer(BlockRef parent, long from, List<PoolEvent> events) {
-    for (long slot = from; place(slot).parents.add(parent); slot++) {
+  private void addParent(BlockRef parent, long from, List<PoolEvent> events) {
+    for (long slot = from; state(slot).parents.add(parent); slot++) {
       if (slot % WINDOW_SLOTS == 0 || slot == firstSlot) {
         events.add(new PoolEvent.ParentReady(slot, parent));
       }
-      if (!place(slot).skipped) {
+      if (!state(slot).skipped) {
         return;
       }
     }
@@ -55,11 +55,11 @@ final class ParentTracker {
 
   /// Whether `slot` can be built on `parent`.
   boolean isReady(long slot, BlockRef parent) {
-    Place place = places.get(slot);
-    return place != null && place.parents.contains(parent);
+    SlotState state = slots.get(slot);
+    return state != null && state.parents.contains(parent);
   }
 
   void forgetBefore(long slot) {
-    places.headMap(slot).clear();
+    slots.headMap(slot).clear();
   }
 }

@@ -67,51 +67,56 @@ final class SlotVotes {
   /// @param forged receives the votes with invalid signatures, by rank
   Optional<Certificate> certify(
       CertificateKind kind, Optional<Hash> block, Map<Integer, Vote> forged) {
-    List<VoteTally> parts = new ArrayList<>();
-    tally(kind.votes(), block).ifPresent(parts::add);
-    kind.fallbacks().flatMap(other -> tally(other, block)).ifPresent(parts::add);
-    if (!isReached(kind, parts.stream().mapToLong(VoteTally::claimedStake).sum())) {
+    List<VoteTally> contributing = new ArrayList<>();
+    tally(kind.votes(), block).ifPresent(contributing::add);
+    kind.fallbacks().flatMap(other -> tally(other, block)).ifPresent(contributing::add);
+    if (!isReached(kind, contributing.stream().mapToLong(VoteTally::claimedStake).sum())) {
       return Optional.empty();
     }
-    parts.forEach(part -> prove(part, forged));
-    if (!isReached(kind, parts.stream().mapToLong(VoteTally::provedStake).sum())) {
+    contributing.forEach(contribution -> verify(contribution, forged));
+    if (!isReached(kind, contributing.stream().mapToLong(VoteTally::verifiedStake).sum())) {
       return Optional.empty();
     }
-    BlsSignature sum =
-        BlsSignature.sum(parts.stream().flatMap(part -> part.sum().stream()).toList())
+    BlsSignature aggregate =
+        BlsSignature.sum(
+                contributing.stream()
+                    .flatMap(contribution -> contribution.aggregate().stream())
+                    .toList())
             .orElseThrow();
     return Optional.of(
         new Certificate(
             kind,
             slot,
             block,
-            sum,
+            aggregate,
             Signers.of(
-                members(parts, kind.votes()),
-                kind.fallbacks().map(other -> members(parts, other)).orElseGet(BitSet::new))));
+                signers(contributing, kind.votes()),
+                kind.fallbacks()
+                    .map(other -> signers(contributing, other))
+                    .orElseGet(BitSet::new))));
   }
 
   private boolean isReached(CertificateKind kind, long stake) {
     return kind.isReached(stake, ranks.totalStake());
   }
 
-  private static BitSet members(List<VoteTally> parts, VoteKind kind) {
-    return parts.stream()
-        .filter(part -> part.vote().kind() == kind)
+  private static BitSet signers(List<VoteTally> contributing, VoteKind kind) {
+    return contributing.stream()
+        .filter(contribution -> contribution.vote().kind() == kind)
         .findFirst()
-        .map(VoteTally::proved)
+        .map(VoteTally::verified)
         .orElseGet(BitSet::new);
   }
 
-  private static void prove(VoteTally tally, Map<Integer, Vote> forged) {
-    tally.prove().forEach(rank -> forged.put(rank, tally.vote()));
+  private static void verify(VoteTally tally, Map<Integer, Vote> forged) {
+    tally.verify().forEach(rank -> forged.put(rank, tally.vote()));
   }
 
   /// Emits the safe-to-notarize and safe-to-skip events that now hold. They apply only after this
   /// node has voted in the slot.
   ///
   /// @param rank this node's rank
-  void findSafe(int rank, List<PoolEvent> events, Map<Integer, Vote> forged) {
+  void checkFallbacks(int rank, List<PoolEvent> events, Map<Integer, Vote> forged) {
     CastVotes own = voters.get(rank);
     if (own == null || !own.hasVoted()) {
       return;
@@ -120,17 +125,17 @@ final class SlotVotes {
       Hash block = tally.vote().blockId().orElseThrow();
       if (!own.notarized().equals(Optional.of(block))
           && !safeBlocks.contains(block)
-          && isSafe(tally)) {
-        prove(tally, forged);
-        tally(VoteKind.SKIP, Optional.empty()).ifPresent(skips -> prove(skips, forged));
-        if (isSafe(tally)) {
+          && isSafeToNotarize(tally)) {
+        verify(tally, forged);
+        tally(VoteKind.SKIP, Optional.empty()).ifPresent(skipStake -> verify(skipStake, forged));
+        if (isSafeToNotarize(tally)) {
           safeBlocks.add(block);
           events.add(new PoolEvent.SafeToNotarize(new BlockRef(slot, block)));
         }
       }
     }
     if (own.notarized().isPresent() && !safeToSkip && isSafeToSkip()) {
-      List.copyOf(tallies.values()).forEach(tally -> prove(tally, forged));
+      List.copyOf(tallies.values()).forEach(tally -> verify(tally, forged));
       if (isSafeToSkip()) {
         safeToSkip = true;
         events.add(new PoolEvent.SafeToSkip(slot));
@@ -142,20 +147,21 @@ final class SlotVotes {
     return tallies.values().stream().filter(tally -> tally.vote().kind() == VoteKind.NOTARIZE);
   }
 
-  private long skips() {
+  private long skipStake() {
     return tally(VoteKind.SKIP, Optional.empty()).map(VoteTally::claimedStake).orElse(0L);
   }
 
-  private boolean isSafe(VoteTally block) {
+  private boolean isSafeToNotarize(VoteTally block) {
     long stake = block.claimedStake();
     return isAtLeast(stake, SAFE_PERCENT)
-        || (isAtLeast(stake, SAFE_WITH_SKIPS_PERCENT) && isAtLeast(stake + skips(), SKIPS_PERCENT));
+        || (isAtLeast(stake, SAFE_WITH_SKIPS_PERCENT)
+            && isAtLeast(stake + skipStake(), SKIPS_PERCENT));
   }
 
   private boolean isSafeToSkip() {
     long all = notarizations().mapToLong(VoteTally::claimedStake).sum();
     long largest = notarizations().mapToLong(VoteTally::claimedStake).max().orElse(0);
-    return isAtLeast(skips() + all - largest, SAFE_PERCENT);
+    return isAtLeast(skipStake() + all - largest, SAFE_PERCENT);
   }
 
   private boolean isAtLeast(long stake, int percent) {

@@ -23,13 +23,13 @@ import org.vexor.votor.message.VoteMessage;
 /// them. Not thread-safe.
 public final class VotePool {
   /// How far a vote may be ahead of the highest certified slot.
-  private static final int MOST_AHEAD = 40;
+  private static final int MAX_SLOTS_AHEAD = 40;
 
   private final int shredVersion;
   private final LongFunction<Optional<RankMap>> ranks;
   private final Pubkey self;
   private final TreeMap<Long, SlotVotes> votes = new TreeMap<>();
-  private final CertificateShelf certificates;
+  private final CertificateStore certificates;
   private final List<PoolEvent> events = new ArrayList<>();
 
   /// @param ranks the validator set by slot, or empty while unknown
@@ -40,7 +40,7 @@ public final class VotePool {
     this.shredVersion = shredVersion;
     this.ranks = ranks;
     this.self = self;
-    this.certificates = new CertificateShelf(root, events);
+    this.certificates = new CertificateStore(root, events);
   }
 
   /// Adds a vote.
@@ -54,8 +54,8 @@ public final class VotePool {
     if (slot <= certificates.root().slot()) {
       return PoolVerdict.TOO_OLD;
     }
-    long newest = certificates.newest();
-    if (newest >= 0 && slot > newest + MOST_AHEAD) {
+    long newest = certificates.highestSlot();
+    if (newest >= 0 && slot > newest + MAX_SLOTS_AHEAD) {
       return PoolVerdict.TOO_NEW;
     }
     Optional<RankMap> map = ranks.apply(slot);
@@ -69,39 +69,44 @@ public final class VotePool {
     if (message.rank().isPresent() && message.rank().getAsInt() != rank.getAsInt()) {
       return PoolVerdict.WRONG_RANK;
     }
-    SlotVotes all = votes.computeIfAbsent(slot, _ -> new SlotVotes(slot, map.get(), shredVersion));
-    return switch (all.add(rank.getAsInt(), message)) {
+    SlotVotes slotVotes =
+        votes.computeIfAbsent(slot, _ -> new SlotVotes(slot, map.get(), shredVersion));
+    return switch (slotVotes.add(rank.getAsInt(), message)) {
       case REPEATED -> PoolVerdict.KNOWN;
       case CONTRADICTING -> PoolVerdict.CONTRADICTING;
       case NEW -> {
-        count(all, message.vote());
+        onNewVote(slotVotes, message.vote());
         yield PoolVerdict.TAKEN;
       }
     };
   }
 
   /// Creates the certificates and events that a new vote enables.
-  private void count(SlotVotes all, Vote vote) {
+  private void onNewVote(SlotVotes slotVotes, Vote vote) {
     Map<Integer, Vote> forged = new HashMap<>();
     for (CertificateKind kind : CertificateKind.values()) {
       boolean counts =
           kind.votes() == vote.kind() || kind.fallbacks().equals(Optional.of(vote.kind()));
-      if (counts && isWanted(kind, vote)) {
-        all.certify(kind, vote.blockId(), forged).ifPresent(made -> accept(made, all.ranks()));
+      if (counts && isNeeded(kind, vote)) {
+        slotVotes
+            .certify(kind, vote.blockId(), forged)
+            .ifPresent(certificate -> accept(certificate, slotVotes.ranks()));
       }
     }
-    OptionalInt own = all.ranks().rankOf(self);
+    OptionalInt own = slotVotes.ranks().rankOf(self);
     if (own.isPresent()) {
-      all.findSafe(own.getAsInt(), events, forged);
+      slotVotes.checkFallbacks(own.getAsInt(), events, forged);
     }
     forged.forEach(
-        (rank, what) ->
-            events.add(new PoolEvent.Forged(all.ranks().validators().get(rank).identity(), what)));
+        (rank, forgedVote) ->
+            events.add(
+                new PoolEvent.Forged(
+                    slotVotes.ranks().validators().get(rank).identity(), forgedVote)));
   }
 
   /// Returns whether a certificate would be new and useful. A notarize certificate supersedes
   /// notarize-fallback.
-  private boolean isWanted(CertificateKind kind, Vote vote) {
+  private boolean isNeeded(CertificateKind kind, Vote vote) {
     return vote.slot() > certificates.root().slot()
         && !certificates.has(kind, vote.slot(), vote.blockId())
         && !(kind == CertificateKind.NOTARIZE_FALLBACK

@@ -11,17 +11,17 @@ import org.vexor.solana.certificate.RankMap;
 import org.vexor.solana.certificate.Vote;
 import org.vexor.votor.message.VoteMessage;
 
-/// The validators that cast one particular vote. Their signatures stay unverified until [#prove] is
-/// called.
+/// The validators that cast one particular vote. Their signatures stay unverified until [#verify]
+/// is called.
 final class VoteTally {
   private final Vote vote;
   private final RankMap ranks;
   private final int shredVersion;
-  private final TreeMap<Integer, VoteMessage> waiting = new TreeMap<>();
-  private final BitSet proved = new BitSet();
-  private Optional<BlsSignature> sum = Optional.empty();
-  private long provedStake;
-  private long waitingStake;
+  private final TreeMap<Integer, VoteMessage> pending = new TreeMap<>();
+  private final BitSet verified = new BitSet();
+  private Optional<BlsSignature> aggregate = Optional.empty();
+  private long verifiedStake;
+  private long pendingStake;
 
   VoteTally(Vote vote, RankMap ranks, int shredVersion) {
     this.vote = vote;
@@ -30,8 +30,8 @@ final class VoteTally {
   }
 
   void add(int rank, VoteMessage message) {
-    waiting.put(rank, message);
-    waitingStake += stakeOf(rank);
+    pending.put(rank, message);
+    pendingStake += stakeOf(rank);
   }
 
   private long stakeOf(int rank) {
@@ -40,37 +40,38 @@ final class VoteTally {
 
   /// Returns the stake of all voters in lamports, verified or not.
   long claimedStake() {
-    return provedStake + waitingStake;
+    return verifiedStake + pendingStake;
   }
 
   /// Returns the stake of verified voters in lamports.
-  long provedStake() {
-    return provedStake;
+  long verifiedStake() {
+    return verifiedStake;
   }
 
   Vote vote() {
     return vote;
   }
 
-  BitSet proved() {
-    return proved;
+  BitSet verified() {
+    return verified;
   }
 
   /// Returns the aggregate of the verified signatures.
-  Optional<BlsSignature> sum() {
-    return sum;
+  Optional<BlsSignature> aggregate() {
+    return aggregate;
   }
 
   /// Verifies the pending signatures as one aggregate, and individually only if that fails.
   ///
   /// @return the ranks with invalid signatures, whose votes are discarded
-  List<Integer> prove() {
-    if (waiting.isEmpty()) {
+  List<Integer> verify() {
+    if (pending.isEmpty()) {
       return List.of();
     }
     byte[] payload = vote.payload(shredVersion);
     var signatures = new TreeMap<Integer, BlsSignature>();
-    waiting.forEach((rank, each) -> each.signature().ifPresent(good -> signatures.put(rank, good)));
+    pending.forEach(
+        (rank, each) -> each.signature().ifPresent(parsed -> signatures.put(rank, parsed)));
     if (!isSignedByAll(signatures, payload)) {
       signatures
           .entrySet()
@@ -78,28 +79,28 @@ final class VoteTally {
               each ->
                   !each.getValue().verifies(ranks.validators().get(each.getKey()).key(), payload));
     }
-    var forged = new ArrayList<>(waiting.keySet());
+    var forged = new ArrayList<>(pending.keySet());
     forged.removeAll(signatures.keySet());
-    waiting.clear();
-    waitingStake = 0;
-    var sums = new ArrayList<>(signatures.values());
-    sum.ifPresent(sums::add);
-    sum = BlsSignature.sum(sums);
+    pending.clear();
+    pendingStake = 0;
+    var parts = new ArrayList<>(signatures.values());
+    aggregate.ifPresent(parts::add);
+    aggregate = BlsSignature.sum(parts);
     signatures
         .keySet()
         .forEach(
             rank -> {
-              proved.set(rank);
-              provedStake += stakeOf(rank);
+              verified.set(rank);
+              verifiedStake += stakeOf(rank);
             });
     return forged;
   }
 
   private boolean isSignedByAll(Map<Integer, BlsSignature> signatures, byte[] payload) {
-    var who = new BitSet();
-    signatures.keySet().forEach(who::set);
+    var signerRanks = new BitSet();
+    signatures.keySet().forEach(signerRanks::set);
     return BlsSignature.sum(signatures.values())
-        .flatMap(all -> ranks.keyOf(who).map(key -> all.verifies(key, payload)))
+        .flatMap(all -> ranks.keyOf(signerRanks).map(key -> all.verifies(key, payload)))
         .orElse(false);
   }
 }

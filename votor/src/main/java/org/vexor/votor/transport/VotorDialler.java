@@ -26,24 +26,25 @@ import org.vexor.solana.crypto.Keypair;
 /// datagram is repeated after two idle seconds; a connection that has sent nothing yet may time
 /// out, and is then reopened. Thread-safe.
 public final class VotorDialler implements AutoCloseable {
-  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration RECONNECT_DELAY = Duration.ofMillis(500);
 
   /// Upper bound of the randomized backoff between failed attempts. Hundreds of simultaneous
   /// handshakes can all time out, and would again if they were retried together.
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
+  private static final Duration MAX_RECONNECT_DELAY = Duration.ofSeconds(10);
 
   /// Delay after the peer has closed the connection, which matches the duration of a ban.
-  private static final Duration LONG_PAUSE = Duration.ofSeconds(10);
+  private static final Duration REJECTED_RECONNECT_DELAY = Duration.ofSeconds(10);
 
   /// Well below the idle timeout of 5 s.
-  private static final long SILENCE_NS = 2_000_000_000L;
+  private static final long KEEP_ALIVE_IDLE_NS = 2_000_000_000L;
 
-  private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final Duration KEEP_ALIVE_CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private final QuicClient endpoint;
   private final Timer timer;
   private final Turns handshakes;
-  private final Backoff backoff = new Backoff(PAUSE, LONGEST_PAUSE, new SecureRandom());
+  private final Backoff backoff =
+      new Backoff(RECONNECT_DELAY, MAX_RECONNECT_DELAY, new SecureRandom());
   private final Consumer<Pubkey> opened;
   private final Map<Pubkey, Link> links = new ConcurrentHashMap<>();
   private final LongAdder sent = new LongAdder();
@@ -70,15 +71,15 @@ public final class VotorDialler implements AutoCloseable {
 
   /// Sets the peers: connects to new ones, and disconnects from those that were removed or have
   /// moved.
-  public void peers(Map<Pubkey, InetSocketAddress> wanted) {
+  public void peers(Map<Pubkey, InetSocketAddress> addresses) {
     links.forEach(
         (peer, link) -> {
-          InetSocketAddress address = wanted.get(peer);
+          InetSocketAddress address = addresses.get(peer);
           if (!link.address.equals(address) && links.remove(peer, link)) {
-            link.end(address == null ? VotorClose.NORMAL_CLOSE : VotorClose.PEER_MOVED);
+            link.disconnect(address == null ? VotorClose.NORMAL_CLOSE : VotorClose.PEER_MOVED);
           }
         });
-    wanted.forEach(
+    addresses.forEach(
         (peer, address) -> {
           var link = new Link(peer, address);
           if (links.putIfAbsent(peer, link) == null) {
@@ -152,27 +153,27 @@ public final class VotorDialler implements AutoCloseable {
                   ConnectRequest.pinned(
                       address, Ed25519Key.of(peer.bytes()), Application.sendOnly()))
               .whenComplete(
-                  (opening, failure) -> {
+                  (established, failure) -> {
                     handshakes.end();
                     if (failure == null) {
                       failures = 0;
-                      open(opening);
+                      open(established);
                     } else {
-                      int inARow = failures + 1;
-                      failures = inARow;
-                      timer.after(backoff.pause(inARow), this::dial);
+                      int failureCount = failures + 1;
+                      failures = failureCount;
+                      timer.after(backoff.pause(failureCount), this::dial);
                     }
                   });
     }
 
-    private void open(QuicConnection opening) {
-      connection = Optional.of(opening);
-      var _ = opening.closed().thenAccept(this::lost);
+    private void open(QuicConnection established) {
+      connection = Optional.of(established);
+      var _ = established.closed().thenAccept(this::onClosed);
       if (closed || links.get(peer) != this) {
-        end(VotorClose.NORMAL_CLOSE);
+        disconnect(VotorClose.NORMAL_CLOSE);
       } else {
         opened.accept(peer);
-        timer.after(LOOK, () -> keepAlive(opening));
+        timer.after(KEEP_ALIVE_CHECK_INTERVAL, () -> keepAlive(established));
       }
     }
 
@@ -182,28 +183,28 @@ public final class VotorDialler implements AutoCloseable {
       if (!connection.equals(Optional.of(open))) {
         return;
       }
-      last.filter(sent -> timer.nowNs() - sent.atNs() >= SILENCE_NS)
+      last.filter(sent -> timer.nowNs() - sent.atNs() >= KEEP_ALIVE_IDLE_NS)
           .ifPresent(sent -> send(sent.datagram()));
-      timer.after(LOOK, () -> keepAlive(open));
+      timer.after(KEEP_ALIVE_CHECK_INTERVAL, () -> keepAlive(open));
     }
 
-    private void lost(CloseReason reason) {
+    private void onClosed(CloseReason reason) {
       connection = Optional.empty();
       lastClose = VotorClose.of(reason).or(() -> lastClose);
-      boolean isTurnedAway = reason.kind() == CloseReason.Kind.PEER_APPLICATION;
-      timer.after(isTurnedAway ? LONG_PAUSE : PAUSE, this::dial);
+      boolean rejected = reason.kind() == CloseReason.Kind.PEER_APPLICATION;
+      timer.after(rejected ? REJECTED_RECONNECT_DELAY : RECONNECT_DELAY, this::dial);
     }
 
     private void send(ByteBuffer datagram) {
-      boolean taken =
+      boolean accepted =
           connection.filter(open -> open.sendDatagram(datagram.duplicate())).isPresent();
-      (taken ? sent : unsent).increment();
-      if (taken) {
+      (accepted ? sent : unsent).increment();
+      if (accepted) {
         last = Optional.of(new Sent(datagram, timer.nowNs()));
       }
     }
 
-    private void end(VotorClose why) {
+    private void disconnect(VotorClose why) {
       connection.ifPresent(open -> open.close(why.code(), why.name()));
     }
   }
@@ -212,7 +213,7 @@ public final class VotorDialler implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    links.values().forEach(link -> link.end(VotorClose.NORMAL_CLOSE));
+    links.values().forEach(link -> link.disconnect(VotorClose.NORMAL_CLOSE));
     endpoint.close();
   }
 }

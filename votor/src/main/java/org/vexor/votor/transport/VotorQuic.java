@@ -13,14 +13,14 @@ import org.vexor.solana.crypto.Keypair;
 final class VotorQuic {
 
   private static final int PACKET_BYTES = 1_280;
-  private static final int QUEUE = 1_024;
+  private static final int DATAGRAM_QUEUE_CAPACITY = 1_024;
 
   static final EndpointOptions OPTIONS =
       EndpointOptions.DEFAULT
           .withIdleTimeout(Duration.ofSeconds(5))
           .withPathMtu(PACKET_BYTES, false)
           .withStreams(0, 0)
-          .withDatagramQueue(QUEUE)
+          .withDatagramQueue(DATAGRAM_QUEUE_CAPACITY)
           .withMigration(false);
 
   private VotorQuic() {}

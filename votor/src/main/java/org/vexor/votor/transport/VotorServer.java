@@ -24,10 +24,10 @@ import org.vexor.solana.crypto.Keypair;
 
 /// Accepts QUIC connections from validators and receives their votes and certificates. Thread-safe.
 public final class VotorServer implements AutoCloseable {
-  private static final int MOST_PEERS = 2_000;
+  private static final int MAX_PEERS = 2_000;
 
   /// Two, so that a restarted node can connect before its old connection times out.
-  private static final int CONNECTIONS_OF_ONE = 2;
+  private static final int MAX_CONNECTIONS_PER_PEER = 2;
 
   private static final long BAN_NS = 10_000_000_000L;
 
@@ -51,7 +51,7 @@ public final class VotorServer implements AutoCloseable {
     for (VotorClose why : VotorClose.values()) {
       closed.put(why, new LongAdder());
     }
-    int most = MOST_PEERS * CONNECTIONS_OF_ONE;
+    int maxConnections = MAX_PEERS * MAX_CONNECTIONS_PER_PEER;
     endpoint =
         QuicServer.bind(
             loops.transport(),
@@ -60,7 +60,7 @@ public final class VotorServer implements AutoCloseable {
             VotorQuic.tls(identity),
             VotorQuic.OPTIONS,
             // Many validators may share an address, so the limit is per identity instead.
-            ConnectionLimits.DEFAULT.withConnections(most, most),
+            ConnectionLimits.DEFAULT.withConnections(maxConnections, maxConnections),
             new Application.Callbacks(_ -> new Inbound()));
   }
 
@@ -103,18 +103,18 @@ public final class VotorServer implements AutoCloseable {
       if (bannedUntilNs.containsKey(peer)) {
         return Optional.of(VotorClose.BANNED);
       }
-      List<QuicConnection> own = peers.computeIfAbsent(peer, _ -> new ArrayList<>());
-      if (own.size() >= CONNECTIONS_OF_ONE) {
+      List<QuicConnection> peerConnections = peers.computeIfAbsent(peer, _ -> new ArrayList<>());
+      if (peerConnections.size() >= MAX_CONNECTIONS_PER_PEER) {
         return Optional.of(VotorClose.TOO_MANY_CONNECTIONS);
       }
-      own.add(connection);
+      peerConnections.add(connection);
       return Optional.empty();
     }
   }
 
   /// Handles one connection, on its event loop.
   private final class Inbound implements ConnectionHandler {
-    private final Budget budget = new Budget(System.nanoTime());
+    private final DatagramRateLimiter rateLimiter = new DatagramRateLimiter(System.nanoTime());
     private Optional<Pubkey> peer = Optional.empty();
 
     @Override
@@ -136,8 +136,8 @@ public final class VotorServer implements AutoCloseable {
       if (peer.isEmpty()) {
         return;
       }
-      switch (budget.spend(System.nanoTime())) {
-        case TAKE -> {
+      switch (rateLimiter.onDatagram(System.nanoTime())) {
+        case ACCEPT -> {
           received.increment();
           byte[] copy = new byte[payload.remaining()];
           payload.get(copy);
@@ -157,12 +157,12 @@ public final class VotorServer implements AutoCloseable {
     public void closed(QuicConnection connection, CloseReason reason) {
       synchronized (peers) {
         peer.ifPresent(
-            who ->
+            identity ->
                 peers.computeIfPresent(
-                    who,
-                    (_, own) -> {
-                      own.remove(connection);
-                      return own.isEmpty() ? null : own;
+                    identity,
+                    (_, peerConnections) -> {
+                      peerConnections.remove(connection);
+                      return peerConnections.isEmpty() ? null : peerConnections;
                     }));
       }
     }

@@ -13,7 +13,7 @@ import org.vexor.solana.certificate.Vote;
 /// Records the votes of one vote account, to prevent equivocation across restarts. Not thread-safe.
 public final class VoteHistory implements AutoCloseable {
   /// The number of records above which the file is compacted.
-  private static final int MOST_RECORDS = 512;
+  private static final int COMPACTION_THRESHOLD = 512;
 
   private final Optional<VoteJournal> journal;
   private final TreeMap<Long, CastVotes> bySlot = new TreeMap<>();
@@ -35,8 +35,8 @@ public final class VoteHistory implements AutoCloseable {
   /// @param directory created if missing; must be on storage that honours fsync
   /// @throws IOException if the file is locked by another process, unreadable or corrupt; the node
   ///   must not vote then, since its earlier votes are unknown
-  public static VoteHistory open(Path folder, Pubkey voteAccount) throws IOException {
-    VoteJournal journal = VoteJournal.open(folder, voteAccount);
+  public static VoteHistory open(Path directory, Pubkey voteAccount) throws IOException {
+    VoteJournal journal = VoteJournal.open(directory, voteAccount);
     VoteHistory history = new VoteHistory(Optional.of(journal), journal.root());
     journal.votes().forEach(history::remember);
     return history;
@@ -97,7 +97,7 @@ public final class VoteHistory implements AutoCloseable {
     // Keep the root's own votes, which determine how to vote in the next slot.
     bySlot.headMap(slot).clear();
     votes.removeIf(vote -> vote.slot() < slot);
-    if (journal.isPresent() && journal.get().records() > MOST_RECORDS) {
+    if (journal.isPresent() && journal.get().records() > COMPACTION_THRESHOLD) {
       journal.get().rewrite(root, votes);
     }
   }

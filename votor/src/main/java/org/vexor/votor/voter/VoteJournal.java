@@ -14,11 +14,11 @@ import java.util.Optional;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.Vote;
 
-/// The append-only file of a vote history: a header and one [JournalCell] per vote. Each append is
-/// synced to disk, and compaction replaces the file atomically. A separate lock file excludes other
-/// processes.
+/// The append-only file of a vote history: a header and one [JournalRecord] per vote. Each append
+/// is synced to disk, and compaction replaces the file atomically. A separate lock file excludes
+/// other processes.
 final class VoteJournal implements AutoCloseable {
-  private final Path folder;
+  private final Path directoryPath;
   private final Path file;
   private final Pubkey voteAccount;
   private final FileChannel lock;
@@ -27,9 +27,9 @@ final class VoteJournal implements AutoCloseable {
   private long root;
   private long records;
 
-  private VoteJournal(Path folder, Path file, Pubkey voteAccount, FileChannel lock)
+  private VoteJournal(Path directoryPath, Path file, Pubkey voteAccount, FileChannel lock)
       throws IOException {
-    this.folder = folder;
+    this.directoryPath = directoryPath;
     this.file = file;
     this.voteAccount = voteAccount;
     this.lock = lock;
@@ -38,19 +38,19 @@ final class VoteJournal implements AutoCloseable {
             file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
   }
 
-  static VoteJournal open(Path folder, Pubkey voteAccount) throws IOException {
-    Files.createDirectories(folder);
-    Path file = folder.resolve(voteAccount + ".votor-history");
+  static VoteJournal open(Path directoryPath, Pubkey voteAccount) throws IOException {
+    Files.createDirectories(directoryPath);
+    Path file = directoryPath.resolve(voteAccount + ".votor-history");
     FileChannel lock =
         FileChannel.open(
-            folder.resolve(voteAccount + ".votor-lock"),
+            directoryPath.resolve(voteAccount + ".votor-lock"),
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE);
     try {
-      claim(lock, file);
-      var journal = new VoteJournal(folder, file, voteAccount, lock);
+      acquireLock(lock, file);
+      var journal = new VoteJournal(directoryPath, file, voteAccount, lock);
       journal.read();
-      force(folder);
+      syncDirectory(directoryPath);
       return journal;
     } catch (IOException | RuntimeException e) {
       lock.close();
@@ -58,7 +58,7 @@ final class VoteJournal implements AutoCloseable {
     }
   }
 
-  private static void claim(FileChannel lock, Path file) throws IOException {
+  private static void acquireLock(FileChannel lock, Path file) throws IOException {
     try {
       if (lock.tryLock() != null) {
         return;
@@ -73,14 +73,14 @@ final class VoteJournal implements AutoCloseable {
   }
 
   private void read() throws IOException {
-    long cells = channel.size() / JournalCell.LENGTH;
+    long recordCount = channel.size() / JournalRecord.LENGTH;
     if (channel.size() == 0) {
-      write(JournalCell.head(-1, voteAccount));
+      write(JournalRecord.header(-1, voteAccount));
       root = -1;
       return;
     }
     root =
-        JournalCell.readHead(cell(0), voteAccount)
+        JournalRecord.readHeader(recordBytes(0), voteAccount)
             .orElseThrow(
                 () ->
                     new IOException(
@@ -88,31 +88,32 @@ final class VoteJournal implements AutoCloseable {
                             + file
                             + " is corrupt or belongs to another account; remove it only if you know the"
                             + " last voted slot"));
-    boolean ended = false;
-    for (long index = 1; index < cells; index++) {
-      Optional<Vote> vote = JournalCell.readVote(cell(index), voteAccount);
-      if (vote.isPresent() && ended) {
+    boolean sawInvalid = false;
+    for (long index = 1; index < recordCount; index++) {
+      Optional<Vote> vote = JournalRecord.readVote(recordBytes(index), voteAccount);
+      if (vote.isPresent() && sawInvalid) {
         throw new IOException(
             "vote history "
                 + file
                 + " is corrupt before its last record, so past votes cannot be recovered");
       }
       // Only the last write can be torn, and its vote was never sent.
-      ended = vote.isEmpty();
+      sawInvalid = vote.isEmpty();
       vote.filter(each -> each.slot() >= root).ifPresent(votes::add);
-      records = ended ? records : index;
+      records = sawInvalid ? records : index;
     }
-    channel.truncate((records + 1) * JournalCell.LENGTH);
+    channel.truncate((records + 1) * JournalRecord.LENGTH);
     channel.position(channel.size());
   }
 
-  private byte[] cell(long index) throws IOException {
-    ByteBuffer cell = ByteBuffer.allocate(JournalCell.LENGTH);
-    long at = index * JournalCell.LENGTH;
-    while (cell.hasRemaining() && channel.read(cell, at + cell.position()) >= 0) {
+  private byte[] recordBytes(long index) throws IOException {
+    ByteBuffer recordBytes = ByteBuffer.allocate(JournalRecord.LENGTH);
+    long at = index * JournalRecord.LENGTH;
+    while (recordBytes.hasRemaining()
+        && channel.read(recordBytes, at + recordBytes.position()) >= 0) {
       // A short read leaves zeros, which fail the checksum.
     }
-    return cell.array();
+    return recordBytes.array();
   }
 
   /// Returns the votes at or above the root that were read on opening.
@@ -131,13 +132,13 @@ final class VoteJournal implements AutoCloseable {
   }
 
   void append(Vote vote) throws IOException {
-    write(JournalCell.vote(vote, voteAccount));
+    write(JournalRecord.vote(vote, voteAccount));
     records++;
   }
 
-  private void write(ByteBuffer cell) throws IOException {
-    while (cell.hasRemaining()) {
-      channel.write(cell);
+  private void write(ByteBuffer recordBytes) throws IOException {
+    while (recordBytes.hasRemaining()) {
+      channel.write(recordBytes);
     }
     channel.force(true);
   }
@@ -153,18 +154,18 @@ final class VoteJournal implements AutoCloseable {
             StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.WRITE);
     old.close();
-    ByteBuffer all = ByteBuffer.allocate((kept.size() + 1) * JournalCell.LENGTH);
-    all.put(JournalCell.head(newRoot, voteAccount));
-    kept.forEach(vote -> all.put(JournalCell.vote(vote, voteAccount)));
+    ByteBuffer all = ByteBuffer.allocate((kept.size() + 1) * JournalRecord.LENGTH);
+    all.put(JournalRecord.header(newRoot, voteAccount));
+    kept.forEach(vote -> all.put(JournalRecord.vote(vote, voteAccount)));
     write(all.flip());
     Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-    force(folder);
+    syncDirectory(directoryPath);
     root = newRoot;
     records = kept.size();
   }
 
-  private static void force(Path folder) throws IOException {
-    try (FileChannel directory = FileChannel.open(folder, StandardOpenOption.READ)) {
+  private static void syncDirectory(Path directoryPath) throws IOException {
+    try (FileChannel directory = FileChannel.open(directoryPath, StandardOpenOption.READ)) {
       directory.force(true);
     }
   }

@@ -29,10 +29,10 @@ public final class Voter {
   private final LongUnaryOperator slotTimeNs;
   private final Ballots ballots;
   private final long firstSlot;
-  private final WindowClock clock = new WindowClock();
+  private final WindowTimeouts timeouts = new WindowTimeouts();
   private final Map<BlockRef, BlockRef> parents = new HashMap<>();
   private final Set<BlockRef> notarized = new HashSet<>();
-  private final Set<BlockRef> safe = new HashSet<>();
+  private final Set<BlockRef> safeToNotarize = new HashSet<>();
   private boolean standsStill;
   private Optional<IOException> failure = Optional.empty();
 
@@ -49,8 +49,8 @@ public final class Voter {
   public void blockComplete(BlockRef block, BlockRef parent) {
     if (block.slot() > pool.root().slot()) {
       parents.put(block, parent);
-      notarizeWhatMayBe();
-      fallBackWhereSafe();
+      tryNotarize();
+      tryNotarizeFallback();
     }
   }
 
@@ -61,18 +61,18 @@ public final class Voter {
         if (certified.certificate().kind() == CertificateKind.NOTARIZE) {
           BlockRef block = certified.certificate().block().orElseThrow();
           notarized.add(block);
-          finish(block);
+          tryFinalize(block);
         }
-        fallBackWhereSafe();
+        tryNotarizeFallback();
       }
       case PoolEvent.ParentReady ready -> {
-        long inVain = standsStill ? (ready.slot() - pool.root().slot()) / Windows.SLOTS : 0;
-        clock.start(ready.slot(), slotTimeNs.applyAsLong(ready.slot()), inVain, nowNs);
-        notarizeWhatMayBe();
+        long stalledWindows = standsStill ? (ready.slot() - pool.root().slot()) / Windows.SLOTS : 0;
+        timeouts.start(ready.slot(), slotTimeNs.applyAsLong(ready.slot()), stalledWindows, nowNs);
+        tryNotarize();
       }
       case PoolEvent.SafeToNotarize found -> {
-        safe.add(found.block());
-        fallBackWhereSafe();
+        safeToNotarize.add(found.block());
+        tryNotarizeFallback();
       }
       case PoolEvent.SafeToSkip found -> {
         skipWindow(found.slot());
@@ -85,7 +85,7 @@ public final class Voter {
 
   /// Votes to skip the windows whose timeouts have expired.
   public void tick(long nowNs) {
-    for (long slot : clock.expire(nowNs)) {
+    for (long slot : timeouts.expire(nowNs)) {
       if (slot > pool.root().slot() && !history.of(slot).hasVoted()) {
         skipWindow(slot);
       }
@@ -93,17 +93,17 @@ public final class Voter {
   }
 
   /// Sets whether the cluster is in a standstill, which lengthens the timeouts.
-  public void standsStill(boolean now) {
-    standsStill = now;
+  public void standsStill(boolean standstill) {
+    standsStill = standstill;
   }
 
-  private void notarizeWhatMayBe() {
+  private void tryNotarize() {
     // In slot order, since each vote can enable the next one in its window.
     List<BlockRef> blocks =
         parents.keySet().stream().sorted(Comparator.comparingLong(BlockRef::slot)).toList();
     for (BlockRef block : blocks) {
       if (mayNotarize(block) && vote(Vote.of(VoteKind.NOTARIZE, block.slot(), block.id()))) {
-        finish(block);
+        tryFinalize(block);
       }
     }
   }
@@ -123,7 +123,7 @@ public final class Voter {
             || history.of(parent.slot()).notarized().equals(Optional.of(parent.id())));
   }
 
-  private void finish(BlockRef block) {
+  private void tryFinalize(BlockRef block) {
     CastVotes own = history.of(block.slot());
     if (notarized.contains(block)
         && own.notarized().equals(Optional.of(block.id()))
@@ -143,12 +143,12 @@ public final class Voter {
 
   /// Casts the pending notarize-fallback votes. Except in a window's first slot, the block and its
   /// certified parent must be known first.
-  private void fallBackWhereSafe() {
-    for (BlockRef block : List.copyOf(safe)) {
+  private void tryNotarizeFallback() {
+    for (BlockRef block : List.copyOf(safeToNotarize)) {
       BlockRef parent = parents.get(block);
       if (block.slot() % Windows.SLOTS == 0
           || (parent != null && pool.isReady(block.slot(), parent))) {
-        safe.remove(block);
+        safeToNotarize.remove(block);
         skipWindow(block.slot());
         vote(Vote.of(VoteKind.NOTARIZE_FALLBACK, block.slot(), block.id()));
       }
@@ -171,10 +171,10 @@ public final class Voter {
   }
 
   private void forgetBefore(long slot) {
-    clock.forgetBefore(slot);
+    timeouts.forgetBefore(slot);
     parents.keySet().removeIf(block -> block.slot() <= slot);
     notarized.removeIf(block -> block.slot() <= slot);
-    safe.removeIf(block -> block.slot() <= slot);
+    safeToNotarize.removeIf(block -> block.slot() <= slot);
     try {
       history.finish(slot);
     } catch (IOException e) {

@@ -54,7 +54,7 @@ final class VotorDatagramsTest {
   }
 
   @Test
-  void datagramsAreThoseOfAgave() throws Exception {
+  void encodingMatchesAgave() throws Exception {
     Vote vote = Vote.of(VoteKind.NOTARIZE, SLOT, BLOCK);
     byte[] sent = VotorDatagrams.write(vote, sign(FIRST, vote), SHRED_VERSION);
     assertEquals(236, sent.length);
@@ -77,11 +77,11 @@ final class VotorDatagramsTest {
   @Test
   void votesAreReadWithARankAndWithout() {
     Vote vote = Vote.of(VoteKind.SKIP, SLOT);
-    byte[] now = VotorDatagrams.write(vote, sign(FIRST, vote), SHRED_VERSION);
-    byte[] old = VotorDatagrams.write(vote, sign(FIRST, vote), 1_999, SHRED_VERSION);
-    assertEquals(204, now.length);
-    assertEquals(206, old.length);
-    for (byte[] each : new byte[][] {now, old}) {
+    byte[] withoutRank = VotorDatagrams.write(vote, sign(FIRST, vote), SHRED_VERSION);
+    byte[] withRank = VotorDatagrams.write(vote, sign(FIRST, vote), 1_999, SHRED_VERSION);
+    assertEquals(204, withoutRank.length);
+    assertEquals(206, withRank.length);
+    for (byte[] each : new byte[][] {withoutRank, withRank}) {
       VoteMessage message = assertInstanceOf(VoteMessage.class, VotorDatagrams.read(each));
       assertEquals(vote, message.vote());
       assertEquals(SHRED_VERSION, message.shredVersion());
@@ -92,7 +92,7 @@ final class VotorDatagramsTest {
   }
 
   @Test
-  void whatIsNoMessageIsRefusedByName() {
+  void rejectsMalformedDatagramsWithReason() {
     Vote vote = Vote.of(VoteKind.SKIP, SLOT);
     byte[] good = VotorDatagrams.write(vote, sign(FIRST, vote), SHRED_VERSION);
     assertRefused(Reason.WRONG_LENGTH, new byte[0]);
@@ -110,7 +110,7 @@ final class VotorDatagramsTest {
 
   /// The fixture holds u16 length-prefixed datagrams, and the JSON file describes each.
   @Test
-  void messagesOfAgavesValidatorsAreGood() throws IOException {
+  void agaveMessagesVerifyAndRoundTrip() throws IOException {
     JsonNode lines = new JsonMapper().readTree(Fixtures.solanaBytes("alpenglow/votor.json"));
     RankMap ranks = RankMapJson.parse(lines.get(0).path("rank_map"));
     int shredVersion = lines.get(0).path("shred_version").asInt();

@@ -17,32 +17,32 @@ import org.vexor.solana.certificate.CertificateKind;
 import org.vexor.solana.certificate.Vote;
 import org.vexor.solana.certificate.VoteKind;
 import org.vexor.solana.crypto.Keypair;
-import org.vexor.votor.VotorLab;
+import org.vexor.votor.TestValidators;
 import org.vexor.votor.message.CertificateMessage;
 import org.vexor.votor.message.VoteMessage;
 import org.vexor.votor.message.VotorDatagrams;
 
 final class VotePoolTest {
-  private static final BlockRef BLOCK = VotorLab.block(4, 0);
-  private static final BlockRef OTHER = VotorLab.block(4, 1);
+  private static final BlockRef BLOCK = TestValidators.block(4, 0);
+  private static final BlockRef OTHER = TestValidators.block(4, 1);
   private static final Vote NOTARIZE = Vote.of(VoteKind.NOTARIZE, 4, BLOCK.id());
   private static final Vote SKIP = Vote.of(VoteKind.SKIP, 4);
 
-  private final VotorLab lab = new VotorLab(5);
+  private final TestValidators validators = new TestValidators(5);
   private final VotePool pool =
       new VotePool(
-          VotorLab.SHRED_VERSION,
-          slot -> slot < 1_000 ? Optional.of(lab.ranks()) : Optional.empty(),
-          lab.identity(0).publicKey(),
-          VotorLab.GENESIS);
+          TestValidators.SHRED_VERSION,
+          slot -> slot < 1_000 ? Optional.of(validators.ranks()) : Optional.empty(),
+          validators.identity(0).publicKey(),
+          TestValidators.GENESIS);
   private final List<PoolEvent> events = new ArrayList<>();
 
   private BlsSignature sign(int rank, Vote vote) {
-    return lab.key(rank).sign(vote.payload(VotorLab.SHRED_VERSION));
+    return validators.key(rank).sign(vote.payload(TestValidators.SHRED_VERSION));
   }
 
   private VoteMessage message(int rank, Vote vote) {
-    return read(VotorDatagrams.write(vote, sign(rank, vote), VotorLab.SHRED_VERSION));
+    return read(VotorDatagrams.write(vote, sign(rank, vote), TestValidators.SHRED_VERSION));
   }
 
   private static VoteMessage read(byte[] datagram) {
@@ -50,7 +50,7 @@ final class VotePoolTest {
   }
 
   private PoolVerdict vote(int rank, Vote vote) {
-    PoolVerdict verdict = pool.add(lab.identity(rank).publicKey(), message(rank, vote));
+    PoolVerdict verdict = pool.add(validators.identity(rank).publicKey(), message(rank, vote));
     events.addAll(pool.drain());
     return verdict;
   }
@@ -59,7 +59,7 @@ final class VotePoolTest {
     return events.stream().filter(type::isInstance).map(type::cast).toList();
   }
 
-  private List<CertificateKind> made() {
+  private List<CertificateKind> certificateKinds() {
     return events(PoolEvent.Certified.class).stream()
         .map(event -> event.certificate().kind())
         .toList();
@@ -69,9 +69,9 @@ final class VotePoolTest {
   void votesAddUpToCertificatesAndFinality() {
     assertEquals(PoolVerdict.TAKEN, vote(0, NOTARIZE));
     assertEquals(PoolVerdict.TAKEN, vote(1, NOTARIZE));
-    assertEquals(List.of(), made());
+    assertEquals(List.of(), certificateKinds());
     assertEquals(PoolVerdict.TAKEN, vote(2, NOTARIZE));
-    assertTrue(made().contains(CertificateKind.NOTARIZE));
+    assertTrue(certificateKinds().contains(CertificateKind.NOTARIZE));
     for (int rank = 0; rank < 3; rank++) {
       assertEquals(PoolVerdict.TAKEN, vote(rank, Vote.of(VoteKind.FINALIZE, 4)));
     }
@@ -80,7 +80,7 @@ final class VotePoolTest {
   }
 
   @Test
-  void whatIsRefusedIsNamed() {
+  void reportsReasonForRejectedVotes() {
     assertEquals(PoolVerdict.TAKEN, vote(1, NOTARIZE));
     assertEquals(PoolVerdict.KNOWN, vote(1, NOTARIZE));
     assertEquals(PoolVerdict.CONTRADICTING, vote(1, SKIP));
@@ -88,29 +88,29 @@ final class VotePoolTest {
     assertEquals(PoolVerdict.TOO_NEW, vote(1, Vote.of(VoteKind.SKIP, 41)));
     Pubkey stranger = Keypair.generate().publicKey();
     assertEquals(PoolVerdict.NOT_STAKED, pool.add(stranger, message(1, SKIP)));
-    Pubkey second = lab.identity(2).publicKey();
-    byte[] otherRank = VotorDatagrams.write(SKIP, sign(2, SKIP), 3, VotorLab.SHRED_VERSION);
+    Pubkey second = validators.identity(2).publicKey();
+    byte[] otherRank = VotorDatagrams.write(SKIP, sign(2, SKIP), 3, TestValidators.SHRED_VERSION);
     assertEquals(PoolVerdict.WRONG_RANK, pool.add(second, read(otherRank)));
     byte[] otherCluster = VotorDatagrams.write(SKIP, sign(2, SKIP), 1);
     assertEquals(PoolVerdict.WRONG_SHRED_VERSION, pool.add(second, read(otherCluster)));
   }
 
   @Test
-  void aForgedVoteIsFoundWhenItWouldCount() {
+  void detectsForgedVoteAtThreshold() {
     assertEquals(PoolVerdict.TAKEN, vote(1, NOTARIZE));
     assertEquals(PoolVerdict.TAKEN, vote(2, NOTARIZE));
-    Pubkey forger = lab.identity(3).publicKey();
-    byte[] forged = VotorDatagrams.write(NOTARIZE, sign(3, SKIP), VotorLab.SHRED_VERSION);
+    Pubkey forger = validators.identity(3).publicKey();
+    byte[] forged = VotorDatagrams.write(NOTARIZE, sign(3, SKIP), TestValidators.SHRED_VERSION);
     assertEquals(PoolVerdict.TAKEN, pool.add(forger, read(forged)));
     events.addAll(pool.drain());
     assertEquals(List.of(new PoolEvent.Forged(forger, NOTARIZE)), events(PoolEvent.Forged.class));
-    assertEquals(List.of(), made());
+    assertEquals(List.of(), certificateKinds());
     assertEquals(PoolVerdict.TAKEN, vote(4, NOTARIZE));
-    assertTrue(made().contains(CertificateKind.NOTARIZE));
+    assertTrue(certificateKinds().contains(CertificateKind.NOTARIZE));
   }
 
   @Test
-  void certificatesAreReadOnlyWhenTheyTellSomethingNew() {
+  void verifiesOnlyNewCertificates() {
     Certificate good =
         Certificate.sum(
             CertificateKind.NOTARIZE,
@@ -119,7 +119,7 @@ final class VotePoolTest {
             Map.of(0, sign(0, NOTARIZE), 1, sign(1, NOTARIZE), 2, sign(2, NOTARIZE)),
             Map.of());
     assertEquals(PoolVerdict.TAKEN, pool.add(good));
-    byte[] damaged = VotorDatagrams.write(good, VotorLab.SHRED_VERSION);
+    byte[] damaged = VotorDatagrams.write(good, TestValidators.SHRED_VERSION);
     damaged[100] ^= 1;
     assertEquals(
         PoolVerdict.KNOWN,
@@ -142,7 +142,7 @@ final class VotePoolTest {
   /// The white paper's thresholds. Safe to notarize: 40%, or 20% that reach 60% with skips. Safe to
   /// skip: 40% that did not vote for the leading block.
   @Test
-  void fallbacksAreSafeWhenEnoughSaidOtherwise() {
+  void emitsFallbackEventsAtThresholds() {
     assertEquals(PoolVerdict.TAKEN, vote(0, NOTARIZE));
     assertEquals(PoolVerdict.TAKEN, vote(1, SKIP));
     assertEquals(List.of(), events(PoolEvent.SafeToSkip.class));

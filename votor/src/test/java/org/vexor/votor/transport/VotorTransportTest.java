@@ -67,7 +67,7 @@ final class VotorTransportTest {
   }
 
   @Test
-  void datagramsArriveWithTheirSendersName() {
+  void deliversDatagramsWithSenderIdentity() {
     VotorDialler dialler = dial(peer);
     await("a connection", () -> dialler.reachable() == 1);
     byte[] datagram = new byte[236];
@@ -79,7 +79,7 @@ final class VotorTransportTest {
   }
 
   @Test
-  void whoHasNothingNewToSayStaysConnected() {
+  void keepsIdleConnectionAlive() {
     VotorDialler dialler = dial(peer);
     await("a connection", () -> dialler.reachable() == 1);
     dialler.broadcast(new byte[236]);
@@ -89,7 +89,7 @@ final class VotorTransportTest {
   }
 
   @Test
-  void whoIsNotExpectedIsTurnedAway() {
+  void rejectsUnexpectedIdentity() {
     VotorDialler dialler = dial(Keypair.generate());
     await("a refusal", () -> server.closed(VotorClose.NOT_ADMITTED) == 1);
     await(
@@ -103,7 +103,7 @@ final class VotorTransportTest {
   }
 
   @Test
-  void whoIsBannedStaysOutForAWhile() {
+  void rejectsBannedPeer() {
     VotorDialler first = dial(peer);
     await("a connection", () -> server.peers().contains(peer.publicKey()));
     server.ban(peer.publicKey());
@@ -116,22 +116,25 @@ final class VotorTransportTest {
 
   @Test
   void aFloodIsDroppedAndThenEndsTheConnection() {
-    var budget = new Budget(0);
-    int taken = 0;
+    var limiter = new DatagramRateLimiter(0);
+    int accepted = 0;
     int dropped = 0;
     while (true) {
-      Budget.Ruling ruling = budget.spend(0);
-      if (ruling == Budget.Ruling.CLOSE) {
+      DatagramRateLimiter.Action action = limiter.onDatagram(0);
+      if (action == DatagramRateLimiter.Action.CLOSE) {
         break;
       }
-      taken += ruling == Budget.Ruling.TAKE ? 1 : 0;
-      dropped += ruling == Budget.Ruling.DROP ? 1 : 0;
+      accepted += action == DatagramRateLimiter.Action.ACCEPT ? 1 : 0;
+      dropped += action == DatagramRateLimiter.Action.DROP ? 1 : 0;
     }
-    assertEquals(50, taken, "a second's worth at once");
+    assertEquals(50, accepted, "a second's worth at once");
     assertEquals(500, dropped, "ten seconds' worth too many");
-    var steady = new Budget(0);
+    var steady = new DatagramRateLimiter(0);
     for (int i = 0; i < 10_000; i++) {
-      assertEquals(Budget.Ruling.TAKE, steady.spend(i * 20_000_000L), "50 a second for ever");
+      assertEquals(
+          DatagramRateLimiter.Action.ACCEPT,
+          steady.onDatagram(i * 20_000_000L),
+          "50 a second for ever");
     }
   }
 }

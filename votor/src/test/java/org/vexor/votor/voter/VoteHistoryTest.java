@@ -26,7 +26,7 @@ final class VoteHistoryTest {
   private static final Hash ONE = Hash.of(filled(1));
   private static final Hash OTHER = Hash.of(filled(2));
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private static byte[] filled(int value) {
     byte[] bytes = new byte[32];
@@ -35,7 +35,7 @@ final class VoteHistoryTest {
   }
 
   private Path file() {
-    return folder.resolve(ACCOUNT + ".votor-history");
+    return directory.resolve(ACCOUNT + ".votor-history");
   }
 
   private void assertAdmission(Admission expected, VoteHistory history, Vote vote)
@@ -54,7 +54,7 @@ final class VoteHistoryTest {
   @Test
   void opensAFileOfVersion1() throws IOException {
     Files.write(file(), HexFormat.of().parseHex(VERSION_1));
-    try (VoteHistory history = VoteHistory.open(folder, ACCOUNT)) {
+    try (VoteHistory history = VoteHistory.open(directory, ACCOUNT)) {
       assertAdmission(Admission.CONTRADICTING, history, Vote.of(VoteKind.NOTARIZE, 10, OTHER));
       assertAdmission(Admission.CONTRADICTING, history, Vote.of(VoteKind.NOTARIZE, 11, ONE));
       assertAdmission(Admission.ADMITTED, history, Vote.of(VoteKind.NOTARIZE, 12, ONE));
@@ -62,13 +62,13 @@ final class VoteHistoryTest {
   }
 
   @Test
-  void whatWasVotedHoldsAfterARestart() throws IOException {
-    try (VoteHistory history = VoteHistory.open(folder, ACCOUNT)) {
+  void votesSurviveRestart() throws IOException {
+    try (VoteHistory history = VoteHistory.open(directory, ACCOUNT)) {
       assertAdmission(Admission.ADMITTED, history, Vote.of(VoteKind.NOTARIZE, 5, ONE));
       assertAdmission(Admission.ADMITTED, history, Vote.of(VoteKind.SKIP, 6));
-      assertThrows(IOException.class, () -> VoteHistory.open(folder, ACCOUNT), "in use");
+      assertThrows(IOException.class, () -> VoteHistory.open(directory, ACCOUNT), "in use");
     }
-    try (VoteHistory history = VoteHistory.open(folder, ACCOUNT)) {
+    try (VoteHistory history = VoteHistory.open(directory, ACCOUNT)) {
       assertAdmission(Admission.REPEATED, history, Vote.of(VoteKind.NOTARIZE, 5, ONE));
       assertAdmission(Admission.CONTRADICTING, history, Vote.of(VoteKind.NOTARIZE, 5, OTHER));
       assertAdmission(Admission.CONTRADICTING, history, Vote.of(VoteKind.SKIP, 5));
@@ -80,36 +80,36 @@ final class VoteHistoryTest {
   }
 
   @Test
-  void aTornLastWriteIsForgottenAndNoOther() throws IOException {
-    try (VoteHistory history = VoteHistory.open(folder, ACCOUNT)) {
+  void toleratesOnlyTornLastRecord() throws IOException {
+    try (VoteHistory history = VoteHistory.open(directory, ACCOUNT)) {
       assertAdmission(Admission.ADMITTED, history, Vote.of(VoteKind.SKIP, 5));
       assertAdmission(Admission.ADMITTED, history, Vote.of(VoteKind.SKIP, 6));
     }
     byte[] whole = Files.readAllBytes(file());
     Files.write(file(), Arrays.copyOf(whole, whole.length - 10));
-    try (VoteHistory history = VoteHistory.open(folder, ACCOUNT)) {
+    try (VoteHistory history = VoteHistory.open(directory, ACCOUNT)) {
       assertEquals(List.of(Vote.of(VoteKind.SKIP, 5)), history.votes());
       assertAdmission(Admission.ADMITTED, history, Vote.of(VoteKind.NOTARIZE, 6, ONE));
     }
     whole = Files.readAllBytes(file());
-    whole[JournalCell.LENGTH + 9] ^= 1;
+    whole[JournalRecord.LENGTH + 9] ^= 1;
     Files.write(file(), whole);
-    assertThrows(IOException.class, () -> VoteHistory.open(folder, ACCOUNT), "damaged inside");
+    assertThrows(IOException.class, () -> VoteHistory.open(directory, ACCOUNT), "damaged inside");
     Files.write(file(), new byte[] {1}, StandardOpenOption.TRUNCATE_EXISTING);
-    assertThrows(IOException.class, () -> VoteHistory.open(folder, ACCOUNT), "no history");
+    assertThrows(IOException.class, () -> VoteHistory.open(directory, ACCOUNT), "no history");
   }
 
   @Test
-  void finalSlotsAreForgottenAndNeverVotedForAgain() throws IOException {
-    try (VoteHistory history = VoteHistory.open(folder, ACCOUNT)) {
+  void compactsFinalizedSlotsAndRejectsVotesForThem() throws IOException {
+    try (VoteHistory history = VoteHistory.open(directory, ACCOUNT)) {
       for (long slot = 1; slot <= 520; slot++) {
         assertAdmission(Admission.ADMITTED, history, Vote.of(VoteKind.SKIP, slot));
       }
       history.finish(510);
       assertAdmission(Admission.TOO_OLD, history, Vote.of(VoteKind.SKIP, 510));
     }
-    assertEquals(12 * JournalCell.LENGTH, Files.size(file()));
-    try (VoteHistory history = VoteHistory.open(folder, ACCOUNT)) {
+    assertEquals(12 * JournalRecord.LENGTH, Files.size(file()));
+    try (VoteHistory history = VoteHistory.open(directory, ACCOUNT)) {
       assertEquals(11, history.votes().size());
       assertAdmission(Admission.TOO_OLD, history, Vote.of(VoteKind.NOTARIZE, 9, ONE));
       assertAdmission(Admission.REPEATED, history, Vote.of(VoteKind.SKIP, 520));
@@ -119,10 +119,10 @@ final class VoteHistoryTest {
   /// Repeatedly kills a process that tries to vote differently in each run, and checks that the
   /// votes sent by all runs are consistent.
   @Test
-  void noKillMakesItContradictItself() throws Exception {
+  void neverEquivocatesAcrossKills() throws Exception {
     Map<Long, CastVotes> sent = new HashMap<>();
     int votes = 0;
-    for (int life = 0; life < 50; life++) {
+    for (int run = 0; run < 50; run++) {
       Process process =
           new ProcessBuilder(
                   Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -131,10 +131,10 @@ final class VoteHistoryTest {
                   "-Xshare:auto",
                   "-cp",
                   System.getProperty("java.class.path"),
-                  FickleVoter.class.getName(),
-                  folder.toString(),
+                  EquivocatingVoter.class.getName(),
+                  directory.toString(),
                   ACCOUNT.toString(),
-                  Integer.toString(life))
+                  Integer.toString(run))
               .redirectError(ProcessBuilder.Redirect.INHERIT)
               .start();
       try (var lines = process.inputReader()) {
@@ -142,7 +142,7 @@ final class VoteHistoryTest {
         for (int count = 0; line != null; line = lines.readLine()) {
           assertEquals(CastVotes.Joining.NEW, join(sent, line), line);
           votes++;
-          if (++count == 1 + life % 7) {
+          if (++count == 1 + run % 7) {
             // Process.destroyForcibly would also close the pipe and lose the last votes.
             assertTrue(process.toHandle().destroyForcibly());
           }

@@ -28,14 +28,14 @@ import org.vexor.packet.Endpoint;
 import org.vexor.solana.Pubkey;
 
 /// Handles incoming messages after signature verification.
-final class Protocol {
+final class MessageHandler {
   /// Maximum age of a prune, as in Firedancer. Agave's 500 ms is exceeded by ordinary clock skew.
   private static final long PRUNE_WINDOW_MS = 1000;
 
   private final GossipSigner signer;
   private final int shredVersion;
   private final CrdsTable table;
-  private final Contacts contacts;
+  private final PeerVerifier contacts;
   private final PingCache pings;
   private final ActiveSet activeSet;
   private final ReceivedCache received;
@@ -43,16 +43,16 @@ final class Protocol {
   private final PullBudget pullBudget;
   private final Outbox outbox;
   private final GossipCounters counters;
-  private final BiConsumer<CrdsValue, InsertOutcome> refusals;
+  private final BiConsumer<CrdsValue, InsertOutcome> rejectionListener;
   private final Set<Pubkey> pushedOrigins = new LinkedHashSet<>();
 
   /// @param pullBudget limits the bytes sent in pull responses
   /// @param rejectionListener notified of values that the table did not store
-  Protocol(
-      Shared shared,
+  MessageHandler(
+      NodeState shared,
       PullServer pullServer,
       PullBudget pullBudget,
-      BiConsumer<CrdsValue, InsertOutcome> refusals) {
+      BiConsumer<CrdsValue, InsertOutcome> rejectionListener) {
     this.signer = shared.signer();
     this.shredVersion = shared.options().shredVersion();
     this.table = shared.table();
@@ -64,7 +64,7 @@ final class Protocol {
     this.pullBudget = pullBudget;
     this.outbox = shared.outbox();
     this.counters = shared.counters();
-    this.refusals = refusals;
+    this.rejectionListener = rejectionListener;
   }
 
   void onVerified(Verified verified, long nowMs) {
@@ -100,7 +100,7 @@ final class Protocol {
       counters.count(GossipCount.CALLERS_UNVERIFIED);
       return;
     }
-    if (request.caller().data() instanceof ContactInfo info && isNews(info)) {
+    if (request.caller().data() instanceof ContactInfo info && shouldStore(info)) {
       insert(request.caller(), Route.PULL_REQUEST, nowMs);
     }
     table.touch(caller, nowMs);
@@ -149,7 +149,7 @@ final class Protocol {
     InsertOutcome outcome = table.insert(value, route, nowMs);
     counters.outcome(outcome);
     if (!outcome.isTaken()) {
-      refusals.accept(value, outcome);
+      rejectionListener.accept(value, outcome);
     }
     return outcome;
   }
@@ -169,7 +169,7 @@ final class Protocol {
       counters.count(GossipCount.PONGS_UNEXPECTED);
       return;
     }
-    contacts.answered(peer).ifPresent(value -> insert(value, Route.PULL_RESPONSE, nowMs));
+    contacts.takePending(peer).ifPresent(value -> insert(value, Route.PULL_RESPONSE, nowMs));
   }
 
   /// Sends prune messages to redundant peers. Called after each batch of messages.
@@ -197,7 +197,7 @@ final class Protocol {
   /// Returns whether a caller's contact info should be stored. Callers sign a new one for each pull
   /// round, and storing each would push it through the cluster twice a second, so a change of
   /// wallclock alone is accepted once per refresh period.
-  private boolean isNews(ContactInfo info) {
+  private boolean shouldStore(ContactInfo info) {
     return table
         .contact(info.owner())
         .filter(

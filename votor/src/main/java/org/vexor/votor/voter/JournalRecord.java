@@ -19,67 +19,67 @@ import org.vexor.solana.certificate.VoteKind;
 ///
 /// Both end with a checksum: the first 16 bytes of the SHA-256 of the vote account and the
 /// preceding 48 bytes.
-final class JournalCell {
+final class JournalRecord {
   static final int LENGTH = 64;
 
-  private static final int CONTENT = 48;
+  private static final int PAYLOAD_BYTES = 48;
   private static final long MAGIC =
       ByteBuffer.wrap("VXVOTR01".getBytes(StandardCharsets.US_ASCII))
           .order(ByteOrder.LITTLE_ENDIAN)
           .getLong();
 
-  private JournalCell() {}
+  private JournalRecord() {}
 
-  static ByteBuffer head(long root, Pubkey voteAccount) {
-    return seal(MAGIC, root, voteAccount.bytes(), voteAccount);
+  static ByteBuffer header(long root, Pubkey voteAccount) {
+    return encode(MAGIC, root, voteAccount.bytes(), voteAccount);
   }
 
   static ByteBuffer vote(Vote vote, Pubkey voteAccount) {
-    return seal(
+    return encode(
         vote.kind().tag(), vote.slot(), vote.blockId().orElse(Hash.ZERO).bytes(), voteAccount);
   }
 
-  private static ByteBuffer seal(long first, long slot, byte[] rest, Pubkey voteAccount) {
-    ByteBuffer cell = ByteBuffer.allocate(LENGTH).order(ByteOrder.LITTLE_ENDIAN);
-    cell.putLong(first).putLong(slot).put(rest);
-    return cell.put(digest(cell.array(), voteAccount)).flip();
+  private static ByteBuffer encode(long first, long slot, byte[] rest, Pubkey voteAccount) {
+    ByteBuffer record = ByteBuffer.allocate(LENGTH).order(ByteOrder.LITTLE_ENDIAN);
+    record.putLong(first).putLong(slot).put(rest);
+    return record.put(checksum(record.array(), voteAccount)).flip();
   }
 
   /// Returns the root slot, or empty if this is not a valid header for the account.
-  static Optional<Long> readHead(byte[] cell, Pubkey voteAccount) {
-    ByteBuffer content = ByteBuffer.wrap(cell).order(ByteOrder.LITTLE_ENDIAN);
-    return isSealed(cell, voteAccount) && content.getLong() == MAGIC
+  static Optional<Long> readHeader(byte[] record, Pubkey voteAccount) {
+    ByteBuffer content = ByteBuffer.wrap(record).order(ByteOrder.LITTLE_ENDIAN);
+    return hasValidChecksum(record, voteAccount) && content.getLong() == MAGIC
         ? Optional.of(content.getLong())
         : Optional.empty();
   }
 
   /// Returns the vote, or empty if this is not a valid record for the account.
-  static Optional<Vote> readVote(byte[] cell, Pubkey voteAccount) {
-    if (!isSealed(cell, voteAccount)) {
+  static Optional<Vote> readVote(byte[] record, Pubkey voteAccount) {
+    if (!hasValidChecksum(record, voteAccount)) {
       return Optional.empty();
     }
-    ByteBuffer content = ByteBuffer.wrap(cell).order(ByteOrder.LITTLE_ENDIAN);
+    ByteBuffer content = ByteBuffer.wrap(record).order(ByteOrder.LITTLE_ENDIAN);
     int tag = (int) content.getLong();
     long slot = content.getLong();
     return VoteKind.ofTag(tag)
         .map(
             kind ->
                 kind.isOfBlock()
-                    ? Vote.of(kind, slot, Hash.of(cell, content.position()))
+                    ? Vote.of(kind, slot, Hash.of(record, content.position()))
                     : Vote.of(kind, slot));
   }
 
-  private static boolean isSealed(byte[] cell, Pubkey voteAccount) {
+  private static boolean hasValidChecksum(byte[] record, Pubkey voteAccount) {
     return MessageDigest.isEqual(
-        digest(cell, voteAccount), Arrays.copyOfRange(cell, CONTENT, LENGTH));
+        checksum(record, voteAccount), Arrays.copyOfRange(record, PAYLOAD_BYTES, LENGTH));
   }
 
-  private static byte[] digest(byte[] cell, Pubkey voteAccount) {
+  private static byte[] checksum(byte[] record, Pubkey voteAccount) {
     try {
       MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
       sha256.update(voteAccount.bytes());
-      sha256.update(cell, 0, CONTENT);
-      return Arrays.copyOf(sha256.digest(), LENGTH - CONTENT);
+      sha256.update(record, 0, PAYLOAD_BYTES);
+      return Arrays.copyOf(sha256.digest(), LENGTH - PAYLOAD_BYTES);
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("SHA-256 is not available in this JDK", e);
     }

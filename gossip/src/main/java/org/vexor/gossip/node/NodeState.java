@@ -6,13 +6,13 @@ import org.vexor.gossip.push.ReceivedCache;
 import org.vexor.gossip.signature.GossipSigner;
 import org.vexor.gossip.table.CrdsTable;
 
-/// The state shared by [Protocol], which handles incoming messages, and [Rounds], which does the
-/// periodic work.
-record Shared(
+/// The state shared by [MessageHandler], which handles incoming messages, and [Rounds], which does
+/// the periodic work.
+record NodeState(
     GossipSigner signer,
     GossipOptions options,
     CrdsTable table,
-    Contacts contacts,
+    PeerVerifier contacts,
     PingCache pings,
     ActiveSet activeSet,
     ReceivedCache received,

@@ -27,10 +27,10 @@ import org.vexor.solana.Pubkey;
 
 /// The receive path before signature verification: rate limits, decodes and deduplicates packets,
 /// then queues them for the verifier.
-final class Intake implements DatagramHandler {
+final class InboundHandler implements DatagramHandler {
   /// Rate limit per source address. Each packet and each value to verify costs one token. A cluster
   /// of 5000 nodes produces about 4000 values per second, spread over several peers.
-  private static final double COSTS_PER_SECOND = 4_000;
+  private static final double TOKENS_PER_SECOND = 4_000;
 
   private static final double BURST = 8_000;
   private static final int MAXIMUM_SENDERS = 16_384;
@@ -41,7 +41,7 @@ final class Intake implements DatagramHandler {
 
   /// Signature verifications per second, shared by all sources whose recent signatures were
   /// invalid.
-  private static final int DOUBTFUL_PER_SECOND = 200;
+  private static final int UNTRUSTED_VERIFICATIONS_PER_SECOND = 200;
 
   /// Queue depth above which unstaked sources without a history are rate limited too.
   private static final int BACKLOG = 1024;
@@ -56,9 +56,9 @@ final class Intake implements DatagramHandler {
   private final MessageReader reader = new MessageReader(new DecodedValues(DECODED_VALUES));
   private final byte[] bytes = new byte[MessageReader.MAXIMUM_BYTES + 1];
   private final SenderBudgets<Endpoint> budgets =
-      new SenderBudgets<>(COSTS_PER_SECOND, BURST, MAXIMUM_SENDERS);
+      new SenderBudgets<>(TOKENS_PER_SECOND, BURST, MAXIMUM_SENDERS);
 
-  Intake(
+  InboundHandler(
       Pubkey self,
       CrdsTable table,
       ReceivedCache received,
@@ -73,7 +73,7 @@ final class Intake implements DatagramHandler {
     this.clockMs = clockMs;
     verification =
         new VerificationBudget(
-            DOUBTFUL_PER_SECOND, TimeUnit.MILLISECONDS.toNanos(clockMs.getAsLong()));
+            UNTRUSTED_VERIFICATIONS_PER_SECOND, TimeUnit.MILLISECONDS.toNanos(clockMs.getAsLong()));
   }
 
   @Override
@@ -81,9 +81,9 @@ final class Intake implements DatagramHandler {
     counters.count(GossipCount.DATAGRAMS);
     long nowMs = clockMs.getAsLong();
     Endpoint source = datagram.source();
-    if (!budgets.hasAny(source, nowMs)) {
+    if (!budgets.hasTokens(source, nowMs)) {
       counters.count(GossipCount.OVER_BUDGET);
-      counters.blame(source);
+      counters.recordRejectedSource(source);
       return;
     }
     budgets.charge(source, 1, nowMs);
@@ -93,63 +93,63 @@ final class Intake implements DatagramHandler {
     switch (reader.read(bytes, 0, length)) {
       case MessageReader.Reading.Refused refused -> {
         counters.refused(refused.why());
-        counters.blame(source);
+        counters.recordRejectedSource(source);
       }
-      case MessageReader.Reading.Read read -> take(read.message(), source, nowMs);
+      case MessageReader.Reading.Read read -> onMessage(read.message(), source, nowMs);
     }
   }
 
-  private void take(GossipMessage message, Endpoint source, long nowMs) {
+  private void onMessage(GossipMessage message, Endpoint source, long nowMs) {
     if (message.from().equals(self)) {
       counters.count(GossipCount.FROM_SELF);
       return;
     }
-    List<CrdsValue> news =
+    List<CrdsValue> newValues =
         switch (message) {
-          case GossipMessage.Push push -> newsOfPush(push);
-          case GossipMessage.PullResponse response -> news(response.values());
+          case GossipMessage.Push push -> newValuesOfPush(push);
+          case GossipMessage.PullResponse response -> newValues(response.values());
           case GossipMessage.PullRequest request -> List.of();
           case GossipMessage.Prune prune -> List.of();
           case Ping ping -> List.of();
           case Pong pong -> List.of();
         };
-    boolean onlyOld =
-        news.isEmpty()
+    boolean nothingNew =
+        newValues.isEmpty()
             && (message instanceof GossipMessage.Push
                 || message instanceof GossipMessage.PullResponse);
-    if (onlyOld) {
+    if (nothingNew) {
       counters.count(GossipCount.NOTHING_NEW);
       return;
     }
-    budgets.charge(source, news.size(), nowMs);
+    budgets.charge(source, newValues.size(), nowMs);
     boolean isStaked =
         table.ownerOfGossip(source).filter(owner -> table.stakes().lamports(owner) > 0).isPresent();
-    if (!admits(key(source), isStaked, Math.max(1, news.size()), nowMs)) {
+    if (!admits(key(source), isStaked, Math.max(1, newValues.size()), nowMs)) {
       counters.count(GossipCount.OVER_BUDGET);
-      counters.blame(source);
+      counters.recordRejectedSource(source);
       return;
     }
-    boolean isQueued = queue.offer(new Unverified(message, news, source), isStaked);
-    counters.count(isQueued ? count(message) : GossipCount.VERIFIER_FULL);
+    boolean isQueued = queue.offer(new Unverified(message, newValues, source), isStaked);
+    counters.count(isQueued ? counterFor(message) : GossipCount.VERIFIER_FULL);
   }
 
-  private List<CrdsValue> news(List<CrdsValue> values) {
-    var news = new ArrayList<CrdsValue>(values.size());
+  private List<CrdsValue> newValues(List<CrdsValue> values) {
+    var newValues = new ArrayList<CrdsValue>(values.size());
     for (CrdsValue value : values) {
       if (table.isHere(value)) {
         counters.count(GossipCount.VALUES_DUPLICATE);
       } else if (table.takes(value.data().kind())) {
-        news.add(value);
+        newValues.add(value);
       } else {
         counters.outcome(InsertOutcome.KIND_REMOVED);
       }
     }
-    return news;
+    return newValues;
   }
 
   /// Records duplicates in the received cache, which decides whom to prune, and returns the new
   /// values. Duplicates were verified when they first arrived.
-  private List<CrdsValue> newsOfPush(GossipMessage.Push push) {
+  private List<CrdsValue> newValuesOfPush(GossipMessage.Push push) {
     for (CrdsValue value : push.values()) {
       if (table.isHere(value)) {
         table
@@ -159,7 +159,7 @@ final class Intake implements DatagramHandler {
                     received.record(value.data().owner(), push.from(), entry.countDuplicate()));
       }
     }
-    return news(push.values());
+    return newValues(push.values());
   }
 
   /// Returns whether a source may use the verifier. Results arrive too late to stop a flood, so
@@ -179,12 +179,12 @@ final class Intake implements DatagramHandler {
   }
 
   /// Records the verifier's result for a message.
-  void verified(Endpoint source, int badSignatures) {
+  void onVerified(Endpoint source, int badSignatures) {
     if (badSignatures == 0) {
       verification.useful(key(source));
     } else {
       counters.add(GossipCount.BAD_SIGNATURES, badSignatures);
-      counters.blame(source);
+      counters.recordRejectedSource(source);
       verification.failed(key(source));
     }
   }
@@ -194,7 +194,7 @@ final class Intake implements DatagramHandler {
     return SourceKey.of(source.high(), source.low()) ^ (long) source.port() << 48;
   }
 
-  private static GossipCount count(GossipMessage message) {
+  private static GossipCount counterFor(GossipMessage message) {
     return switch (message) {
       case GossipMessage.PullRequest request -> GossipCount.PULL_REQUESTS;
       case GossipMessage.PullResponse response -> GossipCount.PULL_RESPONSES;

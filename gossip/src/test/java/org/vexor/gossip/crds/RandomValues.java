@@ -18,8 +18,8 @@ import org.vexor.solana.transaction.Octets;
 import org.vexor.solana.transaction.WellKnownPrograms;
 
 /// Generates random CRDS values of every supported type.
-public final class MadeValues {
-  private MadeValues() {}
+public final class RandomValues {
+  private RandomValues() {}
 
   public static CrdsData any(Pubkey owner, Random random) {
     long wallclockMs = 1_700_000_000_000L + random.nextInt();
@@ -27,7 +27,8 @@ public final class MadeValues {
       case 0 -> contactInfo(owner, random);
       case 1 -> new CrdsData.Vote(random.nextInt(32), owner, transaction(), wallclockMs);
       case 2 -> new CrdsData.LowestSlot(owner, slot(random), wallclockMs);
-      case 3 -> new CrdsData.EpochSlots(random.nextInt(255), owner, stretches(random), wallclockMs);
+      case 3 ->
+          new CrdsData.EpochSlots(random.nextInt(255), owner, slotRanges(random), wallclockMs);
       case 4 ->
           new CrdsData.DuplicateShred(
               random.nextInt(512),
@@ -87,17 +88,17 @@ public final class MadeValues {
     return Hash.of(bytes);
   }
 
-  private static List<CompressedSlots> stretches(Random random) {
-    var stretches = new ArrayList<CompressedSlots>();
+  private static List<CompressedSlots> slotRanges(Random random) {
+    var slotRanges = new ArrayList<CompressedSlots>();
     for (int i = random.nextInt(4); i > 0; i--) {
-      stretches.add(
+      slotRanges.add(
           random.nextBoolean()
               ? new CompressedSlots.Flate2(
                   slot(random), random.nextInt(16_384), octets(random, 100))
               : new CompressedSlots.Uncompressed(
                   slot(random), random.nextInt(16_384), bits(random, 8)));
     }
-    return stretches;
+    return slotRanges;
   }
 
   private static Bits bits(Random random, int unit) {
@@ -106,8 +107,8 @@ public final class MadeValues {
         : new Bits(Optional.of(octets(random, 50)), unit);
   }
 
-  private static Octets octets(Random random, int most) {
-    byte[] bytes = new byte[1 + random.nextInt(most)];
+  private static Octets octets(Random random, int maxLength) {
+    byte[] bytes = new byte[1 + random.nextInt(maxLength)];
     random.nextBytes(bytes);
     return Octets.of(bytes);
   }

@@ -24,13 +24,13 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.memory.MemoryNetwork;
 
 /// An event loop group on packet engines, with helpers for channel tests.
-final class Lab implements AutoCloseable {
-  static final long PATIENCE_SECONDS = 10;
+final class TestLoops implements AutoCloseable {
+  static final long TIMEOUT_SECONDS = 10;
   static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(64, 16);
 
   private final EventLoopGroup group;
 
-  Lab(int loops, Supplier<? extends PacketEngine> engines, IdleMode idleMode) {
+  TestLoops(int loops, Supplier<? extends PacketEngine> engines, IdleMode idleMode) {
     group =
         new MultiThreadIoEventLoopGroup(
             loops,
@@ -39,9 +39,9 @@ final class Lab implements AutoCloseable {
   }
 
   /// Creates event loops that share one in-memory network.
-  static Lab simulated(int loops) {
+  static TestLoops simulated(int loops) {
     var network = new MemoryNetwork(1);
-    return new Lab(loops, () -> network.engine(OPTIONS), IdleMode.BLOCK);
+    return new TestLoops(loops, () -> network.engine(OPTIONS), IdleMode.BLOCK);
   }
 
   EventLoopGroup group() {
@@ -63,7 +63,7 @@ final class Lab implements AutoCloseable {
   }
 
   /// Returns the local address of a bound channel.
-  static InetSocketAddress at(PacketDatagramChannel channel) {
+  static InetSocketAddress addressOf(PacketDatagramChannel channel) {
     return Objects.requireNonNull(channel.localAddress(), "the channel is bound");
   }
 
@@ -79,14 +79,14 @@ final class Lab implements AutoCloseable {
     long start = System.nanoTime();
     while (!condition.getAsBoolean()) {
       assertTrue(
-          System.nanoTime() - start < TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS), "waited in vain");
+          System.nanoTime() - start < TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS), "waited in vain");
       Thread.onSpinWait();
     }
   }
 
   @Override
   public void close() {
-    group.shutdownGracefully(0, PATIENCE_SECONDS, TimeUnit.SECONDS).syncUninterruptibly();
+    group.shutdownGracefully(0, TIMEOUT_SECONDS, TimeUnit.SECONDS).syncUninterruptibly();
   }
 
   /// Records received packets and errors in order.
@@ -94,7 +94,7 @@ final class Lab implements AutoCloseable {
   static final class Inbox extends ChannelInboundHandlerAdapter {
     final LinkedBlockingQueue<DatagramPacket> packets = new LinkedBlockingQueue<>();
     final LinkedBlockingQueue<Throwable> errors = new LinkedBlockingQueue<>();
-    volatile int completed;
+    volatile int readCompleteCount;
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
@@ -104,7 +104,7 @@ final class Lab implements AutoCloseable {
     @Override
     @SuppressWarnings("NonAtomicVolatileUpdate") // Only one event loop writes.
     public void channelReadComplete(ChannelHandlerContext context) {
-      completed++;
+      readCompleteCount++;
     }
 
     @Override
@@ -114,7 +114,7 @@ final class Lab implements AutoCloseable {
 
     DatagramPacket take() {
       try {
-        DatagramPacket packet = packets.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        DatagramPacket packet = packets.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         assertTrue(packet != null, "no datagram came");
         return packet;
       } catch (InterruptedException e) {
@@ -123,7 +123,7 @@ final class Lab implements AutoCloseable {
     }
 
     /// Takes the next datagram, releases it and returns its int payload.
-    int number() {
+    int takeInt() {
       DatagramPacket packet = take();
       int value = packet.content().readInt();
       assertTrue(packet.release(), "the test holds the only reference");

@@ -25,7 +25,7 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.transaction.Octets;
 
 /// Tests how a cluster handles outages, restarts, clock skew and invalid values.
-final class TroubleTest {
+final class ClusterFaultTest {
   private static final int NODES = 8;
 
   private final SimulatedCluster cluster = new SimulatedCluster(5);
@@ -33,7 +33,7 @@ final class TroubleTest {
   @BeforeEach
   void start() {
     cluster.add(0, NODES);
-    assertTrue(cluster.runUntil(() -> cluster.complete() == NODES, 20_000) > 0);
+    assertTrue(cluster.runUntil(() -> cluster.convergedCount() == NODES, 20_000) > 0);
   }
 
   @AfterEach
@@ -42,15 +42,15 @@ final class TroubleTest {
   }
 
   @Test
-  void aNodeThatWasCutOffIsForgottenAndComesBack() {
+  void pausedNodeExpiresAndRejoins() {
     var stakes = new HashMap<Pubkey, Long>();
     stakes.put(key(99), 1L); // makes the others unstaked, so they expire after 15 s
     cluster.stakes(Stakes.of(stakes));
     Member lost = cluster.member(3);
-    lost.cutOff(true);
+    lost.setPaused(true);
     assertTrue(cluster.runUntil(() -> !cluster.member(5).knows(3), 40_000) > 10_000);
-    lost.cutOff(false);
-    assertTrue(cluster.runUntil(() -> cluster.complete() == NODES, 30_000) >= 0);
+    lost.setPaused(false);
+    assertTrue(cluster.runUntil(() -> cluster.convergedCount() == NODES, 30_000) >= 0);
   }
 
   @Test
@@ -70,22 +70,22 @@ final class TroubleTest {
   }
 
   @Test
-  void ofTwoProcessesWithOneIdentityTheEarlierOneHears() {
+  void olderInstanceIsNotifiedOfDuplicate() {
     Member first = cluster.member(3);
     cluster.add(3, Endpoint.parse("10.7.7.7:9000"), (START_MS + 20_000) * 1000);
     String second = "duplicate " + (START_MS + 20_000) * 1000;
-    assertTrue(cluster.runUntil(() -> first.heard.contains(second), 120_000) > 0);
+    assertTrue(cluster.runUntil(() -> first.events.contains(second), 120_000) > 0);
     assertTrue(first.count(GossipCount.DUPLICATE_INSTANCES) > 0);
     assertEquals(Optional.of(Endpoint.parse("10.7.7.7:9000")), gossipOf(cluster.member(1), 3));
   }
 
   /// Its requests and pushes are outside the 15 s window; peers keep its last contact info.
   @Test
-  void aClockThatIsOffCostsAnswersButNotThePlace() {
+  void skewedNodeIsNotServedButStaysKnown() {
     cluster.member(3).clockOffsetMs = 20_000;
     cluster.run(20_000);
     assertTrue(cluster.sum(GossipCount.CALLERS_REFUSED) > 10);
-    assertEquals(NODES, cluster.complete());
+    assertEquals(NODES, cluster.convergedCount());
     assertFalse(
         cluster.members().stream()
             .flatMap(member -> member.node.contacts().stream())
@@ -101,7 +101,7 @@ final class TroubleTest {
   }
 
   @Test
-  void anotherClusterIsKeptOut() {
+  void rejectsOtherShredVersion() {
     Member alien = cluster.add(50, address(50), START_MS * 1000, SHRED_VERSION + 1);
     cluster.run(15_000);
     assertEquals(0, cluster.members().stream().filter(m -> m != alien && m.knows(50)).count());
@@ -110,7 +110,7 @@ final class TroubleTest {
   }
 
   @Test
-  void aProofInPiecesIsPutTogether() {
+  void reassemblesDuplicateProof() {
     byte[] first = new byte[1203];
     first[65] = 77;
     byte[] second = first.clone();
@@ -119,12 +119,12 @@ final class TroubleTest {
     cluster.member(2).node.publish(proof, 510);
     cluster.run(2_000);
     for (Member member : cluster.members()) {
-      assertEquals(List.of(proof), member.heard, "node " + member.number);
+      assertEquals(List.of(proof), member.events, "node " + member.number);
     }
   }
 
   @Test
-  void whatIsNotAProofIsNotTold() {
+  void ignoresInvalidDuplicateProofs() {
     byte[] shred = new byte[1203];
     shred[65] = 77;
     var same = new DuplicateProof(key(2), 77, Octets.of(shred), Octets.of(shred));
@@ -138,7 +138,7 @@ final class TroubleTest {
                     new CrdsData.DuplicateShred(
                         9, key(2), nowMs, 77, 0, 0, 200, 3, Octets.of(shred, 0, 900))));
     cluster.run(2_000);
-    assertEquals(List.of(), cluster.member(4).heard);
+    assertEquals(List.of(), cluster.member(4).events);
   }
 
   private static Optional<Endpoint> gossipOf(Member member, int other) {
@@ -146,7 +146,7 @@ final class TroubleTest {
   }
 
   @Test
-  void valuesOfOurOwnFromElsewhereAreRefused() {
+  void rejectsReceivedValuesWithOwnIdentity() {
     Member node = cluster.member(4);
     CrdsData old = new CrdsData.LowestSlot(key(4), 1, cluster.nowMs());
     node.node.offer(List.of(org.vexor.gossip.crds.CrdsValue.sign(old, signer(4))));

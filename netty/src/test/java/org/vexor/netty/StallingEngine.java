@@ -11,17 +11,17 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
 
 /// An engine that sends nothing while a flag is set, to simulate a full socket buffer.
-final class StickyEngine extends ForwardingEngine {
+final class StallingEngine extends ForwardingEngine {
   private final AtomicBoolean stuck;
 
-  StickyEngine(PacketEngine inner, AtomicBoolean stuck) {
+  StallingEngine(PacketEngine inner, AtomicBoolean stuck) {
     super(inner);
     this.stuck = stuck;
   }
 
   @Override
   public PacketPort open(PortOptions options, DatagramHandler handler) {
-    return new StickyPort(super.open(options, handler));
+    return new StallingPort(super.open(options, handler));
   }
 
   @Override
@@ -29,10 +29,10 @@ final class StickyEngine extends ForwardingEngine {
     return stuck.get() ? 0 : super.doWork();
   }
 
-  private final class StickyPort implements PacketPort {
+  private final class StallingPort implements PacketPort {
     private final PacketPort port;
 
-    StickyPort(PacketPort port) {
+    StallingPort(PacketPort port) {
       this.port = port;
     }
 

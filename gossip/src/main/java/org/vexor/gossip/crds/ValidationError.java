@@ -1,7 +1,7 @@
 package org.vexor.gossip.crds;
 
 /// Records the first validation error of a value that is otherwise well-formed.
-final class Fault {
+final class ValidationError {
   private GossipRefusal reason = GossipRefusal.NONE;
 
   void clear() {

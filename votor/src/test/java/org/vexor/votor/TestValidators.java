@@ -11,7 +11,7 @@ import org.vexor.solana.certificate.RankedValidator;
 import org.vexor.solana.crypto.Keypair;
 
 /// A test validator set with deterministic keys and equal stakes, indexed by rank.
-public final class VotorLab {
+public final class TestValidators {
   public static final int SHRED_VERSION = 1_234;
   public static final BlockRef GENESIS = new BlockRef(0, Hash.ZERO);
 
@@ -19,7 +19,7 @@ public final class VotorLab {
   private final List<BlsSecretKey> keys = new ArrayList<>();
   private final RankMap ranks;
 
-  public VotorLab(int validators) {
+  public TestValidators(int validators) {
     List<RankedValidator> ranked = new ArrayList<>();
     for (int rank = 0; rank < validators; rank++) {
       byte[] seed = new byte[32];

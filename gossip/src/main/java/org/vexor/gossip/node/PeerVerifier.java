@@ -16,9 +16,9 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 
 /// Verifies peers' gossip addresses by ping, and holds back their contact infos until they respond.
-final class Contacts {
+final class PeerVerifier {
   /// Maximum number of contact infos awaiting a pong; the oldest is evicted first.
-  private static final int MAXIMUM_WAITING = 8192;
+  private static final int MAX_PENDING = 8192;
 
   /// Retries cover packet loss. More would send an unverified address more bytes than the contact
   /// info that triggered them, which would allow amplification.
@@ -28,9 +28,9 @@ final class Contacts {
   private final CrdsTable table;
   private final PingCache pings;
   private final Outbox outbox;
-  private final Map<Peer, Waiting> waiting = BoundedMaps.fifo(MAXIMUM_WAITING);
+  private final Map<Peer, Pending> pending = BoundedMaps.fifo(MAX_PENDING);
 
-  Contacts(Pubkey self, CrdsTable table, PingCache pings, Outbox outbox) {
+  PeerVerifier(Pubkey self, CrdsTable table, PingCache pings, Outbox outbox) {
     this.self = self;
     this.table = table;
     this.pings = pings;
@@ -48,7 +48,7 @@ final class Contacts {
     if (isVerified(peer, nowMs)) {
       return true;
     }
-    waiting.put(peer, new Waiting(value, MAXIMUM_RETRIES));
+    pending.put(peer, new Pending(value, MAXIMUM_RETRIES));
     return false;
   }
 
@@ -63,42 +63,42 @@ final class Contacts {
 
   /// Pings unresponsive peers again and drops those without retries left. Called every pull round.
   void retry(long nowMs) {
-    waiting
+    pending
         .entrySet()
         .removeIf(
             entry -> {
               Optional<Hash> token = pings.ask(entry.getKey(), nowMs);
-              Waiting before = entry.getValue();
-              if (token.isEmpty() || before.retries() == 0) {
+              Pending current = entry.getValue();
+              if (token.isEmpty() || current.retries() == 0) {
                 return token.isPresent();
               }
               outbox.ping(token.get(), entry.getKey().address());
-              entry.setValue(new Waiting(before.value(), before.retries() - 1));
+              entry.setValue(new Pending(current.value(), current.retries() - 1));
               return false;
             });
   }
 
   /// Removes and returns the contact info that was waiting for this peer's pong, if any.
-  Optional<CrdsValue> answered(Peer peer) {
-    return Optional.ofNullable(waiting.remove(peer)).map(Waiting::value);
+  Optional<CrdsValue> takePending(Peer peer) {
+    return Optional.ofNullable(pending.remove(peer)).map(Pending::value);
   }
 
   /// Returns the verified peers, at most one per address.
-  List<Peer> verified(long nowMs) {
+  List<Peer> verifiedPeers(long nowMs) {
     var peers = new ArrayList<Peer>(table.contactCount());
     table.forEachContact(
         entry -> {
           if (entry.value().data() instanceof ContactInfo info && !info.owner().equals(self)) {
             info.socket(SocketKey.GOSSIP)
                 .map(gossip -> new Peer(info.owner(), gossip))
-                .filter(peer -> isVerified(peer, nowMs) && isItsAddress(peer))
+                .filter(peer -> isVerified(peer, nowMs) && ownsAddress(peer))
                 .ifPresent(peers::add);
           }
         });
     return peers;
   }
 
-  private boolean isItsAddress(Peer peer) {
+  private boolean ownsAddress(Peer peer) {
     return table.ownerOfGossip(peer.address()).filter(peer.identity()::equals).isPresent();
   }
 
@@ -110,5 +110,5 @@ final class Contacts {
         .filter(gossip -> pings.isVerified(new Peer(identity, gossip), nowMs));
   }
 
-  private record Waiting(CrdsValue value, int retries) {}
+  private record Pending(CrdsValue value, int retries) {}
 }

@@ -13,24 +13,24 @@ import org.vexor.solana.certificate.VoteKind;
 
 /// A process that tries different votes in each run, and prints those that its history admits to
 /// standard output.
-final class FickleVoter {
-  private FickleVoter() {}
+final class EquivocatingVoter {
+  private EquivocatingVoter() {}
 
   public static void main(String[] arguments) throws IOException {
-    int life = Integer.parseInt(arguments[2]);
+    int run = Integer.parseInt(arguments[2]);
     byte[] id = new byte[32];
-    Arrays.fill(id, (byte) (life + 1));
+    Arrays.fill(id, (byte) (run + 1));
     Hash block = Hash.of(id);
     var wire = new FileOutputStream(FileDescriptor.out);
     var history = VoteHistory.open(Path.of(arguments[0]), Pubkey.fromBase58(arguments[1]));
     for (long slot = 1; slot < 100_000; slot++) {
-      Vote[] wishes = {
-        life % 3 == 0 ? Vote.of(VoteKind.SKIP, slot) : Vote.of(VoteKind.NOTARIZE, slot, block),
-        life % 2 == 0 ? Vote.of(VoteKind.FINALIZE, slot) : Vote.of(VoteKind.SKIP_FALLBACK, slot)
+      Vote[] attempts = {
+        run % 3 == 0 ? Vote.of(VoteKind.SKIP, slot) : Vote.of(VoteKind.NOTARIZE, slot, block),
+        run % 2 == 0 ? Vote.of(VoteKind.FINALIZE, slot) : Vote.of(VoteKind.SKIP_FALLBACK, slot)
       };
-      for (Vote wish : wishes) {
-        if (history.admit(wish) == Admission.ADMITTED) {
-          wire.write((wish + "\n").getBytes(StandardCharsets.UTF_8));
+      for (Vote attempt : attempts) {
+        if (history.admit(attempt) == Admission.ADMITTED) {
+          wire.write((attempt + "\n").getBytes(StandardCharsets.UTF_8));
         }
       }
     }

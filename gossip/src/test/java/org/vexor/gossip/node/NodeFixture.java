@@ -26,7 +26,7 @@ import org.vexor.solana.random.ChaCha;
 
 /// Node 1 with small limits on an in-memory network, where tests open ports to act as its peers.
 /// The clock advances only when a test changes it.
-final class SurroundedNode implements AutoCloseable {
+final class NodeFixture implements AutoCloseable {
   static final Endpoint ADDRESS = address(1);
   static final int MAXIMUM_OWNERS = 500;
   static final int QUEUE = 256;
@@ -36,7 +36,7 @@ final class SurroundedNode implements AutoCloseable {
 
   long nowMs = START_MS;
   final MemoryNetwork network = new MemoryNetwork(1, () -> nowMs * 1_000_000);
-  final PacketEngine around = network.engine(ENGINE);
+  final PacketEngine peerEngine = network.engine(ENGINE);
   final VerifyQueue queue = new VerifyQueue(QUEUE);
   final VerifierAgent verifier =
       new VerifierAgent(queue, TestIdentities.verifier(), new VerifiedValues(1000), () -> {});
@@ -44,7 +44,7 @@ final class SurroundedNode implements AutoCloseable {
   private final PacketEngine engine = network.engine(ENGINE);
   private long sentBytes;
 
-  SurroundedNode() {
+  NodeFixture() {
     node =
         new GossipNode(
             engine,
@@ -66,7 +66,7 @@ final class SurroundedNode implements AutoCloseable {
   ///
   /// @param receiver called with the port and the payload of each packet
   PacketPort open(Endpoint endpoint, BiConsumer<PacketPort, byte[]> receiver) {
-    return around.open(
+    return peerEngine.open(
         PortOptions.bind(endpoint),
         (in, datagram) ->
             receiver.accept(
@@ -98,10 +98,10 @@ final class SurroundedNode implements AutoCloseable {
   }
 
   /// Runs until all packets in flight have been processed.
-  void turn() {
+  void runUntilIdle() {
     int work;
     do {
-      work = around.doWork() + node.doWork() + verifier.doWork();
+      work = peerEngine.doWork() + node.doWork() + verifier.doWork();
     } while (work > 0);
   }
 
@@ -109,6 +109,6 @@ final class SurroundedNode implements AutoCloseable {
   public void close() {
     node.close();
     engine.close();
-    around.close();
+    peerEngine.close();
   }
 }

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.TreeMap;
 
 /// Tracks the block timeouts of leader windows. A window's timers start when its parent is ready.
-final class WindowClock {
+final class WindowTimeouts {
   /// Allowance for a block's propagation, in addition to the slot duration.
-  private static final long PATIENCE_NS = 400_000_000;
+  private static final long BASE_TIMEOUT_NS = 400_000_000;
 
   /// Growth of the allowance per window during a standstill.
   private static final double GROWTH = 1.05;
 
-  private static final long MOST_PATIENCE_NS = 3_600_000_000_000L;
+  private static final long MAX_TIMEOUT_NS = 3_600_000_000_000L;
 
   private final TreeMap<Long, Window> windows = new TreeMap<>();
 
@@ -20,13 +20,13 @@ final class WindowClock {
     private final long lastSlot;
     private final long slotNs;
     private long nextSlot;
-    private long nextNs;
+    private long nextDeadlineNs;
 
-    private Window(long firstSlot, long lastSlot, long slotNs, long nextNs) {
+    private Window(long firstSlot, long lastSlot, long slotNs, long nextDeadlineNs) {
       this.nextSlot = firstSlot;
       this.lastSlot = lastSlot;
       this.slotNs = slotNs;
-      this.nextNs = nextNs;
+      this.nextDeadlineNs = nextDeadlineNs;
     }
   }
 
@@ -34,24 +34,24 @@ final class WindowClock {
   ///
   /// @param stalledWindows the number of windows since the last finalized block during a
   ///   standstill, otherwise 0
-  void start(long firstSlot, long slotNs, long windowsInVain, long nowNs) {
-    double patience = PATIENCE_NS * Math.pow(GROWTH, (double) windowsInVain);
-    long endNs = nowNs + slotNs + (long) Math.min(patience, MOST_PATIENCE_NS);
+  void start(long firstSlot, long slotNs, long stalledWindows, long nowNs) {
+    double timeoutNs = BASE_TIMEOUT_NS * Math.pow(GROWTH, (double) stalledWindows);
+    long endNs = nowNs + slotNs + (long) Math.min(timeoutNs, MAX_TIMEOUT_NS);
     windows.computeIfAbsent(
         firstSlot, first -> new Window(first, Windows.lastSlot(first), slotNs, endNs));
   }
 
   /// Returns the slots whose timeouts have expired since the last call.
   List<Long> expire(long nowNs) {
-    List<Long> late = new ArrayList<>();
+    List<Long> expired = new ArrayList<>();
     for (Window window : windows.values()) {
-      while (window.nextSlot <= window.lastSlot && nowNs - window.nextNs >= 0) {
-        late.add(window.nextSlot++);
-        window.nextNs += window.slotNs;
+      while (window.nextSlot <= window.lastSlot && nowNs - window.nextDeadlineNs >= 0) {
+        expired.add(window.nextSlot++);
+        window.nextDeadlineNs += window.slotNs;
       }
     }
     windows.values().removeIf(window -> window.nextSlot > window.lastSlot);
-    return late;
+    return expired;
   }
 
   void forgetBefore(long slot) {

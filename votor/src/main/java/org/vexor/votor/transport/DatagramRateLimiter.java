@@ -3,7 +3,7 @@ package org.vexor.votor.transport;
 import org.vexor.base.TokenBucket;
 
 /// The datagram rate limit of one inbound connection. Not thread-safe.
-final class Budget {
+final class DatagramRateLimiter {
   /// Enough for the regular messages of each slot plus retransmissions.
   private static final int PER_SECOND = 50;
 
@@ -14,22 +14,22 @@ final class Budget {
   private final TokenBucket dropped;
 
   /// The action to take for a datagram.
-  enum Ruling {
-    TAKE,
+  enum Action {
+    ACCEPT,
     DROP,
     CLOSE
   }
 
-  Budget(long nowNs) {
+  DatagramRateLimiter(long nowNs) {
     accepted = new TokenBucket(PER_SECOND, PER_SECOND, nowNs);
     dropped = new TokenBucket(PER_SECOND, FLOOD_SECONDS * PER_SECOND, nowNs);
   }
 
-  Ruling spend(long nowNs) {
+  Action onDatagram(long nowNs) {
     if (accepted.tryTake(1, nowNs)) {
-      return Ruling.TAKE;
+      return Action.ACCEPT;
     }
     dropped.take(1, nowNs);
-    return dropped.available(nowNs) < 0 ? Ruling.CLOSE : Ruling.DROP;
+    return dropped.available(nowNs) < 0 ? Action.CLOSE : Action.DROP;
   }
 }

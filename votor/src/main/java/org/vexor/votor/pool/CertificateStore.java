@@ -12,15 +12,15 @@ import org.vexor.solana.certificate.Finality;
 import org.vexor.solana.certificate.RankMap;
 
 /// Stores verified certificates, and derives finality and parent-ready events from them.
-final class CertificateShelf {
+final class CertificateStore {
   private final TreeMap<Long, List<Certificate>> bySlot = new TreeMap<>();
   private final ParentTracker parents;
   private BlockRef root;
-  private long newest;
+  private long highestSlot;
 
-  CertificateShelf(BlockRef root, List<PoolEvent> events) {
+  CertificateStore(BlockRef root, List<PoolEvent> events) {
     this.root = root;
-    this.newest = root.slot();
+    this.highestSlot = root.slot();
     this.parents = new ParentTracker(root, events);
   }
 
@@ -38,17 +38,19 @@ final class CertificateShelf {
   void add(Certificate certificate, RankMap ranks, List<PoolEvent> events) {
     long slot = certificate.slot();
     bySlot.computeIfAbsent(slot, _ -> new ArrayList<>()).add(certificate);
-    newest = Math.max(newest, slot);
+    highestSlot = Math.max(highestSlot, slot);
     events.add(new PoolEvent.Certified(certificate));
     certificate.block().ifPresent(block -> parents.certified(block, events));
     if (certificate.kind() == CertificateKind.SKIP) {
       parents.skipped(slot, events);
     }
-    proof(slot).filter(_ -> slot > root.slot()).ifPresent(proof -> finish(proof, ranks, events));
+    finalityProof(slot)
+        .filter(_ -> slot > root.slot())
+        .ifPresent(finalityProof -> advanceRoot(finalityProof, ranks, events));
   }
 
   /// Returns the certificates that finalize a slot: fast-finalize alone, or finalize with notarize.
-  private Optional<List<Certificate>> proof(long slot) {
+  private Optional<List<Certificate>> finalityProof(long slot) {
     return find(CertificateKind.FAST_FINALIZE, slot)
         .map(List::of)
         .or(
@@ -60,13 +62,14 @@ final class CertificateShelf {
                                 .map(block -> List.of(last, block))));
   }
 
-  private void finish(List<Certificate> proof, RankMap ranks, List<PoolEvent> events) {
-    Certificate last = proof.getFirst();
-    root = proof.getLast().block().orElseThrow();
+  private void advanceRoot(List<Certificate> finalityProof, RankMap ranks, List<PoolEvent> events) {
+    Certificate last = finalityProof.getFirst();
+    root = finalityProof.getLast().block().orElseThrow();
     long stake = ranks.stakeOf(last.signers().votes());
     boolean isFast = last.kind() == CertificateKind.FAST_FINALIZE;
     events.add(
-        new PoolEvent.Finalized(new Finality(root, isFast, stake, ranks.totalStake(), proof)));
+        new PoolEvent.Finalized(
+            new Finality(root, isFast, stake, ranks.totalStake(), finalityProof)));
     bySlot.headMap(root.slot()).clear();
     parents.forgetBefore(root.slot());
   }
@@ -76,8 +79,8 @@ final class CertificateShelf {
   }
 
   /// Returns the highest slot with a certificate.
-  long newest() {
-    return newest;
+  long highestSlot() {
+    return highestSlot;
   }
 
   boolean isReady(long slot, BlockRef parent) {
