@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -90,6 +91,33 @@ final class ArchitectureTest {
   /// Where a library begins in its root package: they know the packages beneath them, and nobody
   /// there knows them.
   private static final Set<String> ENTRIES = Set.of("org.vexor.packet.UdpPort");
+
+  private static final Pattern OPENS_TCP =
+      Pattern.compile(
+          String.join(
+              "|",
+              "java.net.Socket.<init>",
+              "java.net.URL.open",
+              "java.net.http.HttpClient.new",
+              "java.net.http.HttpRequest.newBuilder",
+              "java.nio.channels.(Asynchronous)?SocketChannel.open",
+              "javax.net.*SocketFactory.createSocket",
+              "io.netty.bootstrap.Bootstrap.connect",
+              "io.nats.client.Nats.connect",
+              "io.grpc.*(ChannelBuilder.for|newChannelBuilder)"));
+
+  private static final Set<String> TCP_CLIENTS =
+      Set.of(
+          "org.vexor.base.net.Connector",
+          // Clients of libraries that open their own sockets, over the connector's route.
+          "org.vexor.serve.stream.nats.NatsConnector",
+          "org.vexor.masque.link.TcpDialer",
+          "org.vexor.serve.stream.grpc.GrpcClient",
+          // Servers that connect on behalf of their clients.
+          "org.vexor.masque.proxy.outbound.TcpDialer",
+          "org.vexor.gossip.bootstrap.IpEchoServer",
+          // A Unix socket.
+          "org.vexor.node.status.StatusClient");
 
   private static JavaClasses vexor;
   private static Path root;
@@ -160,6 +188,21 @@ final class ArchitectureTest {
         .should()
         .dependOnClassesThat(isAnEntry())
         .check(vexor);
+  }
+
+  /// A client that is built elsewhere would bypass proxies and `--masque-policy require`.
+  @Test
+  void onlyTheConnectorOpensOutboundTcp() {
+    var violations = new TreeSet<String>();
+    for (JavaClass type : vexor) {
+      String name = type.getName().replaceFirst("\\$.*", "");
+      if (!TCP_CLIENTS.contains(name) && !name.matches("org\\.vexor\\.(testkit|examples)\\..*")) {
+        type.getCodeUnitAccessesFromSelf().stream()
+            .filter(call -> OPENS_TCP.matcher(call.getTarget().getFullName()).lookingAt())
+            .forEach(call -> violations.add(call.getDescription()));
+      }
+    }
+    assertEquals(Set.of(), violations, "use org.vexor.base.net.Connector");
   }
 
   @Test

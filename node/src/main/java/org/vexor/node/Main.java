@@ -7,7 +7,8 @@ import java.util.HexFormat;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.logging.Level;
 import java.util.logging.Logger;
-import org.vexor.gateway.outbound.HttpWays;
+import org.vexor.base.net.Connector;
+import org.vexor.gateway.outbound.OutboundRouter;
 import org.vexor.node.cli.VexorCommand;
 import org.vexor.node.run.SystemTrust;
 
@@ -52,7 +53,7 @@ public final class Main {
     Thread.setDefaultUncaughtExceptionHandler(Main::exitAfter);
     preferUnpackedLibraries();
     SystemTrust.install();
-    HttpWays.install(System.getenv());
+    Connector.install(new OutboundRouter(System.getenv()));
     System.exit(VexorCommand.commandLineFor(arguments).execute(arguments));
   }
 

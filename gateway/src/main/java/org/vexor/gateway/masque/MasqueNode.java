@@ -1,5 +1,7 @@
 package org.vexor.gateway.masque;
 
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import org.vexor.base.net.Target;
 import org.vexor.gateway.masque.ProxyVerdict.Kind;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.client.ClientOptions;
@@ -132,7 +135,11 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
     return config.policy().routes();
   }
 
-  /// A way for what knows proxies of HTTP; the caller's.
+  InetAddress resolve(Target target) throws UnknownHostException {
+    return ProxyLookup.resolve(run.client(), target);
+  }
+
+  /// Opens a loopback HTTP proxy into the tunnel; the caller closes it.
   OwnFront front() {
     return new OwnFront(run);
   }

@@ -6,15 +6,15 @@ import java.net.PasswordAuthentication;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Optional;
-import org.vexor.gateway.outbound.NamedProxy;
+import org.vexor.base.net.HttpProxy;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.front.FrontLimits;
 import org.vexor.masque.front.FrontListener;
 import org.vexor.masque.front.SocksFront;
 import org.vexor.masque.front.SocksLogin;
 
-/// A port on this host that leads this process, and nobody else, through its proxy: the JDK's HTTP
-/// and its sockets know no other way to go by one.
+/// A loopback HTTP proxy that relays this process's TCP connections into the tunnel. A random
+/// password keeps other processes out.
 final class OwnFront implements AutoCloseable {
   private static final int SECRET_BYTES = 16;
 
@@ -36,9 +36,11 @@ final class OwnFront implements AutoCloseable {
             FrontListener.NONE);
   }
 
-  NamedProxy proxy() {
-    return new NamedProxy(
-        front.address(), Optional.of(new PasswordAuthentication(secret, secret.toCharArray())));
+  HttpProxy proxy() {
+    return new HttpProxy(
+        front.address().getAddress().getHostAddress(),
+        front.address().getPort(),
+        Optional.of(new PasswordAuthentication(secret, secret.toCharArray())));
   }
 
   @Override

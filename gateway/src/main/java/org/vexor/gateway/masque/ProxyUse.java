@@ -1,21 +1,22 @@
 package org.vexor.gateway.masque;
 
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.vexor.gateway.outbound.HttpDetour;
-import org.vexor.gateway.outbound.HttpWays;
-import org.vexor.gateway.outbound.NamedProxy;
-import org.vexor.quic.path.RoutePolicy;
+import org.vexor.base.net.HttpProxy;
+import org.vexor.base.net.Target;
+import org.vexor.gateway.outbound.TunnelRoute;
 import org.vexor.runtime.route.Egress;
 import org.vexor.runtime.route.RouteBook;
 import org.vexor.runtime.status.Components;
 
-/// The proxy of a program, as its roles use it: each of their decisions is in one book. Any thread,
-/// but [#close] from none of the proxy's event loops, after those who use it were closed.
-public final class ProxyUse implements AutoCloseable, HttpDetour {
-  private static final Duration PATIENCE = Duration.ofSeconds(6);
+/// A program's MASQUE proxy with the record of its routing decisions. Thread-safe. Call [#close]
+/// after its users are closed, and not on one of the client's event loops.
+public final class ProxyUse implements AutoCloseable, TunnelRoute {
+  private static final Duration HEALTH_CHECK_TIMEOUT = Duration.ofSeconds(6);
 
   private final MasqueNode node;
   private final RouteBook book;
@@ -28,7 +29,7 @@ public final class ProxyUse implements AutoCloseable, HttpDetour {
     this.book = new RouteBook(lines);
   }
 
-  /// What roles send by.
+  /// The routes for UDP and QUIC.
   public Egress way() {
     return new Egress(Optional.of(node), book);
   }
@@ -39,45 +40,46 @@ public final class ProxyUse implements AutoCloseable, HttpDetour {
     components.add(book);
   }
 
-  /// How peers were reached, the latest change first.
+  /// Recent route changes, latest first.
   public List<RouteBook.Turn> decisions() {
     return book.turns();
   }
 
-  /// The proxy itself.
   public MasqueNode node() {
     return node;
   }
 
   @Override
-  public synchronized NamedProxy proxy() {
+  public synchronized HttpProxy proxy() {
     if (front.isEmpty()) {
-      front = Optional.of(node.front()); // nobody needs it where the straight way is free
+      front = Optional.of(node.front());
     }
     return front.get().proxy();
   }
 
   @Override
   public boolean isUsable() {
-    return node.awaitVerdict(PATIENCE).isUsable();
+    return node.awaitVerdict(HEALTH_CHECK_TIMEOUT).isUsable();
   }
 
   @Override
-  public boolean isOnly() {
-    return node.policy() == RoutePolicy.TUNNEL_ONLY;
+  public InetAddress resolve(Target target) throws UnknownHostException {
+    return node.resolve(target);
   }
 
   @Override
-  public void turned(String place, boolean byDetour, String why) {
+  public void onRouteChanged(Target target, String failure) {
     book.turned(
-        "http to " + place,
-        byDetour ? node.name() : RouteBook.DIRECT,
-        byDetour ? "because the direct connection failed: " + why : "which has recovered");
+        (target.kind() == Target.Kind.IP_ECHO ? "IP echo to " : "TCP to ") + target,
+        failure.isEmpty() ? RouteBook.DIRECT : node.name(),
+        failure.isEmpty()
+            ? "which has recovered"
+            : "because the direct connection failed: " + failure);
   }
 
   @Override
   public void close() {
-    HttpWays.installed().ifPresent(HttpWays::noDetour);
+
     synchronized (this) {
       front.ifPresent(OwnFront::close);
     }

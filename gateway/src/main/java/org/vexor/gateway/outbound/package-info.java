@@ -1,13 +1,12 @@
-/// By which way JSON-RPC and WebSockets of this process leave: whatever uses `java.net.http`.
+/// The program's routing policy for [org.vexor.base.net.Connector].
 ///
 /// ```
 /// HTTPS_PROXY, HTTP_PROXY, ALL_PROXY, NO_PROXY ─▶ ProxyVariables ─┐
-///                     the node's MASQUE proxy ─▶ HttpDetour ──────┴▶ HttpWays ─▶ the JVM's ProxySelector, Authenticator
+///                     the node's MASQUE proxy ─▶ TunnelRoute ─────┴▶ OutboundRouter ─▶ Connector
 /// ```
 ///
-/// Invariants: this host is never reached by a proxy; a variable that names none that can be used
-/// is said by whoever needs it, and nothing goes past it; what they name comes before the node's
-/// own proxy; no credentials in any message. Entry type: [HttpWays].
+/// Invariants: loopback is always reached directly; neither an invalid variable nor an unavailable
+/// required tunnel falls back to a direct connection. Entry point: [OutboundRouter].
 @NullMarked
 package org.vexor.gateway.outbound;
 

@@ -36,7 +36,8 @@ public final class Bootstrap {
   ///   another
   public static Outcome learn(
       List<Endpoint> entrypoints, OptionalInt expectedVersion, int timeoutMs) {
-    List<IpEchoClient.Outcome> outcomes = askAll(entrypoints, timeoutMs);
+    List<IpEchoClient.Outcome> outcomes =
+        askAll(entrypoints, timeoutMs).stream().map(Bootstrap::requireDirect).toList();
     Map<Endpoint, EchoAnswer> answers = new LinkedHashMap<>();
     for (IpEchoClient.Outcome outcome : outcomes) {
       if (outcome instanceof IpEchoClient.Outcome.Answered answered) {
@@ -71,6 +72,13 @@ public final class Bootstrap {
     return versions.isEmpty()
         ? new Outcome.Failed("no entrypoint reports a shred version; set --shred-version")
         : new Outcome.Learned(address, versions.getFirst());
+  }
+
+  /// A response through a proxy has the proxy's address, not this host's.
+  private static IpEchoClient.Outcome requireDirect(IpEchoClient.Outcome outcome) {
+    return outcome instanceof IpEchoClient.Outcome.Answered answered && answered.isProxied()
+        ? new IpEchoClient.Outcome.Failed(outcome.entrypoint(), "reached only through a proxy")
+        : outcome;
   }
 
   /// Queries all entrypoints in parallel; the outcomes are in their order.

@@ -1,10 +1,12 @@
 package org.vexor.gossip.bootstrap;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.vexor.base.net.Connector;
+import org.vexor.base.net.Target;
 import org.vexor.packet.Endpoint;
 
 /// A blocking IP echo client. The server listens on TCP at the entrypoint's gossip port number.
@@ -13,18 +15,24 @@ public final class IpEchoClient {
 
   /// The result of a request.
   public sealed interface Outcome {
-    /// Returns the entrypoint that was queried.
+    /// The entrypoint that was queried.
     Endpoint entrypoint();
 
-    /// A valid response was received.
-    record Answered(Endpoint entrypoint, EchoAnswer answer) implements Outcome {}
+    /// A valid response.
+    ///
+    /// @param isProxied whether a proxy relayed the request, so that the response has its address
+    record Answered(Endpoint entrypoint, EchoAnswer answer, boolean isProxied) implements Outcome {
+      /// A response over a direct connection.
+      public Answered(Endpoint entrypoint, EchoAnswer answer) {
+        this(entrypoint, answer, false);
+      }
+    }
 
-    /// The connection failed or timed out, or the response was invalid.
+    /// No valid response.
     record Failed(Endpoint entrypoint, String why) implements Outcome {}
   }
 
-  /// Sends a request and waits for the response. `timeoutMs` applies to the connect and to each
-  /// read.
+  /// Sends a request and blocks. `timeoutMs` applies to connecting, and again to the response.
   public static Outcome ask(Endpoint entrypoint, int timeoutMs) {
     return ask(entrypoint, List.of(), timeoutMs);
   }
@@ -32,9 +40,10 @@ public final class IpEchoClient {
   /// Like [#ask(Endpoint, int)], and has the entrypoint send one datagram to each of up to four UDP
   /// ports of this host.
   public static Outcome ask(Endpoint entrypoint, List<Integer> udpPorts, int timeoutMs) {
-    InetSocketAddress address = entrypoint.toSocketAddress();
-    try (var socket = new Socket()) {
-      socket.connect(address, timeoutMs);
+    var target =
+        new Target(entrypoint.address().getHostAddress(), entrypoint.port(), Target.Kind.IP_ECHO);
+    try (var connection = Connector.SYSTEM.connect(target, Duration.ofMillis(timeoutMs))) {
+      Socket socket = connection.socket();
       socket.setSoTimeout(timeoutMs);
       socket.getOutputStream().write(IpEcho.request(udpPorts));
       socket.getOutputStream().flush();
@@ -42,7 +51,7 @@ public final class IpEchoClient {
       byte[] response = socket.getInputStream().readNBytes(IpEcho.RESPONSE_BYTES);
       Optional<EchoAnswer> answer = IpEcho.readResponse(response);
       return answer.isPresent()
-          ? new Outcome.Answered(entrypoint, answer.get())
+          ? new Outcome.Answered(entrypoint, answer.get(), connection.proxy().isPresent())
           : new Outcome.Failed(
               entrypoint,
               "the response (" + response.length + " bytes) is not a valid IP echo response");

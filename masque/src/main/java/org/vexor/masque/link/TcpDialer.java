@@ -3,6 +3,7 @@ package org.vexor.masque.link;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
@@ -11,7 +12,7 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
-import java.net.InetAddress;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +22,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.vexor.base.net.Connector;
+import org.vexor.base.net.HttpProxy;
+import org.vexor.base.net.Target;
 import org.vexor.masque.dial.AddressRace;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http2.Http2Connection;
@@ -82,13 +87,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
 
   @Override
   public CompletionStage<ProxyLink> dial() {
-    // Never on an event loop, as the first context takes long.
-    return destination
-        .resolve()
-        .thenComposeAsync(
-            addresses -> connect(preferred(), this::link, addresses, TcpDialer::drop),
-            Thread::startVirtualThread)
-        .thenCompose(Function.identity());
+    return connect(this::preferred, this::link, TcpDialer::drop).thenCompose(Function.identity());
   }
 
   /// Ends what is connected or being connected, before the caller ends the event loops. Not from
@@ -100,10 +99,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
 
   /// A channel that HTTP/1.1 was agreed on for.
   private CompletionStage<Channel> connectHttp1(TcpTlsContext context) {
-    return destination
-        .resolve()
-        .thenCompose(
-            addresses -> connect(context, Function.identity(), addresses, TcpDialer::close));
+    return connect(() -> context, Function.identity(), TcpDialer::close);
   }
 
   private static void close(Channel channel) {
@@ -114,33 +110,79 @@ public final class TcpDialer implements Dialer, AutoCloseable {
     var _ = link.thenAccept(made -> made.close("another address connected first"));
   }
 
-  /// @param ready makes something of a channel when its handshake is done, on its event loop and at
-  ///   once, as what the proxy sends first may follow at the same moment
+  /// Connects directly, or through the HTTP proxy that the [Connector] selects.
+  ///
+  /// @param context called off the event loops, since creating the first one is slow
+  /// @param ready sets up the pipeline on the event loop, before the proxy's first bytes are read
+  /// @param surplus closes the result of an address that lost the race
   private <T> CompletionStage<T> connect(
-      TcpTlsContext context,
-      Function<Channel, T> ready,
-      List<InetAddress> addresses,
-      Consumer<T> surplus) {
-    return AddressRace.run(addresses, address -> connect(context, ready, address), surplus);
+      Supplier<TcpTlsContext> context, Function<Channel, T> ready, Consumer<T> surplus) {
+    return CompletableFuture.supplyAsync(this::route, Thread::startVirtualThread)
+        .thenCompose(
+            via -> {
+              Destination next =
+                  via.map(
+                          proxy ->
+                              new Destination(proxy.host(), proxy.port(), destination.resolver()))
+                      .orElse(destination);
+              return next.resolve()
+                  .thenComposeAsync(
+                      addresses -> {
+                        TcpTlsContext tlsContext = context.get();
+                        return AddressRace.run(
+                            addresses,
+                            address ->
+                                connect(
+                                    tlsContext,
+                                    ready,
+                                    new InetSocketAddress(address, next.port()),
+                                    via),
+                            surplus);
+                      },
+                      Thread::startVirtualThread);
+            });
+  }
+
+  private Target target() {
+    return new Target(destination.host(), destination.port(), Target.Kind.MASQUE);
+  }
+
+  private Optional<HttpProxy> route() {
+    try {
+      return Connector.SYSTEM.route(target());
+    } catch (IOException e) {
+      throw new DialException(DialException.Stage.CONNECTION, String.valueOf(e.getMessage()));
+    }
   }
 
   private <T> CompletionStage<T> connect(
-      TcpTlsContext context, Function<Channel, T> ready, InetAddress address) {
+      TcpTlsContext context,
+      Function<Channel, T> ready,
+      InetSocketAddress address,
+      Optional<HttpProxy> via) {
     var result = new CompletableFuture<T>();
+    var handshake = new Handshake<>(context, ready, result);
     ChannelFuture connecting =
         new Bootstrap()
             .group(transport.loops())
             .channelFactory(transport.channels())
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(timeout.toMillis()))
             .option(ChannelOption.TCP_NODELAY, true)
-            .handler(new Handshake<>(context, ready, result))
-            .connect(new InetSocketAddress(address, destination.port()));
+            .handler(
+                via.<ChannelHandler>map(
+                        proxy ->
+                            new HttpConnectHandler(proxy, target(), timeout, handshake, result))
+                    .orElse(handshake))
+            .connect(address);
+    boolean _ = channels.add(connecting.channel());
     connecting.addListener(
         (ChannelFuture done) -> {
           if (!done.isSuccess()) {
             result.completeExceptionally(
                 new DialException(
-                    DialException.Stage.CONNECTION, DialException.reason(done.cause())));
+                    DialException.Stage.CONNECTION,
+                    via.map(proxy -> "HTTP proxy " + proxy + ": ").orElse("")
+                        + DialException.reason(done.cause())));
           }
         });
     return result;
@@ -160,7 +202,7 @@ public final class TcpDialer implements Dialer, AutoCloseable {
 
     @Override
     protected void initChannel(Channel channel) {
-      boolean _ = channels.add(channel);
+
       SslHandler handler = context.connect(channel.alloc(), destination.host(), destination.port());
       handler.setHandshakeTimeoutMillis(timeout.toMillis());
       channel.pipeline().addLast(handler, new TlsFailures());

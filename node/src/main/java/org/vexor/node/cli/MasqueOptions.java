@@ -115,7 +115,9 @@ final class MasqueOptions {
   /// @throws UserException when something is wrong, or the proxy is required and cannot be used
   Outward open(PrintWriter messages) throws UserException {
     Optional<ProxyUse> proxy = start(messages);
-    proxy.map(CompletableFuture::completedFuture).ifPresent(ProxyStart::detour);
+    if (proxy.isPresent()) {
+      ProxyStart.route(wanted().orElseThrow(), CompletableFuture.completedFuture(proxy.get()));
+    }
     proxy.ifPresent(
         use -> {
           ProxyVerdict _ = use.node().awaitVerdict(PATIENCE);

@@ -7,7 +7,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.vexor.gateway.masque.MasqueConfig;
 import org.vexor.gateway.masque.ProxyUse;
-import org.vexor.gateway.outbound.HttpWays;
+import org.vexor.gateway.outbound.OutboundRouter;
 import org.vexor.solana.crypto.Keypair;
 
 /// A proxy that is started and connected to while the rest of a program starts: in a young JVM most
@@ -22,9 +22,11 @@ final class ProxyStart implements AutoCloseable {
     this.starting = starting;
   }
 
-  /// What asks by HTTP waits for the proxy where the straight way is shut.
-  static void detour(Future<ProxyUse> coming) {
-    HttpWays.installed().ifPresent(ways -> ways.detour(coming));
+  /// Makes the proxy a route for outbound TCP.
+  static void route(MasqueConfig config, Future<ProxyUse> started) {
+    OutboundRouter.installed()
+        .ifPresent(
+            router -> router.useTunnel(started, config.policy() == MasqueConfig.Policy.REQUIRE));
   }
 
   /// Begins, where a proxy is asked for.
@@ -39,7 +41,7 @@ final class ProxyStart implements AutoCloseable {
             wanted.filter(config -> config.policy() == MasqueConfig.Policy.BIND).isPresent(),
             wanted.map(
                 config -> new FutureTask<>(() -> MasqueOptions.start(config, identity, messages))));
-    start.starting.ifPresent(ProxyStart::detour);
+    start.starting.ifPresent(task -> route(wanted.orElseThrow(), task));
     start.starting.ifPresent(task -> Thread.ofPlatform().daemon().name("masque-start").start(task));
     return start;
   }

@@ -3,12 +3,12 @@ package org.vexor.node.cli;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.net.HttpProxy;
 import org.vexor.node.log.ProcessLog;
 import org.vexor.runtime.io.TextFile;
 import org.vexor.runtime.status.ConfigException;
@@ -39,8 +39,9 @@ final class ReportOptions {
 
   @Option(
       names = "--report-proxy",
-      paramLabel = "HOST:PORT",
-      description = "HTTP proxy (CONNECT) for the connection to the aggregator")
+      paramLabel = "[NAME:PASSWORD@]HOST:PORT",
+      description =
+          "HTTP proxy (CONNECT) for the connection to the aggregator, instead of HTTPS_PROXY")
   private @Nullable String proxy;
 
   /// Starts reporting, if it is configured.
@@ -64,7 +65,7 @@ final class ReportOptions {
               URI.create(url),
               name == null ? hostName() : name,
               secret("--report-token", token),
-              Optional.ofNullable(proxy).map(ReportOptions::address)));
+              Optional.ofNullable(proxy).map(ReportOptions::httpProxy)));
     } catch (IllegalArgumentException e) {
       throw new UserException("--report-to " + url + ": " + e.getMessage(), e);
     }
@@ -83,12 +84,12 @@ final class ReportOptions {
     }
   }
 
-  private static InetSocketAddress address(String text) {
-    URI proxy = URI.create("http://" + text.replaceFirst("^https?://", "").replaceFirst("/$", ""));
-    if (proxy.getHost() == null || proxy.getPort() < 0 || proxy.getUserInfo() != null) {
-      throw new IllegalArgumentException("--report-proxy takes HOST:PORT, without a password");
+  private static HttpProxy httpProxy(String text) {
+    try {
+      return HttpProxy.parse(text.replaceFirst("^https://", ""));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("--report-proxy " + e.getMessage(), e);
     }
-    return new InetSocketAddress(proxy.getHost(), proxy.getPort());
   }
 
   /// Reads a token file.

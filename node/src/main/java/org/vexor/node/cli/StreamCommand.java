@@ -122,13 +122,8 @@ final class StreamCommand implements Callable<Integer> {
       if (!isTls && !"http".equals(uri.getScheme())) {
         throw new UserException(invalid);
       }
-      var server =
-          new InetSocketAddress(
-              uri.getHost(), isTls && uri.getPort() < 0 ? HTTPS_PORT : uri.getPort());
-      if (server.isUnresolved()) {
-        throw new UserException(url + ": cannot resolve the host name");
-      }
-      return server;
+      return InetSocketAddress.createUnresolved(
+          uri.getHost(), isTls && uri.getPort() < 0 ? HTTPS_PORT : uri.getPort());
     } catch (IllegalArgumentException e) {
       throw new UserException(invalid, e);
     }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.vexor.base.net.Connector;
 import org.vexor.node.VexorProcess;
 import org.vexor.serve.http.HttpAnswer;
 import org.vexor.serve.http.HttpCall;
@@ -41,9 +42,9 @@ final class OfficeProxyTest {
     private Asker() {}
 
     public static void main(String[] arguments) throws Exception {
-      HttpWays.install(System.getenv());
+      Connector.install(new OutboundRouter(System.getenv()));
       try (var client = new RpcClient(URI.create("http://" + arguments[0]), TIMEOUT);
-          HttpClient http = HttpClient.newHttpClient()) {
+          HttpClient http = Connector.SYSTEM.httpClient(false, TIMEOUT)) {
         System.out.println("slot " + client.call("getSlot"));
         WebSocket socket =
             WebSockets.open(

@@ -51,9 +51,12 @@ public record Entrypoints(List<String> names) {
           .findFirst();
     }
 
-    /// This host's address as each entrypoint sees it, with port 0.
+    /// This host's address as each entrypoint sees it, with port 0. Omits proxied responses.
     public List<Endpoint> addresses() {
-      return answers.stream().map(each -> each.answer().address().withPort(0)).toList();
+      return answers.stream()
+          .filter(each -> !each.isProxied())
+          .map(each -> each.answer().address().withPort(0))
+          .toList();
     }
 
     /// Why there is no [#shredVersion].

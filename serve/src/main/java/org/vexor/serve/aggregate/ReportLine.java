@@ -1,10 +1,12 @@
 package org.vexor.serve.aggregate;
 
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.net.http.WebSocketHandshakeException;
 import java.nio.ByteBuffer;
+import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +15,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.net.Connector;
 
 /// A connection to an aggregator, from the first try to its end. One thread looks after it.
 final class ReportLine implements WebSocket.Listener {
@@ -20,7 +23,7 @@ final class ReportLine implements WebSocket.Listener {
   private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(60);
   private static final int UNAUTHORIZED = 401;
 
-  private final CompletableFuture<WebSocket> socket = new CompletableFuture<>();
+  private CompletableFuture<WebSocket> socket = new CompletableFuture<>();
   private CompletableFuture<?> sending = CompletableFuture.completedFuture(null);
 
   /// What it said; the last of these comes from the client's threads.
@@ -33,21 +36,11 @@ final class ReportLine implements WebSocket.Listener {
   private ReportLine() {}
 
   /// Begins to connect.
-  static ReportLine open(HttpClient http, URI address, Optional<String> token) {
+  static ReportLine open(
+      Connector connector, HttpClient http, URI address, Optional<String> token) {
     var line = new ReportLine();
-    WebSocket.Builder builder = http.newWebSocketBuilder().connectTimeout(CONNECT);
-    token.ifPresent(secret -> builder.header("Authorization", "Bearer " + secret));
-    var _ =
-        builder
-            .buildAsync(address, line)
-            .whenComplete(
-                (open, failure) -> {
-                  if (failure == null) {
-                    line.socket.complete(open);
-                  } else {
-                    line.socket.completeExceptionally(failure);
-                  }
-                });
+    line.socket =
+        connector.webSocket(http, address, CONNECT, token.map(secret -> "Bearer " + secret), line);
     return line;
   }
 
@@ -74,11 +67,20 @@ final class ReportLine implements WebSocket.Listener {
             : failure;
     if (cause instanceof WebSocketHandshakeException refused) {
       int status = refused.getResponse().statusCode();
+      if (status == Connector.PROXY_AUTHENTICATION_REQUIRED) {
+        return Connector.PROXY_AUTHENTICATION_FAILED
+            + "; check the password in --report-proxy, HTTPS_PROXY or HTTP_PROXY";
+      }
       return status == UNAUTHORIZED
           ? "authentication failed (HTTP 401); check --report-token"
           : "WebSocket upgrade failed: HTTP "
               + status
               + ". Check the URL; a reverse proxy must pass the Upgrade header";
+    }
+    if (cause instanceof ConnectException && cause.getMessage() == null) {
+      return cause.getCause() instanceof UnresolvedAddressException
+          ? "the host name does not resolve"
+          : "Connection refused";
     }
     return cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
   }

@@ -1,8 +1,6 @@
 package org.vexor.serve.aggregate;
 
 import com.fasterxml.jackson.databind.node.TextNode;
-import java.net.InetSocketAddress;
-import java.net.ProxySelector;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -14,6 +12,8 @@ import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.vexor.base.net.Connector;
+import org.vexor.base.net.HttpProxy;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.serve.page.Watched;
 
@@ -45,6 +45,7 @@ public final class Uplink implements AutoCloseable {
   private final URI address;
   private final Watched program;
   private final NodeLog log;
+  private final Connector connector;
   private final HttpClient http;
   private final Outbox outbox = new Outbox();
   private final ScheduledExecutorService thread =
@@ -65,8 +66,7 @@ public final class Uplink implements AutoCloseable {
   /// @param name by which the node is known there
   /// @param token that the aggregator wants, if it does
   /// @param proxy an HTTP proxy on the way, if one is needed
-  public record To(
-      URI aggregator, String name, Optional<String> token, Optional<InetSocketAddress> proxy) {
+  public record To(URI aggregator, String name, Optional<String> token, Optional<HttpProxy> proxy) {
     /// Without the token.
     @Override
     public String toString() {
@@ -88,9 +88,8 @@ public final class Uplink implements AutoCloseable {
     this.address = to.address();
     this.program = program;
     this.log = log;
-    HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(CONNECT);
-    to.proxy().map(ProxySelector::of).ifPresent(builder::proxy);
-    http = builder.build();
+    connector = to.proxy().isPresent() ? Connector.of(_ -> to.proxy()) : Connector.SYSTEM;
+    http = connector.httpClient(address.getScheme().equals("wss"), CONNECT);
   }
 
   /// Begins to report.
@@ -118,7 +117,7 @@ public final class Uplink implements AutoCloseable {
   private void connect() {
     if (ticks++ >= pause) {
       ticks = 0;
-      line = Optional.of(ReportLine.open(http, address, to.token()));
+      line = Optional.of(ReportLine.open(connector, http, address, to.token()));
     }
   }
 

@@ -21,6 +21,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.ExponentialBackoff;
+import org.vexor.base.net.Connector;
 import org.vexor.serve.front.UpstreamSubscription.Topic;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.rpc.RpcUrl;
@@ -42,7 +43,7 @@ final class UpstreamFeed implements AutoCloseable {
   private static final int LONGEST_MESSAGE = 32 << 20;
 
   private final RpcUrl url;
-  private final HttpClient http = HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT).build();
+  private final HttpClient http;
   private final JsonMapper mapper = new JsonMapper();
   private final Map<Topic, UpstreamSubscription> topics = new HashMap<>();
   private final Map<Long, UpstreamSubscription> asked = new HashMap<>();
@@ -60,6 +61,7 @@ final class UpstreamFeed implements AutoCloseable {
   /// Connects when somebody subscribes.
   UpstreamFeed(RpcUrl url) {
     this.url = url;
+    http = Connector.SYSTEM.httpClient(url.webSocket().getScheme().equals("wss"), CONNECT_TIMEOUT);
   }
 
   /// Subscribes, and waits until that is granted.

@@ -5,13 +5,17 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.nio.channels.DatagramChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.vexor.base.net.Connector;
+import org.vexor.base.net.Target;
 import org.vexor.packet.Endpoint;
 import org.vexor.proto.AuthProto;
 import org.vexor.proto.AuthServiceGrpc;
@@ -28,22 +32,20 @@ final class ShredstreamSession implements AutoCloseable {
   /// The token is renewed this long before it expires.
   private static final long RENEWAL_SECONDS = 60;
 
-  private final InetSocketAddress server;
+  private final Target server;
   private final GrpcClient client;
   private final Ed25519Signer signer;
   private AuthProto.Token token = AuthProto.Token.getDefaultInstance();
 
   /// Uses TLS, except on loopback.
-  ShredstreamSession(InetSocketAddress name, Ed25519Signer signer) throws IOException {
+  ShredstreamSession(InetSocketAddress name, Ed25519Signer signer) {
     this.signer = signer;
-    server = new InetSocketAddress(name.getHostString(), name.getPort());
-    if (server.isUnresolved()) {
-      throw new IOException("host name '%s' does not resolve".formatted(name.getHostString()));
-    }
+    server = new Target(name.getHostString(), name.getPort(), Target.Kind.STREAM);
+
     client =
         new GrpcClient(
-            server,
-            server.getAddress().isLoopbackAddress()
+            name,
+            server.isLoopback()
                 ? InsecureChannelCredentials.create()
                 : TlsChannelCredentials.create(),
             Optional.empty());
@@ -51,8 +53,15 @@ final class ShredstreamSession implements AutoCloseable {
 
   /// The source address of the route to the engine.
   InetSocketAddress localAddress() throws IOException {
+    InetAddress engine;
+    try {
+      engine = Connector.SYSTEM.router().resolve(server);
+    } catch (UnknownHostException e) {
+      throw new IOException("host name '%s' does not resolve".formatted(server.host()), e);
+    }
     try (var probe = DatagramChannel.open()) {
-      return (InetSocketAddress) probe.connect(server).getLocalAddress();
+      return (InetSocketAddress)
+          probe.connect(new InetSocketAddress(engine, server.port())).getLocalAddress();
     }
   }
 

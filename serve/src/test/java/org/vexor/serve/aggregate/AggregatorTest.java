@@ -21,6 +21,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.vexor.base.net.HttpProxy;
 import org.vexor.runtime.status.Components;
 import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.page.PageFeed;
@@ -58,7 +59,7 @@ final class AggregatorTest {
     overview.close();
   }
 
-  private Uplink report(String name, String token, Optional<InetSocketAddress> proxy) {
+  private Uplink report(String name, String token, Optional<HttpProxy> proxy) {
     var feed =
         new PageFeed("test", "1.2.3", new Components())
             .add("told", 1, () -> TextNode.valueOf("by " + name));
@@ -171,7 +172,11 @@ final class AggregatorTest {
   @Test
   void goesThroughAnHttpProxy() throws Exception {
     try (var proxy = new ConnectProxy();
-        var _ = report("one", REPORT_TOKEN, Optional.of(proxy.address()))) {
+        var _ =
+            report(
+                "one",
+                REPORT_TOKEN,
+                Optional.of(HttpProxy.parse("127.0.0.1:" + proxy.address().getPort())))) {
       line("reporting to");
       assertEquals("CONNECT " + address.getAuthority() + " HTTP/1.1", proxy.request());
     }

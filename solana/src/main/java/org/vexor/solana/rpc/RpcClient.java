@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import org.vexor.base.net.Connector;
 
 /// The JSON-RPC of a Solana node, or of several: the first that answers is asked, and the others
 /// while it does not. Any thread; a call blocks its caller for the time-out of each address at
@@ -70,11 +71,8 @@ public final class RpcClient implements AutoCloseable {
     mapper = new JsonMapper();
     ids = new AtomicLong();
     HttpClient client =
-        HttpClients.builder(
-                shared.targets().stream().anyMatch(target -> target.url().isEncrypted()))
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(timeout)
-            .build();
+        Connector.SYSTEM.httpClient(
+            shared.targets().stream().anyMatch(target -> target.url().isEncrypted()), timeout);
     endpoints =
         shared.targets().stream()
             .map(target -> new RpcEndpoint(target, hasPriority, timeout, client, mapper))

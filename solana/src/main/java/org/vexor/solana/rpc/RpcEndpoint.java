@@ -23,11 +23,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.net.Connector;
 
 /// One RPC URL: sends a request, classifies the response, and tracks health. Thread-safe.
 final class RpcEndpoint {
   private static final int OK = 200;
-  private static final int PROXY_LOGIN = 407;
+
   private static final int TOO_MANY = 429;
   private static final int UNAVAILABLE = 503;
   private static final int LONGEST_TEXT = 200;
@@ -137,14 +138,14 @@ final class RpcEndpoint {
               .formatted(method, url),
           wait);
     }
-    HttpRequest.Builder post =
-        HttpRequest.newBuilder(url.uri())
-            .timeout(timeout)
-            .header("Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString(request));
-    url.authorization().ifPresent(user -> post.header("Authorization", user));
     try {
-      ProxyLogin.on(url.uri()).ifPresent(login -> post.header(ProxyLogin.HEADER, login));
+      HttpRequest.Builder post =
+          Connector.SYSTEM
+              .request(url.uri())
+              .timeout(timeout)
+              .header("Content-Type", "application/json")
+              .POST(HttpRequest.BodyPublishers.ofString(request));
+      url.authorization().ifPresent(user -> post.header("Authorization", user));
       HttpResponse<String> response = exchange(post.build());
       target.limiter().received(response.body().length());
       return result(method, response);
@@ -153,7 +154,7 @@ final class RpcEndpoint {
     } catch (IOException e) {
       throw unanswered(method, reason(e), e);
     } catch (IllegalArgumentException e) {
-      // Of who chooses the way: the proxy that is asked for cannot be used.
+      // The configured proxy is invalid.
       throw unanswered(method, String.valueOf(e.getMessage()), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -205,8 +206,8 @@ final class RpcEndpoint {
     if (status == TOO_MANY || (status == UNAVAILABLE && header(response).isPresent())) {
       throw leftAlone(method, header(response).orElse(USUAL_PAUSE));
     }
-    if (status == PROXY_LOGIN) {
-      throw unanswered(method, "proxy authentication failed (HTTP 407)", null);
+    if (status == Connector.PROXY_AUTHENTICATION_REQUIRED) {
+      throw unanswered(method, Connector.PROXY_AUTHENTICATION_FAILED, null);
     }
     JsonNode answer;
     try {

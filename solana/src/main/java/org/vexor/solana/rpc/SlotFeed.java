@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.ExponentialBackoff;
+import org.vexor.base.net.Connector;
 
 /// Hears from a node's WebSocket of each slot that begins there (slotSubscribe), and connects again
 /// when it falls silent. [#doWork] may be called by any thread; what was heard is told on the
@@ -59,7 +60,7 @@ public final class SlotFeed implements AutoCloseable {
           "WebSocket URL " + RpcUrl.shown(url) + " must use ws or wss");
     }
     this.url = url;
-    http = HttpClients.builder(scheme.equals("wss")).connectTimeout(CONNECT_TIMEOUT).build();
+    http = Connector.SYSTEM.httpClient(scheme.equals("wss"), CONNECT_TIMEOUT);
     this.slots = slots;
   }
 

@@ -4,11 +4,12 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.vexor.base.net.Connector;
+import org.vexor.base.net.Target;
 import org.vexor.packet.Endpoint;
 
 /// Whether something answers at one of a proxy's addresses.
@@ -53,8 +54,9 @@ final class Reach {
     for (InetAddress address : addresses) {
       var to = new InetSocketAddress(address, port);
       long beganNs = System.nanoTime();
-      try (var socket = new Socket()) {
-        socket.connect(to, Math.toIntExact(patience.toMillis()));
+      try (var _ =
+          Connector.DIRECT.connect(
+              new Target(address.getHostAddress(), port, Target.Kind.MASQUE), patience)) {
         return new Result(true, true, fact(to, System.nanoTime() - beganNs), Optional.empty());
       } catch (ConnectException _) {
         facts.add(text(to) + " reports that its TCP port is closed");

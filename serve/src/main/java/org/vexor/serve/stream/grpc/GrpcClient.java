@@ -5,10 +5,12 @@ import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
+import io.grpc.HttpConnectProxiedSocketAddress;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.ProxiedSocketAddress;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
@@ -19,11 +21,16 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.vexor.base.net.Connector;
+import org.vexor.base.net.HttpProxy;
+import org.vexor.base.net.Target;
 
 /// A gRPC channel with its own thread. It connects at the first call. Thread-safe.
 public final class GrpcClient implements AutoCloseable {
@@ -42,10 +49,14 @@ public final class GrpcClient implements AutoCloseable {
     this(server, InsecureChannelCredentials.create(), Optional.empty());
   }
 
+  /// @param server its name is resolved when the channel connects
   /// @param token sent as `x-token`
   public GrpcClient(
       InetSocketAddress server, ChannelCredentials credentials, Optional<String> token) {
-    NettyChannelBuilder builder = NettyChannelBuilder.forAddress(server, credentials);
+    var target = new Target(server.getHostString(), server.getPort(), Target.Kind.STREAM);
+    NettyChannelBuilder builder =
+        NettyChannelBuilder.forAddress(target.host(), target.port(), credentials)
+            .proxyDetector(_ -> proxied(target));
     token.ifPresent(value -> builder.intercept(header("x-token", value)));
     thread =
         new MultiThreadIoEventLoopGroup(
@@ -62,6 +73,31 @@ public final class GrpcClient implements AutoCloseable {
             .maxInboundMessageSize(MAX_MESSAGE_BYTES)
             .keepAliveTime(KEEPALIVE_MINUTES, TimeUnit.MINUTES)
             .build();
+  }
+
+  /// The [Connector]'s route, or null for a direct one. gRPC calls it on a thread that may block.
+  private static @Nullable ProxiedSocketAddress proxied(Target target) throws IOException {
+    Optional<HttpProxy> route = Connector.SYSTEM.route(target);
+    if (route.isEmpty()) {
+      return null;
+    }
+    HttpProxy proxy = route.get();
+    var address = new InetSocketAddress(proxy.host(), proxy.port());
+    if (address.isUnresolved()) {
+      throw proxy.failure("the host name does not resolve");
+    }
+    var builder =
+        HttpConnectProxiedSocketAddress.newBuilder()
+            .setProxyAddress(address)
+            .setTargetAddress(InetSocketAddress.createUnresolved(target.host(), target.port()));
+    proxy
+        .credentials()
+        .ifPresent(
+            login ->
+                builder
+                    .setUsername(login.getUserName())
+                    .setPassword(new String(login.getPassword())));
+    return builder.build();
   }
 
   /// Adds a header to calls.

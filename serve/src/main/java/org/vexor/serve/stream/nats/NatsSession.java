@@ -6,14 +6,12 @@ import io.nats.client.JetStream;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.Message;
-import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.api.PublishAck;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -46,6 +44,7 @@ final class NatsSession {
   final AtomicLong published = new AtomicLong();
   final AtomicLong duplicates = new AtomicLong();
   private final NatsConfig config;
+  private final NatsConnector connector;
   private @Nullable Connection connection;
   private long maxMessageBytes;
   private boolean hasWarned;
@@ -53,11 +52,12 @@ final class NatsSession {
 
   NatsSession(NatsConfig config) throws IOException {
     this.config = config;
+    connector = new NatsConnector(config.servers());
     var _ = options();
   }
 
   /// Reads the credentials anew, since they expire.
-  private Options options() throws IOException {
+  private Options.Builder options() throws IOException {
     var builder =
         Options.builder()
             .connectionName("vexor")
@@ -66,13 +66,7 @@ final class NatsSession {
     if (config.credentials().isPresent()) {
       builder.authHandler(new NatsCredentials(config.credentials().get()));
     }
-    try {
-      return builder
-          .servers(config.servers().stream().map(URI::toString).toArray(String[]::new))
-          .build();
-    } catch (IllegalArgumentException _) { // its message may contain the password
-      throw new IOException("--nats: expected a URL such as nats://USER:PASSWORD@HOST:4222");
-    }
+    return builder;
   }
 
   /// Returns when every message is acknowledged, with the queue empty.
@@ -128,7 +122,7 @@ final class NatsSession {
     while (true) {
       try {
         if (connection == null) {
-          connection = Nats.connect(options());
+          connection = connector.connect(this::options);
           openStream(connection);
         }
         T result = operation.run(connection);

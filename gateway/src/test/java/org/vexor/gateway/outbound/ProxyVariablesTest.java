@@ -5,16 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.net.InetSocketAddress;
-import java.net.Proxy;
 import java.net.URI;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.vexor.base.net.HttpProxy;
+import org.vexor.base.net.Target;
 
-final class HttpWaysTest {
+final class ProxyVariablesTest {
   private static final Map<String, String> OFFICE =
       Map.of(
           "HTTPS_PROXY", "http://me:p%40ss+word@proxy.office:3128",
@@ -36,36 +35,33 @@ final class HttpWaysTest {
     "http://localhost:8899/,           ''",
     "http://127.0.0.1:8899/,           ''",
     "http://[::1]:8899/,               ''",
-    "socket://api.example.com:8001,    ''"
+    "http://127.example.com/,          other.office:80"
   })
   void variablesAreReadAsOtherProgramsDo(String url, String proxy) {
-    var ways = new HttpWays(new ProxyVariables(OFFICE), Optional.empty());
-    Proxy way = ways.select(URI.create(url)).getFirst();
-    assertEquals(proxy, way.equals(Proxy.NO_PROXY) ? "" : said(way));
-  }
-
-  private static String said(Proxy way) {
-    var address = (InetSocketAddress) way.address();
-    return address.getHostString() + ":" + address.getPort();
+    var router = new OutboundRouter(OFFICE);
+    assertEquals(
+        proxy, router.route(Target.of(URI.create(url))).map(HttpProxy::toString).orElse(""));
   }
 
   @Test
   void credentialsAreDecodedAndNeverPrinted() {
-    NamedProxy proxy =
-        new ProxyVariables(OFFICE).to(URI.create("https://api.example.com")).orElseThrow();
-    assertEquals("me", proxy.login().orElseThrow().getUserName());
-    assertEquals("p@ss+word", new String(proxy.login().orElseThrow().getPassword()));
+    HttpProxy proxy =
+        new ProxyVariables(OFFICE)
+            .proxyFor(Target.of(URI.create("https://api.example.com")))
+            .orElseThrow();
+    assertEquals("me", proxy.credentials().orElseThrow().getUserName());
+    assertEquals("p@ss+word", new String(proxy.credentials().orElseThrow().getPassword()));
     assertEquals("proxy.office:3128", proxy.toString());
   }
 
   @ParameterizedTest
   @CsvSource({"socks5://u:secret@h:1", "https://u:secret@h:1", "http://u:sec%ret@h:1"})
-  void whatCannotBeUsedIsSaidWithoutThePassword(String value) {
+  void reportsAnInvalidProxyWithoutItsPassword(String value) {
     var variables = new ProxyVariables(Map.of("ALL_PROXY", value));
     String refused =
         assertThrows(
                 IllegalArgumentException.class,
-                () -> variables.to(URI.create("http://api.example.com")))
+                () -> variables.proxyFor(Target.of(URI.create("http://api.example.com"))))
             .toString();
     assertTrue(refused.contains("ALL_PROXY "), refused);
     assertFalse(refused.contains("sec"), refused);

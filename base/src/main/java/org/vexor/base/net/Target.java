@@ -1,0 +1,56 @@
+package org.vexor.base.net;
+
+import java.net.URI;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/// The destination of an outbound TCP connection.
+///
+/// @param host a name or an IP address; brackets around an IPv6 address are removed
+public record Target(String host, int port, Kind kind) {
+  private static final int HTTP_PORT = 80;
+  private static final int HTTPS_PORT = 443;
+  private static final Pattern LOOPBACK =
+      Pattern.compile("(?i)localhost|127(\\.\\d{1,3}){3}|::1|0(:0){6}:1");
+
+  /// What the connection carries, as far as it affects the route.
+  public enum Kind {
+    /// HTTP or WebSocket without TLS.
+    HTTP,
+    /// TLS, or any protocol other than HTTP. A proxy relays it with CONNECT.
+    STREAM,
+    /// An IP echo request, whose response depends on the source address.
+    IP_ECHO,
+    /// The MASQUE client's own connection, which cannot be routed through its tunnel.
+    MASQUE
+  }
+
+  public Target {
+    if (host.startsWith("[") && host.endsWith("]")) {
+      host = host.substring(1, host.length() - 1);
+    }
+  }
+
+  /// The server of an `http`, `https`, `ws` or `wss` URL.
+  public static Target of(URI url) {
+    String scheme = String.valueOf(url.getScheme()).toLowerCase(Locale.ROOT);
+    boolean isTls = scheme.equals("https") || scheme.equals("wss");
+    int port = url.getPort() >= 0 ? url.getPort() : isTls ? HTTPS_PORT : HTTP_PORT;
+    return new Target(String.valueOf(url.getHost()), port, isTls ? Kind.STREAM : Kind.HTTP);
+  }
+
+  /// Whether the host is `localhost` or a loopback address. Does not resolve names.
+  public boolean isLoopback() {
+    return LOOPBACK.matcher(host).matches();
+  }
+
+  /// `HOST:PORT`, as in a CONNECT request.
+  public String authority() {
+    return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
+  }
+
+  @Override
+  public String toString() {
+    return authority();
+  }
+}

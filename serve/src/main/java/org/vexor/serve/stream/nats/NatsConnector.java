@@ -1,0 +1,129 @@
+package org.vexor.serve.stream.nats;
+
+import io.nats.client.Connection;
+import io.nats.client.Nats;
+import io.nats.client.Options;
+import io.nats.client.impl.NatsServerPool;
+import io.nats.client.impl.SocketDataPortWithWriteTimeout;
+import io.nats.client.support.NatsUri;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.vexor.base.net.Connector;
+import org.vexor.base.net.HttpProxy;
+import org.vexor.base.net.LoopbackRelay;
+import org.vexor.base.net.Target;
+
+/// Connects a NATS client over the [Connector]'s route, with TLS host name verification. The client
+/// neither verifies names nor accepts a connected socket. Thread-safe.
+final class NatsConnector {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private final List<NatsUri> servers = new ArrayList<>();
+
+  /// Creates the options of one attempt, without servers.
+  interface OptionsFactory {
+    Options.Builder create() throws IOException;
+  }
+
+  /// @throws IOException if a URL is invalid
+  NatsConnector(List<URI> urls) throws IOException {
+    try {
+      for (URI url : urls) {
+        servers.add(new NatsUri(url));
+      }
+    } catch (URISyntaxException _) { // its message may contain the password
+      throw new IOException("--nats: expected a URL such as nats://USER:PASSWORD@HOST:4222");
+    }
+  }
+
+  /// Tries each server once, in random order.
+  Connection connect(OptionsFactory options) throws IOException, InterruptedException {
+    var shuffled = new ArrayList<>(servers);
+    Collections.shuffle(shuffled);
+    var failures = new ArrayList<String>();
+    for (NatsUri server : shuffled) {
+      var target = new Target(server.getHost(), server.getPort(), Target.Kind.STREAM);
+      var pool = new TargetPool(target, server.getScheme().equalsIgnoreCase("opentls"));
+      try {
+        return connect(server, pool, options.create());
+      } catch (IOException e) {
+        failures.add(pool.tlsFailure == null ? e.getMessage() : pool.tlsFailure);
+      }
+    }
+    throw new IOException(String.join("; ", failures));
+  }
+
+  private Connection connect(NatsUri server, TargetPool pool, Options.Builder options)
+      throws IOException, InterruptedException {
+    options.connectionTimeout(TIMEOUT).serverPool(pool).dataPortType(VerifyingPort.class.getName());
+    if (!pool.isUnverified && servers.stream().anyMatch(NatsUri::isSecure)) {
+      try {
+        options.secure(); // one TLS URL makes TLS mandatory for all servers
+      } catch (NoSuchAlgorithmException e) {
+        throw new IOException("TLS is not available in this JDK", e);
+      }
+    }
+    Optional<HttpProxy> proxy = Connector.SYSTEM.route(pool.target);
+    if (proxy.isEmpty()) {
+      return Nats.connect(options.server(server.toString()).build());
+    }
+    try (var relay = LoopbackRelay.open(Connector.of(_ -> proxy), pool.target, TIMEOUT)) {
+      URI url = server.getUri();
+      String login = url.getRawUserInfo() == null ? "" : url.getRawUserInfo() + "@";
+      String local = url.getScheme() + "://" + login + relay.authority() + url.getRawPath();
+      return Nats.connect(options.server(local).build());
+    }
+  }
+
+  /// Links an attempt to its [VerifyingPort], which the client creates by reflection.
+  private static final class TargetPool extends NatsServerPool {
+    private final Target target;
+    private final boolean isUnverified;
+    private volatile @Nullable String tlsFailure;
+
+    private TargetPool(Target target, boolean isUnverified) {
+      this.target = target;
+      this.isUnverified = isUnverified;
+    }
+  }
+
+  /// The client's transport, with verification of the configured host name.
+  public static final class VerifyingPort extends SocketDataPortWithWriteTimeout {
+    private @Nullable Options options;
+
+    @Override
+    public void afterConstruct(Options configured) {
+      super.afterConstruct(configured);
+      options = configured;
+    }
+
+    @Override
+    public void upgradeToSecure() throws IOException {
+      Options configured = Objects.requireNonNull(options);
+      var pool = (TargetPool) configured.getServerPool();
+      host = pool.target.host();
+      if (pool.isUnverified) {
+        super.upgradeToSecure();
+        return;
+      }
+      try {
+        socket = Connector.startTls(socket, pool.target, configured.getSslContext(), TIMEOUT);
+      } catch (IOException e) {
+        pool.tlsFailure = "TLS handshake with " + pool.target + " failed: " + e.getMessage();
+        throw e;
+      }
+      in = socket.getInputStream();
+      out = socket.getOutputStream();
+      isSecure = true;
+    }
+  }
+}
