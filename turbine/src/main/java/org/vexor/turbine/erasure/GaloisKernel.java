@@ -2,29 +2,41 @@ package org.vexor.turbine.erasure;
 
 import org.vexor.solana.vector.VectorModule;
 
-/// The inner loop: sums of shards times constants. An instance has scratch memory and one owner.
+/// GF(2^8) arithmetic on rows, which are arrays of [#ROW_BYTES]. Factors are 0..255.
+/// Implementations are stateless.
 interface GaloisKernel {
-  /// What this kernel computes with, for reports.
+  /// Holds the shard of any 32:32 set, and is a multiple of every vector size.
+  int ROW_BYTES = 1024;
+
+  /// The name shown in reports.
   String name();
 
-  /// Writes to every output the sum over all inputs of input times coefficient.
-  ///
-  /// @param coefficients row by row, one row of `inputs.count()` per output
-  /// @param length bytes of each shard
-  void combine(byte[] coefficients, ShardList inputs, ShardList outputs, int length);
+  /// `a += b`
+  void add(byte[] a, byte[] b);
 
-  /// The fastest kernel this JVM can run: vectors where [VectorModule] has them, else table
-  /// look-up.
+  /// `a *= factor`
+  void multiply(byte[] a, int factor);
+
+  /// `a += factor * b`
+  void multiplyAdd(byte[] a, byte[] b, int factor);
+
+  /// `a += factor * b`, then `b += a`
+  void butterfly(byte[] a, byte[] b, int factor);
+
+  /// `b += a`, then `a += factor * b`
+  void inverseButterfly(byte[] a, byte[] b, int factor);
+
+  /// The fastest kernel that this JVM can run.
   static GaloisKernel best() {
     if (!VectorModule.isUsable()) {
       return new ScalarKernel();
     }
     try {
-      // By name, so that no class of this package needs the incubator module to link.
-      return Class.forName("org.vexor.turbine.erasure.VectorKernel")
-          .asSubclass(GaloisKernel.class)
-          .getDeclaredConstructor()
-          .newInstance();
+      // By reflection, so that no other class needs the incubator module to link.
+      return (GaloisKernel)
+          Class.forName("org.vexor.turbine.erasure.VectorKernel")
+              .getDeclaredMethod("preferred")
+              .invoke(null);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(
           "the vector kernel is missing from this build of org.vexor.turbine.erasure", e);

@@ -1,67 +1,111 @@
 package org.vexor.turbine.erasure;
 
-/// Encoder and decoder of FEC sets of up to 67 data and 67 code shards. Not thread-safe: it has
-/// scratch memory and one owner. Nothing is allocated after construction.
+import static org.vexor.turbine.erasure.GaloisKernel.ROW_BYTES;
+
+import java.util.Arrays;
+
+/// Encoder and decoder of FEC sets of up to 67 data and 67 coding shards. Not thread-safe. Allocates
+/// nothing after construction.
 public final class ReedSolomon {
-  /// Most data shards of a set; live sets have 32, those of old clusters up to 67.
+  /// The maximum number of data shards. Current clusters use 32; old ones used up to 67.
   public static final int MAX_DATA = 67;
 
-  /// Most code shards of a set.
+  /// The maximum number of coding shards.
   public static final int MAX_CODE = 67;
 
   static final int MAX_SHARDS = MAX_DATA + MAX_CODE;
 
   private final GaloisKernel kernel;
+  private final byte[][] rows = new byte[MAX_SHARDS][ROW_BYTES];
+  private final AdditiveFft fft;
   private final Interpolation interpolation = new Interpolation();
-  private final ShardList inputs = new ShardList(MAX_DATA);
-  private final ShardList outputs = new ShardList(MAX_SHARDS);
-  private final int[] from = new int[MAX_DATA];
-  private final int[] to = new int[MAX_SHARDS];
+  private final int[] inputs = new int[MAX_DATA];
+  private final int[] outputs = new int[MAX_SHARDS];
+  private int inputCount;
+  private int outputCount;
 
-  /// A codec with the fastest kernel of this JVM.
+  /// Creates a codec with the fastest kernel that this JVM can run.
   public ReedSolomon() {
     this(GaloisKernel.best());
   }
 
   ReedSolomon(GaloisKernel kernel) {
     this.kernel = kernel;
+    fft = new AdditiveFft(kernel, rows);
   }
 
-  /// What the arithmetic runs on, for reports: "scalar", or "vector, 256 bits".
+  /// The kernel's name for reports, such as "scalar" or "vector, 256 bits".
   public String kernelName() {
     return kernel.name();
   }
 
-  /// Computes every missing shard from the first of those present, and marks it present. To encode,
-  /// have all data present and all code missing.
+  /// Computes every missing shard from the first `dataCount` present ones, and marks it present. To
+  /// encode, mark all data shards present and all coding shards missing.
   ///
-  /// @param length bytes of each shard
-  /// @return false, with nothing touched, if fewer shards are present than the set has data
-  /// @throws IndexOutOfBoundsException if a shard does not lie inside its array
+  /// @param length the size of each shard in bytes
+  /// @return false, with nothing changed, if too few shards are present
+  /// @throws IndexOutOfBoundsException if a shard does not fit in its array
   public boolean reconstruct(ShardTable shards, int length) {
-    int known = 0;
-    int wanted = 0;
-    inputs.clear();
-    outputs.clear();
-    for (int shard = 0; shard < shards.shardCount(); shard++) {
-      if (!shards.isPresent(shard)) {
-        shards.appendTo(outputs, shard, length);
-        to[wanted++] = shard;
-      } else if (known < shards.dataCount()) {
-        shards.appendTo(inputs, shard, length);
-        from[known++] = shard;
-      }
-    }
-    if (known < shards.dataCount()) {
+    select(shards, length);
+    if (inputCount < shards.dataCount()) {
       return false;
     }
-    if (wanted > 0) {
-      byte[] coefficients = interpolation.coefficients(from, known, to, wanted);
-      kernel.combine(coefficients, inputs, outputs, length);
-      for (int i = 0; i < wanted; i++) {
-        shards.markPresent(to[i]);
+    for (int offset = 0; offset < length && outputCount > 0; offset += ROW_BYTES) {
+      // Columns are independent, so stale bytes after `bytes` do not affect the result.
+      int bytes = Math.min(ROW_BYTES, length - offset);
+      for (int i = 0; i < inputCount; i++) {
+        shards.read(inputs[i], offset, rows[inputs[i]], bytes);
+      }
+      if (isFftGeometry(shards)) {
+        fft.recover(inputMask());
+      } else {
+        interpolate();
+      }
+      for (int i = 0; i < outputCount; i++) {
+        shards.write(outputs[i], offset, rows[outputs[i]], bytes);
       }
     }
+    for (int i = 0; i < outputCount; i++) {
+      shards.markPresent(outputs[i]);
+    }
     return true;
+  }
+
+  private void select(ShardTable shards, int length) {
+    inputCount = 0;
+    outputCount = 0;
+    for (int shard = 0; shard < shards.shardCount(); shard++) {
+      if (!shards.isPresent(shard)) {
+        shards.checkBounds(shard, length);
+        outputs[outputCount++] = shard;
+      } else if (inputCount < shards.dataCount()) {
+        shards.checkBounds(shard, length);
+        inputs[inputCount++] = shard;
+      }
+    }
+  }
+
+  private static boolean isFftGeometry(ShardTable shards) {
+    return shards.dataCount() == AdditiveFft.DATA && shards.shardCount() == AdditiveFft.POINTS;
+  }
+
+  private long inputMask() {
+    long mask = 0;
+    for (int i = 0; i < inputCount; i++) {
+      mask |= 1L << inputs[i];
+    }
+    return mask;
+  }
+
+  private void interpolate() {
+    byte[] coefficients = interpolation.coefficients(inputs, inputCount, outputs, outputCount);
+    for (int output = 0; output < outputCount; output++) {
+      byte[] sum = rows[outputs[output]];
+      Arrays.fill(sum, (byte) 0);
+      for (int input = 0; input < inputCount; input++) {
+        int factor = coefficients[output * inputCount + input] & 0xff;
+        kernel.multiplyAdd(sum, rows[inputs[input]], factor);
+      }
+    }
   }
 }

@@ -1,8 +1,6 @@
 package org.vexor.turbine.erasure;
 
-import java.util.Arrays;
-
-/// Look-up in the table of all products, a byte at a time; runs on any JVM.
+/// Multiplies one byte at a time by table lookup. Runs on any JVM.
 final class ScalarKernel implements GaloisKernel {
   private static final byte[][] PRODUCTS = new byte[256][256];
 
@@ -20,22 +18,37 @@ final class ScalarKernel implements GaloisKernel {
   }
 
   @Override
-  public void combine(byte[] coefficients, ShardList inputs, ShardList outputs, int length) {
-    for (int output = 0; output < outputs.count(); output++) {
-      byte[] sum = outputs.array(output);
-      int sumOffset = outputs.offset(output);
-      Arrays.fill(sum, sumOffset, sumOffset + length, (byte) 0);
-      for (int input = 0; input < inputs.count(); input++) {
-        byte[] products = PRODUCTS[coefficients[output * inputs.count() + input] & 0xff];
-        multiplyAdd(products, inputs.array(input), inputs.offset(input), sum, sumOffset, length);
-      }
+  public void add(byte[] a, byte[] b) {
+    for (int i = 0; i < ROW_BYTES; i++) {
+      a[i] ^= b[i];
     }
   }
 
-  private static void multiplyAdd(
-      byte[] products, byte[] input, int inputOffset, byte[] sum, int sumOffset, int length) {
-    for (int i = 0; i < length; i++) {
-      sum[sumOffset + i] ^= products[input[inputOffset + i] & 0xff];
+  @Override
+  public void multiply(byte[] a, int factor) {
+    byte[] products = PRODUCTS[factor];
+    for (int i = 0; i < ROW_BYTES; i++) {
+      a[i] = products[a[i] & 0xff];
     }
+  }
+
+  @Override
+  public void multiplyAdd(byte[] a, byte[] b, int factor) {
+    byte[] products = PRODUCTS[factor];
+    for (int i = 0; i < ROW_BYTES; i++) {
+      a[i] ^= products[b[i] & 0xff];
+    }
+  }
+
+  @Override
+  public void butterfly(byte[] a, byte[] b, int factor) {
+    multiplyAdd(a, b, factor);
+    add(b, a);
+  }
+
+  @Override
+  public void inverseButterfly(byte[] a, byte[] b, int factor) {
+    add(b, a);
+    multiplyAdd(a, b, factor);
   }
 }

@@ -70,9 +70,16 @@ public final class ShardTable {
     return present[Objects.checkIndex(shard, shardCount)];
   }
 
-  void appendTo(ShardList list, int shard, int length) {
+  void checkBounds(int shard, int length) {
     Objects.checkFromIndexSize(offsets[shard], length, arrays[shard].length);
-    list.add(arrays[shard], offsets[shard]);
+  }
+
+  void read(int shard, int offset, byte[] row, int length) {
+    System.arraycopy(arrays[shard], offsets[shard] + offset, row, 0, length);
+  }
+
+  void write(int shard, int offset, byte[] row, int length) {
+    System.arraycopy(row, 0, arrays[shard], offsets[shard] + offset, length);
   }
 
   void markPresent(int shard) {

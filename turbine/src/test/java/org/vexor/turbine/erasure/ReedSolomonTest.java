@@ -1,5 +1,6 @@
 package org.vexor.turbine.erasure;
 
+import java.util.stream.IntStream;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -104,18 +105,60 @@ final class ReedSolomonTest {
     }
   }
 
-  @Property(tries = 150)
-  void bothKernelsGiveTheSameBytes(
-      @ForAll @IntRange(min = 1, max = 67) int data,
-      @ForAll @IntRange(min = 1, max = 67) int code,
+  @Property(tries = 20)
+  void everyVectorWidthComputesTheScalarKernelsBytes(
+      @ForAll @IntRange(max = 255) int factor, @ForAll long seed) {
+    byte[][] expected = applyEveryOperation(new ScalarKernel(), factor, seed);
+    for (GaloisKernel kernel : kernels()) {
+      assertArrayEquals(expected, applyEveryOperation(kernel, factor, seed), kernel.name());
+    }
+  }
+
+  private static byte[][] applyEveryOperation(GaloisKernel kernel, int factor, long seed) {
+    var random = new Random(seed);
+    byte[][] rows = new byte[9][GaloisKernel.ROW_BYTES];
+    Arrays.stream(rows).forEach(random::nextBytes);
+    kernel.add(rows[0], rows[1]);
+    kernel.multiply(rows[2], factor);
+    kernel.multiplyAdd(rows[3], rows[4], factor);
+    kernel.butterfly(rows[5], rows[6], factor);
+    kernel.inverseButterfly(rows[7], rows[8], factor);
+    return rows;
+  }
+
+  /// A 32:33 set is interpolated, and its first 64 shards are those of the 32:32 set.
+  @Property(tries = 100)
+  void fftAgreesWithInterpolation(
       @ForAll @IntRange(min = 1, max = 1100) int length,
+      @ForAll @IntRange(min = 1, max = 32) int lost,
+      @ForAll boolean isBurst,
       @ForAll long seed) {
-    byte[] scalar = new byte[(data + code) * length];
-    new Random(seed).nextBytes(scalar);
-    byte[] vector = scalar.clone();
-    encode(new ReedSolomon(new ScalarKernel()), scalar, data, code, length);
-    encode(new ReedSolomon(new VectorKernel()), vector, data, code, length);
-    assertArrayEquals(scalar, vector);
+    var random = new Random(seed);
+    byte[] expected = new byte[65 * length];
+    random.nextBytes(expected);
+    encode(new ReedSolomon(new ScalarKernel()), expected, 32, 33, length);
+    List<Integer> order = new ArrayList<>(IntStream.range(0, 64).boxed().toList());
+    if (isBurst) {
+      Collections.rotate(order, 8 * random.nextInt(8));
+    } else {
+      Collections.shuffle(order, random);
+    }
+    for (GaloisKernel kernel : List.of(new ScalarKernel(), VectorKernel.preferred())) {
+      byte[] set = expected.clone();
+      var table = new ShardTable();
+      table.reset(32, 32);
+      for (int i = 0; i < 64; i++) {
+        int offset = order.get(i) * length;
+        if (i < lost) {
+          Arrays.fill(set, offset, offset + length, (byte) 1);
+          table.missing(order.get(i), set, offset);
+        } else {
+          table.present(order.get(i), set, offset);
+        }
+      }
+      assertTrue(new ReedSolomon(kernel).reconstruct(table, length));
+      assertArrayEquals(expected, set, kernel.name());
+    }
   }
 
   @Test
@@ -150,7 +193,7 @@ final class ReedSolomonTest {
   }
 
   private static List<GaloisKernel> kernels() {
-    return List.of(new ScalarKernel(), new VectorKernel());
+    return List.of(new ScalarKernel(), VectorKernel.of(128), VectorKernel.of(256), VectorKernel.of(512));
   }
 
   private static void encode(ReedSolomon codec, byte[] set, int data, int code, int length) {

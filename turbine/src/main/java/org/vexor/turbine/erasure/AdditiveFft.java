@@ -1,0 +1,158 @@
+package org.vexor.turbine.erasure;
+
+import static org.vexor.turbine.erasure.GaloisField.ORDER;
+import static org.vexor.turbine.erasure.GaloisField.exp;
+import static org.vexor.turbine.erasure.GaloisField.log;
+import static org.vexor.turbine.erasure.GaloisField.multiply;
+
+import java.util.Arrays;
+
+/// Encodes and recovers 32:32 sets with the additive FFT of Lin, Chung and Han, "Novel Polynomial
+/// Basis and Its Application to Reed-Solomon Erasure Codes" (2014). Encoding takes 129 row
+/// multiplications and recovery at most 482, where interpolation takes 1,024.
+///
+/// Row `x` holds the values of the set's polynomial `f` at the field element `x`. The transform
+/// converts values to coefficients in a basis of products of `W(k)`: the polynomial that is 0 at
+/// the elements below `2^k` and 1 at `2^k`. Not thread-safe.
+final class AdditiveFft {
+  static final int DATA = 32;
+  static final int POINTS = 2 * DATA;
+
+  private static final int LEVELS = 6;
+  private static final long CODE_ROWS = -1L << DATA;
+
+  /// `W(k)` at each point.
+  private static final int[][] TWIDDLES = new int[LEVELS][POINTS];
+
+  /// The formal derivative of `W(k)`, which is a constant.
+  private static final int[] DERIVATIVES = new int[LEVELS];
+
+  static {
+    // The unnormalized polynomials satisfy s(k+1) = s(k) * (s(k) + s(k)(2^k)), with s(0) = x.
+    int[] values = new int[POINTS];
+    Arrays.setAll(values, x -> x);
+    int derivative = 1;
+    for (int level = 0; level < LEVELS; level++) {
+      int pivot = values[1 << level];
+      int inverse = exp((ORDER - log(pivot)) % ORDER);
+      DERIVATIVES[level] = multiply(derivative, inverse);
+      derivative = multiply(derivative, pivot);
+      for (int x = 0; x < POINTS; x++) {
+        TWIDDLES[level][x] = multiply(values[x], inverse);
+        values[x] = multiply(values[x], values[x] ^ pivot);
+      }
+    }
+  }
+
+  private final GaloisKernel kernel;
+  private final byte[][] rows;
+  private final int[] logLocator = new int[POINTS];
+
+  /// @param rows at least [#POINTS] rows; their arrays may change places
+  AdditiveFft(GaloisKernel kernel, byte[][] rows) {
+    this.kernel = kernel;
+    this.rows = rows;
+  }
+
+  /// Computes the rows whose bits are clear in `known`, and leaves the others undefined.
+  ///
+  /// @param known exactly [#DATA] bits
+  void recover(long known) {
+    if (known == ~CODE_ROWS) {
+      encode();
+      return;
+    }
+    // With L the polynomial whose roots are the unknown points, f * L is known everywhere, and
+    // f = (f * L)' / L' at those roots.
+    evaluateLocator(~known);
+    for (int x = 0; x < POINTS; x++) {
+      if ((known >>> x & 1) != 0) {
+        kernel.multiply(rows[x], exp(logLocator[x]));
+      } else {
+        Arrays.fill(rows[x], (byte) 0);
+      }
+    }
+    toCoefficients(0, LEVELS - 1, known);
+    addDerivative();
+    toValues(0, LEVELS - 1, ~known);
+    for (long rest = ~known; rest != 0; rest &= rest - 1) {
+      int x = Long.numberOfTrailingZeros(rest);
+      kernel.multiply(rows[x], exp((ORDER - logLocator[x]) % ORDER));
+    }
+  }
+
+  private void encode() {
+    toCoefficients(0, LEVELS - 2, ~CODE_ROWS);
+    for (int x = 0; x < DATA; x++) {
+      byte[] coefficients = rows[x];
+      rows[x] = rows[DATA + x];
+      rows[DATA + x] = coefficients;
+    }
+    toValues(DATA, LEVELS - 2, CODE_ROWS);
+  }
+
+  /// Computes the logarithm of `L'` at the roots, and of `L` at the other points.
+  private void evaluateLocator(long roots) {
+    for (int x = 0; x < POINTS; x++) {
+      int sum = 0;
+      for (long rest = roots & ~(1L << x); rest != 0; rest &= rest - 1) {
+        sum += log(x ^ Long.numberOfTrailingZeros(rest));
+      }
+      logLocator[x] = sum % ORDER;
+    }
+  }
+
+  /// The inverse transform of the `2 << level` rows from `first`, skipping blocks of zeros.
+  private void toCoefficients(int first, int level, long nonzero) {
+    if (level < 0 || !intersects(nonzero, first, level)) {
+      return;
+    }
+    int half = 1 << level;
+    toCoefficients(first, level - 1, nonzero);
+    toCoefficients(first + half, level - 1, nonzero);
+    int twiddle = TWIDDLES[level][first];
+    for (int x = first; x < first + half; x++) {
+      if (twiddle == 0) {
+        kernel.add(rows[x + half], rows[x]);
+      } else {
+        kernel.inverseButterfly(rows[x], rows[x + half], twiddle);
+      }
+    }
+  }
+
+  /// The transform of the `2 << level` rows from `first`, skipping blocks that are not wanted.
+  private void toValues(int first, int level, long wanted) {
+    if (level < 0 || !intersects(wanted, first, level)) {
+      return;
+    }
+    int half = 1 << level;
+    int twiddle = TWIDDLES[level][first];
+    for (int x = first; x < first + half; x++) {
+      if (twiddle == 0) {
+        kernel.add(rows[x + half], rows[x]);
+      } else {
+        kernel.butterfly(rows[x], rows[x + half], twiddle);
+      }
+    }
+    toValues(first, level - 1, wanted);
+    toValues(first + half, level - 1, wanted);
+  }
+
+  /// Adds the derivative in place. The polynomial itself may stay: it is zero at the roots.
+  private void addDerivative() {
+    for (int x = 0; x < POINTS; x++) {
+      for (int clear = ~x & (POINTS - 1); clear != 0; clear &= clear - 1) {
+        int level = Integer.numberOfTrailingZeros(clear);
+        if (DERIVATIVES[level] == 1) {
+          kernel.add(rows[x], rows[x | 1 << level]);
+        } else {
+          kernel.multiplyAdd(rows[x], rows[x | 1 << level], DERIVATIVES[level]);
+        }
+      }
+    }
+  }
+
+  private static boolean intersects(long points, int first, int level) {
+    return points >>> first << (POINTS - (2 << level)) != 0;
+  }
+}
