@@ -49,7 +49,8 @@ public class KernelBenchmark {
   /// Loads the shreds, chooses what is lost, and sees that the right bytes come back.
   @Setup
   public void load() {
-    codec = new ReedSolomon(kernel.equals("scalar") ? new ScalarKernel() : VectorKernel.preferred());
+    codec =
+        new ReedSolomon(kernel.equals("scalar") ? new ScalarKernel() : VectorKernel.preferred());
     shreds =
         BenchInput.load().sets().stream()
             .map(set -> set.toArray(byte[][]::new))

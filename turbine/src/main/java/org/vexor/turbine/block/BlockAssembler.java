@@ -1,8 +1,5 @@
 package org.vexor.turbine.block;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -10,7 +7,6 @@ import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
-import org.agrona.collections.Long2ObjectHashMap;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.block.BlockListener.AbandonReason;
@@ -30,14 +26,17 @@ public final class BlockAssembler {
   /// How often old slots are looked for, as a part of their longest age.
   private static final int EXPIRY_PARTS = 16;
 
+  private static final byte[] NO_LEAF = {};
+
   private final AssemblerOptions options;
   private final LongSupplier clockNs;
   private final BlockListener listener;
   private final FecSets sets;
   private final Summarizer summarizer;
   private final ClosedSlots closed = new ClosedSlots();
+  private final FinishedSlots finished = new FinishedSlots();
   private final SlotProgress progress = new SlotProgress();
-  private final Long2ObjectHashMap<SlotAssembler> slots = new Long2ObjectHashMap<>();
+  private final OpenSlots slots = new OpenSlots();
 
   /// By fate, then finished and abandoned slots. Written by the owner with release, read by others
   /// with acquire.
@@ -52,6 +51,9 @@ public final class BlockAssembler {
 
   private long lowestSlot = Long.MAX_VALUE;
   private long head = Long.MAX_VALUE;
+
+  /// Whether the shred offered last was neither received nor recovered before.
+  private boolean wasNew;
 
   /// An assembler without slots.
   ///
@@ -80,29 +82,68 @@ public final class BlockAssembler {
 
   /// Takes one shred, and passes it on before its block is looked at, which takes milliseconds.
   ///
-  /// @param kept takes the shred if it is kept
+  /// @param kept takes the shred if it is kept, unless the `recovered` sink already had it
   public ShredFate offer(ShredView shred, byte[] root, int rootOffset, ShredSink kept) {
-    ShredFate fate = decide(shred, root, rootOffset, kept);
+    ShredFate fate = decide(shred, root, rootOffset, NO_LEAF, kept);
     increment(fate.ordinal());
     return fate;
   }
 
-  private ShredFate decide(ShredView shred, byte[] root, int rootOffset, ShredSink kept) {
+  /// Like [#offer(ShredView, byte[], int, ShredSink)], for a node that forwards each shred once.
+  ///
+  /// @param leaf the shred's Merkle leaf hash, which recovery then reuses
+  /// @return whether the shred belongs to an open or just finished block, and was neither received
+  ///   nor recovered before
+  public boolean add(ShredView shred, byte[] root, byte[] leaf, ShredSink kept) {
+    increment(decide(shred, root, 0, leaf, kept).ordinal());
+    return wasNew;
+  }
+
+  /// Counts and discards a late shred, so that it need not be copied or verified. A shred is late
+  /// if it is the first copy of a recovered shred and carries the signature of its set.
+  ///
+  /// @param headers an unverified shred that passed the filter; only its headers are read
+  /// @return false, with nothing counted, if the shred must be verified and offered
+  public boolean discardIfLate(ShredView headers) {
+    SlotAssembler open = slots.get(headers.slot());
+    SlotAssembler slot = open == null ? finished.get(headers.slot()) : open;
+    if (slot == null || !slot.acceptLate(headers)) {
+      return false;
+    }
+    if (open == null) {
+      increment(ShredFate.SLOT_FINISHED.ordinal());
+    } else {
+      increment(ShredFate.KEPT.ordinal());
+      progress.fills(open);
+    }
+    return true;
+  }
+
+  private ShredFate decide(
+      ShredView shred, byte[] root, int rootOffset, byte[] leaf, ShredSink kept) {
+    wasNew = false;
     SlotAssembler slot = slots.get(shred.slot());
     if (slot == null) {
-      return decideNew(shred, root, rootOffset, kept);
+      return decideNew(shred, root, rootOffset, leaf, kept);
     }
-    ShredFate fate = slot.offer(shred, root, rootOffset);
+    boolean isRecovered = slot.isRecovered(shred);
+    ShredFate fate = slot.offer(shred, root, rootOffset, leaf);
     if (fate == ShredFate.KEPT) {
-      kept.accept(shred.bytes(), shred.base(), shred.length());
+      wasNew = !isRecovered;
+      if (wasNew) {
+        kept.accept(shred.bytes(), shred.base(), shred.length());
+      }
       advance(slot);
     }
     return fate;
   }
 
-  private ShredFate decideNew(ShredView shred, byte[] root, int rootOffset, ShredSink kept) {
+  private ShredFate decideNew(
+      ShredView shred, byte[] root, int rootOffset, byte[] leaf, ShredSink kept) {
     ShredFate late = closed.judge(shred.slot());
     if (late != ShredFate.KEPT) {
+      SlotAssembler recent = finished.get(shred.slot());
+      wasNew = recent != null && recent.offerAfterFinish(shred, root, rootOffset);
       return late;
     }
     boolean isFull = slots.size() >= options.maxSlots();
@@ -110,13 +151,14 @@ public final class BlockAssembler {
       return ShredFate.SLOT_TOO_OLD;
     }
     SlotAssembler slot = new SlotAssembler(sets, shred.slot(), clockNs);
-    ShredFate fate = slot.offer(shred, root, rootOffset);
+    ShredFate fate = slot.offer(shred, root, rootOffset, leaf);
     if (fate == ShredFate.KEPT) {
+      wasNew = true;
       if (isFull) {
-        abandon(victim(), AbandonReason.TOO_MANY_SLOTS);
+        abandon(slots.victim(head), AbandonReason.TOO_MANY_SLOTS);
       }
       kept.accept(shred.bytes(), shred.base(), shred.length());
-      slots.put(slot.slot(), slot);
+      slots.add(slot);
       lowestSlot = Math.min(lowestSlot, slot.slot());
       advance(slot);
     }
@@ -133,7 +175,7 @@ public final class BlockAssembler {
       }
     }
     while (sets.heldBytes() > options.maxBytes()) {
-      abandon(victim(), AbandonReason.TOO_MUCH_MEMORY);
+      abandon(slots.victim(head), AbandonReason.TOO_MUCH_MEMORY);
     }
   }
 
@@ -145,32 +187,13 @@ public final class BlockAssembler {
       held.release();
     }
     closed.forget(block.slot());
+    finished.remove(block.slot());
     listener.replaced(block);
   }
 
   private boolean isOlderThanAll(long slot) {
-    long victim = victim().slot();
+    long victim = slots.victim(head).slot();
     return victim <= head && slot < victim;
-  }
-
-  /// The slot to evict: a leader must not displace live slots with future slots of its own.
-  private SlotAssembler victim() {
-    long highest = highestSlot().orElse(-1);
-    return highest > head ? slots.get(highest) : lowest();
-  }
-
-  private SlotAssembler lowest() {
-    SlotAssembler lowest = null;
-    for (SlotAssembler slot : slots.values()) {
-      if (lowest == null || slot.slot() < lowest.slot()) {
-        lowest = slot;
-      }
-    }
-    if (lowest == null) {
-      throw new IllegalStateException(
-          "no slot is in flight, but %d bytes are held".formatted(sets.heldBytes()));
-    }
-    return lowest;
   }
 
   /// Gives up slots whose time has passed; to be called every now and then.
@@ -182,13 +205,10 @@ public final class BlockAssembler {
       return 0;
     }
     nextExpiryNs = now + options.maxAgeNs() / EXPIRY_PARTS;
-    List<SlotAssembler> old = new ArrayList<>();
-    for (SlotAssembler slot : slots.values()) {
-      if (now - slot.firstSeenNs() > options.maxAgeNs()) {
-        old.add(slot);
-      }
-    }
-    old.sort(Comparator.comparingLong(SlotAssembler::slot));
+    List<SlotAssembler> old =
+        slots.inOrder().stream()
+            .filter(slot -> now - slot.firstSeenNs() > options.maxAgeNs())
+            .toList();
     old.forEach(slot -> abandon(slot, AbandonReason.TOO_OLD));
     return old.size();
   }
@@ -205,7 +225,7 @@ public final class BlockAssembler {
 
   /// Whether the slot is in flight or was closed recently.
   public boolean hasSeen(long slot) {
-    return slots.containsKey(slot) || closed.judge(slot) != ShredFate.KEPT;
+    return slots.get(slot) != null || closed.judge(slot) != ShredFate.KEPT;
   }
 
   /// Whether exactly this block was finished recently.
@@ -236,13 +256,7 @@ public final class BlockAssembler {
 
   /// The slots in flight, lowest first.
   public long[] openSlots() {
-    long[] open = new long[slots.size()];
-    int count = 0;
-    for (SlotAssembler slot : slots.values()) {
-      open[count++] = slot.slot();
-    }
-    Arrays.sort(open);
-    return open;
+    return slots.inOrder().stream().mapToLong(SlotAssembler::slot).toArray();
   }
 
   /// Parents of finished blocks of which no shred has arrived, lowest first.
@@ -275,9 +289,7 @@ public final class BlockAssembler {
 
   /// Closes all slots, lowest first: the complete ones as finished, the others as abandoned.
   public void finish() {
-    List<SlotAssembler> left = new ArrayList<>(slots.values());
-    left.sort(Comparator.comparingLong(SlotAssembler::slot));
-    for (SlotAssembler slot : left) {
+    for (SlotAssembler slot : slots.inOrder()) {
       if (slot.isComplete()) {
         finish(slot);
       } else {
@@ -291,6 +303,7 @@ public final class BlockAssembler {
   private void finish(SlotAssembler slot) {
     progress.ended(slot, SlotProgress.State.COMPLETE, clockNs.getAsLong());
     BlockSummary block = close(slot);
+    finished.add(slot);
     block.parentSlot().ifPresent(this::wantParent);
     closed.close(
         slot.slot(), true, block.content().lastEntryHash(), block.blockId().orElse(Hash.ZERO));
@@ -301,6 +314,7 @@ public final class BlockAssembler {
   private void abandon(SlotAssembler slot, AbandonReason reason) {
     progress.ended(slot, SlotProgress.State.ABANDONED, clockNs.getAsLong());
     BlockSummary partial = close(slot);
+    slot.release();
     closed.close(slot.slot(), false, Optional.empty(), Hash.ZERO);
     increment(ABANDONED);
     listener.abandoned(partial, reason);
@@ -309,7 +323,6 @@ public final class BlockAssembler {
   private BlockSummary close(SlotAssembler slot) {
     BlockSummary summary = summarizer.summarize(slot, closed);
     slots.remove(slot.slot());
-    slot.release();
     return summary;
   }
 
@@ -349,10 +362,7 @@ public final class BlockAssembler {
 
   /// Highest slot in flight, which a node takes for the tip of the chain; none without slots.
   public OptionalLong highestSlot() {
-    long highest = -1;
-    for (SlotAssembler slot : slots.values()) {
-      highest = Math.max(highest, slot.slot());
-    }
+    long highest = slots.highest();
     return highest < 0 ? OptionalLong.empty() : OptionalLong.of(highest);
   }
 

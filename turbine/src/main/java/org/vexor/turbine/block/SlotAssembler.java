@@ -52,13 +52,43 @@ final class SlotAssembler {
     firstSeenNs = clockNs.getAsLong();
   }
 
-  ShredFate offer(ShredView shred, byte[] root, int rootOffset) {
-    ShredFate fate = decide(shred, root, rootOffset);
+  ShredFate offer(ShredView shred, byte[] root, int rootOffset, byte[] leaf) {
+    ShredFate fate = decide(shred, root, rootOffset, leaf);
     fates[fate.ordinal()]++;
     return fate;
   }
 
-  private ShredFate decide(ShredView shred, byte[] root, int rootOffset) {
+  /// See [FecSet#isRecovered].
+  boolean isRecovered(ShredView shred) {
+    FecSet set = byIndex.get(shred.fecSetIndex());
+    return set != null && set.isRecovered(shred);
+  }
+
+  /// See [FecSet#acceptLate].
+  boolean acceptLate(ShredView headers) {
+    FecSet set = byIndex.get(headers.fecSetIndex());
+    if (set == null || !set.acceptLate(headers)) {
+      return false;
+    }
+    fates[ShredFate.KEPT.ordinal()]++;
+    if (headers.isData()) {
+      dataReceived++;
+    }
+    return true;
+  }
+
+  /// Records a verified shred that arrives after [#releaseShreds], and returns whether it was
+  /// neither received nor recovered before. Only a coding shred can be new by then.
+  boolean offerAfterFinish(ShredView shred, byte[] root, int rootOffset) {
+    FecSet set = byIndex.get(shred.fecSetIndex());
+    return set != null
+        && set.state() == FecSet.State.COMPLETE
+        && !shred.isData()
+        && !set.isRecovered(shred)
+        && sets.offer(set, shred, root, rootOffset) == ShredFate.KEPT;
+  }
+
+  private ShredFate decide(ShredView shred, byte[] root, int rootOffset, byte[] leaf) {
     if (shred.isLegacy()) {
       return ShredFate.LEGACY;
     }
@@ -81,7 +111,7 @@ final class SlotAssembler {
       return ShredFate.OUTSIDE_SET;
     }
     boolean wasCollecting = set.state() == FecSet.State.COLLECTING;
-    ShredFate fate = sets.offer(set, shred, root, rootOffset);
+    ShredFate fate = sets.offer(set, shred, root, rootOffset, leaf);
     if (fate != ShredFate.KEPT) {
       releaseUnless(known != null, set);
       return fate;
@@ -268,6 +298,11 @@ final class SlotAssembler {
     List<FecSet> ordered = new ArrayList<>(byIndex.values());
     ordered.sort(Comparator.comparingInt(FecSet::fecSetIndex));
     return ordered;
+  }
+
+  /// Frees the shreds of a finished slot, and keeps the record of which ones it had.
+  void releaseShreds() {
+    byIndex.values().forEach(sets::releaseShreds);
   }
 
   /// Gives all memory back; nothing may be asked after.

@@ -4,8 +4,8 @@ import static org.vexor.turbine.erasure.GaloisKernel.ROW_BYTES;
 
 import java.util.Arrays;
 
-/// Encoder and decoder of FEC sets of up to 67 data and 67 coding shards. Not thread-safe. Allocates
-/// nothing after construction.
+/// Encoder and decoder of FEC sets of up to 67 data and 67 coding shards. Not thread-safe.
+/// Allocates nothing after construction.
 public final class ReedSolomon {
   /// The maximum number of data shards. Current clusters use 32; old ones used up to 67.
   public static final int MAX_DATA = 67;

@@ -51,7 +51,9 @@ abstract class VectorKernel implements GaloisKernel {
   public final void add(byte[] a, byte[] b) {
     VectorSpecies<Byte> species = species();
     for (int i = 0; i < ROW_BYTES; i += species.length()) {
-      ByteVector.fromArray(species, a, i).lanewise(XOR, ByteVector.fromArray(species, b, i)).intoArray(a, i);
+      ByteVector.fromArray(species, a, i)
+          .lanewise(XOR, ByteVector.fromArray(species, b, i))
+          .intoArray(a, i);
     }
   }
 
@@ -75,7 +77,10 @@ abstract class VectorKernel implements GaloisKernel {
     for (int i = 0; i < ROW_BYTES; i += species.length()) {
       ByteVector y = ByteVector.fromArray(species, b, i);
       ByteVector shifted = y.reinterpretAsInts().lanewise(LSHR, 4).reinterpretAsBytes();
-      ByteVector.fromArray(species, a, i).lanewise(XOR, y.selectFrom(low)).lanewise(XOR, shifted.selectFrom(high)).intoArray(a, i);
+      ByteVector.fromArray(species, a, i)
+          .lanewise(XOR, y.selectFrom(low))
+          .lanewise(XOR, shifted.selectFrom(high))
+          .intoArray(a, i);
     }
   }
 
@@ -87,7 +92,10 @@ abstract class VectorKernel implements GaloisKernel {
     for (int i = 0; i < ROW_BYTES; i += species.length()) {
       ByteVector y = ByteVector.fromArray(species, b, i);
       ByteVector shifted = y.reinterpretAsInts().lanewise(LSHR, 4).reinterpretAsBytes();
-      ByteVector x = ByteVector.fromArray(species, a, i).lanewise(XOR, y.selectFrom(low)).lanewise(XOR, shifted.selectFrom(high));
+      ByteVector x =
+          ByteVector.fromArray(species, a, i)
+              .lanewise(XOR, y.selectFrom(low))
+              .lanewise(XOR, shifted.selectFrom(high));
       x.intoArray(a, i);
       y.lanewise(XOR, x).intoArray(b, i);
     }

@@ -11,8 +11,9 @@ import org.vexor.turbine.shred.ShredView;
 /// fed and recycled by [FecSets], whose thread owns it; nothing may be kept of it after
 /// [FecSets#release].
 ///
-/// All shreds of a set are signed by one Merkle root. Since a root fixes the content of every leaf,
-/// a second shred of the same root and place is the same shred, and is not compared byte by byte.
+/// A set is identified by its Merkle root, which fixes the content of every leaf: a second shred
+/// with the same root and position is a duplicate, even if it carries another valid signature.
+/// Recovered shreds get the signature of the first shred.
 public final class FecSet {
   /// How far the set is.
   public enum State {
@@ -42,6 +43,9 @@ public final class FecSet {
   final byte[] root = new byte[ROOT_BYTES];
   final byte[] signature = new byte[SIGNATURE_BYTES];
   final byte[] chainedRoot = new byte[ROOT_BYTES];
+
+  /// Leaf hashes from verification and from proofs, so that recovery need not compute them again.
+  final LeafHashes leaves = new LeafHashes();
 
   /// Which data and code shreds came from outside.
   final ShredBits receivedData = new ShredBits();
@@ -82,6 +86,7 @@ public final class FecSet {
     receivedData.clear();
     receivedCode.clear();
     data.clear();
+    leaves.clear();
     state = State.COLLECTING;
     discardReason = DiscardReason.NONE;
   }
@@ -105,9 +110,6 @@ public final class FecSet {
     if (!Arrays.equals(root, 0, ROOT_BYTES, shredRoot, rootOffset, rootOffset + ROOT_BYTES)) {
       return ShredFate.ROOT_CONFLICT;
     }
-    if (!matches(signature, shred, SIGNATURE_OFFSET)) {
-      return ShredFate.SIGNATURE_CONFLICT;
-    }
     if (shred.version() != version) {
       return ShredFate.VERSION_CONFLICT;
     }
@@ -117,6 +119,36 @@ public final class FecSet {
     return shred.isChained() && !matches(chainedRoot, shred, shred.bodyEnd())
         ? ShredFate.CHAINED_ROOT_CONFLICT
         : ShredFate.KEPT;
+  }
+
+  /// Whether the shred's position was filled by recovery, and no copy has been received since.
+  /// Reads only the headers.
+  public boolean isRecovered(ShredView shred) {
+    if (!rebuilt) {
+      return false;
+    }
+    int position = position(shred);
+    return shred.isData()
+        ? position < dataCount && !receivedData.has(position)
+        : position < codeCount && !receivedCode.has(position);
+  }
+
+  /// Records the arrival of a late shred: one that [#isRecovered] and has the signature and variant
+  /// of this set. Reads only the headers, because the recovered copy is the one in use.
+  ///
+  /// @return false, with nothing changed, for any other shred
+  public boolean acceptLate(ShredView shred) {
+    if (!isRecovered(shred)
+        || shred.variant() != (shred.isData() ? dataVariant : codeVariant)
+        || !matches(signature, shred, SIGNATURE_OFFSET)) {
+      return false;
+    }
+    (shred.isData() ? receivedData : receivedCode).add(position(shred));
+    return true;
+  }
+
+  private int position(ShredView shred) {
+    return shred.isData() ? shred.index() - fecSetIndex : shred.position();
   }
 
   private static boolean matches(byte[] expected, ShredView shred, int offset) {

@@ -68,11 +68,17 @@ public final class FecSets {
 
   /// Takes the set and its memory back; it must not be used after.
   public void release(FecSet set) {
-    releaseData(set);
-    releaseCode(set);
+    releaseShreds(set);
     if (free.size() < FREE_SLABS) {
       free.addLast(set);
     }
+  }
+
+  /// Frees the shreds of a set that is no longer collecting, so that [FecSet#dataBytes] is empty.
+  /// The set still recognizes duplicates until [#release].
+  public void releaseShreds(FecSet set) {
+    releaseData(set);
+    releaseCode(set);
   }
 
   /// Offers a parsed shred of the set's slot and FEC set index. The shred is copied if it is kept
@@ -82,6 +88,14 @@ public final class FecSets {
   ///   signature was checked if there is a leader to check it by
   /// @return the shred's fate; the set may have been completed or discarded by it
   public ShredFate offer(FecSet set, ShredView shred, byte[] root, int rootOffset) {
+    return offer(set, shred, root, rootOffset, FecSet.NOTHING);
+  }
+
+  /// Like [#offer(FecSet, ShredView, byte[], int)], for a shred whose leaf hash is known.
+  ///
+  /// @param leaf at least the first 20 bytes of the shred's leaf hash, which recovery then reuses;
+  ///   empty if unknown
+  public ShredFate offer(FecSet set, ShredView shred, byte[] root, int rootOffset, byte[] leaf) {
     ShredFate fate = set.judge(shred, root, rootOffset);
     if (fate != ShredFate.KEPT) {
       return fate;
@@ -93,9 +107,19 @@ public final class FecSets {
       keepCode(set, shred);
     }
     if (set.state == FecSet.State.COLLECTING) {
+      keepLeaves(set, shred, leaf);
       advance(set);
     }
     return ShredFate.KEPT;
+  }
+
+  private static void keepLeaves(FecSet set, ShredView shred, byte[] leaf) {
+    if (leaf.length > 0) {
+      set.leaves.put(shred.leafIndex(), leaf, 0);
+    } else if (shred.proofEntries() > 0) {
+      // A proof starts with the hash of the sibling leaf.
+      set.leaves.put(shred.leafIndex() ^ 1, shred.bytes(), shred.base() + shred.proofOffset());
+    }
   }
 
   private void keepData(FecSet set, ShredView shred) {
@@ -165,8 +189,7 @@ public final class FecSets {
     set.state = FecSet.State.DISCARDED;
     set.discardReason = reason;
     set.data.clear();
-    releaseData(set);
-    releaseCode(set);
+    releaseShreds(set);
   }
 
   private void releaseData(FecSet set) {

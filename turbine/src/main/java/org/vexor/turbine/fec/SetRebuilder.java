@@ -100,16 +100,7 @@ final class SetRebuilder {
       byte[] bytes = slab(set, shard);
       int base = offset(set, shard);
       int variant = variant(set, shard);
-      int neighbour = shard ^ 1;
-      if (neighbour < count && isHere(set, shard) && isHere(set, neighbour)) {
-        // The neighbour's proof, verified on arrival, starts with this leaf's hash.
-        System.arraycopy(
-            slab(set, neighbour),
-            offset(set, neighbour) + proofOffset(variant(set, neighbour)),
-            tree.bytes(),
-            tree.leafAt(shard),
-            PROOF_ENTRY_BYTES); // of a leaf, inner nodes hash no more than that
-      } else {
+      if (!isHere(set, shard) || !set.leaves.get(shard, tree.bytes(), tree.leafAt(shard))) {
         int length = proofOffset(variant) - VARIANT_OFFSET;
         hasher.leaf(bytes, base + VARIANT_OFFSET, length, tree.bytes(), tree.leafAt(shard));
       }

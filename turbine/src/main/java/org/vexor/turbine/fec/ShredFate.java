@@ -12,7 +12,7 @@ public enum ShredFate {
   LEGACY,
   /// Its Merkle root is not that of the set: the leader signed two sets for one place.
   ROOT_CONFLICT,
-  /// Same root, another signature over it.
+  /// No longer returned: a set is identified by its root, whichever valid signature a shred has.
   SIGNATURE_CONFLICT,
   /// It names another root as that of the set before.
   CHAINED_ROOT_CONFLICT,

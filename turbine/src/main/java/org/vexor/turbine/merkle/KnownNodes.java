@@ -47,6 +47,11 @@ public final class KnownNodes {
     return root;
   }
 
+  /// Copies the 32-byte leaf hash of the shred last passed to [#begin] or [#accepts].
+  public void copyLeaf(byte[] target) {
+    System.arraycopy(path, 0, target, 0, ROOT_BYTES);
+  }
+
   /// Whether the shred hashes to the verified root; if so its nodes become known. Only for shreds
   /// with the proof length of live sets.
   public boolean accepts(ShredView shred) {

@@ -15,14 +15,16 @@ final class AssembleAgent implements Stage {
   private static final int RING_BYTES = 16 << 20;
   private static final int LIMIT = 64;
 
-  // A message: receive time, Merkle root, shred.
+  // A message: receive time, Merkle root, leaf hash, shred.
   private static final long ROOT = Long.BYTES;
-  private static final int SHRED = Long.BYTES + ShredLayout.ROOT_BYTES;
+  private static final long LEAF = ROOT + ShredLayout.ROOT_BYTES;
+  private static final int SHRED = (int) LEAF + ShredLayout.ROOT_BYTES;
 
   private final ByteRing ring = new ByteRing(RING_BYTES);
   private final ByteRing.Reader read = this::read;
   private final ShredView shred = new ShredView();
   private final byte[] root = new byte[ShredLayout.ROOT_BYTES];
+  private final byte[] leaf = new byte[ShredLayout.ROOT_BYTES];
   private final VerifyStage stage;
 
   AssembleAgent(VerifyStage stage) {
@@ -30,7 +32,7 @@ final class AssembleAgent implements Stage {
   }
 
   /// Queues a verified shred; false when the queue is full. Thread-safe.
-  boolean offer(ShredView verified, byte[] itsRoot, long receivedNs) {
+  boolean offer(ShredView verified, byte[] itsRoot, byte[] itsLeaf, long receivedNs) {
     int at = ring.claim(SHRED + verified.length());
     if (at == ByteRing.FULL) {
       return false;
@@ -38,6 +40,7 @@ final class AssembleAgent implements Stage {
     MemorySegment memory = ring.memory();
     memory.set(JAVA_LONG, at, receivedNs);
     MemorySegment.copy(itsRoot, 0, memory, JAVA_BYTE, at + ROOT, ShredLayout.ROOT_BYTES);
+    MemorySegment.copy(itsLeaf, 0, memory, JAVA_BYTE, at + LEAF, ShredLayout.ROOT_BYTES);
     MemorySegment.copy(
         verified.bytes(), verified.base(), memory, JAVA_BYTE, (long) at + SHRED, verified.length());
     ring.commit(at, SHRED + verified.length());
@@ -47,8 +50,10 @@ final class AssembleAgent implements Stage {
   private void read(int at, int length) {
     MemorySegment memory = ring.memory();
     MemorySegment.copy(memory, JAVA_BYTE, at + ROOT, root, 0, root.length);
+    MemorySegment.copy(memory, JAVA_BYTE, at + LEAF, leaf, 0, leaf.length);
     ShredRefusal _ = shred.parse(memory, (long) at + SHRED, length - SHRED);
-    boolean _ = stage.assemble(shred, root, BudgetedVerifier.TURBINE, memory.get(JAVA_LONG, at));
+    boolean _ =
+        stage.assemble(shred, root, leaf, BudgetedVerifier.TURBINE, memory.get(JAVA_LONG, at));
   }
 
   @Override

@@ -23,7 +23,7 @@ final class BudgetedVerifier {
 
   interface Sink {
     /// Takes a verified shred, and returns whether it was useful rather than a replay.
-    boolean onVerified(ShredView shred, byte[] root, int input, long receivedNs);
+    boolean onVerified(ShredView shred, byte[] root, byte[] leaf, int input, long receivedNs);
   }
 
   private final ShredVerifier verifier;
@@ -90,7 +90,7 @@ final class BudgetedVerifier {
       }
       return false;
     }
-    boolean isUseful = sink.onVerified(shred, verifier.root(), input, receivedNs);
+    boolean isUseful = sink.onVerified(shred, verifier.root(), verifier.leaf(), input, receivedNs);
     if (isUseful) {
       budget.useful(source);
     }

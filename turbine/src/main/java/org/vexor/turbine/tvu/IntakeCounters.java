@@ -128,7 +128,8 @@ public final class IntakeCounters {
     return sum(REPAIRED);
   }
 
-  /// Shreds kept: new, verified, and of a block that was wanted.
+  /// First copies of the shreds of open slots. They are verified, except for late copies of
+  /// recovered shreds, which are discarded.
   public long kept() {
     return assembler.count(ShredFate.KEPT);
   }
@@ -170,7 +171,7 @@ public final class IntakeCounters {
     return drops;
   }
 
-  /// Sound and verified shreds of slots that were complete without them.
+  /// Shreds of slots that were complete without them.
   public long surplus() {
     return assembler.count(ShredFate.SLOT_FINISHED);
   }

@@ -9,8 +9,6 @@ import org.vexor.packet.frame.FrameQueue;
 import org.vexor.packet.overload.SourceKey;
 import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.turbine.shred.ShredLayout;
-import org.vexor.turbine.shred.ShredRefusal;
-import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.verify.ShredVerifier;
 
 /// Connects a receiver's stages and opens its ports.
@@ -36,12 +34,14 @@ final class Pipeline {
   }
 
   List<Stage> shared() {
-    var shred = new ShredView();
     ReceiveAgent.Next next =
-        (datagram, _) -> {
-          ShredRefusal _ = shred.parse(datagram.segment(), datagram.offset(), datagram.length());
-          verification.take(shred, SourceKey.of(datagram), datagram.receivedNs());
-        };
+        (datagram, headers) ->
+            verification.take(
+                headers,
+                datagram.segment(),
+                datagram.offset(),
+                SourceKey.of(datagram),
+                datagram.receivedNs());
     return List.of(
         new SharedAgent(receive(wiring.engine(), wiring.port(), counters, next), verification));
   }

@@ -46,10 +46,11 @@ public final class TvuReceiver implements Agent {
   ///   of [#engineOptions]
   /// @param clockNs monotonic nanoseconds
   /// @param recovered takes every rebuilt shred, on the thread that verifies
-  /// @param kept takes every received shred that is verified and new, on the same thread
+  /// @param kept takes every verified shred of an open slot that was neither received nor recovered
+  ///   before, on the same thread
   /// @param repair where missing shreds are reported and come back
-  /// @param turbine takes every verified shred that did not come by repair, on the same thread; one
-  ///   may come twice
+  /// @param turbine takes every verified shred that did not come by repair, on the same thread. It
+  ///   may get duplicates, and may not get a shred that `recovered` already had
   /// @param sources further ways by which shreds come; the receiver's from then on
   public record Wiring(
       PacketEngine engine,

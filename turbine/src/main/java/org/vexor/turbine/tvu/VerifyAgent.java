@@ -14,7 +14,7 @@ final class VerifyAgent implements Stage, FrameQueue.Taker {
   private final SlotWindow window;
   private final VerifyStage stage;
   private final IntakeCounters counters;
-  private final ShredView shred = new ShredView();
+  private final ShredView headers = new ShredView();
 
   VerifyAgent(FrameQueue queue, SlotWindow window, VerifyStage stage, IntakeCounters counters) {
     this.queue = queue;
@@ -25,13 +25,13 @@ final class VerifyAgent implements Stage, FrameQueue.Taker {
 
   @Override
   public void onFrame(MemorySegment segment, long offset, int length, long receivedNs) {
-    ShredRefusal refusal = shred.parse(segment, offset, length);
+    ShredRefusal refusal = headers.parseHeaders(segment, offset, length);
     if (refusal == ShredRefusal.NONE) {
       // What was verified since the first stage looked may have moved the window on.
-      refusal = window.filter().check(shred);
+      refusal = window.filter().check(headers);
     }
     if (refusal == ShredRefusal.NONE) {
-      stage.take(shred, queue.source(), receivedNs);
+      stage.take(headers, segment, offset, queue.source(), receivedNs);
     } else {
       counters.refuse(refusal);
     }

@@ -34,6 +34,7 @@ final class VerifyStage {
   private final RepairPlanner planner;
   private final LongSupplier clockNs;
   private final ShredSources sources;
+  private final ShredView received = new ShredView();
   private final ShredView repaired = new ShredView();
   private final ShredView sourced = new ShredView();
   private final FrameQueue.Taker takeSourced = this::takeSourced;
@@ -60,13 +61,21 @@ final class VerifyStage {
     this.verifier = new BudgetedVerifier(verifier, counters, this::assemble, nextPlanNs);
   }
 
-  /// Takes a whole shred that turbine brought.
-  void take(ShredView shred, long sender, long receivedNs) {
-    verifier.offer(shred, sender, BudgetedVerifier.TURBINE, receivedNs);
+  /// Takes a datagram from turbine that passed the filter.
+  ///
+  /// @param headers the datagram's headers; the rest is copied only if it is needed
+  void take(ShredView headers, MemorySegment datagram, long offset, long sender, long receivedNs) {
+    // With additional sources, a copy earns its source credit and releases a private shred, which
+    // only a verified copy may do.
+    if (sources.size() == 0 && assembler.discardIfLate(headers)) {
+      return;
+    }
+    ShredRefusal _ = received.parse(datagram, offset, headers.datagramBytes());
+    verifier.offer(received, sender, BudgetedVerifier.TURBINE, receivedNs);
   }
 
   /// Adds a verified shred to its block, and returns whether it was new.
-  boolean assemble(ShredView shred, byte[] root, int input, long receivedNs) {
+  boolean assemble(ShredView shred, byte[] root, byte[] leaf, int input, long receivedNs) {
     boolean staysHere = input >= 0 && sources.source(input).staysHere();
     if (input != BudgetedVerifier.REPAIR) {
       window.seen(shred.slot());
@@ -75,15 +84,15 @@ final class VerifyStage {
       }
     }
     sources.offering(staysHere);
-    ShredFate fate = assembler.offer(shred, root, 0, kept);
+    boolean isNew = assembler.add(shred, root, leaf, kept);
     Standing by =
         switch (input) {
           case BudgetedVerifier.TURBINE -> sources.turbine();
           case BudgetedVerifier.REPAIR -> sources.repair();
           default -> sources.standing(input);
         };
-    sources.offered(shred, fate, by, receivedNs);
-    return fate == ShredFate.KEPT;
+    sources.offered(shred, isNew ? ShredFate.KEPT : ShredFate.DUPLICATE, by, receivedNs);
+    return isNew;
   }
 
   /// Takes what other sources brought, gives up slots whose time has passed, and repairs the

@@ -38,8 +38,8 @@ final class VerifyWorker implements Stage {
       LongSupplier clockNs) {
     this.clockNs = clockNs;
     BudgetedVerifier.Sink sink =
-        (verified, root, _, receivedNs) -> {
-          if (!next.offer(verified, root, receivedNs)) {
+        (verified, root, leaf, _, receivedNs) -> {
+          if (!next.offer(verified, root, leaf, receivedNs)) {
             counters.shed(ShedReason.VERIFY_QUEUE_FULL);
           }
           return verified.slot() >= window.head() - RECENT_SLOTS;

@@ -25,6 +25,7 @@ public final class ShredVerifier {
   private final RejectedSignature[] rejected = new RejectedSignature[REJECTED];
   private final byte[] leader = new byte[Pubkey.LENGTH];
   private final byte[] root = new byte[ROOT_BYTES];
+  private final byte[] leaf = new byte[ROOT_BYTES];
 
   /// Takes the next set to verify; changes places with the table's entry once it is.
   private VerifiedSet candidate = new VerifiedSet(hasher);
@@ -67,6 +68,7 @@ public final class ShredVerifier {
       return VerifyOutcome.OTHER_ROOT;
     }
     System.arraycopy(set.root(), 0, root, 0, ROOT_BYTES);
+    set.nodes.copyLeaf(leaf);
     return VerifyOutcome.VERIFIED;
   }
 
@@ -96,6 +98,7 @@ public final class ShredVerifier {
       before.become(shred, root, leader);
       return VerifyOutcome.BAD_SIGNATURE;
     }
+    candidate.nodes.copyLeaf(leaf);
     VerifiedSet replaced = verified[place];
     verified[place] = candidate;
     candidate = replaced;
@@ -105,6 +108,12 @@ public final class ShredVerifier {
   /// The 32-byte root of the last shred, if that was VERIFIED; overwritten by the next check.
   public byte[] root() {
     return root;
+  }
+
+  /// The 32-byte leaf hash of the last shred, if that was VERIFIED and has the proof length of a
+  /// 32:32 set; overwritten by the next check.
+  public byte[] leaf() {
+    return leaf;
   }
 
   /// How many Ed25519 checks were made.

@@ -1,6 +1,5 @@
 package org.vexor.turbine.erasure;
 
-import java.util.stream.IntStream;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,6 +13,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -193,7 +193,8 @@ final class ReedSolomonTest {
   }
 
   private static List<GaloisKernel> kernels() {
-    return List.of(new ScalarKernel(), VectorKernel.of(128), VectorKernel.of(256), VectorKernel.of(512));
+    return List.of(
+        new ScalarKernel(), VectorKernel.of(128), VectorKernel.of(256), VectorKernel.of(512));
   }
 
   private static void encode(ReedSolomon codec, byte[] set, int data, int code, int length) {

@@ -134,7 +134,6 @@ final class FecSetsTest {
     assertEquals(ShredFate.KEPT, offer(set, shreds.get(32)));
     byte[] root = Roots.of(view);
     assertEquals(ShredFate.ROOT_CONFLICT, offer(set, changed(shreds.get(1), 100, 1), new byte[32]));
-    assertEquals(ShredFate.SIGNATURE_CONFLICT, offer(set, changed(shreds.get(1), 3, 1), root));
     assertEquals(ShredFate.VERSION_CONFLICT, offer(set, changed(shreds.get(1), 77, 1), root));
     assertEquals(ShredFate.PARENT_CONFLICT, offer(set, changed(shreds.get(1), 83, 2), root));
     assertEquals(ShredFate.LAYOUT_CONFLICT, offer(set, changed(shreds.get(1), 64, 0x21), root));

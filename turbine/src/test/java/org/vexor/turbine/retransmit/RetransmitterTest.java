@@ -171,6 +171,13 @@ final class RetransmitterTest {
     assertEquals((NODES - 1L) * SHREDS, packets(), "to each node but the first, once");
   }
 
+  @Test
+  void sendsEachShredOnceDespiteReorderingAndDuplicates() {
+    network.impair(Impairment.NONE.withDuplication(0.2).withDelay(1_000_000, 5_000_000));
+    run(PLENTY);
+    assertEquals((NODES - 1L) * SHREDS, packets());
+  }
+
   /// Over four hops, a third of the shreds does not reach the last ones: they rebuild them.
   @Test
   void lossOnEveryHopIsMadeUpFor() {

@@ -115,7 +115,8 @@ final class ShredSourcesTest {
     assertEquals(50, standing("secret").shreds());
     assertEquals(0, receiver.counters().unaccounted());
     assertEquals(Map.of(), receiver.counters().drops());
-    assertEquals(kept, forwarded);
+    assertEquals(names(shreds), Set.copyOf(forwarded));
+    assertEquals(shreds.size(), forwarded.size());
     assertEquals(names(shreds), retransmitted);
   }
 
@@ -137,7 +138,7 @@ final class ShredSourcesTest {
     assertEquals(names(some.subList(0, 1)), retransmitted);
     turbine(shreds);
     assertEquals(names(shreds), retransmitted);
-    assertEquals(Set.copyOf(kept), Set.copyOf(forwarded), "each when somebody else brought it");
+    assertEquals(names(shreds), Set.copyOf(forwarded), "each when somebody else brought it");
     assertEquals(forwarded.size(), Set.copyOf(forwarded).size(), "and once");
   }
 

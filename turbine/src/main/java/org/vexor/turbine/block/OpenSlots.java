@@ -1,0 +1,66 @@
+package org.vexor.turbine.block;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// The slots that are being assembled, and the order in which they are evicted. Not thread-safe.
+final class OpenSlots {
+  private final Long2ObjectHashMap<SlotAssembler> slots = new Long2ObjectHashMap<>();
+
+  @Nullable SlotAssembler get(long slot) {
+    return slots.get(slot);
+  }
+
+  void add(SlotAssembler slot) {
+    slots.put(slot.slot(), slot);
+  }
+
+  @Nullable SlotAssembler remove(long slot) {
+    return slots.remove(slot);
+  }
+
+  int size() {
+    return slots.size();
+  }
+
+  /// A live view in no particular order.
+  Collection<SlotAssembler> values() {
+    return slots.values();
+  }
+
+  /// A snapshot, lowest slot first.
+  List<SlotAssembler> inOrder() {
+    List<SlotAssembler> ordered = new ArrayList<>(slots.values());
+    ordered.sort(Comparator.comparingLong(SlotAssembler::slot));
+    return ordered;
+  }
+
+  /// The highest slot, or -1 if there is none.
+  long highest() {
+    long highest = -1;
+    for (SlotAssembler slot : slots.values()) {
+      highest = Math.max(highest, slot.slot());
+    }
+    return highest;
+  }
+
+  /// The slot to evict: the highest if it is beyond the cluster's `head`, so that a leader cannot
+  /// displace live slots with future ones of its own; otherwise the lowest.
+  ///
+  /// @throws IllegalStateException if no slot is open
+  SlotAssembler victim(long head) {
+    long highest = highest();
+    if (highest < 0) {
+      throw new IllegalStateException("cannot evict a slot: none is open");
+    }
+    long lowest = highest;
+    for (SlotAssembler slot : slots.values()) {
+      lowest = Math.min(lowest, slot.slot());
+    }
+    return slots.get(highest > head ? highest : lowest);
+  }
+}

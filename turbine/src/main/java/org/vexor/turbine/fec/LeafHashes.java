@@ -1,0 +1,30 @@
+package org.vexor.turbine.fec;
+
+import static org.vexor.turbine.shred.ShredLayout.PROOF_ENTRY_BYTES;
+
+/// The known hashes of the first 64 Merkle leaves of an FEC set, truncated to the 20 bytes that
+/// inner nodes are computed from.
+final class LeafHashes {
+  private final byte[] hashes = new byte[Long.SIZE * PROOF_ENTRY_BYTES];
+  private long known;
+
+  void clear() {
+    known = 0;
+  }
+
+  void put(int leaf, byte[] hash, int offset) {
+    if (leaf < Long.SIZE) {
+      System.arraycopy(hash, offset, hashes, leaf * PROOF_ENTRY_BYTES, PROOF_ENTRY_BYTES);
+      known |= 1L << leaf;
+    }
+  }
+
+  /// Copies a leaf's hash to `target`, or returns false if it is unknown.
+  boolean get(int leaf, byte[] target, int offset) {
+    if (leaf >= Long.SIZE || (known >>> leaf & 1) == 0) {
+      return false;
+    }
+    System.arraycopy(hashes, leaf * PROOF_ENTRY_BYTES, target, offset, PROOF_ENTRY_BYTES);
+    return true;
+  }
+}
