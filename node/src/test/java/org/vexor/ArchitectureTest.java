@@ -248,6 +248,26 @@ final class ArchitectureTest {
   }
 
   @Test
+  void onlyUserFileReadsTheFilesOfUsers() {
+    String readers =
+        "java\\.nio\\.file\\.Files\\.(read(AllBytes|AllLines|String)|lines|new(BufferedReader|InputStream))\\(.*"
+            + "|java\\.io\\.File(InputStream|Reader)\\..*|java\\.nio\\.file\\.Path\\.toFile\\(.*";
+    // These read only the kernel's files, the system's, or binary formats.
+    String exempt =
+        "org\\.vexor\\.(base|linux|packet|testkit|bench|examples|gateway\\.(ip|nft)|turbine\\.(store|capture))\\..*"
+            + "|.*\\.(BlsLibrary|ContactFile|GenesisHash|Process(Metrics|Usage)|SystemTrust|TableFile)";
+    assertEquals(
+        List.of(),
+        vexor.stream()
+            .filter(type -> !type.getName().matches(exempt))
+            .flatMap(type -> type.getAccessesFromSelf().stream())
+            .filter(access -> access.getTarget().getFullName().matches(readers))
+            .map(access -> access.getDescription())
+            .toList(),
+        "read a user's file with org.vexor.base.text.UserFile");
+  }
+
+  @Test
   void everyPackageIsNullMarked() {
     List<String> unmarked =
         vexor.stream()

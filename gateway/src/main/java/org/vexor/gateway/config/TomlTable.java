@@ -44,12 +44,15 @@ public final class TomlTable {
   ///
   /// @throws ConfigException when it cannot be read, or is no TOML
   public static TomlTable read(Path file) throws ConfigException {
-    String text = plainSpaces(TextFile.read(file));
+    String text = plainSpaces(String.join("\n", TextFile.lines(file)) + "\n");
     try {
       return new TomlTable(file, "", underscored(file, new TomlMapper().readTree(text)));
     } catch (JsonProcessingException e) {
-      throw new ConfigException(
-          file + ", line " + e.getLocation().getLineNr() + ": " + e.getOriginalMessage(), e);
+      // A violated limit of the parser, such as the nesting depth, has no location.
+      String line = e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
+      throw new ConfigException(file + line + ": " + e.getOriginalMessage(), e);
+    } catch (StackOverflowError e) {
+      throw new ConfigException(file + ": tables are nested too deeply", e); // dotted keys
     }
   }
 
@@ -159,8 +162,11 @@ public final class TomlTable {
   /// A whole number, not below zero.
   public Optional<Long> number(String key) throws ConfigException {
     Optional<JsonNode> value = get(key);
-    if (value.isPresent() && !(value.get().canConvertToLong() && value.get().asLong() >= 0)) {
-      throw notA(key, "an integer");
+    if (value.isPresent()
+        && !(value.get().canConvertToLong()
+            && value.get().canConvertToExactIntegral()
+            && value.get().asLong() >= 0)) {
+      throw notA(key, "an integer from 0 to " + Long.MAX_VALUE);
     }
     return value.map(JsonNode::asLong);
   }

@@ -122,6 +122,14 @@ public record MasqueConfig(
         table.text("echo"));
   }
 
+  /// Checks all settings of an enabled proxy and reads their files, without connecting.
+  public void validate() throws ConfigException {
+    if (enabled) {
+      var _ = access().options();
+      var _ = echoTarget();
+    }
+  }
+
   /// How the proxy is reached.
   ///
   /// @throws ConfigException when nobody said where it is, or what was said is no address

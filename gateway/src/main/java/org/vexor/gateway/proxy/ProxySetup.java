@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import org.vexor.gateway.ip.IpGateway;
 import org.vexor.linux.KernelException;
+import org.vexor.masque.ip.proxy.IpPool;
 import org.vexor.masque.ip.proxy.IpService;
 import org.vexor.masque.proxy.ProxyOptions;
 import org.vexor.masque.proxy.access.AccessList;
@@ -59,9 +60,29 @@ public final class ProxySetup {
   /// @throws ConfigException when a file cannot be used
   public static ProxyOptions options(
       ProxyConfig config, ClientList clients, ProxyCertificate certificate) throws ConfigException {
+    return options(
+        config, clients.read(config), TlsOptions.of("h3").withIdentity(certificate.identity()));
+  }
+
+  /// Checks the settings of [#options] and [#packets], without creating a CA or an interface.
+  public static void validate(ProxyConfig config) throws ConfigException {
+    if (config.selfSigned().isEmpty()) {
+      var _ = ProxyCertificate.open(config);
+    }
+    var _ = options(config, AccessList.everybody(), TlsOptions.of("h3"));
+    try {
+      if (!config.ip().pool().isEmpty()) {
+        var _ = new IpPool(config.ip().pool(), config.ip().addressesPerClient());
+      }
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException("--ip-pool: " + e.getMessage(), e);
+    }
+  }
+
+  private static ProxyOptions options(ProxyConfig config, AccessList access, TlsOptions identity)
+      throws ConfigException {
     InetSocketAddress listen = listen(config).toSocketAddress();
-    AccessList access = clients.read(config);
-    TlsOptions tls = TlsOptions.of("h3").withIdentity(certificate.identity());
+    TlsOptions tls = identity;
     try {
       if (config.clientCa().isPresent()) {
         Path ca = config.clientCa().get();

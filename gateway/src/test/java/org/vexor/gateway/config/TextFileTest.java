@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.base.text.TextLine;
 import org.vexor.runtime.io.TextFile;
 import org.vexor.runtime.status.ConfigException;
 
@@ -43,7 +44,7 @@ final class TextFileTest {
   @Test
   void whatIsNoTextIsNamedWithItsLineAndTheFix() throws Exception {
     assertRefused(
-        "line 2: byte 0xfc is not valid UTF-8; save the file as UTF-8",
+        "line 2: not valid UTF-8; save the file as UTF-8",
         file("a = 1\nb = \"ü\"", StandardCharsets.ISO_8859_1));
     assertRefused("line 1: not a text file", file("a = 1", StandardCharsets.UTF_16LE));
   }
@@ -89,7 +90,7 @@ final class TextFileTest {
   @Property(tries = 200)
   void anyTextComesBackFromEachEncoding(@ForAll String text) throws Exception {
     boolean sound = StandardCharsets.UTF_8.newEncoder().canEncode(text) && text.indexOf(0) < 0;
-    if (sound && !text.startsWith(MARK)) {
+    if (sound && !text.contains(MARK)) {
       String lines = text.replace("\r\n", "\n").replace('\r', '\n');
       for (Charset charset :
           List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
@@ -101,7 +102,9 @@ final class TextFileTest {
   @FuzzTest(maxDuration = "5s")
   void anyBytesAreTextOrRefused(byte[] bytes) {
     try {
-      assertFalse(TextFile.decode("file", bytes).contains("\r"));
+      String text = TextFile.decode("file", bytes);
+      assertFalse(text.contains("\r"));
+      TextLine.of(text).forEach(line -> assertFalse(line.words().isEmpty()));
     } catch (ConfigException refused) {
       assertTrue(String.valueOf(refused.getMessage()).contains("save the file as UTF-8"));
     }

@@ -2,6 +2,8 @@ package org.vexor.node.cli;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
@@ -85,7 +87,8 @@ final class AggregateCommand implements Callable<Integer>, Validated {
   @Spec private CommandSpec spec;
 
   @Override
-  public void validate() throws UserException {
+  public void validate() throws UserException, ConfigException {
+    var _ = new NodeRegistry(Optional.ofNullable(state), (_, _) -> {}, System::nanoTime);
     var _ = authenticator();
     var _ = certificate();
   }
@@ -114,7 +117,7 @@ final class AggregateCommand implements Callable<Integer>, Validated {
         HealthMonitor.attach(aggregator.self(), supervisor, log);
         var _ = supervisor.failure().thenAccept(failure -> end.complete(Optional.of(failure)));
         supervisor.start();
-        announce((tls.isPresent() ? "https://" : "http://") + Endpoint.of(port.address()));
+        announce((tls.isPresent() ? "https://" : "http://") + reachable(port.address()));
         end.join()
             .ifPresent(
                 failure -> {
@@ -127,6 +130,13 @@ final class AggregateCommand implements Callable<Integer>, Validated {
       stop.finished();
     }
     return 0;
+  }
+
+  /// Nodes cannot connect to a wildcard address.
+  private static String reachable(InetSocketAddress bound) throws UserException {
+    return bound.getAddress().isAnyLocalAddress()
+        ? ReportOptions.hostName() + ":" + bound.getPort()
+        : Endpoint.of(bound).toString();
   }
 
   private void announce(String url) {
@@ -164,7 +174,7 @@ final class AggregateCommand implements Callable<Integer>, Validated {
     }
     try {
       return Optional.of(TlsIdentity.fromPem(cert, key));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException | UncheckedIOException e) {
       throw new UserException("--cert, --key: " + e.getMessage(), e);
     }
   }

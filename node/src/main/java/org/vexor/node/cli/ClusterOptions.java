@@ -1,15 +1,14 @@
 package org.vexor.node.cli;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.vexor.node.tpu.StakesFile;
 import org.vexor.runtime.NodeConfig;
 import org.vexor.runtime.cluster.ClusterConfig;
-import org.vexor.runtime.io.TextFile;
-import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.Pubkey;
-import org.vexor.solana.cluster.StakesJson;
 import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -68,7 +67,7 @@ final class ClusterOptions {
       return Optional.empty();
     }
     try {
-      Map<Pubkey, Long> parsed = StakesJson.parse(TextFile.read(stakes));
+      Map<Pubkey, Long> parsed = StakesFile.parse(stakes);
       if (parsed.isEmpty()) {
         System.getLogger("org.vexor.stakes")
             .log(
@@ -76,7 +75,7 @@ final class ClusterOptions {
                 "--stakes " + stakes + " is empty: every node is treated as unstaked");
       }
       return Optional.of(parsed);
-    } catch (ConfigException | IllegalArgumentException | ArithmeticException e) {
+    } catch (IOException | IllegalArgumentException | ArithmeticException e) {
       throw new UserException("--stakes " + stakes + ": " + e.getMessage(), e);
     }
   }

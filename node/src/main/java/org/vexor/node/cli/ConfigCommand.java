@@ -42,6 +42,9 @@ import picocli.CommandLine.Spec;
     synopsisSubcommandLabel = "COMMAND",
     mixinStandardHelpOptions = true)
 final class ConfigCommand implements Runnable {
+  /// Tables that must be complete. Other commands may take required options on the command line.
+  private static final Set<String> SERVICES = Set.of("run", "proxy", "aggregate");
+
   @Spec private CommandSpec spec;
 
   @Override
@@ -100,8 +103,9 @@ final class ConfigCommand implements Runnable {
       },
       mixinStandardHelpOptions = true)
   int check(@Parameters(paramLabel = "FILE", description = "Configuration file") Path file)
-      throws UserException {
+      throws UserException, InterruptedException {
     try {
+      validateMasque(file);
       for (OptionTable table : OptionTable.all(spec.root())) {
         Settings settings = Settings.of(table, Optional.of(file), Map.of());
 
@@ -112,7 +116,6 @@ final class ConfigCommand implements Runnable {
           validate(file, table, settings);
         }
       }
-      var _ = MasqueConfig.read(file);
     } catch (ConfigException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
@@ -179,23 +182,40 @@ final class ConfigCommand implements Runnable {
     return 0;
   }
 
+  private static void validateMasque(Path file) throws ConfigException {
+    MasqueConfig masque = MasqueConfig.read(file);
+    try {
+      masque.validate();
+    } catch (ConfigException e) {
+      throw new ConfigException(file + ": [masque] " + e.getMessage(), e);
+    }
+  }
+
   private static void validate(Path file, OptionTable table, Settings settings)
-      throws ConfigException {
+      throws ConfigException, InterruptedException {
     var arguments = new ArrayList<>(List.of(table.name().split("\\.", -1)));
     arguments.add(OptionTable.FILE + "=" + file);
     arguments.addAll(settings.arguments(_ -> false));
     ParseResult parsed =
         ConfiguredLine.look(VexorCommand.typedAlone(), arguments.toArray(String[]::new));
     settings.blame(parsed.errors());
-    if (parsed.commandSpec().userObject() instanceof Validated command) {
-      try {
-        if (!parsed.errors().isEmpty()) {
-          throw new UserException(String.valueOf(parsed.errors().getFirst().getMessage()));
-        }
-        command.validate();
-      } catch (UserException | ConfigException e) {
-        throw new ConfigException(file + ": [" + table.name() + "] " + e.getMessage(), e);
+    try {
+      if (SERVICES.contains(table.name()) && !parsed.errors().isEmpty()) {
+        throw new UserException(String.valueOf(parsed.errors().getFirst().getMessage()));
       }
+      validate(parsed.commandSpec());
+    } catch (UserException | ConfigException e) {
+      throw new ConfigException(file + ": [" + table.name() + "] " + e.getMessage(), e);
+    }
+  }
+
+  private static void validate(CommandSpec options)
+      throws UserException, ConfigException, InterruptedException {
+    if (options.userObject() instanceof Validated validated) {
+      validated.validate();
+    }
+    for (CommandSpec mixin : options.mixins().values()) {
+      validate(mixin);
     }
   }
 }

@@ -8,7 +8,7 @@ import org.vexor.solana.crypto.KeypairFile;
 import picocli.CommandLine.Option;
 
 /// The key that a command acts under.
-final class IdentityOption {
+final class IdentityOption implements Validated {
   @Option(
       names = "--identity",
       paramLabel = "KEYPAIR",
@@ -28,6 +28,13 @@ final class IdentityOption {
       return KeypairFile.read(file);
     } catch (IOException | IllegalArgumentException e) {
       throw new UserException("--identity " + file + ": " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public void validate() throws UserException {
+    if (file != null) {
+      var _ = keypair();
     }
   }
 }

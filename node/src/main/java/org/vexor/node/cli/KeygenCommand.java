@@ -8,6 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.text.UserFile;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.crypto.KeypairFile;
@@ -28,7 +29,6 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true)
 final class KeygenCommand implements Callable<Integer> {
-  private static final int MOST_BYTES = 8_192;
 
   @Spec private CommandSpec spec;
 
@@ -81,7 +81,7 @@ final class KeygenCommand implements Callable<Integer> {
 
   private static Keypair given(String source) throws IOException {
     return source.equals("-")
-        ? KeypairFile.parse(System.in.readNBytes(MOST_BYTES))
+        ? KeypairFile.parse(UserFile.SECRET.bytes(System.in))
         : KeypairFile.read(Path.of(source));
   }
 }

@@ -83,7 +83,7 @@ final class LandingOptions {
   @Mixin private final LinkOptions linkOptions = new LinkOptions();
 
   /// Takes the node of Solana's own tools where no cluster is named, and says so.
-  void takeDefaults(SolanaConfig config, PrintWriter messages) {
+  void takeDefaults(SolanaConfig config, PrintWriter messages) throws UserException {
     if (urls.isEmpty() && !hasLink() && config.rpc().isPresent()) {
       urls = List.of(config.rpc().get());
       webSocket = webSocket == null ? config.webSocket().orElse(null) : webSocket;

@@ -11,7 +11,7 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
 /// Whose signatures shreds must carry.
-final class LeaderOptions {
+final class LeaderOptions implements Validated {
   /// Slots in an epoch of the public clusters.
   private static final int EPOCH_SLOTS = 432_000;
 
@@ -37,9 +37,9 @@ final class LeaderOptions {
   @Option(
       names = "--epoch-start",
       paramLabel = "SLOT",
-      defaultValue = "0",
-      description = "First slot of the epoch of --leader-schedule (default ${DEFAULT-VALUE})")
-  private long epochStart;
+      description =
+          "First slot of the epoch of --leader-schedule (default: the lowest absolute slot in the file, or 0)")
+  private @Nullable Long epochStart;
 
   /// Whether somebody said who leads.
   boolean areGiven() {
@@ -63,12 +63,20 @@ final class LeaderOptions {
 
   private SlotLeaders schedule(Path file) throws UserException {
     try {
-      return SlotLeaders.of(LeaderScheduleJson.read(file, epochStart, EPOCH_SLOTS));
+      return SlotLeaders.of(
+          epochStart == null
+              ? LeaderScheduleJson.read(file, EPOCH_SLOTS)
+              : LeaderScheduleJson.read(file, epochStart, EPOCH_SLOTS));
     } catch (IOException e) {
       throw new UserException(
           "--leader-schedule " + file + " cannot be read: " + e.getMessage(), e);
     } catch (IllegalArgumentException e) {
-      throw new UserException("--leader-schedule " + file + ": " + e.getMessage(), e);
+      throw new UserException("--leader-schedule: " + e.getMessage(), e);
     }
+  }
+
+  @Override
+  public void validate() throws UserException {
+    var _ = slotLeaders();
   }
 }

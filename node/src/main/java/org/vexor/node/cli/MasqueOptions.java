@@ -19,7 +19,7 @@ import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.Option;
 
 /// The proxy of what sends; each option goes before what the file says.
-final class MasqueOptions {
+final class MasqueOptions implements Validated {
   /// For what can go on without the proxy: most handshakes, and the verification after them.
   private static final Duration PATIENCE = Duration.ofSeconds(6);
 
@@ -188,5 +188,10 @@ final class MasqueOptions {
     }
     starting.set(false);
     return new ProxyUse(node, lines);
+  }
+
+  @Override
+  public void validate() throws ConfigException {
+    config().validate();
   }
 }

@@ -5,10 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.gateway.masque.ProxyAccess;
+import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Option;
 
 /// How a proxy is reached: the same options wherever one is used.
-final class ProxyAccessOptions {
+final class ProxyAccessOptions implements Validated {
   @Option(
       names = "--proxy",
       paramLabel = "URL",
@@ -66,5 +67,12 @@ final class ProxyAccessOptions {
         Optional.ofNullable(cert),
         Optional.ofNullable(key),
         http);
+  }
+
+  @Override
+  public void validate() throws ConfigException {
+    if (!proxy.isEmpty()) {
+      var _ = access().options();
+    }
   }
 }

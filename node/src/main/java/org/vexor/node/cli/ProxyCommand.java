@@ -339,9 +339,8 @@ final class ProxyCommand implements Callable<Integer>, Validated {
     if (!String.valueOf(stakes).contains("://")) { // otherwise this would query an RPC node
       var _ = ProxySetup.settings(config, new ClientList(proxyOptions.staked()));
     }
-    if (config.selfSigned().isEmpty()) { // otherwise this would create a CA
-      var _ = ProxyCertificate.open(config);
-    }
-    httpOptions.validate();
+    ProxySetup.validate(config);
+    var _ = proxyOptions.ports();
+    TcpListeners.requireDistinct(spec, "--listen", "--http", "--metrics");
   }
 }

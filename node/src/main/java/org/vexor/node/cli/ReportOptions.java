@@ -9,9 +9,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.net.HttpProxy;
+import org.vexor.base.text.TextLine;
+import org.vexor.base.text.UserFile;
 import org.vexor.node.log.ProcessLog;
-import org.vexor.runtime.io.TextFile;
-import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.io.FileFailure;
+import org.vexor.serve.aggregate.NodeRegistry;
 import org.vexor.serve.aggregate.Uplink;
 import org.vexor.serve.page.Watched;
 import picocli.CommandLine.Option;
@@ -63,7 +65,7 @@ final class ReportOptions {
       return Optional.of(
           new Uplink.To(
               URI.create(url),
-              name == null ? hostName() : name,
+              name(),
               secret("--report-token", token),
               Optional.ofNullable(proxy).map(ReportOptions::httpProxy)));
     } catch (IllegalArgumentException e) {
@@ -71,12 +73,21 @@ final class ReportOptions {
     }
   }
 
+  private String name() throws UserException {
+    String chosen = name == null ? hostName() : name;
+    try {
+      return NodeRegistry.requireValidName(chosen);
+    } catch (IllegalArgumentException e) {
+      throw new UserException("--report-as '" + chosen + "': " + e.getMessage(), e);
+    }
+  }
+
   /// Prefers the kernel's, because the JDK fails if the name does not resolve.
-  private static String hostName() throws UserException {
+  static String hostName() throws UserException {
     Path kernel = Path.of("/proc/sys/kernel/hostname");
     try {
       return Files.isReadable(kernel)
-          ? Files.readAllLines(kernel).getFirst()
+          ? UserFile.SECRET.read(kernel).strip()
           : InetAddress.getLocalHost().getHostName();
     } catch (IOException e) {
       throw new UserException(
@@ -98,13 +109,11 @@ final class ReportOptions {
       return Optional.empty();
     }
     try {
-      String word = TextFile.read(file).strip();
-      if (word.isEmpty() || word.contains("\n")) {
-        throw new UserException(option + " " + file + " must contain a token on a single line");
-      }
-      return Optional.of(word);
-    } catch (ConfigException e) {
-      throw new UserException(option + " " + e.getMessage(), e);
+      return Optional.of(TextLine.secret(UserFile.SECRET.read(file)));
+    } catch (IOException e) {
+      throw new UserException(option + " " + file + ": " + FileFailure.why(e), e);
+    } catch (IllegalArgumentException e) {
+      throw new UserException(option + " " + file + ": " + e.getMessage(), e);
     }
   }
 }

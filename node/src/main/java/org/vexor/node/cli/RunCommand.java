@@ -76,9 +76,8 @@ final class RunCommand implements Callable<Integer>, Validated {
   @Override
   public void validate() throws UserException, ConfigException {
     var _ = options.configure().build();
-    var _ = masque.wanted();
     front.validate(options.cluster);
-    http.validate();
+    TcpListeners.requireDistinct(spec, "--grpc", "--sse", "--rpc-bind", "--http", "--metrics");
   }
 
   private void confirm(NodeContext node, PrintWriter messages) {

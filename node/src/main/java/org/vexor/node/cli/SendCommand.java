@@ -48,7 +48,7 @@ final class SendCommand implements Callable<Integer> {
       arity = "1..*",
       paramLabel = "FILE|TEXT|-",
       description =
-          "Signed transactions: a file, - for standard input, or inline text; binary, base64, base58, hex or a JSON byte array")
+          "Signed transactions: a file, - for standard input, or inline text; binary, base64, base58, hex or a JSON byte array; several on separate lines")
   private List<String> transactions = List.of();
 
   @Option(
@@ -65,7 +65,7 @@ final class SendCommand implements Callable<Integer> {
   public Integer call() throws UserException {
     List<TransactionView> views = new ArrayList<>();
     for (String transaction : transactions) {
-      views.add(TransactionFiles.transaction(transaction));
+      views.addAll(TransactionFiles.transactions(transaction, System.in));
     }
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter messages = spec.commandLine().getErr();

@@ -2,64 +2,84 @@ package org.vexor.node.cli;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.vexor.base.text.TextLine;
+import org.vexor.base.text.UserFile;
+import org.vexor.runtime.io.FileFailure;
 
-/// What a user has set for Solana's own tools (`solana config set`): the node and the key that
-/// count where a command names none.
+/// The settings of the Solana CLI (`solana config set`), which are the defaults for the RPC URL and
+/// the fee payer. The file is read only when a setting is needed. If it is unreadable or ambiguous,
+/// that is an error: a default could pay from the wrong key.
 ///
-/// @param file of the settings; may not exist
-/// @param settings names and values as they stand there
-record SolanaConfig(Path file, Map<String, String> settings) {
-  private static final String FOLDER = ".config/solana";
+/// @param directory contains `cli/config.yml` and `id.json`, both optional
+record SolanaConfig(Path directory) {
+  /// A top-level YAML key with a quoted or plain scalar.
+  private static final Pattern SETTING =
+      Pattern.compile(
+          "\\w+\\h*:(?:\\h+(?:'([^']*)'|\"([^\"\\\\]*)\"|([^'\"#|>&*!].*?)))?(?:\\h+#.*)?");
 
-  /// Of the user who runs this.
   static SolanaConfig ofUser() {
-    return read(Path.of(System.getProperty("user.home", "")).resolve(FOLDER));
+    return new SolanaConfig(Path.of(System.getProperty("user.home", ""), ".config/solana"));
   }
 
-  /// @param folder with `cli/config.yml` and `id.json`, which need not be there
-  static SolanaConfig read(Path folder) {
-    Path file = folder.resolve("cli/config.yml");
-    Map<String, String> settings = new HashMap<>();
-    settings.put("keypair_path", folder.resolve("id.json").toString());
+  Path file() {
+    return directory.resolve("cli/config.yml");
+  }
+
+  Optional<String> rpc() throws UserException {
+    return setting("json_rpc_url").filter(value -> !value.isEmpty());
+  }
+
+  /// The WebSocket URL; empty if it derives from the RPC URL.
+  Optional<String> webSocket() throws UserException {
+    return setting("websocket_url").filter(value -> !value.isEmpty());
+  }
+
+  /// The keypair file of the fee payer; empty if it does not exist.
+  Optional<Path> key() throws UserException {
+    return Optional.of(setting("keypair_path").map(Path::of).orElse(directory.resolve("id.json")))
+        .filter(Files::isRegularFile);
+  }
+
+  private Optional<String> setting(String name) throws UserException {
+    String source = "Solana CLI configuration " + file() + ": ";
     try {
-      for (String line : Files.readAllLines(file)) {
-        int colon = line.indexOf(": ");
-        if (colon > 0 && !line.startsWith(" ") && !line.startsWith("#")) {
-          String value =
-              line.substring(colon + 2)
-                  .strip()
-                  .replaceFirst("^('[^']*'|\"[^\"]*\"|[^'\"].*?)\\s+#.*", "$1")
-                  .replaceFirst("^#.*", "")
-                  .replaceAll("^['\"]|['\"]$", "");
-          settings.put(line.substring(0, colon), value);
-        }
-      }
+      return find(UserFile.SETTINGS.read(file()), name);
+    } catch (NoSuchFileException _) {
+      return Optional.empty();
     } catch (IOException e) {
-      // Who has no settings has the defaults of Solana's tools.
+      throw new UserException(source + FileFailure.why(e), e);
+    } catch (IllegalArgumentException e) {
+      throw new UserException(source + e.getMessage(), e);
     }
-    return new SolanaConfig(file, Map.copyOf(settings));
   }
 
-  /// The node to ask; empty when nothing is set.
-  Optional<String> rpc() {
-    return setting("json_rpc_url");
-  }
-
-  /// Its WebSocket, where it is not besides.
-  Optional<String> webSocket() {
-    return setting("websocket_url");
-  }
-
-  /// The key file of who pays; empty when there is none.
-  Optional<Path> key() {
-    return setting("keypair_path").map(Path::of).filter(Files::isRegularFile);
-  }
-
-  private Optional<String> setting(String name) {
-    return Optional.ofNullable(settings.get(name)).filter(value -> !value.isEmpty());
+  private static Optional<String> find(String yaml, String name) {
+    Pattern key = Pattern.compile("\\b" + name + "['\"]?\\h*[:=]");
+    Optional<String> found = Optional.empty();
+    for (TextLine line :
+        TextLine.of(yaml).filter(each -> key.matcher(each.text()).find()).toList()) {
+      Matcher setting = SETTING.matcher(line.text());
+      if (!line.text().startsWith(name) || !setting.matches()) {
+        throw line.invalid("expected '" + name + ": VALUE'; rewrite it with 'solana config set'");
+      }
+      String value =
+          IntStream.rangeClosed(1, 3)
+              .mapToObj(setting::group)
+              .filter(Objects::nonNull)
+              .findFirst()
+              .orElse("");
+      if (found.isPresent() && !found.get().equals(value)) {
+        throw line.invalid(name + " is set twice; remove one");
+      }
+      found = Optional.of(value);
+    }
+    return found;
   }
 }

@@ -3,18 +3,23 @@ package org.vexor.node.cli;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.Status;
 import io.grpc.TlsChannelCredentials;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import org.vexor.proto.GeyserGrpc;
 import org.vexor.proto.SlotStatus;
@@ -24,7 +29,7 @@ import org.vexor.proto.SubscribeRequestFilterSlots;
 import org.vexor.proto.SubscribeUpdateDeshred;
 import org.vexor.proto.SubscribeUpdateDeshredTransactionInfo;
 import org.vexor.proto.SubscribeUpdateSlot;
-import org.vexor.runtime.io.FileFailure;
+import org.vexor.quic.tls.PeerTrust;
 import org.vexor.serve.stream.grpc.GrpcClient;
 import org.vexor.solana.Base58;
 import org.vexor.solana.Pubkey;
@@ -43,7 +48,7 @@ import picocli.CommandLine.Spec;
       "Works with 'vexor run --grpc' and any server with Yellowstone's SubscribeDeshred. Runs until Ctrl-C or until the server ends the call."
     },
     mixinStandardHelpOptions = true)
-final class StreamCommand implements Callable<Integer> {
+final class StreamCommand implements Callable<Integer>, Validated {
   private static final int HTTPS_PORT = 443;
 
   @Parameters(
@@ -104,13 +109,35 @@ final class StreamCommand implements Callable<Integer> {
       }
       return new GrpcClient(server, InsecureChannelCredentials.create(), token);
     }
-    try {
-      var tls = TlsChannelCredentials.newBuilder();
-      return new GrpcClient(
-          server, (ca == null ? tls : tls.trustManager(ca.toFile())).build(), token);
-    } catch (IOException | IllegalArgumentException e) {
-      throw new UserException("--ca " + ca + ": " + e.getMessage(), e);
+    return new GrpcClient(server, tls(), token);
+  }
+
+  private ChannelCredentials tls() throws UserException {
+    var tls = TlsChannelCredentials.newBuilder();
+    if (ca == null) {
+      return tls.build();
     }
+    try {
+      KeyStore anchors = KeyStore.getInstance(KeyStore.getDefaultType());
+      anchors.load(null, null);
+      for (X509Certificate each : ((PeerTrust.Authorities) PeerTrust.authorities(ca)).roots()) {
+        anchors.setCertificateEntry("ca" + anchors.size(), each);
+      }
+      var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      factory.init(anchors);
+      return tls.trustManager(factory.getTrustManagers()).build();
+    } catch (IOException
+        | GeneralSecurityException
+        | IllegalArgumentException
+        | UncheckedIOException e) {
+      throw new UserException("--ca: " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public void validate() throws UserException {
+    var _ = token();
+    var _ = tls();
   }
 
   private InetSocketAddress server() throws UserException {
@@ -130,19 +157,12 @@ final class StreamCommand implements Callable<Integer> {
   }
 
   private Optional<String> token() throws UserException {
-    if (tokenFile == null) {
-      return Optional.empty();
+    Optional<String> token = ReportOptions.secret("--token-file", tokenFile);
+    if (token.isPresent() && !token.get().matches("[!-~]+")) {
+      throw new UserException(
+          "--token-file " + tokenFile + ": expected one token and nothing else");
     }
-    try {
-      String token = Files.readString(tokenFile).strip();
-      if (!token.matches("[!-~]+")) {
-        throw new UserException(
-            "--token-file " + tokenFile + ": expected one token and nothing else");
-      }
-      return Optional.of(token);
-    } catch (IOException e) {
-      throw new UserException("--token-file " + tokenFile + ": " + FileFailure.why(e), e);
-    }
+    return token;
   }
 
   private SubscribeDeshredRequest request() throws UserException {

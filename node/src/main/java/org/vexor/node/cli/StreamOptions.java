@@ -1,5 +1,7 @@
 package org.vexor.node.cli;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -7,18 +9,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.runtime.NodeConfig;
 import org.vexor.serve.stream.StreamConfig;
 import org.vexor.serve.stream.StreamService;
+import org.vexor.serve.stream.access.AccessControl;
 import org.vexor.serve.stream.access.StreamLimits;
 import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.nats.NatsConfig;
+import org.vexor.serve.stream.nats.NatsCredentials;
 import org.vexor.serve.stream.sse.SseConfig;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The outputs of a node: gRPC, server-sent events, NATS and forwarded shreds.
-final class StreamOptions {
+final class StreamOptions implements Validated {
   private static final int MAX_REQUEST_MIB = 256;
   private static final int MAX_REPLICAS = 5;
 
@@ -235,6 +240,25 @@ final class StreamOptions {
   private static void require(boolean condition, String message) throws UserException {
     if (!condition) {
       throw new UserException(message);
+    }
+  }
+
+  @Override
+  public void validate() throws UserException {
+    try {
+      var _ = new AccessControl(Optional.ofNullable(tokens), StreamLimits.DEFAULT);
+      if (natsCredentials != null) {
+        var _ = new NatsCredentials(natsCredentials);
+      }
+    } catch (IOException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+    try {
+      if (certificate != null) {
+        var _ = TlsIdentity.fromPem(certificate, key == null ? certificate : key);
+      }
+    } catch (IllegalArgumentException | UncheckedIOException e) {
+      throw new UserException("--grpc-cert: " + e.getMessage(), e);
     }
   }
 }

@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
       "Counts and discards transactions, and prints a line per second while there is traffic. Runs until Ctrl-C or SIGTERM, or for --seconds."
     },
     mixinStandardHelpOptions = true)
-final class TpuServeCommand implements Callable<Integer> {
+final class TpuServeCommand implements Callable<Integer>, Validated {
   private static final long LOOK_NS = 20_000_000;
 
   /// Of version 1, as validators take them (agave-validator tpu_config.rs).
@@ -167,5 +167,10 @@ final class TpuServeCommand implements Callable<Integer> {
     out.println(json ? report.endJson() : report.end());
     out.flush();
     stop.finished();
+  }
+
+  @Override
+  public void validate() throws UserException {
+    var _ = stakes();
   }
 }

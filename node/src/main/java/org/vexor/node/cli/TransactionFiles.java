@@ -5,14 +5,14 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import org.vexor.base.text.UserFile;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.crypto.KeypairFile;
 import org.vexor.solana.transaction.TransactionView;
 
 /// Reads what commands are given to sign with and to send.
 final class TransactionFiles {
-  /// JSON takes most: five characters a byte.
-  private static final int MOST_BYTES = 32 * 1024;
 
   private static final int LONGEST_NAME = 1_024;
   private static final int LONGEST_SHOWN = 60;
@@ -27,28 +27,30 @@ final class TransactionFiles {
     }
   }
 
-  /// The same, with the standard input of this process.
+  /// Reads exactly one transaction; see [#transactions].
   static TransactionView transaction(String given) throws UserException {
-    return transaction(given, System.in);
+    List<TransactionView> all = transactions(given, System.in);
+    if (all.size() > 1) {
+      throw new UserException(given + " has " + all.size() + " transactions; expected one");
+    }
+    return all.getFirst();
   }
 
-  /// A transaction that is sane as far as its bytes tell, in any form of [TransactionText].
+  /// Reads at least one sanitized transaction, in any encoding of [TransactionText].
   ///
   /// @param given a file, `-` for standard input, or the text itself
-  static TransactionView transaction(String given, InputStream standardInput) throws UserException {
+  static List<TransactionView> transactions(String given, InputStream standardInput)
+      throws UserException {
     boolean isFile = given.length() < LONGEST_NAME && Files.exists(Path.of(given));
     String name = given.equals("-") ? "standard input" : isFile ? given : "";
     try {
       if (name.isEmpty()) {
         return TransactionText.read(given.getBytes(StandardCharsets.UTF_8));
       }
-      try (InputStream in = isFile ? Files.newInputStream(Path.of(given)) : standardInput) {
-        byte[] content = in.readNBytes(MOST_BYTES + 1);
-        if (content.length > MOST_BYTES) {
-          throw new UserException(name + " exceeds the maximum transaction size");
-        }
-        return TransactionText.read(content);
-      }
+      return TransactionText.read(
+          isFile
+              ? UserFile.SETTINGS.bytes(Path.of(given))
+              : UserFile.SETTINGS.bytes(standardInput));
     } catch (IOException e) {
       throw new UserException(name + " cannot be read: " + e.getMessage(), e);
     } catch (IllegalArgumentException e) {

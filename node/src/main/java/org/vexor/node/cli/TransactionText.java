@@ -1,17 +1,30 @@
 package org.vexor.node.cli;
 
-import java.nio.charset.StandardCharsets;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.vexor.base.text.TextLine;
+import org.vexor.base.text.UserFile;
 import org.vexor.solana.Base58;
+import org.vexor.solana.internal.JsonInput;
 import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionView;
 
 /// A signed transaction as wallets, explorers and SDKs give it: its bytes, or their base64, base58,
 /// hex, or JSON of numbers. Which of them it is shows by what is a transaction then.
 final class TransactionText {
+  /// A JSON byte array is the longest encoding, with five characters for each byte.
+  private static final int MAX_TEXT_LENGTH = 32 * 1024;
+
+  /// Longer than the lines of wrapped base64 or hex, and shorter than any transaction.
+  private static final int MAX_WRAPPED_LENGTH = 128;
+
+  private static final Pattern STRING_ARRAY = Pattern.compile("\\[\\s*\"");
+
   private TransactionText() {}
 
   /// Turns a text into bytes.
@@ -30,15 +43,58 @@ final class TransactionText {
           new Named("base64", text -> Base64.getUrlDecoder().decode(text)),
           new Named("base58", Base58::decode));
 
-  /// Reads one.
+  /// Parses one transaction, one on each line, or a JSON array of encoded ones.
   ///
-  /// @throws IllegalArgumentException naming what it is instead
-  static TransactionView read(byte[] content) {
+  /// @throws IllegalArgumentException with the reason, and the line or element
+  static List<TransactionView> read(byte[] content) {
     TransactionView view = new TransactionView();
     if (refusal(view, content) == TransactionRefusal.NONE) {
-      return signed(view);
+      return List.of(signed(view));
     }
-    String text = new String(content, StandardCharsets.UTF_8).strip().replaceAll("^\"|\"$", "");
+    String text;
+    try {
+      text = UserFile.decode(content).strip();
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "not a valid transaction; as binary: %s; as text: %s"
+              .formatted(refusal(view, content), e.getMessage()),
+          e);
+    }
+    if (STRING_ARRAY.matcher(text).lookingAt()) {
+      return each("element", JsonInput.parse(text).valueStream().map(JsonNode::asText).toList());
+    }
+    List<TextLine> lines = TextLine.of(text).toList();
+    boolean isList = lines.size() > 1 && lines.getFirst().text().length() > MAX_WRAPPED_LENGTH;
+    String joined = lines.stream().map(TextLine::text).collect(Collectors.joining());
+    try {
+      return List.of(decode(joined));
+    } catch (IllegalArgumentException e) {
+      if (!isList) {
+        throw e;
+      }
+      return each("transaction", lines.stream().map(TextLine::text).toList());
+    }
+  }
+
+  private static List<TransactionView> each(String noun, List<String> texts) {
+    List<TransactionView> views = new ArrayList<>();
+    for (String text : texts) {
+      try {
+        views.add(decode(text));
+      } catch (IllegalArgumentException e) {
+        throw new IllegalArgumentException(
+            "%s %d of %d: %s".formatted(noun, views.size() + 1, texts.size(), e.getMessage()), e);
+      }
+    }
+    return views;
+  }
+
+  private static TransactionView decode(String quoted) {
+    if (quoted.length() > MAX_TEXT_LENGTH) {
+      throw new IllegalArgumentException("exceeds the maximum transaction size");
+    }
+    TransactionView view = new TransactionView();
+    String text = quoted.replaceAll("^\"|\"$", "");
     List<String> faults = new ArrayList<>();
     for (Named each : FORMS) {
       byte[] bytes;

@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
     },
     exitCodeList = {"1:A transfer did not land"},
     mixinStandardHelpOptions = true)
-final class TransferCommand implements Callable<Integer> {
+final class TransferCommand implements Callable<Integer>, Validated {
   private static final long NS_PER_SECOND = 1_000_000_000L;
   private static final long LOOK_NS = 5_000_000;
   private static final int MOST = 50_000;
@@ -235,6 +235,13 @@ final class TransferCommand implements Callable<Integer> {
         }
       }
       return known.orElseThrow();
+    }
+  }
+
+  @Override
+  public void validate() throws UserException {
+    if (identity != null) {
+      var _ = TransactionFiles.keypair("--identity", identity);
     }
   }
 }

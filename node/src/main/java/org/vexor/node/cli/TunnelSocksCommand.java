@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
       "The MASQUE proxy resolves host names."
     },
     mixinStandardHelpOptions = true)
-final class TunnelSocksCommand implements Callable<Integer> {
+final class TunnelSocksCommand implements Callable<Integer>, Validated {
   @Option(
       names = "--listen",
       paramLabel = "ADDR:PORT",
@@ -107,5 +107,10 @@ final class TunnelSocksCommand implements Callable<Integer> {
     public void close() {
       front.close();
     }
+  }
+
+  @Override
+  public void validate() throws ConfigException {
+    var _ = login();
   }
 }

@@ -6,11 +6,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.gateway.masque.ProxyAccess;
 import org.vexor.masque.ProxyClient;
+import org.vexor.masque.client.ClientOptions;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Option;
 
 /// The proxy behind a proxy.
-final class UpstreamOptions {
+final class UpstreamOptions implements Validated {
   @Option(
       names = "--upstream",
       paramLabel = "URL",
@@ -35,6 +36,10 @@ final class UpstreamOptions {
   private @Nullable String auth;
 
   Optional<ProxyClient> start() throws ConfigException {
+    return options().map(ProxyClient::start);
+  }
+
+  private Optional<ClientOptions> options() throws ConfigException {
     if (url == null) {
       if (ca != null || auth != null) {
         throw new ConfigException("--upstream-ca and --upstream-auth require --upstream URL");
@@ -50,6 +55,11 @@ final class UpstreamOptions {
             Optional.empty(),
             Optional.empty(),
             List.of());
-    return Optional.of(ProxyClient.start(access.options()));
+    return Optional.of(access.options());
+  }
+
+  @Override
+  public void validate() throws ConfigException {
+    var _ = options();
   }
 }

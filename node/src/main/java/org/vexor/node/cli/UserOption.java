@@ -11,7 +11,7 @@ import org.vexor.runtime.status.NodeLog;
 import picocli.CommandLine.Option;
 
 /// Drops root before the node opens its files and ports.
-final class UserOption {
+final class UserOption implements Validated {
   @Option(
       names = "--user",
       paramLabel = "NAME",
@@ -29,11 +29,7 @@ final class UserOption {
     }
     String option = "--user " + user + ": ";
     try {
-      UserSwitch target =
-          UserSwitch.to(user)
-              .orElseThrow(
-                  () ->
-                      new UserException(option + "no such user; create it with useradd --system"));
+      UserSwitch target = target(user);
       Surroundings here = Surroundings.here();
       if (here.privileges().uid() == target.uid()) {
         return;
@@ -57,5 +53,25 @@ final class UserOption {
       log.warn("capabilities stay effective in all threads: " + e.getMessage());
     }
     return EffectiveCapabilities.lower(Set.of());
+  }
+
+  @Override
+  public void validate() throws UserException, InterruptedException {
+    if (user != null) {
+      try {
+        var _ = target(user);
+      } catch (IOException e) {
+        throw new UserException("--user " + user + ": " + e.getMessage(), e);
+      }
+    }
+  }
+
+  private static UserSwitch target(String name)
+      throws UserException, IOException, InterruptedException {
+    return UserSwitch.to(name)
+        .orElseThrow(
+            () ->
+                new UserException(
+                    "--user " + name + ": no such user; create it with useradd --system"));
   }
 }

@@ -2,8 +2,9 @@ package org.vexor.node.cli;
 
 import org.vexor.runtime.status.ConfigException;
 
-/// A command or option group that `vexor config check` can validate.
+/// A command or option group that `vexor config check` can validate. The option groups of a command
+/// are validated after the command itself.
 interface Validated {
   /// Runs the start-up validation without contacting a host or writing a file.
-  void validate() throws UserException, ConfigException;
+  void validate() throws UserException, ConfigException, InterruptedException;
 }

@@ -48,7 +48,7 @@ import picocli.CommandLine.Spec;
     },
     exitCodeList = {"1:The vote was rejected or did not land"},
     mixinStandardHelpOptions = true)
-final class VoteSendCommand implements Callable<Integer> {
+final class VoteSendCommand implements Callable<Integer>, Validated {
   private static final long LOOK_NS = 200_000_000;
   private static final long PATIENCE_NS = 60_000_000_000L;
 
@@ -227,5 +227,15 @@ final class VoteSendCommand implements Callable<Integer> {
     out.println("timed out waiting for the vote to land");
     out.flush();
     return false;
+  }
+
+  @Override
+  public void validate() throws UserException {
+    if (!identity.toString().isEmpty()) {
+      var _ = TransactionFiles.keypair("--identity", identity);
+    }
+    if (authorizedVoter != null) {
+      var _ = TransactionFiles.keypair("--authorized-voter", authorizedVoter);
+    }
   }
 }

@@ -10,6 +10,11 @@ public final class PlainWords {
         .lines()
         .findFirst()
         .orElse(message)
+        .replaceFirst(
+            "('-?[0-9]+') is not an int$",
+            "$1 is out of range: the maximum is " + Integer.MAX_VALUE)
+        .replaceFirst(
+            "('-?[0-9]+') is not a long$", "$1 is out of range: the maximum is " + Long.MAX_VALUE)
         .replaceFirst("^Invalid value for (option|positional parameter at index \\S+) ", "")
         .replaceFirst("^'(-[^' ]+)'( \\([^)]*\\))?: ", "$1: ")
         .replaceFirst("^\\(([^)]*)\\): ", "$1: ")

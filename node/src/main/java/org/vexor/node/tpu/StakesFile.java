@@ -3,8 +3,7 @@ package org.vexor.node.tpu;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
-import org.vexor.runtime.io.TextFile;
-import org.vexor.runtime.status.ConfigException;
+import org.vexor.base.text.UserFile;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.StakesJson;
 import org.vexor.tpu.server.Stakes;
@@ -24,11 +23,16 @@ public final class StakesFile implements Stakes {
   /// @throws IOException when it cannot be read, or is no text
   /// @throws IllegalArgumentException naming the fault, and of lines the number
   public static StakesFile read(Path file) throws IOException {
-    try {
-      return new StakesFile(StakesJson.parse(TextFile.read(file)));
-    } catch (ConfigException e) {
-      throw new IOException(e.getMessage(), e);
+    return new StakesFile(parse(file));
+  }
+
+  /// The stakes of a `--stakes` file, which must not be empty: that is usually a failed download.
+  public static Map<Pubkey, Long> parse(Path file) throws IOException {
+    String text = UserFile.CLUSTER_DATA.read(file);
+    if (text.isBlank()) {
+      throw new IllegalArgumentException("the file is empty; write {} if no node has stake");
     }
+    return StakesJson.parse(text);
   }
 
   @Override

@@ -123,6 +123,16 @@ final class ConfigCommandTest {
           [runn]\\nseconds = 1             | runn is not a known key; did you mean 'run'?
           [proxy]\\nlissten = "x"          | proxy.lissten is not a known key; did you mean 'listen'?
           [proxy.limits]\\ntunnel = 1      | proxy.limits.tunnel is not a known key
+          [masque]\\nenabled = true        | [masque] no MASQUE proxy address
+          [masque]\\nenabled=true\\nproxy_host="h"\\nca="none.pem" | none.pem: no such file
+          [run]\\nshred_version=1\\nuser="no-such-user"           | no such user
+          [run]\\nshred_version=1\\ngrpc=9010\\nhttp="0.0.0.0:9010" | both use TCP port 9010
+          [run]\\nledger_size = 99999999999                        | out of range
+          [run]\\nshred_version=1\\nreport_to="http://h:1"\\nreport_as="Zürich" | a node name has
+          [proxy]\\nlisten="127.0.0.1:1"\\nself_signed="p"\\nname="a b"         | proxy name 'a b'
+          [proxy]\\nlisten="127.0.0.1:1"\\nself_signed="p"\\npacket_bytes=70000 | 70000
+          [proxy]\\nlisten="127.0.0.1:1"\\nself_signed="p"\\nip_pool=["10.0.0.1/32"] | --ip-pool
+          [proxy.limits]\\nidle_seconds = 5 | idle_seconds
           [masque]\\npolicy = "never"      | masque policy 'never' is not one of
           """)
   void whatIsWrongIsToldByCheckWithItsPlace(String text, String told) throws Exception {
@@ -197,5 +207,14 @@ final class ConfigCommandTest {
     var keys = new StartupKeys(table, Optional.of(file("[proxy]\nhttp = '1'\nquiet = true")));
     file("[proxy]\nhttp = '2'\nquiet = true\nallow = []");
     assertEquals("; restart to apply http", keys.changes());
+  }
+
+  @Test
+  void refusesDeepNesting() throws Exception {
+    for (String deep :
+        List.of("a = " + "[".repeat(2_000) + "]".repeat(2_000), "a.".repeat(50_000) + "a = 1")) {
+      CliRun check = CliRun.of("config", "check", file("[run]\n" + deep).toString());
+      assertEquals(2, check.exitCode(), check.err());
+    }
   }
 }

@@ -1,6 +1,7 @@
 package org.vexor.node.cli;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -60,20 +61,23 @@ final class TransactionFilesTest {
             json(bytes));
     for (byte[] form : forms) {
       String text = new String(form, StandardCharsets.US_ASCII);
-      assertArrayEquals(bytes, TransactionFiles.transaction(text, NOTHING).bytes(), text);
       assertArrayEquals(
-          bytes, TransactionFiles.transaction("-", new ByteArrayInputStream(form)).bytes());
+          bytes, TransactionFiles.transactions(text, NOTHING).getFirst().bytes(), text);
+      assertArrayEquals(
+          bytes,
+          TransactionFiles.transactions("-", new ByteArrayInputStream(form)).getFirst().bytes());
       Path file = Files.write(folder.resolve("transaction"), form);
       assertArrayEquals(
-          bytes, TransactionFiles.transaction(file.toString(), NOTHING).bytes(), text);
+          bytes, TransactionFiles.transactions(file.toString(), NOTHING).getFirst().bytes(), text);
     }
     Path file = Files.write(folder.resolve("bytes"), bytes);
-    assertArrayEquals(bytes, TransactionFiles.transaction(file.toString(), NOTHING).bytes());
+    assertArrayEquals(
+        bytes, TransactionFiles.transactions(file.toString(), NOTHING).getFirst().bytes());
   }
 
   private static String refusal(String given) {
     return String.valueOf(
-        assertThrows(UserException.class, () -> TransactionFiles.transaction(given, NOTHING))
+        assertThrows(UserException.class, () -> TransactionFiles.transactions(given, NOTHING))
             .getMessage());
   }
 
@@ -108,7 +112,7 @@ final class TransactionFilesTest {
   void whatSolanasToolsHaveSetIsRead() throws Exception {
     Files.createDirectories(folder.resolve("cli"));
     Files.writeString(folder.resolve("id.json"), "[]");
-    SolanaConfig none = SolanaConfig.read(folder);
+    SolanaConfig none = new SolanaConfig(folder);
     assertTrue(none.rpc().isEmpty());
     assertTrue(none.key().isPresent());
     Files.writeString(
@@ -121,9 +125,50 @@ final class TransactionFilesTest {
         address_labels:
           "11111111111111111111111111111111": System Program
         """);
-    SolanaConfig config = SolanaConfig.read(folder);
+    SolanaConfig config = new SolanaConfig(folder);
     assertTrue(config.rpc().orElseThrow().equals("http://127.0.0.1:8899"));
     assertTrue(config.webSocket().isEmpty());
     assertTrue(config.key().isEmpty());
+  }
+
+  @Test
+  void readsSeveralTransactionsFromOneFile() throws Exception {
+    List<String> encoded =
+        List.of(Base64.getEncoder().encodeToString(transfer()), Base58.encode(transfer()));
+    for (String text :
+        List.of(
+            "# payouts\r\n" + String.join("\r\n\r\n", encoded),
+            "[\"" + String.join("\",\n\"", encoded) + "\"]")) {
+      Path file = Files.writeString(folder.resolve("list"), text, StandardCharsets.UTF_16);
+      var views = TransactionFiles.transactions(file.toString(), NOTHING);
+      assertEquals(2, views.size());
+      assertEquals(encoded.getLast(), Base58.encode(views.getLast().bytes()));
+    }
+    Path damaged = Files.writeString(folder.resolve("damaged"), encoded.getFirst() + "\nAAAA\n");
+    assertTrue(refusal(damaged.toString()).contains("transaction 2 of 2: not a valid"));
+  }
+
+  @Test
+  void neverFallsBackToTheDefaultFeePayer() throws Exception {
+    Files.writeString(folder.resolve("id.json"), "[]");
+    Path payer = Files.writeString(folder.resolve("payer.json"), "[]");
+    var config = new SolanaConfig(folder);
+    Files.createDirectories(folder.resolve("cli"));
+    String setting = "keypair_path: " + payer + " # Zoë\r\n";
+
+    for (String text : List.of(setting, "\uFEFF" + setting, "  " + setting.replace(": ", ":\t"))) {
+      Files.writeString(config.file(), text);
+      assertEquals(payer, config.key().orElseThrow());
+    }
+    Files.writeString(config.file(), setting, StandardCharsets.UTF_16);
+    assertEquals(payer, config.key().orElseThrow());
+
+    Files.writeString(config.file(), setting, StandardCharsets.ISO_8859_1);
+    assertThrows(UserException.class, config::key);
+    for (String text :
+        List.of(setting + "keypair_path: /other", "{\"keypair_path\": \"a\"}", "keypair_path=a")) {
+      Files.writeString(config.file(), text);
+      assertThrows(UserException.class, config::key, text);
+    }
   }
 }

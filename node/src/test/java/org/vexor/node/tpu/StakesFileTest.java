@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.StakesJson;
 
@@ -33,5 +35,41 @@ final class StakesFileTest {
         assertThrows(
             IllegalArgumentException.class, () -> StakesJson.parse(line + Pubkey.ZERO + ",7"));
     assertTrue(String.valueOf(refused.getMessage()).startsWith("line 2: duplicate"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "KEY = 5 # comment",
+        "\"KEY\";\"5\"\n;",
+        "KEY\t5\tFoo, Inc.",
+        "KEY,5,\"Foo; # 1\"",
+        "Stakes\n\nIdentity,Activated Stake\nKEY,5",
+        "Identity Activated Stake\nKEY 5",
+        "rank;vote account;identity;commission;stake (lamports)\n1;Vote111111111111111111111111111111111111111;KEY;7;5"
+      })
+  void readsTables(String text) {
+    assertEquals(
+        Map.of(Pubkey.ZERO, 5L), StakesJson.parse(text.replace("KEY", Pubkey.ZERO.toString())));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "KEY,1,000",
+        "identity,stake\nKEY,1,000",
+        "KEY;1.000",
+        "KEY 5 SOL",
+        "identity,stake_sol\nKEY,5",
+        "KEY,KEY,5",
+        "KEY,\"5",
+        "KEY,1.5E+9"
+      })
+  void refusesAmbiguousRowsWithTheirLine(String text) {
+    var refused =
+        assertThrows(
+            IllegalArgumentException.class,
+            () -> StakesJson.parse(text.replace("KEY", Pubkey.ZERO.toString())));
+    assertTrue(String.valueOf(refused.getMessage()).startsWith("line " + text.lines().count()));
   }
 }

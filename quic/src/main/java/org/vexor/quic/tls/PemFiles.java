@@ -24,7 +24,8 @@ final class PemFiles {
   static List<X509Certificate> certificates(Path file) {
     try {
       CertificateFactory factory = CertificateFactory.getInstance("X.509");
-      List<PemSection> sections = PemSection.read(file);
+      byte[] content = PemSection.bytes(file);
+      List<PemSection> sections = PemSection.parse(content);
       var certificates = new ArrayList<X509Certificate>();
       for (PemSection each : sections) {
         if (CERTIFICATES.contains(each.label())) {
@@ -33,7 +34,7 @@ final class PemFiles {
       }
       if (certificates.isEmpty() && sections.stream().allMatch(PemFiles::isBundle)) {
         // PKCS#7, or DER as it is.
-        factory.generateCertificates(new ByteArrayInputStream(PemSection.bytes(file))).stream()
+        factory.generateCertificates(new ByteArrayInputStream(content)).stream()
             .map(X509Certificate.class::cast)
             .forEach(certificates::add);
       }
@@ -65,7 +66,7 @@ final class PemFiles {
   /// @throws IllegalArgumentException when it has none, or another; the message says how to convert
   ///   it
   static PrivateKey privateKey(Path file) {
-    List<PemSection> sections = PemSection.read(file);
+    List<PemSection> sections = PemSection.parse(PemSection.bytes(file));
     try {
       return PrivateKeys.first(sections)
           .orElseThrow(

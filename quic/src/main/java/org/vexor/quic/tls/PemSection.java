@@ -2,10 +2,7 @@ package org.vexor.quic.tls;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +10,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.vexor.base.text.UserFile;
 
 /// What stands between a BEGIN and its END in a PEM text (RFC 7468). Text around sections means
 /// nothing.
@@ -27,12 +25,6 @@ record PemSection(String label, boolean encrypted, String text) {
   /// Lines `Name: value` before the content, such as OpenSSL's older form of encryption has.
   private static final Pattern HEADERS = Pattern.compile("^\\s*(?:[\\w-]+:[^\r\n]*\\s+)+");
 
-  private static final int UTF_16_LITTLE = 0xfffe;
-  private static final int UTF_16_BIG = 0xfeff;
-
-  /// Longer than any chain; whoever names a disk image or a device gets an answer.
-  private static final int LONGEST_FILE = 4 << 20;
-
   /// What it says.
   ///
   /// @throws IllegalArgumentException when it is damaged
@@ -44,12 +36,10 @@ record PemSection(String label, boolean encrypted, String text) {
     }
   }
 
-  /// All of a file, in its order; none of a file that is no PEM text.
-  ///
-  /// @throws UncheckedIOException when the file cannot be read
-  static List<PemSection> read(Path file) {
+  /// The sections of a file's content, in order; none if it is not PEM.
+  static List<PemSection> parse(byte[] content) {
     var sections = new ArrayList<PemSection>();
-    Matcher found = SECTION.matcher(decode(bytes(file)));
+    Matcher found = SECTION.matcher(UserFile.decodeLeniently(content));
     while (found.find()) {
       String label = found.group(1).strip();
       Matcher headers = HEADERS.matcher(found.group(2));
@@ -62,13 +52,12 @@ record PemSection(String label, boolean encrypted, String text) {
     return sections;
   }
 
+  /// @throws UncheckedIOException if the file cannot be read
   static byte[] bytes(Path file) {
-    try (var in = Files.newInputStream(file)) {
-      byte[] bytes = in.readNBytes(LONGEST_FILE + 1);
-      if (bytes.length > LONGEST_FILE) {
-        throw new IllegalArgumentException(file + " is too large for a PEM file");
-      }
-      return bytes;
+    try {
+      return UserFile.PEM.bytes(file);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(file + " is " + e.getMessage(), e);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read " + file + ": " + reason(e), e);
     }
@@ -81,15 +70,5 @@ record PemSection(String label, boolean encrypted, String text) {
       case AccessDeniedException _ -> "permission denied";
       default -> String.valueOf(e.getMessage());
     };
-  }
-
-  /// Editors on Windows may write UTF-16; all else is a superset of ASCII as far as PEM goes.
-  private static String decode(byte[] bytes) {
-    int mark = bytes.length < 2 ? 0 : (bytes[0] & 0xff) << Byte.SIZE | (bytes[1] & 0xff);
-    Charset form =
-        mark == UTF_16_LITTLE || mark == UTF_16_BIG
-            ? StandardCharsets.UTF_16
-            : StandardCharsets.ISO_8859_1;
-    return new String(bytes, form);
   }
 }

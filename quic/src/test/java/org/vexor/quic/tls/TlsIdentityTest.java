@@ -98,7 +98,7 @@ final class TlsIdentityTest {
   void anyBytesAreReadOrRefused(byte[] bytes) throws Exception {
     Path file = Files.write(folder.resolve("any"), bytes);
     try {
-      List<PemSection> _ = PemSection.read(file);
+      List<PemSection> _ = PemSection.parse(PemSection.bytes(file));
       TlsIdentity _ = TlsIdentity.fromPem(file, file);
     } catch (IllegalArgumentException _) {
       // Refused.

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
+import org.vexor.base.text.TextLine;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.io.TextFile;
 import org.vexor.runtime.status.ComponentSource;
@@ -24,7 +25,9 @@ import org.vexor.runtime.status.NodeLog;
 /// The nodes that an aggregator expects reports from. Thread-safe; one thread calls [#tick].
 public final class NodeRegistry implements ComponentSource {
   static final int MAX_NODES = 1_000;
-  static final Pattern NAME = Pattern.compile("[\\w .:@-]{1,64}");
+  static final Pattern NAME = Pattern.compile("(?! )[\\w .:@-]{1,64}(?<! )");
+  private static final String NAME_RULE =
+      "a node name has 1 to 64 ASCII letters, digits, inner spaces and . : @ _ -";
 
   /// Nodes report every 5 s.
   private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(12);
@@ -44,13 +47,33 @@ public final class NodeRegistry implements ComponentSource {
     this.log = log;
     this.clockNs = clockNs;
     if (file.isPresent() && !Files.notExists(file.get())) {
-      saved = TextFile.read(file.get()).lines().filter(line -> !line.isEmpty()).toList();
-      if (saved.size() > MAX_NODES || !saved.stream().allMatch(NAME.asMatchPredicate())) {
-        throw new ConfigException(
-            file.get() + ": expected up to " + MAX_NODES + " node names, one on each line");
-      }
+      saved = load(file.get());
       saved.forEach(this::register);
     }
+  }
+
+  /// Checks that the aggregator accepts a node name.
+  ///
+  /// @throws IllegalArgumentException if it does not
+  public static String requireValidName(String name) {
+    if (!NAME.matcher(name).matches()) {
+      throw new IllegalArgumentException(NAME_RULE);
+    }
+    return name;
+  }
+
+  private static List<String> load(Path file) throws ConfigException {
+    List<TextLine> lines = TextLine.of(String.join("\n", TextFile.lines(file))).toList();
+    if (lines.size() > MAX_NODES) {
+      throw new ConfigException(
+          file + ": expected up to " + MAX_NODES + " node names, one on each line");
+    }
+    for (TextLine line : lines) {
+      if (!NAME.matcher(line.text()).matches()) {
+        throw new ConfigException(file + ", " + line + ": " + NAME_RULE);
+      }
+    }
+    return lines.stream().map(TextLine::text).toList();
   }
 
   NodeView register(String name) {

@@ -1,19 +1,17 @@
 package org.vexor.solana.certificate;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.vexor.base.text.UserFile;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.bls.BlsPublicKey;
+import org.vexor.solana.internal.JsonInput;
 
 /// Reads rank maps: the answer of RPC getVatActiveSetRankMap, with its envelopes or without.
 public final class RankMapJson {
-  private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
   private RankMapJson() {}
 
@@ -21,11 +19,7 @@ public final class RankMapJson {
   ///
   /// @throws IllegalArgumentException naming the fault
   public static RankMap read(Path file) throws IOException {
-    try {
-      return parse(MAPPER.readTree(Files.readAllBytes(file)));
-    } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("not JSON: " + e.getOriginalMessage(), e);
-    }
+    return parse(JsonInput.parse(UserFile.CLUSTER_DATA.read(file)));
   }
 
   /// Reads what the RPC answered.
@@ -33,7 +27,7 @@ public final class RankMapJson {
   /// @throws IllegalArgumentException naming the fault: another form, ranks with gaps, a key that
   ///   is none, no stake
   public static RankMap parse(JsonNode json) {
-    JsonNode result = json.has("result") ? json.path("result") : json;
+    JsonNode result = JsonInput.result(json);
     JsonNode map = result.has("value") ? result.path("value") : result;
     if (!map.path("epoch").canConvertToLong() || !map.path("validators").isArray()) {
       throw new IllegalArgumentException(

@@ -1,15 +1,13 @@
 package org.vexor.solana.cluster;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.function.ToLongFunction;
+import org.vexor.base.text.UserFile;
 import org.vexor.solana.Pubkey;
+import org.vexor.solana.internal.JsonInput;
 
 /// Reads a schedule in the forms that Solana's tools write:
 ///
@@ -22,24 +20,37 @@ import org.vexor.solana.Pubkey;
 public final class LeaderScheduleJson {
   private static final String ENTRIES = "leaderScheduleEntries";
 
-  /// Made for files alone: it takes longer than all else that a sender does with JSON.
-  private static final class Strict {
-    private static final JsonMapper MAPPER =
-        JsonMapper.builder()
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .build();
-  }
-
   private LeaderScheduleJson() {}
 
   /// Reads the file of a schedule; see [#parse].
   public static LeaderSchedule read(Path file, long firstSlot, int slots) throws IOException {
+    return read(file, _ -> firstSlot, slots);
+  }
+
+  /// Reads a file without knowing its epoch. Absolute slots start the schedule at the lowest one,
+  /// and slot indexes at slot 0.
+  public static LeaderSchedule read(Path file, int slots) throws IOException {
+    return read(file, LeaderScheduleJson::lowestSlot, slots);
+  }
+
+  private static LeaderSchedule read(Path file, ToLongFunction<JsonNode> firstSlot, int slots)
+      throws IOException {
     try {
-      return parse(Files.readAllBytes(file), firstSlot, slots);
+      JsonNode json = JsonInput.parse(UserFile.CLUSTER_DATA.read(file));
+      return parse(json, firstSlot.applyAsLong(json), slots);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("leader schedule " + file + ": " + e.getMessage(), e);
     }
+  }
+
+  private static long lowestSlot(JsonNode json) {
+    return JsonInput.result(json)
+        .path(ENTRIES)
+        .valueStream()
+        .mapToLong(entry -> entry.path("slot").asLong(-1))
+        .filter(slot -> slot >= 0)
+        .min()
+        .orElse(0);
   }
 
   /// Reads the schedule of the epoch that begins at `firstSlot` and has `slots` slots.
@@ -47,13 +58,12 @@ public final class LeaderScheduleJson {
   /// @throws IllegalArgumentException naming the fault: not JSON, another form, a key that is none,
   ///   a slot outside the epoch, two leaders for one slot
   public static LeaderSchedule parse(byte[] json, long firstSlot, int slots) {
-    return parse(tree(json), firstSlot, slots);
+    return parse(JsonInput.parse(UserFile.decode(json)), firstSlot, slots);
   }
 
   /// The same of what was read already.
   public static LeaderSchedule parse(JsonNode json, long firstSlot, int slots) {
-    RpcEnvelope.requireNoError(json);
-    JsonNode root = json.has("result") ? json.path("result") : json;
+    JsonNode root = JsonInput.result(json);
     var builder = new LeaderSchedule.Builder(firstSlot, slots);
     if (root.has(ENTRIES)) {
       for (JsonNode entry : root.path(ENTRIES)) {
@@ -77,16 +87,6 @@ public final class LeaderScheduleJson {
       }
     }
     return builder.build();
-  }
-
-  private static JsonNode tree(byte[] json) {
-    try {
-      return Strict.MAPPER.readTree(json);
-    } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("not JSON: " + e.getOriginalMessage(), e);
-    } catch (IOException e) {
-      throw new IllegalArgumentException("not JSON: invalid UTF-8", e);
-    }
   }
 
   private static Pubkey key(String text) {

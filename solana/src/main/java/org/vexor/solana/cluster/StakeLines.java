@@ -1,55 +1,100 @@
 package org.vexor.solana.cluster;
 
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.vexor.base.text.TextLine;
 import org.vexor.solana.Pubkey;
 
-/// Stakes as lines: a key and its lamports, separated by spaces, a comma or `=`. Lines that are
-/// empty or begin with `#` are skipped, and so is a header row.
+/// Parses stakes from a table, such as CSV or `KEY LAMPORTS` lines. A row needs exactly one public
+/// key and one number, unless a header names their columns.
 final class StakeLines {
+  private static final Pattern KEY = Pattern.compile("[0-9A-Za-z]{32,}");
+  private static final Pattern NUMBER =
+      Pattern.compile("[-+]?[0-9][0-9.,_'\\h]*([eE][-+]?[0-9]+)?");
+  private static final Pattern SOL = Pattern.compile("(?i)(?<![a-z])sol(?![a-z])");
+  private static final Pattern IDENTITY_HEADING =
+      Pattern.compile("(?i)(?!.*(vote|name)).*(identity|node|key).*");
+  private static final Pattern STAKE_HEADING =
+      Pattern.compile("(?i)(?!.*(%|percent|share)).*(stake|lamports).*");
+
+  private final Map<Pubkey, Long> stakes = new HashMap<>();
+  private List<String> header = List.of();
+
   private StakeLines() {}
 
-  /// @throws IllegalArgumentException with the number of the line that is something else
+  /// @throws IllegalArgumentException with the number of the invalid or ambiguous line
   static Map<Pubkey, Long> parse(String text) {
-    Map<Pubkey, Long> stakes = new HashMap<>();
-    int number = 0;
-    boolean isFirst = true;
-    for (String line : text.lines().toList()) {
-      number++;
-      String said = line.strip();
-      if (said.isEmpty() || said.startsWith("#")) {
-        continue;
-      }
-      String[] parts = said.split("[\\s,=]+", -1);
-      boolean isHeader =
-          isFirst
-              && said.matches("[^0-9]+")
-              && parts.length == 2
-              && parts[0].length() < Pubkey.LENGTH;
-      isFirst = false;
-      if (isHeader) {
-        continue;
-      }
-      try {
-        if (parts.length != 2
-            || !parts[1].matches("\\+?[0-9]+")
-            || new BigInteger(parts[1]).bitLength() >= Long.SIZE) {
-          throw new IllegalArgumentException("expected 'KEY LAMPORTS'");
-        }
-        long lamports = Long.parseLong(parts[1]);
-        Long earlier = stakes.put(Pubkey.fromBase58(parts[0]), lamports);
-        if (earlier != null && earlier != lamports) {
-          throw new IllegalArgumentException(
-              "duplicate identity " + parts[0] + " with a different stake; remove one line");
-        }
-      } catch (IllegalArgumentException e) {
-        throw new IllegalArgumentException("line " + number + ": " + e.getMessage(), e);
-      }
+    var table = new StakeLines();
+    TextLine.of(text).forEachOrdered(table::accept);
+    if (!table.header.isEmpty() && table.stakes.isEmpty()) {
+      throw new IllegalArgumentException("no line is 'KEY LAMPORTS'");
     }
-    if (!isFirst && stakes.isEmpty()) {
-      throw new IllegalArgumentException("the only line is not 'KEY LAMPORTS'");
+    return table.stakes;
+  }
+
+  private void accept(TextLine line) {
+    List<String> cells = line.cells();
+    if (cells.stream().allMatch(String::isEmpty)) {
+      return;
     }
-    return stakes;
+    if (stakes.isEmpty() && matching(cells, KEY).isEmpty() && matching(cells, NUMBER).isEmpty()) {
+      header = cells; // the last of the title rows
+      return;
+    }
+    try {
+      add(cells);
+    } catch (IllegalArgumentException e) {
+      throw line.invalid(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void add(List<String> cells) {
+    List<Integer> keys = matching(cells, KEY);
+    int keyColumn = column(cells, keys, IDENTITY_HEADING);
+    List<Integer> numbers = new ArrayList<>(matching(cells, NUMBER));
+    numbers.removeAll(keys);
+    int stakeColumn = column(cells, numbers, STAKE_HEADING);
+    String heading =
+        header.size() == cells.size() ? header.get(stakeColumn) : String.join(" ", header);
+    if (SOL.matcher(heading).find() || !matching(cells, SOL).isEmpty()) {
+      throw new IllegalArgumentException("expected 'KEY LAMPORTS', but the stake is in SOL");
+    }
+    String amount = cells.get(stakeColumn);
+    if (!amount.matches("\\+?[0-9]{1,30}") || new BigInteger(amount).bitLength() >= Long.SIZE) {
+      throw new IllegalArgumentException("expected 'KEY LAMPORTS', with lamports as plain digits");
+    }
+    long lamports = Long.parseLong(amount);
+    Pubkey identity = Pubkey.fromBase58(cells.get(keyColumn));
+    Long earlier = stakes.put(identity, lamports);
+    if (earlier != null && earlier != lamports) {
+      throw new IllegalArgumentException(
+          "duplicate identity " + identity + " with a different stake; remove one line");
+    }
+  }
+
+  /// The column that the header names, or else the only candidate.
+  private int column(List<String> cells, List<Integer> candidates, Pattern heading) {
+    List<Integer> named = header.size() == cells.size() ? matching(header, heading) : List.of();
+    List<Integer> columns = named.size() == 1 ? named : candidates;
+    if (columns.size() != 1) {
+      throw new IllegalArgumentException(
+          "expected 'KEY LAMPORTS'"
+              + (columns.isEmpty()
+                  ? ""
+                  : "; with more keys or numbers, a header must name one column 'identity' and one 'stake'"));
+    }
+    return columns.getFirst();
+  }
+
+  private static List<Integer> matching(List<String> cells, Pattern pattern) {
+    return IntStream.range(0, cells.size())
+        .filter(i -> pattern.matcher(cells.get(i)).matches())
+        .boxed()
+        .toList();
   }
 }

@@ -1,17 +1,14 @@
 package org.vexor.solana.cluster;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.vexor.base.text.UserFile;
 import org.vexor.solana.Pubkey;
+import org.vexor.solana.internal.JsonInput;
 
 /// Reads the stake behind each identity, in the forms in which it is found:
 ///
@@ -19,15 +16,10 @@ import org.vexor.solana.Pubkey;
 ///   of an identity are added up, delinquent or not
 /// - `solana validators --output json`: likewise
 /// - `{"<identity>": lamports, ...}`
-/// - in files also lines of an identity and its lamports, separated by a space, a comma or `=`
+/// - in files also a table with a column of identities and one of lamports, such as CSV
 public final class StakesJson {
   private static final List<String> ACCOUNTS = List.of("current", "delinquent");
   private static final String VALIDATORS = "validators";
-  private static final JsonMapper MAPPER =
-      JsonMapper.builder()
-          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-          .build();
 
   private StakesJson() {}
 
@@ -35,21 +27,16 @@ public final class StakesJson {
   ///
   /// @throws IllegalArgumentException naming the fault
   public static Map<Pubkey, Long> read(Path file) throws IOException {
-    return parse(Files.readString(file));
+    return parse(UserFile.CLUSTER_DATA.read(file));
   }
 
   /// Reads the text of one.
   ///
   /// @throws IllegalArgumentException naming the fault
   public static Map<Pubkey, Long> parse(String text) {
-    if (!text.stripLeading().startsWith("{")) {
-      return StakeLines.parse(text);
-    }
-    try {
-      return parse(MAPPER.readTree(text));
-    } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("not JSON: " + e.getOriginalMessage(), e);
-    }
+    return text.stripLeading().startsWith("{")
+        ? parse(JsonInput.parse(text))
+        : StakeLines.parse(text);
   }
 
   /// Lamports by identity; identities without any are left out.
@@ -57,8 +44,7 @@ public final class StakesJson {
   /// @throws IllegalArgumentException naming the fault: another form, a key that is none, a number
   ///   that is no count of lamports
   public static Map<Pubkey, Long> parse(JsonNode json) {
-    RpcEnvelope.requireNoError(json);
-    JsonNode root = json.has("result") ? json.path("result") : json;
+    JsonNode root = JsonInput.result(json);
     var stakes = new HashMap<Pubkey, Long>();
     if (ACCOUNTS.stream().anyMatch(root::has)) {
       for (String list : ACCOUNTS) {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Set;
+import org.vexor.base.text.UserFile;
 import org.vexor.solana.Base58;
 import org.vexor.solana.Pubkey;
 
@@ -24,8 +24,8 @@ import org.vexor.solana.Pubkey;
 public final class KeypairFile {
   private static final int NUMBERS = Keypair.SEED_LENGTH + Pubkey.LENGTH;
   private static final String BASE58 = "[1-9A-HJ-NP-Za-km-z]{40,90}";
-  private static final int MAX_FILE_BYTES = 4096; // 64 numbers of at most 3 digits, spread out well
 
+  private static final int MAX_CHARS = 4096; // 64 numbers with generous white space
   private static final JsonMapper MAPPER =
       JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
 
@@ -36,12 +36,8 @@ public final class KeypairFile {
   /// @throws IOException if it cannot be read
   /// @throws IllegalArgumentException if it does not contain a valid keypair
   public static Keypair read(Path file) throws IOException {
-    byte[] json;
-    try (InputStream in = Files.newInputStream(file)) {
-      json = in.readNBytes(MAX_FILE_BYTES + 1);
-    }
     try {
-      return parse(json);
+      return parse(UserFile.SECRET.bytes(file));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
           "invalid keypair file "
@@ -57,11 +53,12 @@ public final class KeypairFile {
   ///
   /// @throws IllegalArgumentException if it is malformed, or the public key does not match the seed
   public static Keypair parse(byte[] json) {
-    if (json.length > MAX_FILE_BYTES) {
-      throw new IllegalArgumentException("larger than the maximum of " + MAX_FILE_BYTES + " bytes");
+    String content = UserFile.decode(json);
+    if (content.length() > MAX_CHARS) {
+      throw new IllegalArgumentException("larger than the maximum of " + MAX_CHARS + " characters");
     }
-    String text = new String(json, StandardCharsets.UTF_8).strip();
-    byte[] bytes = text.matches(BASE58) ? fromBase58(text) : bytes(tree(json));
+    String text = content.strip();
+    byte[] bytes = text.matches(BASE58) ? fromBase58(text) : bytes(tree(text));
     Keypair keypair = Keypair.fromSeed(Arrays.copyOf(bytes, Keypair.SEED_LENGTH));
     Pubkey recorded = Pubkey.of(bytes, Keypair.SEED_LENGTH);
     Arrays.fill(bytes, (byte) 0);
@@ -90,7 +87,7 @@ public final class KeypairFile {
     return bytes;
   }
 
-  private static JsonNode tree(byte[] json) {
+  private static JsonNode tree(String json) {
     try {
       return MAPPER.readTree(json);
     } catch (IOException e) {

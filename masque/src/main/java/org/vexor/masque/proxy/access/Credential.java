@@ -14,9 +14,13 @@ final class Credential {
   private static final String HASHED = "sha256:";
   private static final int KEY_HEX_DIGITS = 64;
 
-  /// As crypt(3) and `caddy hash-password` write them: bcrypt, SHA-crypt, Argon2.
+  /// Hashes in the formats of crypt(3), htpasswd and LDAP. Taken as a password, the hash itself
+  /// would admit a client.
   private static final Pattern OTHER_HASH =
-      Pattern.compile("\\$(2[abxy]|5|6|y|argon2\\w+)\\$\\S{20,}");
+      Pattern.compile(
+          "\\$(apr1|1|2[abxy]?|5|6|7|g?y|md5|sha1|scrypt|pbkdf2[\\w-]*|argon2\\w+)\\$\\S{20,}"
+              + "|(?i:\\{(S?SHA\\d*|S?MD5|CRYPT|BCRYPT|ARGON2\\w*|PBKDF2[\\w-]*)})\\S{13,}"
+              + "|(?i:md5|sha-?(1|384|512)|sha-256):\\p{XDigit}{32,}");
 
   private final Kind kind;
   private final String name;

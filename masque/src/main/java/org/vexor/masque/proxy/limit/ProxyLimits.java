@@ -64,18 +64,20 @@ public record ProxyLimits(
     positive("connections", connections);
     positive("connections_per_address", connectionsPerAddress);
     positive("look_ups", lookUps);
-    positive("look_up_time", lookUpTime.toNanos());
-    positive("connect_time", connectTime.toNanos());
+    positive("look_up_seconds", lookUpTime.toNanos());
+    positive("connect_seconds", connectTime.toNanos());
     if (silenceTime.compareTo(SHORTEST_SILENCE) < 0) {
       throw new IllegalArgumentException(
-          "silence_time " + silenceTime.toMillis() + " ms is too short: the minimum is one second");
+          "silence_seconds: "
+              + silenceTime.toMillis()
+              + " ms is too short: the minimum is one second");
     }
     if (datagramsPerSecond < 0 || bytesPerSecond < 0 || unanswered < 0 || earlyDatagrams < 0) {
       throw new IllegalArgumentException("rates and counts cannot be negative");
     }
     if (idleTime.compareTo(SHORTEST_IDLE) < 0) {
       throw new IllegalArgumentException(
-          "idle_time " + idleTime.toSeconds() + " s is below the minimum of 120 s (RFC 9298)");
+          "idle_seconds: " + idleTime.toSeconds() + " s is below the minimum of 120 s (RFC 9298)");
     }
   }
 

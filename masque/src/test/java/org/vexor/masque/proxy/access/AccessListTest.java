@@ -182,4 +182,14 @@ final class AccessListTest {
     AccessDecision decision = LIST.judge(authorization("proxy-authorization", value), NOBODY);
     assertFalse(decision instanceof AccessDecision.Missing);
   }
+
+  @Test
+  void refusesHashesOfHtpasswd() {
+    for (String hash :
+        List.of("$apr1$abcdefgh$0123456789abcdefghijkl", "{SHA}0123456789abcdefghijklmnopq=")) {
+      assertThrows(
+          IllegalArgumentException.class,
+          () -> AccessList.parse(List.of("basic a " + hash), false));
+    }
+  }
 }

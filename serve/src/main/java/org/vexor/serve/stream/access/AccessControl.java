@@ -2,13 +2,13 @@ package org.vexor.serve.stream.access;
 
 import io.grpc.Status;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToIntFunction;
+import org.vexor.base.text.UserFile;
 import org.vexor.runtime.io.FileFailure;
 
 /// Authenticates clients and accounts for their subscriptions. Thread-safe.
@@ -34,13 +34,19 @@ public final class AccessControl {
     this.file = file;
     this.limits = limits;
     reload();
+    if (file.isPresent() && clients.isEmpty()) { // on a reload, this revokes the last token
+      throw new IOException(
+          "--stream-tokens " + file.get() + " has no tokens: add a line 'NAME TOKEN'");
+    }
   }
 
   /// Reads the token file again. After a failure the previous tokens stay valid.
   public void reload() throws IOException {
     if (file.isPresent()) {
       try {
-        clients = TokenFile.parse(Files.readAllLines(file.get()), limits);
+        clients = TokenFile.parse(UserFile.SETTINGS.read(file.get()), limits);
+      } catch (IllegalArgumentException e) {
+        throw new IOException("--stream-tokens " + file.get() + ": " + e.getMessage(), e);
       } catch (IOException e) {
         throw new IOException("--stream-tokens " + file.get() + ": " + FileFailure.why(e), e);
       }

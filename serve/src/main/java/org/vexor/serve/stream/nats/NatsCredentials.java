@@ -3,17 +3,17 @@ package org.vexor.serve.stream.nats;
 import com.google.common.io.BaseEncoding;
 import io.nats.client.AuthHandler;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.vexor.base.text.UserFile;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
 
 /// A `.creds` file: a user JWT and an NKey seed. The client's own reader needs Bouncy Castle.
-final class NatsCredentials implements AuthHandler {
+public final class NatsCredentials implements AuthHandler {
   private static final Pattern JWT = Pattern.compile("BEGIN NATS USER JWT-+\\s+([\\w.=-]+)");
   private static final Pattern SEED =
       Pattern.compile("BEGIN USER NKEY SEED-+\\s+(SU[A-Z2-7]{56})\\b");
@@ -22,10 +22,12 @@ final class NatsCredentials implements AuthHandler {
   private final String jwt;
   private final Keypair key;
 
-  NatsCredentials(Path file) throws IOException {
+  public NatsCredentials(Path file) throws IOException {
     String text;
     try {
-      text = Files.readString(file);
+      text = UserFile.SECRET.read(file);
+    } catch (IllegalArgumentException e) {
+      throw new IOException("--nats-creds " + file + ": " + e.getMessage(), e);
     } catch (IOException e) {
       throw new IOException("--nats-creds " + file + ": " + FileFailure.why(e), e);
     }

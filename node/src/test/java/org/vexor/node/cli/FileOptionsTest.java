@@ -1,0 +1,217 @@
+package org.vexor.node.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.RandomAccessFile;
+import java.io.StringWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.vexor.node.settings.OptionTable;
+import org.vexor.quic.tls.LocalAuthority;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.bls.BlsSecretKey;
+import org.vexor.solana.crypto.KeypairFile;
+import picocli.CommandLine;
+
+/// Feeds every option that names a text file the ways in which people save one.
+final class FileOptionsTest {
+  private static final String MARK = "\uFEFF";
+
+  /// Options that name an output, a directory, a socket, an executable or a file of ours. The
+  /// transaction of `--like` is covered by [TransactionFilesTest].
+  private static final Set<String> OTHER_PATHS =
+      Set.of(
+          "access_log",
+          "contacts",
+          "events",
+          "guard",
+          "ledger",
+          "like",
+          "log",
+          "program",
+          "self_signed",
+          "socket",
+          "status_socket");
+
+  /// Settings with which each table is valid. `@NAME` is a sample file.
+  private static final Map<String, String> TABLES =
+      Map.of(
+          "run",
+          """
+          shred_version=1 grpc=9010 nats='127.0.0.1:1' report_to='http://127.0.0.1:1'
+          source=['shredstream://127.0.0.1:1/ny'] identity=@keypair shredstream_key=@keypair stakes=@stakes
+          leader_schedule=@schedule rank_map=@ranks grpc_cert=@cert.pem grpc_key=@key.pem
+          stream_tokens=@tokens nats_creds=@creds report_token=@token""",
+          "proxy",
+          """
+          listen='127.0.0.1:1' upstream='127.0.0.1:2' cert=@cert.pem key=@key.pem auth=@auth
+          client_ca=@ca.pem stakes=@stakes upstream_ca=@ca.pem upstream_auth=@auth""",
+          "aggregate",
+          "listen='1' token=@token read_token=@token cert=@cert.pem key=@key.pem state=@names",
+          "masque",
+          "enabled=true proxy_host='127.0.0.1' ca=@ca.pem auth=@auth",
+          "tunnel.socks",
+          "proxy='127.0.0.1:1' ca=@ca.pem auth=@auth cert=@cert.pem key=@key.pem socks_auth=@auth",
+          "stream",
+          "token_file=@token ca=@ca.pem",
+          "tpu.serve",
+          "stakes=@stakes",
+          "transfer",
+          "identity=@keypair",
+          "vote.send",
+          "identity=@keypair authorized_voter=@keypair");
+
+  private static final CommandLine VEXOR = VexorCommand.commandLine(Map.of());
+
+  @TempDir private static Path directory;
+
+  @BeforeAll
+  static void writeSamples() throws Exception {
+    Pubkey key = KeypairFile.generate(directory.resolve("keypair"), false).publicKey();
+    LocalAuthority.create(List.of("localhost"), List.of(), Instant.now(), new SecureRandom())
+        .save(directory);
+    Map<String, String> texts =
+        Map.of(
+            "stakes",
+            key + " 5000000000\n",
+            "schedule",
+            "{\n\"%s\": [0, 1]\n}\n".formatted(key),
+            "ranks",
+            """
+                {"epoch": 0, "validators": [{"rank": 0, "votePubkey": "%s", "nodePubkey": "%s",
+                "blsPubkeyCompressed": "%s", "stake": 1}]}
+                """
+                .formatted(key, key, BlsSecretKey.generate(new byte[32]).publicKey()),
+            "tokens",
+            "# clients\nalice 0123456789abcdef # since May\n",
+            "token",
+            "0123456789abcdef\n",
+            "auth",
+            "# clients\nbasic alice secret\n",
+            "names",
+            "node-1\n",
+            "creds",
+            "-----BEGIN NATS USER JWT-----\na.b.c\n-----BEGIN USER NKEY SEED-----\nSU"
+                + "A".repeat(56)
+                + "\n");
+    for (Map.Entry<String, String> sample : texts.entrySet()) {
+      Files.writeString(directory.resolve(sample.getKey()), sample.getValue());
+    }
+    try (var sparse = new RandomAccessFile(directory.resolve("oversized").toFile(), "rw")) {
+      sparse.setLength(1 << 30);
+    }
+  }
+
+  static Stream<Arguments> fileOptions() {
+    return TABLES.entrySet().stream()
+        .sorted(Map.Entry.comparingByKey())
+        .flatMap(
+            table ->
+                Pattern.compile("(\\w+)=@(\\S+)")
+                    .matcher(table.getValue())
+                    .results()
+                    .map(found -> Arguments.of(table.getKey(), found.group(1), found.group(2))));
+  }
+
+  @ParameterizedTest(name = "[{0}] {1}")
+  @MethodSource("fileOptions")
+  void readsEveryEncodingAndRefusesWhatIsUnusable(String table, String key, String sample)
+      throws Exception {
+    String clean = Files.readString(directory.resolve(sample));
+    Path file = directory.resolve("variant");
+    for (byte[] variant :
+        List.of(
+            (MARK + clean).getBytes(StandardCharsets.UTF_8),
+            (MARK + clean).getBytes(StandardCharsets.UTF_16LE),
+            clean.replace("\n", "\r\n").getBytes(StandardCharsets.UTF_8),
+            ("\n \n" + clean.replace("\n", "\n\n")).getBytes(StandardCharsets.UTF_8))) {
+      Files.write(file, variant);
+      assertEquals("", check(table, key, "variant").err());
+    }
+
+    Files.write(file, new byte[0]);
+    CliRun empty = check(table, key, "variant");
+    assertEquals(
+        key.equals("state") ? 0 : 2, empty.exitCode(), empty.err()); // no node has reported yet
+    assertTrue(empty.exitCode() == 0 || empty.err().contains(file.toString()), empty.err());
+
+    CliRun oversized = check(table, key, "oversized");
+    assertEquals(2, oversized.exitCode());
+    assertTrue(oversized.err().matches("(?s).*oversized.*exceeds the maximum.*"), oversized.err());
+  }
+
+  @Test
+  void coversEveryFileOption() {
+    List<OptionTable> tables = OptionTable.all(VEXOR.getCommandSpec());
+    Set<Object> covered = new HashSet<>(); // fields, since commands share option groups
+    for (OptionTable table : tables) {
+      table
+          .options()
+          .forEach(
+              (key, option) -> {
+                if (TABLES.getOrDefault(table.name(), "").matches("(?s)(.*\\s)?" + key + "=@.*")) {
+                  covered.add(option.userObject());
+                }
+              });
+    }
+    List<String> missing = new ArrayList<>();
+    for (OptionTable table : tables) {
+      table
+          .options()
+          .forEach(
+              (key, option) -> {
+                boolean isFile =
+                    option.type() == Path.class
+                        || option.paramLabel().matches(".*(FILE|KEYPAIR).*");
+                if (isFile
+                    && !OTHER_PATHS.contains(key)
+                    && !covered.contains(option.userObject())) {
+                  missing.add(table.name() + "." + key);
+                }
+              });
+    }
+    assertEquals(List.of(), missing, "add these options to TABLES");
+  }
+
+  private static CliRun check(String table, String key, String file) throws IOException {
+    // Other ways to authenticate would make an empty credentials file valid.
+    String others = key.equals("auth") ? "(client_ca|stakes)=\\S+" : "^";
+    String settings =
+        TABLES
+            .getOrDefault(table, "")
+            .replaceAll(others, "")
+            .replaceFirst("\\b" + key + "=@\\S+", key + "=@" + file)
+            .replaceAll("\\s+", "\n")
+            .replaceAll("@(\\S+)", "'" + Matcher.quoteReplacement(directory.toString()) + "/$1'");
+    Path config =
+        Files.writeString(directory.resolve("vexor.toml"), "[" + table + "]\n" + settings);
+    var err = new StringWriter();
+    int status =
+        VEXOR
+            .setOut(new PrintWriter(Writer.nullWriter()))
+            .setErr(new PrintWriter(err, true))
+            .execute("config", "check", config.toString());
+    return new CliRun(status, "", err.toString());
+  }
+}
