@@ -35,6 +35,7 @@ final class FinalityService extends ReportingService {
                 node.epochs().ifPresent(epochs -> epochs.retainFrom(progress.nextSlot()));
               }
             });
+    node.epochs().ifPresent(epochs -> epochs.compareWith(node.receiver()::newestSlot));
     boolean canVerify = node.config.hasRpc() || node.config.rankMap.isPresent();
     var status =
         new FinalityRow(node.finality().figures(), node.ranks(), node.receiver()::newestSlot);

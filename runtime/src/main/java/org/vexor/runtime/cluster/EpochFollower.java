@@ -37,6 +37,9 @@ public final class EpochFollower implements AutoCloseable {
 
   private static final int BACKFILL_EPOCHS_PER_POLL = 8;
 
+  /// How far an RPC node may trail turbine before the other URLs are queried.
+  private static final long HEAD_TOLERANCE_SLOTS = 32;
+
   private final ClusterRpc rpc;
   private final LongSupplier clockNs;
   private final Epochs epochs;
@@ -52,6 +55,7 @@ public final class EpochFollower implements AutoCloseable {
 
   private volatile Optional<String> clockSkew = Optional.empty();
   private volatile long retainedSlot = Long.MAX_VALUE;
+  private volatile LongSupplier head = () -> -1;
   private volatile long answeredNs;
   private volatile Map<Pubkey, Long> stakes = Map.of();
   private volatile Known known = new Known(0, 0, -1, 0, Optional.empty());
@@ -139,7 +143,7 @@ public final class EpochFollower implements AutoCloseable {
   }
 
   private void poll(int backfillEpochs) throws RpcException {
-    long slot = rpc.slot();
+    long slot = rpc.pollSlot(Math.max(known.slot() + 1, head.getAsLong() - HEAD_TOLERANCE_SLOTS));
     if (slot < 0) {
       throw new RpcException(
           source() + " reports the invalid slot " + slot, RpcException.NO_ANSWER);
@@ -198,6 +202,11 @@ public final class EpochFollower implements AutoCloseable {
     leaders.replace(all);
     long lastSlot = all.isEmpty() ? -1 : all.getFirst().firstSlot() + all.getFirst().slots() - 1;
     known = new Known(slot, epochs.epoch(slot), lastSlot, failures, failing);
+  }
+
+  /// Sets a thread-safe source of the cluster's slot, against which RPC nodes are checked for lag.
+  public void compareWith(LongSupplier clusterSlot) {
+    head = clusterSlot;
   }
 
   /// Keeps leader schedules and validator sets back to `slot`, and fetches missing ones at once if

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Hash;
@@ -50,6 +51,15 @@ public final class ClusterRpc {
   /// The slot whose block the node is at, agreed or not.
   public long slot() throws RpcException {
     return client.ask("getSlot", ClusterRpc::number, PROCESSED);
+  }
+
+  /// The processed slot, for a caller that polls. If the preferred node is below `expected`, the
+  /// other URLs are queried too, and one that is far behind is demoted until it has caught up.
+  ///
+  /// @param expected a slot that a healthy node has reached
+  /// @return the slot of the node that is preferred now, which may be below `expected`
+  public long pollSlot(long expected) throws RpcException {
+    return client.pollSlot(expected, "getSlot", ClusterRpc::number, PROCESSED);
   }
 
   /// The highest slot whose block has a commitment.
@@ -126,7 +136,7 @@ public final class ClusterRpc {
   /// @param epochs of the cluster
   public Optional<LeaderSchedule> leaderSchedule(long slot, Epochs epochs) throws RpcException {
     long epoch = epochs.epoch(slot);
-    return client.ask(
+    return client.find(
         "getLeaderSchedule",
         answer ->
             answer.isNull()
@@ -324,7 +334,28 @@ public final class ClusterRpc {
   /// @param keys at most 100
   /// @return those that there are
   public List<AddressTable> addressTables(List<Pubkey> keys) throws RpcException {
-    return client.ask(
+    return addressTablesAt(keys, 0).tables();
+  }
+
+  /// Address lookup tables as of a slot.
+  ///
+  /// @param slot the response's context slot; it says nothing about tables created or extended later
+  /// @param tables those that existed then
+  public record Tables(long slot, List<AddressTable> tables) {}
+
+  /// Fetches address lookup tables from a node that has reached a slot.
+  ///
+  /// @param keys at most 100
+  /// @param minContextSlot 0 to accept a response of any age
+  /// @throws RpcException with [RpcException#MIN_CONTEXT_SLOT_NOT_REACHED] if every node is behind
+  public Tables addressTablesAt(List<Pubkey> keys, long minContextSlot) throws RpcException {
+    Map<String, Object> options = new TreeMap<>(PROCESSED);
+    options.put("encoding", "base64");
+    if (minContextSlot > 0) {
+      options.put("minContextSlot", minContextSlot);
+    }
+    return client.askAtSlot(
+        minContextSlot,
         "getMultipleAccounts",
         answer -> {
           List<AddressTable> tables = new ArrayList<>();
@@ -335,10 +366,10 @@ public final class ClusterRpc {
               AddressTable.ofAccount(keys.get(i), data).ifPresent(tables::add);
             }
           }
-          return List.copyOf(tables);
+          return new Tables(contextSlot(answer), List.copyOf(tables));
         },
         keys.stream().map(Pubkey::toString).toList(),
-        Map.of("commitment", "processed", "encoding", "base64"));
+        options);
   }
 
   /// Lamports of an account.

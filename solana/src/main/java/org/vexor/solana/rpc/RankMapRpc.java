@@ -28,24 +28,28 @@ public final class RankMapRpc {
   /// @throws RpcException with [RpcException#METHOD_NOT_FOUND] if neither method exists
   /// @throws IllegalStateException if the BLS library cannot be loaded on this machine
   public Optional<RankMap> rankMap(long slot) throws RpcException {
-    return ask(
+    RpcClient.Reader<Optional<RankMap>> reader =
         answer ->
             answer.isNull() || answer.path("value").isNull()
                 ? Optional.empty()
-                : Optional.of(RankMapJson.parse(answer)),
-        slot);
+                : Optional.of(RankMapJson.parse(answer));
+    return byEitherName(method -> client.find(method, reader, slot));
   }
 
   /// The unparsed result, for a proxy.
   public JsonNode call(Object... parameters) throws RpcException {
-    return ask(answer -> answer, parameters);
+    return byEitherName(method -> client.call(method, parameters));
   }
 
-  private <T> T ask(RpcClient.Reader<T> reader, Object... parameters) throws RpcException {
+  private interface Call<T> {
+    T run(String method) throws RpcException;
+  }
+
+  private <T> T byEitherName(Call<T> call) throws RpcException {
     String first = preferred;
     for (String method : List.of(first, first.equals(METHOD) ? LEGACY_METHOD : METHOD)) {
       try {
-        T result = client.ask(method, reader, parameters);
+        T result = call.run(method);
         preferred = method;
         return result;
       } catch (RpcException e) {

@@ -10,18 +10,16 @@ import java.net.http.HttpClient;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import org.vexor.base.net.Connector;
 
-/// The JSON-RPC of a Solana node, or of several: the first that answers is asked, and the others
-/// while it does not. Any thread; a call blocks its caller for the time-out of each address at
-/// most, while nodes want to be left alone, and for a second where answers are of no use.
+/// A JSON-RPC client with failover between URLs. They are tried in the given order, except that a
+/// node that has just failed or that lags behind another comes last. Thread-safe. A call blocks for
+/// at most the timeout of each URL, plus rate limit pauses and a second of retries.
 public final class RpcClient implements AutoCloseable {
   /// How long a call waits for nodes that had too many requests.
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -31,14 +29,7 @@ public final class RpcClient implements AutoCloseable {
 
   private static final long PASSING_NS = 300_000_000L;
 
-  private static final int NODE_BEHIND = -32005;
-
-  /// Errors at which another node may know more: the method is not served there, the node is behind
-  /// or starting, it keeps no history (agave rpc-client-api/src/custom_error.rs).
-  private static final Set<Integer> ANOTHER_MAY =
-      Set.of(RpcException.METHOD_NOT_FOUND, NODE_BEHIND, -32011, RpcException.WRONG_CLUSTER);
-
-  private final List<RpcEndpoint> endpoints;
+  private final Failover failover;
   private final Optional<HttpClient> http;
   private final Optional<Handler> local;
   private final RpcUrl address;
@@ -73,13 +64,13 @@ public final class RpcClient implements AutoCloseable {
     HttpClient client =
         Connector.SYSTEM.httpClient(
             shared.targets().stream().anyMatch(target -> target.url().isEncrypted()), timeout);
-    endpoints =
-        shared.targets().stream()
+    failover =
+        new Failover(shared.targets().stream()
             .map(target -> new RpcEndpoint(target, hasPriority, timeout, client, mapper))
-            .toList();
+            .toList());
     http = Optional.of(client);
     local = Optional.empty();
-    address = endpoints.getFirst().url();
+    address = shared.targets().getFirst().url();
   }
 
   /// Answers calls without a network.
@@ -101,7 +92,7 @@ public final class RpcClient implements AutoCloseable {
     this.address = address;
     local = Optional.of(handler);
     http = Optional.empty();
-    endpoints = List.of();
+    failover = new Failover(List.of());
     patience = Duration.ZERO;
     mapper = new JsonMapper();
     ids = new AtomicLong();
@@ -114,7 +105,7 @@ public final class RpcClient implements AutoCloseable {
     http = like.http;
     local = like.local;
     address = like.address;
-    endpoints = like.endpoints;
+    failover = like.failover;
   }
 
   /// The same client for callers with something else to do: while the nodes want to be left alone,
@@ -152,17 +143,72 @@ public final class RpcClient implements AutoCloseable {
   /// @param parameters as of [#call]
   /// @throws RpcException with what the last node said, or why there was no answer
   public <T> T ask(String method, Reader<T> reader, Object... parameters) throws RpcException {
+    return ask(method, reader, _ -> true, 0, parameters);
+  }
+
+  /// Like [#ask], but an empty result is returned only if no available node has a value.
+  <T> Optional<T> find(String method, Reader<Optional<T>> reader, Object... parameters)
+      throws RpcException {
+    return ask(method, reader, Optional::isPresent, 0, parameters);
+  }
+
+  /// Like [#ask], but rejects a response whose `context.slot` is below `minContextSlot`. The
+  /// parameters should carry that slot too; not every provider honors it.
+  <T> T askAtSlot(long minContextSlot, String method, Reader<T> reader, Object... parameters)
+      throws RpcException {
+    return ask(method, reader, _ -> true, minContextSlot, parameters);
+  }
+
+  /// Polls for a slot, and demotes the nodes that are far behind; see [Failover#pollSlot].
+  long pollSlot(long expected, String method, Reader<Long> reader, Object... parameters)
+      throws RpcException {
+    if (local.isPresent()) {
+      return ask(method, reader, parameters);
+    }
+    String text = request(method, parameters).toString();
+    return withRetries(
+        () ->
+            failover.pollSlot(
+                expected, node -> read(node.url(), method, node.ask(method, text), reader, 0)));
+  }
+
+  private <T> T ask(
+      String method,
+      Reader<T> reader,
+      Predicate<T> isConclusive,
+      long minContextSlot,
+      Object[] parameters)
+      throws RpcException {
+    ObjectNode request = request(method, parameters);
+    if (local.isPresent()) {
+      JsonNode result = local.get().call(method, request.path("params"));
+      return read(address, method, result, reader, minContextSlot);
+    }
+    String text = request.toString();
+    return withRetries(
+        () ->
+            failover.call(
+                method,
+                node -> read(node.url(), method, node.ask(method, text), reader, minContextSlot),
+                isConclusive));
+  }
+
+  private ObjectNode request(String method, Object[] parameters) {
     ObjectNode request = JsonNodeFactory.instance.objectNode();
     request.put("jsonrpc", "2.0").put("id", ids.incrementAndGet()).put("method", method);
     request.set("params", mapper.valueToTree(parameters));
-    if (local.isPresent()) {
-      return read(address, method, local.get().call(method, request.path("params")), reader);
-    }
-    String text = request.toString();
+    return request;
+  }
+
+  private interface Attempt<T> {
+    T run() throws RpcException;
+  }
+
+  private <T> T withRetries(Attempt<T> attempt) throws RpcException {
     long untilNs = System.nanoTime() + patience.toNanos();
     for (int passed = 1; ; ) {
       try {
-        return askEach(method, text, reader);
+        return attempt.run();
       } catch (RpcException e) {
         long pauseNs = e.retryAfter().orElse(Duration.ZERO).toNanos();
         if (pauseNs == 0 && isPassing(e) && passed < TRIES) {
@@ -182,7 +228,7 @@ public final class RpcClient implements AutoCloseable {
         e.getCause() instanceof ConnectException
             || e.getCause() instanceof HttpTimeoutException
             || e.getCause() instanceof InterruptedException;
-    return e.code() == RpcException.NO_ANSWER ? !isAway : e.code() == NODE_BEHIND;
+    return e.code() == RpcException.NO_ANSWER ? !isAway : e.code() == Failover.NODE_UNHEALTHY;
   }
 
   private static boolean waited(long pauseNs) {
@@ -193,61 +239,29 @@ public final class RpcClient implements AutoCloseable {
     return !Thread.currentThread().isInterrupted();
   }
 
-  /// The first answer counts; of the failures the one that is over first.
-  private <T> T askEach(String method, String request, Reader<T> reader) throws RpcException {
-    List<RpcException> failures = new ArrayList<>();
-    for (RpcEndpoint endpoint : inOrder()) {
-      try {
-        T value = read(endpoint.url(), method, endpoint.ask(method, request), reader);
-        endpoint.answered(Optional.empty());
-        return value;
-      } catch (RpcException e) {
-        boolean isAnswer = e.code() != RpcException.NO_ANSWER;
-        endpoint.answered(
-            isAnswer && e.code() != RpcException.WRONG_CLUSTER ? Optional.empty() : Optional.of(e));
-        if (isAnswer && !ANOTHER_MAY.contains(e.code())) {
-          throw e;
-        }
-        failures.add(e);
-      }
-    }
-    RpcException told = failures.getFirst();
-    for (RpcException failure : failures) {
-      // A response says more than an outage: the caller may know another name of the method.
-      boolean isResponse =
-          failure.code() != RpcException.NO_ANSWER
-              && told.code() == RpcException.NO_ANSWER
-              && told.retryAfter().isEmpty();
-      told = isResponse || isSooner(failure, told) ? failure : told;
-    }
-    throw told;
-  }
-
-  /// As given, but those that did not answer a short while ago come last.
-  private List<RpcEndpoint> inOrder() {
-    return endpoints.size() == 1
-        ? endpoints
-        : endpoints.stream().sorted(Comparator.comparing(RpcEndpoint::isDown)).toList();
-  }
-
   /// How far the local clock is ahead of the RPC node's (negative: behind), by the `Date` header of
   /// its latest response; accurate to about a second. Empty if there was no such header.
   public Optional<Duration> clockOffset() {
-    return inOrder().stream().findFirst().flatMap(RpcEndpoint::clockOffset);
+    return failover.inOrder().stream().findFirst().flatMap(RpcEndpoint::clockOffset);
   }
 
-  /// Which of the nodes do not answer, and why.
+  /// The failure or the lag of each node that has one.
   public List<String> troubles() {
-    return endpoints.stream().flatMap(endpoint -> endpoint.trouble().stream()).toList();
+    return failover.troubles();
   }
 
-  private static boolean isSooner(RpcException e, RpcException than) {
-    return e.retryAfter().isPresent()
-        && than.retryAfter().map(pause -> e.retryAfter().get().compareTo(pause) < 0).orElse(true);
-  }
-
-  private static <T> T read(RpcUrl of, String method, JsonNode result, Reader<T> reader)
+  private static <T> T read(
+      RpcUrl of, String method, JsonNode result, Reader<T> reader, long minContextSlot)
       throws RpcException {
+    long contextSlot = result.path("context").path("slot").asLong();
+    if (contextSlot < minContextSlot) {
+      throw new RpcException(
+          "%s of %s: the node is at slot %d, before the required slot %d"
+              .formatted(method, of, contextSlot, minContextSlot),
+          RpcException.MIN_CONTEXT_SLOT_NOT_REACHED,
+          "Minimum context slot has not been reached",
+          "{\"contextSlot\":" + contextSlot + "}");
+    }
     try {
       return reader.read(result);
     } catch (IllegalArgumentException | ArithmeticException e) {

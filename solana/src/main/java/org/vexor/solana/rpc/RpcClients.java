@@ -4,13 +4,21 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.vexor.solana.Hash;
 
 /// Creates clients that share one rate limit and one `Retry-After` pause per URL, because a server
 /// counts all requests from an IP address together. Each client is closed on its own. Thread-safe.
 public final class RpcClients {
   /// What the clients share about one URL.
-  record Target(RpcUrl url, RateLimiter limiter, Optional<Hash> genesis, InstantSource clock) {}
+  ///
+  /// @param lag describes how far the node is behind another one; empty if it is not
+  record Target(
+      RpcUrl url,
+      RateLimiter limiter,
+      Optional<Hash> genesis,
+      InstantSource clock,
+      AtomicReference<Optional<String>> lag) {}
 
   private final List<Target> targets;
   private final Duration timeout;
@@ -33,7 +41,8 @@ public final class RpcClients {
                         url,
                         new RateLimiter(url.isPublicEndpoint(), System::nanoTime),
                         genesis,
-                        clock))
+                        clock,
+ new AtomicReference<>(Optional.empty())))
             .toList();
   }
 

@@ -59,6 +59,7 @@ final class RpcEndpoint {
   private final HttpClient http;
   private final JsonMapper mapper;
   private volatile boolean isGenesisVerified;
+  private volatile Optional<String> genesis = Optional.empty();
   private volatile Optional<Duration> clockOffset = Optional.empty();
   private volatile long downUntilNs = System.nanoTime();
   private volatile Optional<String> trouble = Optional.empty();
@@ -90,9 +91,30 @@ final class RpcEndpoint {
     return downUntilNs - System.nanoTime() > 0;
   }
 
-  /// Why it does not answer; empty while it does.
+  /// Whether the node is far behind another one. Shared by all clients of the URL.
+  boolean isLagging() {
+    return target.lag().get().isPresent();
+  }
+
+  void setLag(Optional<String> description) {
+    target.lag().set(description);
+  }
+
+  /// The latest failure or the lag; empty while the node is healthy.
   Optional<String> trouble() {
-    return trouble;
+    return trouble.or(target.lag()::get);
+  }
+
+  /// The node's genesis hash, fetched once; empty if it does not report one now.
+  Optional<String> genesis() {
+    try {
+      if (genesis.isEmpty()) {
+        genesis = Optional.of(post("getGenesisHash", GENESIS_REQUEST).asText(""));
+      }
+      return genesis;
+    } catch (RpcException _) {
+      return Optional.empty();
+    }
   }
 
   /// It gave an answer, or did not.

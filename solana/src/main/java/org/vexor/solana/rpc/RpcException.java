@@ -16,6 +16,9 @@ public final class RpcException extends IOException {
   /// The code for a method that the node does not have (JSON-RPC 2.0 §5.1).
   public static final int METHOD_NOT_FOUND = -32601;
 
+  /// The code for a node that has not reached the `minContextSlot` of a request.
+  public static final int MIN_CONTEXT_SLOT_NOT_REACHED = -32016;
+
   /// The code for a node whose genesis hash is not the expected one. Set by the client.
   public static final int WRONG_CLUSTER = Integer.MIN_VALUE;
 

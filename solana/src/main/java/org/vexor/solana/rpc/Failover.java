@@ -1,0 +1,197 @@
+package org.vexor.solana.rpc;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/// Chooses among the URLs of a client, and demotes those that fail or lag. Thread-safe.
+final class Failover {
+  static final int NODE_UNHEALTHY = -32005;
+
+  /// A node further behind another one is demoted.
+  private static final long MAX_LAG_SLOTS = 32;
+
+  /// Errors that depend on the node, not on the request: the method is missing, or the node is
+  /// behind or keeps no history (Agave's rpc-client-api/src/custom_error.rs).
+  private static final Set<Integer> NODE_ERRORS =
+      Set.of(
+          RpcException.NO_ANSWER,
+          RpcException.METHOD_NOT_FOUND,
+          NODE_UNHEALTHY,
+          -32011,
+          RpcException.WRONG_CLUSTER);
+
+  /// Errors of a healthy node: it lacks a method, an index, history or the very latest slot.
+  private static final Set<Integer> HEALTHY_ERRORS =
+      Set.of(
+          RpcException.METHOD_NOT_FOUND,
+          RpcException.MIN_CONTEXT_SLOT_NOT_REACHED,
+          -32602,
+          -32001,
+          -32004,
+          -32007,
+          -32009,
+          -32010,
+          -32011,
+          -32014);
+
+  /// Methods with side effects, which are repeated only after one of [#NODE_ERRORS].
+  private static final Set<String> WRITES = Set.of("sendTransaction", "requestAirdrop");
+
+  /// One request to one node.
+  interface Request<T> {
+    T send(RpcEndpoint endpoint) throws RpcException;
+  }
+
+  private final List<RpcEndpoint> endpoints;
+
+  /// @param endpoints in order of preference
+  Failover(List<RpcEndpoint> endpoints) {
+    this.endpoints = endpoints;
+  }
+
+  /// Tries the nodes until one gives a conclusive result. Otherwise returns the first result, or
+  /// throws the most informative failure.
+  <T> T call(String method, Request<T> request, Predicate<T> isConclusive) throws RpcException {
+    Map<RpcEndpoint, RpcException> failures = new LinkedHashMap<>();
+    List<T> inconclusive = new ArrayList<>();
+    Optional<RpcException> rejection = Optional.empty();
+    for (RpcEndpoint endpoint : inOrder()) {
+      if (endpoint.isDown() && (rejection.isPresent() || !inconclusive.isEmpty())) {
+        break; // a second opinion is not worth a timeout
+      }
+      try {
+        T value = send(endpoint, request);
+        if (isConclusive.test(value)) {
+          failures.forEach(Failover::demoteIfUnhealthy);
+          return value;
+        }
+        inconclusive.add(value);
+      } catch (RpcException e) {
+        if (!NODE_ERRORS.contains(e.code())) {
+          if (WRITES.contains(method)) {
+            throw e;
+          }
+          rejection = Optional.of(rejection.orElse(e));
+        }
+        failures.put(endpoint, e);
+      }
+    }
+    if (!inconclusive.isEmpty()) {
+      return inconclusive.getFirst();
+    }
+    throw rejection.orElseGet(() -> mostInformative(List.copyOf(failures.values())));
+  }
+
+  /// Queries the nodes in the configured order, lagging ones included, until one has reached
+  /// `expected`. Marks those that are far behind the highest, and returns the slot of the first
+  /// that is not.
+  long pollSlot(long expected, Request<Long> request) throws RpcException {
+    Map<RpcEndpoint, Long> slots = new LinkedHashMap<>();
+    Map<RpcEndpoint, RpcException> failures = new LinkedHashMap<>();
+    for (RpcEndpoint endpoint : sorted(Comparator.comparing(RpcEndpoint::isDown))) {
+      if (endpoint.isDown() && !slots.isEmpty()) {
+        break;
+      }
+      try {
+        long slot = send(endpoint, request);
+        if (slots.isEmpty() || isSameCluster(slots.keySet().iterator().next(), endpoint)) {
+          slots.put(endpoint, slot);
+          if (slot >= expected) {
+            break;
+          }
+        }
+      } catch (RpcException e) {
+        failures.put(endpoint, e);
+      }
+    }
+    if (slots.isEmpty()) {
+      throw mostInformative(List.copyOf(failures.values()));
+    }
+    failures.forEach(Failover::demoteIfUnhealthy);
+    long highest = slots.values().stream().max(Long::compare).orElseThrow();
+    slots.forEach(
+        (endpoint, slot) ->
+            endpoint.setLag(
+                highest - slot <= MAX_LAG_SLOTS
+                    ? Optional.empty()
+                    : Optional.of(
+                        "%s is %,d slots behind another RPC node"
+                            .formatted(endpoint.url(), highest - slot))));
+    return slots.values().stream()
+        .filter(slot -> highest - slot <= MAX_LAG_SLOTS)
+        .findFirst()
+        .orElse(highest);
+  }
+
+  /// Slots of different clusters are not comparable.
+  private static boolean isSameCluster(RpcEndpoint preferred, RpcEndpoint other) {
+    Optional<String> expected = preferred.genesis();
+    if (expected.isEmpty() || other.genesis().map(expected.get()::equals).orElse(true)) {
+      return true;
+    }
+    other.answered(
+        Optional.of(
+            new RpcException(
+                other.url() + " serves another cluster than " + preferred.url(),
+                RpcException.WRONG_CLUSTER)));
+    return false;
+  }
+
+  private static <T> T send(RpcEndpoint endpoint, Request<T> request) throws RpcException {
+    try {
+      T value = request.send(endpoint);
+      endpoint.answered(Optional.empty());
+      return value;
+    } catch (RpcException e) {
+      boolean isOutage =
+          e.code() == RpcException.NO_ANSWER || e.code() == RpcException.WRONG_CLUSTER;
+      endpoint.answered(isOutage ? Optional.of(e) : Optional.empty());
+      throw e;
+    }
+  }
+
+  /// Called once another node has served the request, which shows that the request was valid.
+  private static void demoteIfUnhealthy(RpcEndpoint endpoint, RpcException failure) {
+    if (!HEALTHY_ERRORS.contains(failure.code())) {
+      endpoint.answered(Optional.of(failure));
+    }
+  }
+
+  /// The rate limit pause that ends first; or else a response rather than an outage, since the
+  /// caller may know another name of the method.
+  private static RpcException mostInformative(List<RpcException> failures) {
+    RpcException best = failures.getFirst();
+    for (RpcException failure : failures) {
+      boolean isResponse =
+          failure.code() != RpcException.NO_ANSWER
+              && best.code() == RpcException.NO_ANSWER
+              && best.retryAfter().isEmpty();
+      best = isResponse || endsSooner(failure, best) ? failure : best;
+    }
+    return best;
+  }
+
+  private static boolean endsSooner(RpcException e, RpcException other) {
+    return e.retryAfter().isPresent()
+        && other.retryAfter().map(pause -> e.retryAfter().get().compareTo(pause) < 0).orElse(true);
+  }
+
+  /// Healthy nodes in the configured order, then lagging ones, then those that have just failed.
+  List<RpcEndpoint> inOrder() {
+    return sorted(Comparator.comparing(RpcEndpoint::isDown).thenComparing(RpcEndpoint::isLagging));
+  }
+
+  private List<RpcEndpoint> sorted(Comparator<RpcEndpoint> order) {
+    return endpoints.size() == 1 ? endpoints : endpoints.stream().sorted(order).toList();
+  }
+
+  List<String> troubles() {
+    return endpoints.stream().flatMap(endpoint -> endpoint.trouble().stream()).toList();
+  }
+}
