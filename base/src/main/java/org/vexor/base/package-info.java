@@ -1,5 +1,5 @@
-/// Rate limiters, backoff and bounded maps for the other modules. Internal, and not thread-safe.
-/// Time is always a parameter.
+/// Rate limiters, backoff, bounded maps and durable files for the other modules. Internal, and not
+/// thread-safe unless a class says so. Limiters take the time as a parameter.
 @NullMarked
 package org.vexor.base;
 

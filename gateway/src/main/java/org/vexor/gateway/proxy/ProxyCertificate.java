@@ -73,9 +73,20 @@ public final class ProxyCertificate {
     Set<InetAddress> addresses = addresses();
     Instant now = Instant.now();
     var random = new SecureRandom();
-    Optional<LocalAuthority> known = LocalAuthority.load(folder);
+    Optional<LocalAuthority> known;
+    try {
+      known = LocalAuthority.load(folder);
+    } catch (IllegalArgumentException e) {
+      // An interrupted renewal leaves the new key with the old certificate.
+      LocalAuthority reissued =
+          LocalAuthority.reissue(folder, names, addresses, now, random).orElseThrow(() -> e);
+      reissued.save(folder);
+      return reissued.server();
+    }
     if (known.isEmpty()) {
-      LocalAuthority made = LocalAuthority.create(names, addresses, now, random);
+      LocalAuthority made =
+          LocalAuthority.reissue(folder, names, addresses, now, random)
+              .orElseGet(() -> LocalAuthority.create(names, addresses, now, random));
       made.save(folder);
       return made.server();
     }

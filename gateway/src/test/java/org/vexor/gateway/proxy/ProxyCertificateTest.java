@@ -51,6 +51,19 @@ final class ProxyCertificateTest {
     assertEquals(told, own("127.0.0.1:1", "").toString(), "good for both");
   }
 
+  @Test
+  void anInterruptedRenewalIsCompletedWithTheSameAuthority() throws Exception {
+    ProxyCertificate _ = own("127.0.0.1:1", "");
+    String authority = Files.readString(pki.resolve("ca.pem"));
+    String oldCertificate = Files.readString(pki.resolve("cert.pem"));
+    ProxyCertificate _ = own("192.0.2.7:1", "");
+    Files.writeString(pki.resolve("cert.pem"), oldCertificate);
+    assertEquals(Optional.empty(), own("192.0.2.7:1", "").trouble());
+    Files.delete(pki.resolve("cert.pem"));
+    assertEquals(Optional.empty(), own("192.0.2.7:1", "").trouble());
+    assertEquals(authority, Files.readString(pki.resolve("ca.pem")));
+  }
+
   /// As such folders were before the authority's key was kept.
   @Test
   void aFolderWithoutItsAuthoritysKeySaysWhoIsLockedOut() throws Exception {

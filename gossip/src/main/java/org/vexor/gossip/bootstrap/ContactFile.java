@@ -3,9 +3,9 @@ package org.vexor.gossip.bootstrap;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import org.vexor.base.DurableFile;
 import org.vexor.gossip.crds.CrdsReader;
 import org.vexor.gossip.crds.CrdsValue;
 import org.vexor.gossip.crds.GossipRefusal;
@@ -41,10 +41,7 @@ public final class ContactFile {
     var out = new WireWriter(bytes);
     out.vecLength(values.size());
     values.forEach(value -> value.write(out));
-    Path temporary = file.resolveSibling(file.getFileName() + ".new");
-    Files.write(temporary, bytes);
-    Files.move(
-        temporary, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+    DurableFile.replace(file, bytes);
   }
 
   /// Reads and decodes the file.

@@ -5,7 +5,6 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -23,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import javax.security.auth.x500.X500Principal;
+import org.vexor.base.DurableFile;
 
 /// An authority made up on the spot and one certificate of it, for servers without a public name:
 /// clients are given `ca.pem`, which stays when the certificate is renewed. ECDSA on P-256, which
@@ -174,11 +174,36 @@ public final class LocalAuthority {
             TlsIdentity.fromPem(folder.resolve(CERTIFICATE), folder.resolve(KEY))));
   }
 
+  /// Issues a new server certificate from the CA in a directory, whatever the state of `cert.pem`
+  /// and `key.pem`. An interrupted [#save] can leave those two missing or mismatched.
+  ///
+  /// @return empty if the CA's certificate or key is missing
+  /// @throws IllegalArgumentException if the CA's files are corrupt or do not match
+  public static Optional<LocalAuthority> reissue(
+      Path directory,
+      Collection<String> names,
+      Collection<InetAddress> addresses,
+      Instant now,
+      SecureRandom random) {
+    Path certificate = directory.resolve(AUTHORITY);
+    Path key = directory.resolve(AUTHORITY_KEY);
+    if (!Files.exists(certificate) || !Files.exists(key)) {
+      return Optional.empty();
+    }
+    TlsIdentity ca = TlsIdentity.fromPem(certificate, key);
+    try {
+      return Optional.of(
+          of(ca.certificates().getFirst(), ca.privateKey(), names, addresses, now, random));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalArgumentException("cannot sign with " + key + ": " + e.getMessage(), e);
+    }
+  }
+
   /// Writes `ca.pem`, `cert.pem` and the keys to both, `ca-key.pem` and `key.pem`, which are for
   /// the owner's eyes only.
   public void save(Path folder) throws IOException {
     try {
-      Files.createDirectories(folder);
+      DurableFile.createDirectories(folder);
       if (authorityKey.isPresent()) {
         write(folder, AUTHORITY_KEY, "PRIVATE KEY", authorityKey.get().getEncoded());
       }
@@ -190,26 +215,16 @@ public final class LocalAuthority {
     }
   }
 
-  /// In one step, as another server may read the folder now.
   private static void write(Path folder, String name, String label, byte[] encoded)
       throws IOException {
     String lines =
         Base64.getMimeEncoder(LINE_CHARACTERS, "\n".getBytes(StandardCharsets.US_ASCII))
             .encodeToString(encoded);
+    String pem = "-----BEGIN " + label + "-----\n" + lines + "\n-----END " + label + "-----\n";
     String permissions = label.endsWith("KEY") ? "rw-------" : "rw-r--r--";
-    Path draft =
-        Files.createTempFile(
-            folder,
-            name,
-            ".new",
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)));
-    Files.writeString(
-        draft, "-----BEGIN " + label + "-----\n" + lines + "\n-----END " + label + "-----\n");
-    Path _ =
-        Files.move(
-            draft,
-            folder.resolve(name),
-            StandardCopyOption.ATOMIC_MOVE,
-            StandardCopyOption.REPLACE_EXISTING);
+    DurableFile.replace(
+        folder.resolve(name),
+        pem.getBytes(StandardCharsets.US_ASCII),
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)));
   }
 }

@@ -1,9 +1,9 @@
 package org.vexor.serve.aggregate;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +13,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.vexor.base.DurableFile;
 import org.vexor.base.text.TextLine;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.io.TextFile;
@@ -99,7 +101,8 @@ public final class NodeRegistry implements ComponentSource {
 
   private void save(Path path, List<String> names) {
     try {
-      Files.move(Files.write(Path.of(path + ".tmp"), names), path, StandardCopyOption.ATOMIC_MOVE);
+      String lines = names.stream().map(name -> name + "\n").collect(Collectors.joining());
+      DurableFile.replace(path, lines.getBytes(StandardCharsets.UTF_8));
       saved = names;
       saveError = "";
     } catch (IOException e) {

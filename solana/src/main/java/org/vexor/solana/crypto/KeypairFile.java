@@ -4,17 +4,11 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
-import java.util.Set;
+import org.vexor.base.DurableFile;
 import org.vexor.base.text.UserFile;
 import org.vexor.solana.Base58;
 import org.vexor.solana.Pubkey;
@@ -114,38 +108,19 @@ public final class KeypairFile {
     return bytes;
   }
 
-  /// Atomically writes a keypair file that only its owner can read.
+  /// Atomically and durably writes a keypair file that only its owner can read.
   ///
   /// @param overwrite whether to replace an existing file
   /// @throws FileAlreadyExistsException if the file exists and `overwrite` is false
   /// @throws UnsupportedOperationException if the file system has no POSIX permissions
   public static void write(Path file, Keypair keypair, boolean overwrite) throws IOException {
-    Path directory = file.toAbsolutePath().getParent();
-    if (directory == null) {
+    if (file.toAbsolutePath().getParent() == null) {
       throw new IllegalArgumentException("invalid keypair file path: " + file);
     }
-    Path draft =
-        Files.createTempFile(
-            directory,
-            "." + file.getFileName(),
-            ".new",
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    try {
-      try (FileChannel channel = FileChannel.open(draft, Set.of(StandardOpenOption.WRITE))) {
-        ByteBuffer text = ByteBuffer.wrap(text(keypair));
-        while (text.hasRemaining()) {
-          channel.write(text);
-        }
-        channel.force(true);
-      }
-      if (overwrite) {
-        Files.move(
-            draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-      } else {
-        Files.createLink(file, draft); // unlike a move it fails when the name is taken
-      }
-    } finally {
-      Files.deleteIfExists(draft);
+    if (overwrite) {
+      DurableFile.replace(file, text(keypair), DurableFile.OWNER_ONLY);
+    } else {
+      DurableFile.create(file, text(keypair), DurableFile.OWNER_ONLY);
     }
   }
 

@@ -339,7 +339,8 @@ public final class ClusterRpc {
 
   /// Address lookup tables as of a slot.
   ///
-  /// @param slot the response's context slot; it says nothing about tables created or extended later
+  /// @param slot the response's context slot; it says nothing about tables created or extended
+  ///   later
   /// @param tables those that existed then
   public record Tables(long slot, List<AddressTable> tables) {}
 

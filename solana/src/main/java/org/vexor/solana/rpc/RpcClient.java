@@ -65,9 +65,10 @@ public final class RpcClient implements AutoCloseable {
         Connector.SYSTEM.httpClient(
             shared.targets().stream().anyMatch(target -> target.url().isEncrypted()), timeout);
     failover =
-        new Failover(shared.targets().stream()
-            .map(target -> new RpcEndpoint(target, hasPriority, timeout, client, mapper))
-            .toList());
+        new Failover(
+            shared.targets().stream()
+                .map(target -> new RpcEndpoint(target, hasPriority, timeout, client, mapper))
+                .toList());
     http = Optional.of(client);
     local = Optional.empty();
     address = shared.targets().getFirst().url();

@@ -42,7 +42,7 @@ public final class RpcClients {
                         new RateLimiter(url.isPublicEndpoint(), System::nanoTime),
                         genesis,
                         clock,
- new AtomicReference<>(Optional.empty())))
+                        new AtomicReference<>(Optional.empty())))
             .toList();
   }
 

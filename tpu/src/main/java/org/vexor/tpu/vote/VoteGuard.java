@@ -5,11 +5,11 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Optional;
+import org.vexor.base.DurableFile;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.vote.TowerSync;
 
@@ -40,7 +40,7 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
   /// @throws IOException when another process has it, when it cannot be read, or when it holds
   ///   something else: then nothing may be voted, since nobody knows what was
   public static VoteGuard open(Path folder, Pubkey voteAccount) throws IOException {
-    Files.createDirectories(folder);
+    DurableFile.createDirectories(folder);
     Path file = folder.resolve(voteAccount + ".vote-guard");
     FileChannel channel =
         FileChannel.open(
@@ -48,7 +48,7 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
     try {
       lock(channel, file);
       Optional<GuardCell> newest = read(channel, file, voteAccount);
-      force(folder);
+      DurableFile.syncDirectory(folder);
       return new VoteGuard(file, channel, voteAccount, newest);
     } catch (IOException | RuntimeException e) {
       channel.close();
@@ -99,12 +99,6 @@ public final class VoteGuard implements VoteGate, AutoCloseable {
               + " the last voted slot");
     }
     return newest;
-  }
-
-  private static void force(Path folder) throws IOException {
-    try (FileChannel directory = FileChannel.open(folder, StandardOpenOption.READ)) {
-      directory.force(true);
-    }
   }
 
   /// Decides on a vote, and has it on disk when it is admitted.

@@ -4,13 +4,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.vexor.base.DurableFile;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.Vote;
 
@@ -18,7 +17,6 @@ import org.vexor.solana.certificate.Vote;
 /// is synced to disk, and compaction replaces the file atomically. A separate lock file excludes
 /// other processes.
 final class VoteJournal implements AutoCloseable {
-  private final Path directoryPath;
   private final Path file;
   private final Pubkey voteAccount;
   private final FileChannel lock;
@@ -27,9 +25,7 @@ final class VoteJournal implements AutoCloseable {
   private long root;
   private long records;
 
-  private VoteJournal(Path directoryPath, Path file, Pubkey voteAccount, FileChannel lock)
-      throws IOException {
-    this.directoryPath = directoryPath;
+  private VoteJournal(Path file, Pubkey voteAccount, FileChannel lock) throws IOException {
     this.file = file;
     this.voteAccount = voteAccount;
     this.lock = lock;
@@ -39,7 +35,7 @@ final class VoteJournal implements AutoCloseable {
   }
 
   static VoteJournal open(Path directoryPath, Pubkey voteAccount) throws IOException {
-    Files.createDirectories(directoryPath);
+    DurableFile.createDirectories(directoryPath);
     Path file = directoryPath.resolve(voteAccount + ".votor-history");
     FileChannel lock =
         FileChannel.open(
@@ -48,9 +44,9 @@ final class VoteJournal implements AutoCloseable {
             StandardOpenOption.WRITE);
     try {
       acquireLock(lock, file);
-      var journal = new VoteJournal(directoryPath, file, voteAccount, lock);
+      var journal = new VoteJournal(file, voteAccount, lock);
       journal.read();
-      syncDirectory(directoryPath);
+      DurableFile.syncDirectory(directoryPath);
       return journal;
     } catch (IOException | RuntimeException e) {
       lock.close();
@@ -145,29 +141,14 @@ final class VoteJournal implements AutoCloseable {
 
   /// Atomically replaces the file with one that holds only `kept`.
   void rewrite(long newRoot, List<Vote> kept) throws IOException {
-    Path next = file.resolveSibling(file.getFileName() + ".new");
-    FileChannel old = channel;
-    channel =
-        FileChannel.open(
-            next,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE);
-    old.close();
     ByteBuffer all = ByteBuffer.allocate((kept.size() + 1) * JournalRecord.LENGTH);
     all.put(JournalRecord.header(newRoot, voteAccount));
     kept.forEach(vote -> all.put(JournalRecord.vote(vote, voteAccount)));
-    write(all.flip());
-    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-    syncDirectory(directoryPath);
+    channel.close(); // after a failure, appending must fail instead of writing to a replaced file
+    DurableFile.replace(file, all.array());
+    channel = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.APPEND);
     root = newRoot;
     records = kept.size();
-  }
-
-  private static void syncDirectory(Path directoryPath) throws IOException {
-    try (FileChannel directory = FileChannel.open(directoryPath, StandardOpenOption.READ)) {
-      directory.force(true);
-    }
   }
 
   @Override

@@ -1,17 +1,16 @@
 package org.vexor.serve.stream.table;
 
 import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
+import org.vexor.base.DurableFile;
 import org.vexor.solana.Pubkey;
 
 /// Keeps the lookup table cache across restarts. Not thread-safe.
@@ -67,27 +66,21 @@ public final class TableFile {
       return;
     }
     Map<Pubkey, byte[]> snapshot = tables.snapshot();
-    Path next = path.resolveSibling(path.getFileName() + ".new");
-    var crc = new CRC32C();
-    try {
-      try (var out =
-          new DataOutputStream(
-              new CheckedOutputStream(
-                  new BufferedOutputStream(Files.newOutputStream(next), 1 << 16), crc))) {
-        out.writeLong(MAGIC);
-        out.writeInt(shredVersion);
-        out.writeInt(snapshot.size());
-        for (Map.Entry<Pubkey, byte[]> table : snapshot.entrySet()) {
-          out.write(table.getKey().bytes());
-          out.writeShort(table.getValue().length);
-          out.write(table.getValue());
-          out.writeInt((int) crc.getValue());
-        }
-      }
-      Files.move(next, path, StandardCopyOption.ATOMIC_MOVE);
-      savedRevision = revision;
-    } finally {
-      Files.deleteIfExists(next);
-    }
+    DurableFile.replace(
+        path,
+        file -> {
+          var crc = new CRC32C();
+          var out = new DataOutputStream(new CheckedOutputStream(file, crc));
+          out.writeLong(MAGIC);
+          out.writeInt(shredVersion);
+          out.writeInt(snapshot.size());
+          for (Map.Entry<Pubkey, byte[]> table : snapshot.entrySet()) {
+            out.write(table.getKey().bytes());
+            out.writeShort(table.getValue().length);
+            out.write(table.getValue());
+            out.writeInt((int) crc.getValue());
+          }
+        });
+    savedRevision = revision;
   }
 }
