@@ -5,6 +5,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Hash;
 
 /// Creates clients that share one rate limit and one `Retry-After` pause per URL, because a server
@@ -12,13 +13,13 @@ import org.vexor.solana.Hash;
 public final class RpcClients {
   /// What the clients share about one URL.
   ///
-  /// @param lag describes how far the node is behind another one; empty if it is not
+  /// @param lag describes how far the node is behind another one; null if it is not
   record Target(
       RpcUrl url,
       RateLimiter limiter,
       Optional<Hash> genesis,
       InstantSource clock,
-      AtomicReference<Optional<String>> lag) {}
+      AtomicReference<@Nullable String> lag) {}
 
   private final List<Target> targets;
   private final Duration timeout;
@@ -42,7 +43,7 @@ public final class RpcClients {
                         new RateLimiter(url.isPublicEndpoint(), System::nanoTime),
                         genesis,
                         clock,
-                        new AtomicReference<>(Optional.empty())))
+                        new AtomicReference<>()))
             .toList();
   }
 

@@ -93,16 +93,16 @@ final class RpcEndpoint {
 
   /// Whether the node is far behind another one. Shared by all clients of the URL.
   boolean isLagging() {
-    return target.lag().get().isPresent();
+    return target.lag().get() != null;
   }
 
   void setLag(Optional<String> description) {
-    target.lag().set(description);
+    target.lag().set(description.orElse(null));
   }
 
   /// The latest failure or the lag; empty while the node is healthy.
   Optional<String> trouble() {
-    return trouble.or(target.lag()::get);
+    return trouble.or(() -> Optional.ofNullable(target.lag().get()));
   }
 
   /// The node's genesis hash, fetched once; empty if it does not report one now.
