@@ -3,7 +3,7 @@ use {
     sha2::{Digest, Sha256},
     solana_keypair::Keypair,
     solana_net_utils::sockets::{SocketConfiguration, bind_to_with_config},
-    std::{collections::HashMap, fmt::Display, net::UdpSocket, process::exit, str::FromStr},
+    std::{collections::HashMap, fmt::Display, net::UdpSocket, process::exit, str::FromStr, time::UNIX_EPOCH},
 };
 
 /// The allocator of agave-validator.
@@ -54,6 +54,11 @@ pub fn bind(port: u16) -> UdpSocket {
     let config = SocketConfiguration::default().recv_buffer_size(4 << 20).send_buffer_size(1 << 20);
     bind_to_with_config([127, 0, 0, 1].into(), port, config)
         .unwrap_or_else(|e| usage(format!("cannot bind UDP port {port}: {e}")))
+}
+
+/// The wall clock, which the kernel's packet timestamps use too.
+pub fn epoch_ns() -> u64 {
+    UNIX_EPOCH.elapsed().expect("the clock is after 1970").as_nanos() as u64
 }
 
 /// Prints one JSON object on a line.

@@ -1,6 +1,6 @@
 //! Agave's transaction client (solana-tpu-client-next) as a sender to one fixed TPU address.
 use {
-    agave_peers::{Args, bind, seeded_keypair},
+    agave_peers::{Args, bind, epoch_ns, line, seeded_keypair},
     async_trait::async_trait,
     solana_hash::Hash,
     solana_pubkey::Pubkey,
@@ -11,14 +11,20 @@ use {
         connection_workers_scheduler::WorkersBroadcaster, leader_updater::LeaderUpdater, workers_cache::WorkersCache,
     },
     solana_transaction::Transaction,
-    std::net::SocketAddr,
+    std::{net::SocketAddr, thread::sleep, time::Duration},
 };
 
 const HELP: &str = "\
 tpu-client: sends signed transfers as fast as possible, on one thread, until it is killed
 
   --target IP:PORT   TPU address on loopback, default 127.0.0.1:9009
+  --count N          send N transactions of mainnet's sizes from a second thread, print their submission times, and exit
+  --gap-us N         with --count: pause before each transaction, default 0
 ";
+
+/// As in DeliveryTimes.java.
+const SIZES: [usize; 4] = [360, 680, 1_040, 1_232];
+const SETTLE: Duration = Duration::from_secs(2);
 
 struct OneLeader(SocketAddr);
 
@@ -61,8 +67,7 @@ fn transfers() -> Vec<WireTransaction> {
     (1..=20_000).map(|lamports| bincode::serialize(&sign(lamports)).expect("serialize").into()).collect()
 }
 
-async fn run(target: SocketAddr) {
-    let pool = transfers();
+async fn run(target: SocketAddr, count: usize, gap: Duration) {
     let (sender, _client) = ClientBuilder::new(Box::new(OneLeader(target)))
         .bind_socket(bind(0))
         .leader_send_fanout(1)
@@ -70,13 +75,34 @@ async fn run(target: SocketAddr) {
         .broadcaster(Waiting)
         .build()
         .expect("start the client");
-    for transaction in pool.iter().cycle() {
+    if count > 0 {
+        let runtime = tokio::runtime::Handle::current();
+        let submit = move || {
+            let send = |transaction| runtime.block_on(sender.send_transaction(transaction)).expect("send");
+            let transactions: Vec<WireTransaction> = (0..count).map(|i| vec![1; SIZES[i % SIZES.len()]].into()).collect();
+            // The client connects when it gets its first transaction.
+            send(vec![1; SIZES[0]].into());
+            sleep(SETTLE);
+            let mut submitted = Vec::with_capacity(count);
+            for transaction in transactions {
+                sleep(gap);
+                submitted.push(epoch_ns());
+                send(transaction);
+            }
+            sleep(SETTLE);
+            line!("submitted_ns": submitted);
+        };
+        return tokio::task::spawn_blocking(submit).await.expect("submitting thread");
+    }
+    for transaction in transfers().iter().cycle() {
         sender.send_transaction(transaction.clone()).await.expect("send");
     }
 }
 
 fn main() {
-    let target = Args::parse(HELP).get("target", SocketAddr::from(([127, 0, 0, 1], 9009)));
+    let args = Args::parse(HELP);
+    let target = args.get("target", SocketAddr::from(([127, 0, 0, 1], 9009)));
+    let client = run(target, args.get("count", 0), Duration::from_micros(args.get("gap-us", 0)));
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("tokio runtime");
-    runtime.block_on(runtime.spawn(run(target))).expect("client task");
+    runtime.block_on(runtime.spawn(client)).expect("client task");
 }

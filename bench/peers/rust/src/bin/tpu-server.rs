@@ -1,6 +1,6 @@
 //! Agave's TPU QUIC server (solana-streamer with SWQoS) on one worker thread, without rate limits.
 use {
-    agave_peers::{Args, bind, line, seeded_keypair},
+    agave_peers::{Args, bind, epoch_ns, line, seeded_keypair},
     crossbeam_channel::bounded,
     solana_signer::Signer,
     solana_streamer::{
@@ -24,12 +24,15 @@ use {
 const HELP: &str = "\
 tpu-server: counts transactions until it is killed; prints one JSON line per second. tpu-client has all the stake.
 
-  --port N   UDP port on 127.0.0.1, default 9009
+  --port N    UDP port on 127.0.0.1, default 9009
+  --until N   print the arrival time of the Nth transaction
 ";
 static RECEIVED: AtomicU64 = AtomicU64::new(0);
 
 fn main() {
-    let socket = bind(Args::parse(HELP).get("port", 9009));
+    let args = Args::parse(HELP);
+    let socket = bind(args.get("port", 9009));
+    let until = args.get("until", u64::MAX);
     let stakes = HashMap::from([(seeded_keypair("tpu-client").pubkey(), 1_000_000_000)]);
     let (sender, receiver) = bounded(65_536);
     let server = spawn_stake_weighted_qos_server(
@@ -40,7 +43,7 @@ fn main() {
         sender,
         Arc::new(RwLock::new(StakedNodes::new(Arc::new(stakes), HashMap::new()))),
         QuicStreamerConfig {
-            max_connections_per_ipaddr_per_min: 100_000,
+            max_connections_per_ipaddr_per_min: 10_000_000,
             num_threads: NonZeroUsize::MIN,
             ..Default::default()
         },
@@ -50,7 +53,11 @@ fn main() {
     .expect("start the server");
     thread::spawn(move || {
         for batch in receiver {
-            RECEIVED.fetch_add(batch.iter().count() as u64, Relaxed);
+            let count = batch.iter().count() as u64;
+            let before = RECEIVED.fetch_add(count, Relaxed);
+            if before < until && before + count >= until {
+                line!("arrived_ns": epoch_ns());
+            }
         }
     });
     loop {

@@ -4,7 +4,9 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.unix.UnixChannelOption;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,8 +38,18 @@ final class ChannelSet {
       Supplier<ChannelHandler> handler) {
     var bound = new ArrayList<Channel>();
     InetSocketAddress next = address;
+    boolean reusePort =
+        samePort && count > 1 && !transport.options().containsKey(UnixChannelOption.SO_REUSEPORT);
+    if (reusePort) {
+      // Fails if another process has the port, which SO_REUSEPORT would silently share.
+      ChannelSet exclusive = bind(transport, address, 1, false, ChannelInboundHandlerAdapter::new);
+      next = exclusive.addresses().getFirst();
+      exclusive.close();
+    }
+    DatagramTransport shared =
+        reusePort ? transport.withOption(UnixChannelOption.SO_REUSEPORT, true) : transport;
     for (int i = 0; i < count; i++) {
-      ChannelFuture future = bootstrap(transport, handler.get()).bind(next).awaitUninterruptibly();
+      ChannelFuture future = bootstrap(shared, handler.get()).bind(next).awaitUninterruptibly();
       if (!future.isSuccess()) {
         new ChannelSet(bound).close();
         throw new IllegalStateException(

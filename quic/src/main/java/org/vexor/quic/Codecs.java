@@ -42,6 +42,7 @@ final class Codecs {
         .initialMaxStreamsUnidirectional(options.unidirectionalStreams())
         .activeConnectionIdLimit(CONNECTION_IDS)
         .localConnectionIdLength(PacketIntake.ID_BYTES)
+        .initialCongestionWindowPackets(options.initialWindowPackets())
         .hystart(options.hystart())
         .activeMigration(options.migration())
         .congestionControlAlgorithm(

@@ -27,6 +27,7 @@ import java.util.function.Consumer;
 ///   window grows by some tens of packets a second. What is in a tunnel has a window of its own
 /// @param migration whether the peer may move to another address
 /// @param qlogFolder where to write a qlog file of each connection
+/// @param initialWindowPackets the initial congestion window, in packets of 1,200 bytes
 public record EndpointOptions(
     Duration idleTimeout,
     int maxUdpPayloadBytes,
@@ -40,7 +41,8 @@ public record EndpointOptions(
     CongestionControl congestionControl,
     boolean hystart,
     boolean migration,
-    Optional<Path> qlogFolder) {
+    Optional<Path> qlogFolder,
+    int initialWindowPackets) {
   /// For a connection whose streams alone bound what is unread: with any other window, a few
   /// streams that nobody reads hold up all others (RFC 9000 §4.1).
   public static final long UNBOUNDED_BYTES = 1L << 60;
@@ -50,6 +52,13 @@ public record EndpointOptions(
 
   /// All that fits into UDP; the default of RFC 9000 §18.2.
   private static final int ANY_RECEIVED = 65_527;
+
+  /// The recommendation of RFC 9002 §7.2.
+  private static final int DEFAULT_WINDOW_PACKETS = 10;
+
+  /// 128 transactions of 1,232 bytes, as in Agave's tpu-client-next, so that a burst needs one
+  /// flight.
+  private static final int TPU_WINDOW_PACKETS = 132;
 
   /// Windows for 1 Gbit/s at 64 ms.
   public static final EndpointOptions DEFAULT =
@@ -70,7 +79,11 @@ public record EndpointOptions(
 
   /// A client of Solana transaction ports: sends on streams that it opens, receives nothing.
   public static final EndpointOptions SOLANA_CLIENT =
-      DEFAULT.withStreams(0, 0).withDatagramQueue(0).withMigration(false);
+      DEFAULT
+          .withStreams(0, 0)
+          .withDatagramQueue(0)
+          .withMigration(false)
+          .withInitialWindow(TPU_WINDOW_PACKETS);
 
   /// Which algorithm decides how much is under way.
   public enum CongestionControl {
@@ -101,6 +114,46 @@ public record EndpointOptions(
       throw new IllegalArgumentException(
           "flow control windows, stream limits and queue sizes must not be negative");
     }
+    if (initialWindowPackets < 2) {
+      throw new IllegalArgumentException(
+          "the initial congestion window must be at least 2 packets, got " + initialWindowPackets);
+    }
+  }
+
+  /// Uses the initial congestion window of RFC 9002.
+  public EndpointOptions(
+      Duration idleTimeout,
+      int maxUdpPayloadBytes,
+      boolean discoverPathMtu,
+      int maxReceivedUdpPayloadBytes,
+      long connectionWindowBytes,
+      long streamWindowBytes,
+      long bidirectionalStreams,
+      long unidirectionalStreams,
+      int datagramQueue,
+      CongestionControl congestionControl,
+      boolean hystart,
+      boolean migration,
+      Optional<Path> qlogFolder) {
+    this(
+        idleTimeout,
+        maxUdpPayloadBytes,
+        discoverPathMtu,
+        maxReceivedUdpPayloadBytes,
+        connectionWindowBytes,
+        streamWindowBytes,
+        bidirectionalStreams,
+        unidirectionalStreams,
+        datagramQueue,
+        congestionControl,
+        hystart,
+        migration,
+        qlogFolder,
+        DEFAULT_WINDOW_PACKETS);
+  }
+
+  public EndpointOptions withInitialWindow(int packets) {
+    return with(draft -> draft.initialWindowPackets = packets);
   }
 
   public EndpointOptions withIdleTimeout(Duration timeout) {
@@ -176,6 +229,7 @@ public record EndpointOptions(
     private boolean hystart;
     private boolean migration;
     private Optional<Path> qlogFolder;
+    private int initialWindowPackets;
 
     private Draft(EndpointOptions from) {
       idleTimeout = from.idleTimeout;
@@ -191,6 +245,7 @@ public record EndpointOptions(
       hystart = from.hystart;
       migration = from.migration;
       qlogFolder = from.qlogFolder;
+      initialWindowPackets = from.initialWindowPackets;
     }
 
     private EndpointOptions options() {
@@ -207,7 +262,8 @@ public record EndpointOptions(
           congestionControl,
           hystart,
           migration,
-          qlogFolder);
+          qlogFolder,
+          initialWindowPackets);
     }
   }
 }

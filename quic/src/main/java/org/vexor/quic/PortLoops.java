@@ -6,6 +6,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.vexor.netty.IdleMode;
 import org.vexor.netty.PacketIoHandler;
 import org.vexor.packet.PacketEngine;
 
@@ -33,11 +34,22 @@ public final class PortLoops implements AutoCloseable {
   /// @param engines opens one engine per thread; AF_XDP engines need different queues
   /// @throws org.vexor.packet.PortException if an engine cannot be opened
   public static PortLoops start(String name, int count, Supplier<PacketEngine> engines) {
+    return start(name, count, engines, IdleMode.BLOCK);
+  }
+
+  /// Starts event loops with an idle strategy. [IdleMode#BUSY_POLL] saves the wake-up before each
+  /// send, and occupies one core per loop.
+  ///
+  /// @throws org.vexor.packet.PortException if an engine cannot be opened
+  public static PortLoops start(
+      String name, int count, Supplier<PacketEngine> engines, IdleMode idle) {
     return new PortLoops(
         name,
         count,
         new MultiThreadIoEventLoopGroup(
-            count, new DefaultThreadFactory(name, true), PacketIoHandler.newFactory(engines)));
+            count,
+            new DefaultThreadFactory(name, true),
+            PacketIoHandler.newFactory(engines, idle)));
   }
 
   /// The transport to bind QUIC endpoints on.

@@ -135,7 +135,11 @@ public final class QuicConnection {
   ///
   /// @param underWay messages taken and not acknowledged, at most
   public <T> MessageSender<T> messages(int underWay, MessageSender.Outcome<T> outcome) {
-    return new MessageSender<>(channel, underWay, outcome);
+    DirectConnection direct = channel.attr(DirectConnection.KEY).get();
+    // During 0-RTT, only Netty's pipeline can send.
+    return direct == null
+        ? new MessageSender<>(channel, underWay, outcome)
+        : new MessageSender<>(channel, underWay, outcome, () -> pass.flush(direct));
   }
 
   /// Sets who is told, on the event loop, that packets came, before the answers are made; one

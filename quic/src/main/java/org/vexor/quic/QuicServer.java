@@ -25,8 +25,8 @@ import org.vexor.quic.tls.TlsOptions;
 
 /// A QUIC server on one address.
 ///
-/// It can bind one channel per event loop to the same port, if the transport sets `SO_REUSEPORT`.
-/// Connection IDs encode their channel, so packets reach their connection even after migration.
+/// It can bind one channel per event loop to the same port, with `SO_REUSEPORT`. Connection IDs
+/// encode their channel, so packets reach their connection even after migration.
 public final class QuicServer extends QuicEndpoint {
   private final EndpointOptions options;
   private final TlsContext tls;

@@ -1,6 +1,8 @@
 package org.vexor.bench.quic;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -42,7 +44,7 @@ import org.vexor.solana.crypto.Keypair;
 public final class QuicRates {
   private static final int DATAGRAM_BYTES = 1_200;
   private static final long BARE_DATAGRAMS = 1_000_000;
-  private static final long FULL_PAUSE_NS = 20_000;
+  private static final byte[] NO_PREFIX = {};
 
   private static final String SEED = "quic-rates";
 
@@ -170,20 +172,19 @@ public final class QuicRates {
     var received = new LongAdder();
     QuicServer server = server(new Counter(received));
     QuicConnection connection = connect(server.localAddress(), Application.sendOnly());
-    var payload = ByteBuffer.allocateDirect(DATAGRAM_BYTES);
-    var sender = new Thread(() -> sendForever(connection, payload), "sender");
-    sender.setDaemon(true);
-    sender.start();
+    ByteBuf payload = Unpooled.directBuffer(DATAGRAM_BYTES).writeZero(DATAGRAM_BYTES);
+    // Acknowledgements open the congestion window, so each batch of them refills the queue.
+    Runnable fill =
+        () -> {
+          while (connection.sendDatagram(NO_PREFIX, payload.readerIndex(0))) {}
+        };
+    boolean _ =
+        connection.execute(
+            () -> {
+              connection.onTurn(() -> connection.execute(fill));
+              fill.run();
+            });
     measure("datagrams", received);
-  }
-
-  private static void sendForever(QuicConnection connection, ByteBuffer payload) {
-    while (connection.isOpen()) {
-      if (!connection.sendDatagram(payload.clear())) {
-        // The queue is full: let the event loops have the cores.
-        LockSupport.parkNanos(FULL_PAUSE_NS);
-      }
-    }
   }
 
   private record Counter(LongAdder received) implements ConnectionHandler {

@@ -15,25 +15,28 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.vexor.bench.process.MeasuredProcess;
+import org.vexor.netty.IdleMode;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.Application;
 import org.vexor.quic.ConnectRequest;
+import org.vexor.quic.EndpointOptions;
 import org.vexor.quic.PortLoops;
+import org.vexor.quic.QuicClient;
 import org.vexor.quic.cache.CacheEvent;
 import org.vexor.quic.cache.CacheObserver;
+import org.vexor.quic.tls.TlsOptions;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Keypair;
+import org.vexor.tpu.SendPathWarmUp;
 import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.LeaderSource;
 import org.vexor.tpu.send.QuicSender;
@@ -49,6 +52,9 @@ import org.vexor.tpu.server.TpuServer;
 ///
 /// - `--job send --target HOST:PORT [--rate R]`: the sender, one connection, transfers from a pool
 /// - `--job clients --target HOST:PORT --connections N`: load for a server; each sends what it may
+/// - `--job delivery --target HOST:PORT --count N --gap-us N [--idle BUSY_POLL]`: see
+///   [DeliveryTimes]
+/// - `--job handshakes --target HOST:PORT`: connects, sends one transaction and closes, repeatedly
 /// - `--job serve --port PORT`: a server without rate limits; counts until it is killed
 /// - `--job ports --port FIRST --count N`: N servers, for `idle`; runs until it is killed
 /// - `--job idle --port FIRST --count N`: N connections that are kept and not used
@@ -56,10 +62,7 @@ import org.vexor.tpu.server.TpuServer;
 /// The identity is that of Agave's `tpu-client`: the Ed25519 seed is SHA-256 of its name.
 public final class TpuRates {
   private static final int PENDING = 16_384;
-  private static final int MANY = 100_000;
-  private static final int UNLIMITED_RATE = 10_000_000;
-  private static final int QUEUE_CAPACITY = 65_536;
-  private static final int YIELDS = 4;
+
   private static final int TOGETHER = 10;
   private static final long PAUSE_NS = 50_000;
   private static final long SECOND_NS = 1_000_000_000;
@@ -84,10 +87,14 @@ public final class TpuRates {
     switch (rates.text("--job", "")) {
       case "send" -> rates.send();
       case "clients" -> rates.clients();
+      case "delivery" -> rates.delivery();
+      case "handshakes" -> rates.handshakes();
       case "serve" -> rates.serve();
       case "ports" -> rates.ports();
       case "idle" -> rates.idle();
-      default -> throw new IllegalArgumentException("--job is send, clients, serve, ports or idle");
+      default ->
+          throw new IllegalArgumentException(
+              "--job is send, delivery, clients, handshakes, serve, ports or idle");
     }
     System.exit(0);
   }
@@ -227,61 +234,33 @@ public final class TpuRates {
         (system.getProcessCpuTime() - cpuNs) / (double) Math.max(1, amount));
   }
 
-  private record AllFor(Pubkey client) implements Stakes {
-    @Override
-    public long of(Pubkey identity) {
-      return identity.equals(client) ? total() : 0;
-    }
-
-    @Override
-    public long total() {
-      return SECOND_NS;
-    }
+  private void delivery() throws InterruptedException {
+    long _ = SendPathWarmUp.run(() -> false);
+    IdleMode idle = IdleMode.valueOf(text("--idle", "BLOCK"));
+    PortLoops loops =
+        PortLoops.start("tpu", 1, () -> PacketEngines.local(EngineOptions.DEFAULT), idle);
+    DeliveryTimes.print(
+        sender(paths(loops), DeliveryTimes.history()),
+        new TpuTarget(Pubkey.ZERO, target()),
+        number("--count", 100),
+        TimeUnit.MICROSECONDS.toNanos(number("--gap-us", 0)));
   }
 
-  /// Like Agave's streamer, passes each transaction through a bounded queue to a second thread.
-  private void serve() throws InterruptedException {
-    var queue = new ArrayBlockingQueue<byte[]>(QUEUE_CAPACITY);
-    var received = new LongAdder();
-    TpuServer server =
-        TpuServer.start(
-            loops(),
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), number("--port", 9009)),
+  private void handshakes() throws InterruptedException {
+    TlsOptions tls = LeaderPaths.tls(identity()).withResumption(false, false);
+    var client =
+        QuicClient.bind(
+            loops().transport(),
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             1,
-            identity(),
-            ServerLimits.DEFAULT
-                .withConnectionsOfOne(MANY, MANY)
-                .withNewConnections(MANY, MANY)
-                .withRates(UNLIMITED_RATE, MANY),
-            new AllFor(identity().publicKey()),
-            (transaction, _) -> {
-              var copy = new byte[transaction.remaining()];
-              transaction.get(copy);
-              boolean _ = queue.offer(copy);
-            });
-    Thread.ofPlatform().daemon().name("consumer").start(() -> consume(queue, received));
-    while (true) {
-      System.out.printf(
-          "{\"total_transactions\":%d,\"open_connections\":%d}%n",
-          received.sum(), server.connections());
-      TimeUnit.SECONDS.sleep(1);
-    }
+            tls,
+            EndpointOptions.SOLANA_CLIENT);
+    HandshakeLoad.start(client, target());
+    TimeUnit.DAYS.sleep(1);
   }
 
-  /// Yields before it blocks, as the receiver of Agave's crossbeam channel does.
-  @SuppressWarnings("ThreadPriorityCheck")
-  private static void consume(BlockingQueue<byte[]> queue, LongAdder received) {
-    try {
-      while (true) {
-        for (int i = 0; i < YIELDS && queue.isEmpty(); i++) {
-          Thread.yield();
-        }
-        byte[] _ = queue.take();
-        received.increment();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+  private void serve() throws InterruptedException {
+    CountingServer.run(loops(), number("--port", 9009), identity());
   }
 
   private void ports() throws InterruptedException {

@@ -4,7 +4,6 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.unix.UnixChannelOption;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -192,7 +191,6 @@ public final class MasqueProxy implements AutoCloseable {
         DatagramTransport.ports("UDP", sockets.loops())
             .withOption(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
             .withOption(ChannelOption.SO_SNDBUF, SEND_BUFFER_BYTES)
-            .withOption(UnixChannelOption.SO_REUSEPORT, options.cores() > 1)
             .withOption(PacketChannelConfig.UNFRAGMENTED, true);
     // Past the kernel nobody reads what ICMP says of them: such clients end by their silence.
     if (sockets.all().stream()

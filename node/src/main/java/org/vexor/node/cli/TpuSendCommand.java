@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListMap;
+import org.vexor.netty.IdleMode;
 import org.vexor.node.tpu.LoadReport;
 import org.vexor.node.tpu.PacedLoad;
 import org.vexor.node.tpu.SendMeter;
@@ -95,6 +96,11 @@ final class TpuSendCommand implements Callable<Integer> {
           "Seconds to wait for acknowledgements after the last transaction (default ${DEFAULT-VALUE})")
   private int waitSeconds;
 
+  @Option(
+      names = "--busy-poll",
+      description = "Poll for work instead of sleeping: lower latency, at the cost of one core")
+  private boolean busyPoll;
+
   @Option(names = "--json", description = "Print one JSON object")
   private boolean json;
 
@@ -162,7 +168,12 @@ final class TpuSendCommand implements Callable<Integer> {
       SendMeter meter)
       throws UserException {
     try (MasqueOptions.Outward outward = masque.open(spec.commandLine().getErr());
-        PortLoops loops = PortLoops.start("tpu-send", 1, () -> PacketEngines.open(selection));
+        PortLoops loops =
+            PortLoops.start(
+                "tpu-send",
+                1,
+                () -> PacketEngines.open(selection),
+                busyPoll ? IdleMode.BUSY_POLL : IdleMode.BLOCK);
         LeaderRoutes routes = outward.way().leaders(loops, local, 1, keypair);
         QuicSender sender =
             QuicSender.start(

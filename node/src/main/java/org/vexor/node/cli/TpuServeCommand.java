@@ -15,6 +15,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortException;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
+import org.vexor.packet.select.Wanted;
 import org.vexor.quic.PortLoops;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.tpu.server.ServerLimits;
@@ -40,6 +41,8 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
 
   /// Of version 1, as validators take them (agave-validator tpu_config.rs).
   private static final int TRANSACTION_BYTES = 4_096;
+
+  private static final int MAX_CORES = 256;
 
   @Spec private CommandSpec spec;
 
@@ -81,6 +84,14 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
   private int perPeer;
 
   @Option(
+      names = "--cores",
+      paramLabel = "N",
+      defaultValue = "1",
+      description =
+          "Event loops that share the port with SO_REUSEPORT; each connection stays on one (default ${DEFAULT-VALUE})")
+  private int cores;
+
+  @Option(
       names = "--v1",
       description = "Deprecated and ignored: version 1 transactions are always accepted")
   @SuppressWarnings("UnusedVariable") // scripts give it
@@ -99,13 +110,14 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
     Endpoint local = bind();
     Keypair keypair = identity.keypair();
     Stakes stakes = stakes();
-    Selection selection = backend.selection(local, EngineOptions.DEFAULT);
-    try (PortLoops loops = PortLoops.start("tpu-serve", 1, () -> PacketEngines.open(selection));
+    Selection selection = selection(local);
+    try (PortLoops loops =
+            PortLoops.start("tpu-serve", cores, () -> PacketEngines.open(selection));
         TpuServer server =
             TpuServer.start(
                 loops,
                 local.toSocketAddress(),
-                1,
+                cores,
                 keypair,
                 limits(),
                 stakes,
@@ -117,6 +129,20 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
     return 0;
+  }
+
+  private Selection selection(Endpoint local) throws UserException {
+    if (cores < 1 || cores > MAX_CORES) {
+      throw new UserException("--cores " + cores + ": must be between 1 and " + MAX_CORES);
+    }
+    Selection selection = backend.selection(local, EngineOptions.DEFAULT);
+    if (cores > 1 && selection.wanted() == Wanted.AF_XDP) {
+      throw new UserException(
+          "--cores " + cores + ": AF_XDP serves QUIC on one core; use --backend io_uring or udp");
+    }
+    return cores > 1 && selection.wanted() == Wanted.AUTO
+        ? selection.withWanted(Wanted.UDP)
+        : selection;
   }
 
   private Endpoint bind() throws UserException {

@@ -4,6 +4,8 @@ import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.util.AttributeKey;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.packet.Endpoint;
@@ -21,6 +23,9 @@ public final class DirectConnection {
   private final Optional<DatagramSink> sink;
   private @Nullable ByteBuffer receiveInfo;
   private long receiveInfoAddress;
+
+  /// The keys of this connection in the table of [PacketIntake].
+  final List<Long> idKeys = new ArrayList<>(1);
 
   /// Packets came in this turn.
   boolean touched;

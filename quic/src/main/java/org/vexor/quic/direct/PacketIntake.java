@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.handler.codec.quic.QuicChannel;
+import io.netty.util.collection.LongObjectHashMap;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.net.InetSocketAddress;
@@ -25,28 +26,19 @@ public final class PacketIntake {
   /// A short header's first bit is 0 (RFC 9000 §17.3.1).
   private static final int FIRST_BYTES = 1;
 
-  /// Ids that are found without Netty's table, whose keys are objects and whose hash is slow. Ids
-  /// are random; of two on one place the last one has it.
-  private static final int PLACES = 1 << 10;
-
   /// The longest datagram that fits a packet.
   private static final int DATAGRAM_BYTES = 64 * 1024;
 
-  private final @Nullable Place[] places = new @Nullable Place[PLACES];
+  /// Keyed by the last eight bytes of a connection ID, which are random. Netty's own table needs an
+  /// allocation and a slow hash for each lookup.
+  private final LongObjectHashMap<KnownId> knownIds = new LongObjectHashMap<>();
+
   private final List<DirectConnection> touched = new ArrayList<>();
   private final MemorySegment memory = Arena.ofAuto().allocate(DATAGRAM_BYTES);
   private final ByteBuf datagram = Unpooled.wrappedBuffer(memory.asByteBuffer());
 
-  /// A known id.
-  private static final class Place {
-    private long start;
-    private short end;
-    private Optional<DirectConnection> connection = Optional.empty();
-
-    private boolean is(long startOfId, short endOfId) {
-      return start == startOfId && end == endOfId;
-    }
-  }
+  /// @param prefix the first two bytes of the connection ID
+  private record KnownId(short prefix, DirectConnection connection) {}
 
   /// Takes a packet, if it is one of a connection that is known and established.
   ///
@@ -64,12 +56,12 @@ public final class PacketIntake {
         || bytes.getByte(from) < 0) {
       return false;
     }
-    Optional<DirectConnection> known = find(bytes, from + FIRST_BYTES, codec);
-    if (known.isEmpty() || known.get().address() == -1) {
+    DirectConnection known = find(bytes, from + FIRST_BYTES, codec);
+    if (known == null || known.address() == -1) {
       return false;
     }
     try {
-      receive(known.get(), codec, address(bytes), length, packet);
+      receive(known, codec, address(bytes), length, packet);
     } finally {
       boolean _ = packet.release();
     }
@@ -83,27 +75,21 @@ public final class PacketIntake {
         : ChannelCalls.address(bytes.internalNioBuffer(from, bytes.readableBytes()));
   }
 
-  private Optional<DirectConnection> find(ByteBuf bytes, int at, ChannelHandler codec) {
-    long start = bytes.getLong(at);
-    short end = bytes.getShort(at + Long.BYTES);
-    int index = (int) (start ^ start >>> Integer.SIZE) & (PLACES - 1);
-    Place place = places[index];
-    if (place != null && place.is(start, end) && place.connection.isPresent()) {
-      return place.connection;
+  private @Nullable DirectConnection find(ByteBuf bytes, int at, ChannelHandler codec) {
+    short prefix = bytes.getShort(at);
+    long key = bytes.getLong(at + Short.BYTES);
+    KnownId known = knownIds.get(key);
+    if (known != null && known.prefix() == prefix) {
+      return known.connection();
     }
     QuicChannel channel = ChannelCalls.byId(codec, bytes.nioBuffer(at, ID_BYTES));
     DirectConnection connection = channel == null ? null : channel.attr(DirectConnection.KEY).get();
-    if (connection == null) {
-      return Optional.empty();
+    // An entry for a closed connection would never be removed.
+    if (known == null && connection != null && connection.channel().isOpen()) {
+      knownIds.put(key, new KnownId(prefix, connection));
+      connection.idKeys.add(key);
     }
-    if (place == null) {
-      place = new Place();
-      places[index] = place;
-    }
-    place.start = start;
-    place.end = end;
-    place.connection = Optional.of(connection);
-    return place.connection;
+    return connection;
   }
 
   private void receive(
@@ -181,10 +167,9 @@ public final class PacketIntake {
 
   /// Its ids are not known any more: the connection is over, or some of them are.
   public void forget(DirectConnection connection) {
-    for (Place place : places) {
-      if (place != null && place.connection.filter(connection::equals).isPresent()) {
-        place.connection = Optional.empty();
-      }
+    for (long key : connection.idKeys) {
+      knownIds.remove(key);
     }
+    connection.idKeys.clear();
   }
 }

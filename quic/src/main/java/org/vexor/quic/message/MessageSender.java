@@ -42,6 +42,7 @@ public final class MessageSender<T> {
   private final Scratch scratch;
   private final Outcome<T> outcome;
   private final int limit;
+  private final Runnable sendPackets;
   private Object[] messages = new Object[FIRST_SLOTS];
   private long[] streams = new long[FIRST_SLOTS];
   private long[] takenNs = new long[FIRST_SLOTS];
@@ -58,11 +59,20 @@ public final class MessageSender<T> {
   ///
   /// @param underWay messages taken and not acknowledged, at most
   public MessageSender(QuicChannel channel, int underWay, Outcome<T> outcome) {
+    this(channel, underWay, outcome, () -> QuicheCalls.sendAndFlush(channel));
+  }
+
+  /// Creates a sender that flushes by another path than Netty's pipeline.
+  ///
+  /// @param sendPackets sends the packets that quiche has pending for the connection
+  public MessageSender(
+      QuicChannel channel, int maxInFlight, Outcome<T> outcome, Runnable sendPackets) {
+    this.sendPackets = sendPackets;
     this.channel = channel;
     this.connection = QuicheCalls.connection(channel);
     this.scratch = Scratch.ofThread();
     this.outcome = outcome;
-    this.limit = underWay;
+    this.limit = maxInFlight;
   }
 
   /// Streams that the peer allows to open now.
@@ -92,6 +102,8 @@ public final class MessageSender<T> {
     }
     int slot = (int) tail & mask;
     streams[slot] = QuicheCalls.nextStream(channel);
+    // Interleaving would delay every message that spans packets. A failure recurs on the write.
+    int _ = QuicheCalls.openSequential(address, streams[slot]);
     messages[slot] = message;
     takenNs[slot] = nowNs;
     tail++;
@@ -175,7 +187,7 @@ public final class MessageSender<T> {
   /// Sends what was taken, outside of a turn.
   public void flush() {
     if (QuicheCalls.address(connection) != -1) {
-      QuicheCalls.sendAndFlush(channel);
+      sendPackets.run();
     }
   }
 

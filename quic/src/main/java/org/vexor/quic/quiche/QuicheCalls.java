@@ -24,6 +24,9 @@ public final class QuicheCalls {
 
   public static final int SHUTDOWN_WRITE = 1;
 
+  /// quiche's default stream urgency.
+  private static final byte DEFAULT_URGENCY = 127;
+
   private static final MethodHandle CONNECTION;
   private static final MethodHandle IS_FREED;
   private static final MethodHandle ADDRESS;
@@ -36,6 +39,7 @@ public final class QuicheCalls {
   private static final MethodHandle DATAGRAM_RECEIVE;
   private static final MethodHandle DATAGRAM_SEND;
   private static final MethodHandle STREAM_SEND;
+  private static final MethodHandle STREAM_PRIORITY;
   private static final MethodHandle STREAM_RECEIVE;
   private static final MethodHandle STREAM_SHUTDOWN;
   private static final MethodHandle STREAM_CAPACITY;
@@ -69,6 +73,8 @@ public final class QuicheCalls {
       DATAGRAM_RECEIVE = call(lookup, "quiche_conn_dgram_recv", i, l, l, i);
       DATAGRAM_SEND = call(lookup, "quiche_conn_dgram_send", i, l, l, i);
       STREAM_SEND = call(lookup, "quiche_conn_stream_send", i, l, l, l, i, boolean.class);
+      STREAM_PRIORITY =
+          call(lookup, "quiche_conn_stream_priority", i, l, l, byte.class, boolean.class);
       STREAM_RECEIVE = call(lookup, "quiche_conn_stream_recv", i, l, l, l, i, l, l);
       STREAM_SHUTDOWN = call(lookup, "quiche_conn_stream_shutdown", i, l, l, i, l);
       STREAM_CAPACITY = call(lookup, "quiche_conn_stream_capacity", l, l, l);
@@ -199,6 +205,17 @@ public final class QuicheCalls {
   public static int send(long connection, long stream, long address, int length, boolean end) {
     try {
       return (int) STREAM_SEND.invokeExact(connection, stream, address, length, end);
+    } catch (Throwable e) {
+      throw Bindings.unexpected(e);
+    }
+  }
+
+  /// Opens a non-incremental stream: quiche sends all of its data before that of later streams.
+  ///
+  /// @return 0, or a negative error code
+  public static int openSequential(long connection, long stream) {
+    try {
+      return (int) STREAM_PRIORITY.invokeExact(connection, stream, DEFAULT_URGENCY, false);
     } catch (Throwable e) {
       throw Bindings.unexpected(e);
     }

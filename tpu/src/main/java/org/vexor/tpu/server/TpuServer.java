@@ -70,7 +70,6 @@ public final class TpuServer implements AutoCloseable {
 
   /// Binds the port and serves from now on.
   ///
-  /// @param loops must allow several channels on one port when `ports` is more than 1
   /// @param ports event loops to spread clients over
   /// @param stakes asked as clients connect
   /// @throws IllegalStateException when the address cannot be bound

@@ -1,0 +1,106 @@
+package org.vexor.tpu;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.select.PacketEngines;
+import org.vexor.quic.PortLoops;
+import org.vexor.quic.cache.CacheObserver;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.Signature;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.tpu.history.TransactionHistory;
+import org.vexor.tpu.send.LeaderPaths;
+import org.vexor.tpu.send.QuicSender;
+import org.vexor.tpu.send.SendRequest;
+import org.vexor.tpu.send.SenderOptions;
+import org.vexor.tpu.send.TpuTarget;
+import org.vexor.tpu.server.ServerLimits;
+import org.vexor.tpu.server.Stakes;
+import org.vexor.tpu.server.TpuServer;
+
+/// Makes the JIT compiler compile the send path before the first real transaction. A sender with
+/// little traffic would otherwise run interpreted code for hours.
+///
+/// It sends dummy transactions with a throwaway identity to a temporary server on loopback. An
+/// in-memory network would leave out the system calls, which are the slowest part to interpret.
+public final class SendPathWarmUp {
+  /// C2 compiles a method after 5,000 to 15,000 calls.
+  private static final int TRANSACTIONS = 20_000;
+
+  private static final int[] SIZES = {360, 680, 1_040, 1_232};
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final int UNLIMITED_RATE = 10_000_000;
+
+  /// Lets the event loop fall asleep, so that each submission also takes the wake-up path.
+  private static final long PAUSE_NS = 50_000;
+
+  private SendPathWarmUp() {}
+
+  /// Blocks for a few seconds, and for at most 30. Call it once per process, on any thread.
+  ///
+  /// @param cancelled ends the warm-up early
+  /// @return the number of transactions that were delivered
+  /// @throws IllegalStateException if loopback cannot be bound
+  public static long run(BooleanSupplier cancelled) {
+    var loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    Keypair identity = Keypair.generate();
+    var delivered = new LongAdder();
+    var history =
+        new TransactionHistory(
+            1_024, System::nanoTime, () -> 0, _ -> Optional.empty(), (_, _, _) -> {});
+    ServerLimits limits = ServerLimits.DEFAULT.withRates(UNLIMITED_RATE, UNLIMITED_RATE);
+    try (PortLoops loops =
+            PortLoops.start("tpu-warm-up", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
+        TpuServer server =
+            TpuServer.start(
+                loops,
+                loopback,
+                1,
+                identity,
+                limits,
+                Stakes.NONE,
+                (_, _) -> delivered.increment());
+        LeaderPaths paths = LeaderPaths.direct(loops, loopback, 1, identity)) {
+      List<TpuTarget> leaders = List.of(new TpuTarget(Pubkey.ZERO, server.localAddress()));
+      try (QuicSender sender =
+          QuicSender.start(
+              paths,
+              SenderOptions.DEFAULT,
+              () -> leaders,
+              history,
+              paths.timer(),
+              new SplittableRandom(),
+              CacheObserver.NONE)) {
+        long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
+        BooleanSupplier stop = () -> cancelled.getAsBoolean() || System.nanoTime() - deadlineNs > 0;
+        for (int i = 0; i < TRANSACTIONS && !stop.getAsBoolean(); i++) {
+          Signature signature = signature(i);
+          boolean _ = history.accepted(signature);
+          var _ =
+              sender.submit(
+                  SendRequest.of(
+                      signature, new byte[SIZES[i % SIZES.length]], SendRequest.NO_LIMIT));
+          do {
+            LockSupport.parkNanos(PAUSE_NS);
+          } while (delivered.sum() <= i && !stop.getAsBoolean());
+          // The previous one, which has been acknowledged by now.
+          boolean _ = sender.landed(signature(i - 1));
+        }
+      }
+    }
+    return delivered.sum();
+  }
+
+  private static Signature signature(int index) {
+    return Signature.of(ByteBuffer.allocate(Signature.LENGTH).putInt(index).array());
+  }
+}

@@ -1,0 +1,237 @@
+package org.vexor.tpu;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.netty.channel.ChannelOption;
+import io.netty.channel.FixedRecvByteBufAllocator;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.vexor.netty.IdleMode;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.memory.Impairment;
+import org.vexor.packet.memory.MemoryNetwork;
+import org.vexor.packet.select.PacketEngines;
+import org.vexor.quic.Application;
+import org.vexor.quic.CloseReason;
+import org.vexor.quic.EndpointOptions;
+import org.vexor.quic.MessageHandler;
+import org.vexor.quic.PortLoops;
+import org.vexor.quic.QuicConnection;
+import org.vexor.quic.QuicServer;
+import org.vexor.quic.admission.ConnectionLimits;
+import org.vexor.quic.cache.CacheObserver;
+import org.vexor.quic.message.MessageReceiver;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.tpu.send.LeaderPaths;
+import org.vexor.tpu.send.LeaderSource;
+import org.vexor.tpu.send.QuicSender;
+import org.vexor.tpu.send.SendRequest;
+import org.vexor.tpu.send.SenderOptions;
+import org.vexor.tpu.send.TpuTarget;
+import org.vexor.tpu.server.ServerLimits;
+import org.vexor.tpu.server.Stakes;
+import org.vexor.tpu.server.TpuServer;
+
+final class DeliveryTest {
+  private static final SenderOptions ONCE =
+      SenderOptions.DEFAULT.withResendEvery(Duration.ZERO).withSilence(Duration.ofSeconds(30));
+  private static final ServerLimits UNLIMITED =
+      ServerLimits.DEFAULT
+          .withRates(1_000_000, 1_000_000)
+          .withNewConnections(1_000, 1_000)
+          .withConnectionsOfOne(1_000, 1_000);
+
+  private final TpuLab lab = new TpuLab();
+
+  @AfterEach
+  void closeLab() {
+    lab.close();
+  }
+
+  private SendRequest request(TpuTarget target, int bytes) {
+    return SendRequest.of(lab.transfer().signature(), new byte[bytes], SendRequest.NO_LIMIT)
+        .withTargets(List.of(target));
+  }
+
+  private QuicSender connectedSender(LeaderPaths paths, TpuTarget target) {
+    QuicSender sender =
+        QuicSender.start(
+            paths,
+            ONCE,
+            LeaderSource.NONE,
+            lab.told,
+            paths.timer(),
+            new SplittableRandom(1),
+            CacheObserver.NONE);
+    var _ = sender.submit(request(target, 100));
+    TpuLab.await("the first acknowledgement", () -> lab.told.acknowledged.get() == 1);
+    return sender;
+  }
+
+  @Test
+  void sendsABurstOf100BeforeTheFirstAcknowledgement() {
+    var network = new MemoryNetwork(1);
+    try (PortLoops loops = PortLoops.start("tpu", 1, () -> network.engine(EngineOptions.DEFAULT));
+        TpuServer server =
+            TpuServer.start(
+                loops, TpuLab.anyPort(), 1, lab.serverKey, UNLIMITED, Stakes.NONE, lab.received);
+        LeaderPaths paths = LeaderPaths.direct(loops, TpuLab.anyPort(), 1, lab.clientKey);
+        QuicSender sender = connectedSender(paths, lab.target(server))) {
+      // Without acknowledgements, only the initial congestion window is available.
+      network.impair(Impairment.NONE.withLoss(1));
+      for (int i = 0; i < 100; i++) {
+        var _ = sender.submit(request(lab.target(server), 1_232));
+      }
+      TpuLab.await("100 more transactions in flight", () -> lab.told.sent.get() == 101);
+      assertEquals(1, lab.told.acknowledged.get());
+      network.impair(Impairment.NONE);
+      TpuLab.await("their retransmission", () -> lab.received.count.get() == 101);
+    }
+  }
+
+  @Test
+  void doesNotInterleaveTransactionsThatSpanPackets() {
+    var network = new MemoryNetwork(1);
+    var handler = new PartialStreams();
+    try (PortLoops loops = PortLoops.start("tpu", 1, () -> network.engine(EngineOptions.DEFAULT));
+        QuicServer server =
+            QuicServer.bind(
+                // The server reads its streams after every packet.
+                loops
+                    .transport()
+                    .withOption(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new FixedRecvByteBufAllocator(2_048).maxMessagesPerRead(1)),
+                TpuLab.anyPort(),
+                1,
+                LeaderPaths.tls(lab.serverKey),
+                EndpointOptions.DEFAULT,
+                ConnectionLimits.DEFAULT,
+                new Application.Messages(_ -> handler, 4_096, Duration.ofSeconds(30)));
+        LeaderPaths paths = LeaderPaths.direct(loops, TpuLab.anyPort(), 1, lab.clientKey)) {
+      var target = new TpuTarget(Pubkey.ZERO, server.localAddress());
+      try (QuicSender sender = connectedSender(paths, target)) {
+        // On the event loop, so that all of them are queued before the first packet.
+        loops
+            .executor()
+            .execute(
+                () -> {
+                  for (int i = 0; i < 20; i++) {
+                    var _ = sender.submit(request(target, 4_096));
+                  }
+                });
+        TpuLab.await("all transactions", () -> handler.messages.get() == 21);
+      }
+      assertEquals(0, handler.maxPartial.get());
+    }
+  }
+
+  /// Records how many other streams are partly received when a message completes.
+  private static final class PartialStreams implements MessageHandler {
+    final AtomicInteger messages = new AtomicInteger();
+    final AtomicInteger maxPartial = new AtomicInteger();
+    private Runnable sample = () -> {};
+
+    @Override
+    public void opened(QuicConnection connection, MessageReceiver receiver) {
+      sample = () -> maxPartial.accumulateAndGet(receiver.unfinished(), Math::max);
+      boolean _ = receiver.read(System.nanoTime());
+    }
+
+    @Override
+    public int allowance() {
+      return Integer.MAX_VALUE;
+    }
+
+    @Override
+    public void message(ByteBuffer bytes) {
+      sample.run();
+      messages.incrementAndGet();
+    }
+
+    @Override
+    public void refused(Refusal why) {}
+
+    @Override
+    public void closed(QuicConnection connection, CloseReason reason) {}
+  }
+
+  @Test
+  void spreadsClientsOverTwoEventLoops() {
+    Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    try (PortLoops loops = twoLoops();
+        TpuServer server =
+            TpuServer.start(
+                loops,
+                TpuLab.anyPort(),
+                2,
+                lab.serverKey,
+                UNLIMITED,
+                Stakes.NONE,
+                (_, _) -> threads.add(Thread.currentThread()))) {
+      // The kernel hashes source ports, so 40 clients miss a loop once in 2^39 runs.
+      for (int clients = 1; clients <= 40 && threads.size() < 2; clients++) {
+        var _ =
+            lab.sender(Keypair.generate(), ONCE, LeaderSource.NONE)
+                .submit(lab.transfer(lab.target(server)));
+        int expected = clients;
+        TpuLab.await("the acknowledgement", () -> lab.told.acknowledged.get() == expected);
+      }
+      assertEquals(2, threads.size());
+    }
+  }
+
+  @Test
+  void doesNotShareItsPortWithAnotherServer() {
+    try (PortLoops loops = twoLoops();
+        TpuServer first =
+            TpuServer.start(
+                loops, TpuLab.anyPort(), 2, lab.serverKey, UNLIMITED, Stakes.NONE, lab.received)) {
+      var refused =
+          assertThrows(
+              IllegalStateException.class,
+              () ->
+                  TpuServer.start(
+                      loops,
+                      first.localAddress(),
+                      2,
+                      lab.serverKey,
+                      UNLIMITED,
+                      Stakes.NONE,
+                      lab.received));
+      assertTrue(refused.toString().contains("in use"), refused::getMessage);
+    }
+  }
+
+  private static PortLoops twoLoops() {
+    return PortLoops.start("tpu", 2, () -> PacketEngines.local(EngineOptions.DEFAULT));
+  }
+
+  @Test
+  void deliversFromABusyPollingLoop() {
+    TpuServer server = lab.server();
+    try (PortLoops loops =
+            PortLoops.start(
+                "tpu", 1, () -> PacketEngines.local(EngineOptions.DEFAULT), IdleMode.BUSY_POLL);
+        LeaderPaths paths = LeaderPaths.direct(loops, TpuLab.anyPort(), 1, lab.clientKey);
+        QuicSender _ = connectedSender(paths, lab.target(server))) {
+      assertEquals(1, lab.received.count.get());
+    }
+  }
+
+  @Test
+  void warmUpDeliversTransactionsUnlessCancelled() {
+    assertTrue(SendPathWarmUp.run(() -> false) > 1_000);
+    assertEquals(0, SendPathWarmUp.run(() -> true));
+  }
+}
