@@ -4,7 +4,7 @@
 
   <groupId>org.vexor</groupId>
   <artifactId>vexor</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.2.0</version>
   <packaging>pom</packaging>
   <name>Vexor</name>
   <description>The networking stack of a Solana node in Java, as separate libraries.</description>
@@ -17,6 +17,7 @@
 
   <!-- Order and arrows: docs/architecture.md, enforced by node/src/test/java/org/vexor/ArchitectureTest.java. -->
   <modules>
+    <module>bom</module>
     <module>testkit</module>
     <module>base</module>
     <module>linux</module>
@@ -45,6 +46,7 @@
     <maven.compiler.release>25</maven.compiler.release>
 
     <agrona.version>2.3.0</agrona.version>
+    <apiguardian.version>1.1.2</apiguardian.version>
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.6</assertj.version>
     <corretto.version>2.5.0</corretto.version>
@@ -224,6 +226,11 @@
         <version>${project.version}</version>
       </dependency>
       <dependency>
+        <groupId>org.apiguardian</groupId>
+        <artifactId>apiguardian-api</artifactId>
+        <version>${apiguardian.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
@@ -343,6 +350,10 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apiguardian</groupId>
+      <artifactId>apiguardian-api</artifactId>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>org.vexor</groupId>
     <artifactId>vexor</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
 
   <artifactId>vexor-node</artifactId>
@@ -75,15 +75,6 @@
 
   <build>
     <finalName>vexor</finalName>
-    <resources>
-      <resource>
-        <directory>src/main/resources</directory>
-        <filtering>true</filtering>
-        <includes>
-          <include>**/version.properties</include>
-        </includes>
-      </resource>
-    </resources>
     <plugins>
       <plugin>
         <!-- What the launcher starts: java -jar target/vexor.jar, with everything it needs in target/lib.

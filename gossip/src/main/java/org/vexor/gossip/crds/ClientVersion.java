@@ -12,7 +12,7 @@ public record ClientVersion(
     int major, int minor, int patch, int commit, int featureSet, int client) {
   /// The version that Vexor advertises. It has no assigned client id, so it uses one that no other
   /// client does.
-  public static final ClientVersion VEXOR = new ClientVersion(0, 1, 0, 0, 0, 0x5658);
+  public static final ClientVersion VEXOR = new ClientVersion(0, 2, 0, 0, 0, 0x5658);
 
   private static final String[] CLIENTS = {
     "Solana Labs", "Jito", "Frankendancer", "Agave", "Paladin", "Firedancer", "Agave BAM", "Sig"

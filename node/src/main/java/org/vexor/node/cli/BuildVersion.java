@@ -1,18 +1,16 @@
 package org.vexor.node.cli;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.util.Properties;
+import org.vexor.serve.version.BuildInfo;
 import picocli.CommandLine.IVersionProvider;
 
-/// The version that the build wrote beside this class.
+/// The output of `vexor version`.
 final class BuildVersion implements IVersionProvider {
-  private static final String RESOURCE = "version.properties";
 
   @Override
   public String[] getVersion() throws IOException {
     return new String[] {
-      "vexor " + version(),
+      "vexor " + version() + " (commit " + BuildInfo.CURRENT.commit() + ")",
       "java "
           + Runtime.version()
           + " ("
@@ -26,15 +24,7 @@ final class BuildVersion implements IVersionProvider {
     };
   }
 
-  /// The program's version alone.
   static String version() throws IOException {
-    try (InputStream in = BuildVersion.class.getResourceAsStream(RESOURCE)) {
-      if (in == null) {
-        throw new IOException("resource " + RESOURCE + " is missing; rebuild with mvn package");
-      }
-      var properties = new Properties();
-      properties.load(in);
-      return properties.getProperty("version", "");
-    }
+    return BuildInfo.CURRENT.version();
   }
 }

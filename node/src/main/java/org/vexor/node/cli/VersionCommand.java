@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
+import org.vexor.serve.version.BuildInfo;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -13,7 +14,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "version",
     description = {
-      "Print the versions of Vexor, the JVM and the kernel.",
+      "Print Vexor's version and commit, and the versions of the JVM and the kernel.",
       "Example: vexor version --json"
     },
     mixinStandardHelpOptions = true)
@@ -31,6 +32,7 @@ final class VersionCommand implements Callable<Integer> {
           JsonNodeFactory.instance
               .objectNode()
               .put("vexor", BuildVersion.version())
+              .put("commit", BuildInfo.CURRENT.commit())
               .put("java", Runtime.version().toString())
               .put(
                   "system",

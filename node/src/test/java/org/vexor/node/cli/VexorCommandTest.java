@@ -75,11 +75,15 @@ final class VexorCommandTest {
   void versionComesFromTheBuild() {
     CliRun version = CliRun.of("version");
     assertEquals(0, version.exitCode());
-    assertTrue(version.out().matches("(?s)vexor \\d+\\.\\d+\\.\\d+.*java 2[5-9].*"), version.out());
+    assertTrue(
+        version.out().matches("(?s)vexor \\d+\\.\\d+\\.\\d+\\S* \\(commit \\S+\\).*java 2[5-9].*"),
+        version.out());
     assertEquals(version.out(), CliRun.of("--version").out());
     String json = CliRun.of("version", "--json").out();
     assertTrue(
-        json.matches("\\{\"vexor\":\"[^\"]+\",\"java\":\"[^\"]+\",\"system\":\"[^\"]+\"}\n"), json);
+        json.matches(
+            "\\{\"vexor\":\"[^\"]+\",\"commit\":\"[^\"]+\",\"java\":\"[^\"]+\",\"system\":\"[^\"]+\"}\n"),
+        json);
   }
 
   @Test

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.serve.version.BuildInfo;
 
 /// Exports every status row, so that a new component or figure needs no metrics code.
 public final class ComponentMetrics {
@@ -41,13 +42,20 @@ public final class ComponentMetrics {
   public static String text(
       String program, String version, boolean isReady, List<ComponentStatus> rows) {
     var out = new Exposition();
-    out.gauge("vexor_build_info", "Command, version and Java version")
+    out.gauge("vexor_build_info", "Command, version, commit and Java version")
         .sample(
             "vexor_build_info",
             1,
             new TreeMap<>(
                 Map.of(
-                    "program", program, "version", version, "java", Runtime.version().toString())));
+                    "program",
+                    program,
+                    "version",
+                    version,
+                    "commit",
+                    BuildInfo.CURRENT.commit(),
+                    "java",
+                    Runtime.version().toString())));
     out.gauge("vexor_ready", "1 if /readyz succeeds", isReady ? 1 : 0);
     out.gauge("vexor_component_state", "1 for the current state of each component");
     rows.stream()
