@@ -37,7 +37,7 @@ final class MembershipService extends ReportingService {
                 host::background),
             served,
             node.stakes()::current,
-            node.log(),
+            node.log().named("gossip"),
             why -> node.supervisor().fail(new NodeFailure(why, null)),
             _ -> {});
     membership = Optional.of(gossip);

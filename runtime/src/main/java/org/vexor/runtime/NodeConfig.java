@@ -145,7 +145,7 @@ public final class NodeConfig {
     private Optional<Endpoint> votor = Optional.empty();
     private Optional<Duration> warmUp = Optional.of(Duration.ZERO);
     private NodeEnvironment environment = NodeEnvironment.SYSTEM;
-    private NodeLog log = (_, _) -> {};
+    private NodeLog log = NodeLog.system();
     private final List<NodeListener> listeners = new ArrayList<>();
     private final List<Service> services = new ArrayList<>();
 
@@ -340,7 +340,7 @@ public final class NodeConfig {
       return this;
     }
 
-    /// Receives log messages. Default: they are discarded.
+    /// Replaces the default, [NodeLog#system].
     public Builder log(NodeLog value) {
       log = value;
       return this;

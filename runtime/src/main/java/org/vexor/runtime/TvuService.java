@@ -67,13 +67,14 @@ final class TvuService extends ReportingService {
         new TvuWatch(
             receiver,
             node.environment()::nanoTime,
-            node.log(),
+            node.log().named("tvu"),
             report -> config.listeners.forEach(listener -> listener.backend(report)));
     node.watch = watch;
     var row = new TvuRow(receiver, watch::status, watch.hearing()::trouble);
     watch.announce();
     if (node.leaders().isEmpty()) {
       node.log()
+          .named("tvu")
           .warn(
               "leader signatures are NOT checked: set --leader, --leader-schedule or --rpc"
                   + " to verify them");
@@ -104,6 +105,7 @@ final class TvuService extends ReportingService {
             : List.of(node.environment().tvuEngine(selection));
     if (engines.size() < wanted) {
       node.log()
+          .named("tvu")
           .warn(
               "--receive-threads %d: using %d, one for each available receive queue"
                   .formatted(wanted, engines.size()));

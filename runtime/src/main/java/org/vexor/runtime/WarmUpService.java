@@ -22,7 +22,8 @@ final class WarmUpService implements Service {
         Thread.ofPlatform()
             .daemon()
             .name("warm-up")
-            .uncaughtExceptionHandler((_, e) -> node.log().warn("the warm-up failed: " + e))
+            .uncaughtExceptionHandler(
+                (_, e) -> node.log().named("tvu").warn("the warm-up failed: " + e))
             .start(
                 () -> {
                   LockSupport.parkNanos(delay.toNanos());

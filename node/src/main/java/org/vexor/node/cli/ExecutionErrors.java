@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.vexor.base.text.Printable;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.supervisor.NodeFailure;
@@ -27,7 +28,7 @@ final class ExecutionErrors implements IExecutionExceptionHandler {
       return CommandLine.ExitCode.SOFTWARE;
     }
     if (error instanceof UserException || error instanceof ConfigException) {
-      err.println("vexor: " + FileFailure.explain(error));
+      err.println("vexor: " + Printable.line(FileFailure.explain(error)));
       err.flush();
       return CommandLine.ExitCode.USAGE;
     }

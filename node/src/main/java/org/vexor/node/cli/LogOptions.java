@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.vexor.node.log.EscapingWriter;
 import org.vexor.node.log.LineOutput;
 import org.vexor.node.log.LogFormat;
 import org.vexor.node.log.LogLevels;
@@ -25,6 +26,9 @@ import picocli.CommandLine.TypeConversionException;
 final class LogOptions {
   private static final String MIXIN = "log";
   private static final Set<String> SERVICES = Set.of("run", "proxy", "aggregate");
+
+  /// Commands that colour or redraw the terminal, and print no remote text.
+  private static final Set<String> OWN_CONTROL_CHARACTERS = Set.of("help", "spy");
 
   /// Commands whose standard output is a log as well. `run` opens its own.
   private static final Set<String> LOGS_TO_STDOUT =
@@ -112,6 +116,9 @@ final class LogOptions {
       }
       if (options.isPresent()) {
         options.get().install(all.commandSpec().commandLine(), command.name());
+      } else if (!OWN_CONTROL_CHARACTERS.contains(command.name())) {
+        CommandLine line = all.commandSpec().commandLine();
+        line.setOut(EscapingWriter.to(line.getOut())).setErr(EscapingWriter.to(line.getErr()));
       }
     } catch (UserException | InterruptedException e) {
       throw new CommandLine.ExecutionException(command.commandLine(), "cannot start", e);
@@ -130,7 +137,7 @@ final class LogOptions {
                   format, path.isPresent() ? LogFormat.TIME : LogFormat.PLAIN),
               Objects.requireNonNullElse(levels, LogLevels.parse(quiet ? "warn" : "info"))));
       if (LOGS_TO_STDOUT.contains(command)) {
-        line.setOut(LineOutput.stdout(LineOutput.JSON_MARKER).writer());
+        line.setOut(EscapingWriter.to(LineOutput.stdout(LineOutput.JSON_MARKER).writer()));
       }
     } catch (IOException e) {
       throw new UserException("--log " + file + " cannot be written: " + FileFailure.why(e), e);

@@ -72,7 +72,7 @@ final class MonitoringService implements Service {
         .everySecond(
             () -> {
               if (++seconds % SUMMARY_SECONDS == 0) {
-                node.log().info(new ChainPosition(node).summary());
+                node.log().named("finality").info(new ChainPosition(node).summary());
               }
             });
   }

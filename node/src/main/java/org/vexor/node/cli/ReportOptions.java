@@ -49,7 +49,7 @@ final class ReportOptions {
   /// Starts reporting, if it is configured.
   StatusOptions.Served start(Watched program, PrintWriter messages) throws UserException {
     Optional<Uplink> uplink =
-        target().map(to -> Uplink.start(to, program, ProcessLog.of(messages)));
+        target().map(to -> Uplink.start(to, program, ProcessLog.of(messages).named("report")));
     return () -> uplink.ifPresent(Uplink::close);
   }
 

@@ -233,7 +233,7 @@ final class TunnelSession {
               "largest", Integer.toString(largestBytes)));
     }
     if (!json || LogOptions.hasDestination(command)) {
-      ProcessLog.of(err).warn(DatagramSizes.dropped(target, bytes, largestBytes));
+      ProcessLog.of(err).named("tunnel").warn(DatagramSizes.dropped(target, bytes, largestBytes));
     }
   }
 
@@ -300,7 +300,7 @@ final class TunnelSession {
 
   private void printText(Level level, String line) {
     if (LogOptions.hasDestination(command)) {
-      ProcessLog.of(err).log(level, line);
+      ProcessLog.of(err).named("tunnel").log(level, line);
     } else if (!json) {
       out.println(line);
       out.flush();

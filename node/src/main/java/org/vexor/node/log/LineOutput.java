@@ -43,7 +43,7 @@ public final class LineOutput implements AutoCloseable {
   private static final List<LineOutput> OPEN = new CopyOnWriteArrayList<>();
 
   /// Receives write errors.
-  static volatile NodeLog errorLog = System.getLogger(LineOutput.class.getName())::log;
+  static volatile NodeLog errorLog = NodeLog.system().named("output");
 
   /// Opens the destination; a standard stream returns the same channel every time.
   interface Destination {

@@ -1,9 +1,14 @@
 package org.vexor.node.log;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.logging.Level;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.vexor.base.text.Printable;
 
 /// The formats of a log line.
 public enum LogFormat {
@@ -11,11 +16,13 @@ public enum LogFormat {
   TIME,
   JSON;
 
-  /// @param component the logger's name; empty for a command's own messages
-  String line(Level level, String component, String message) {
+  /// Formats one record. Only the indented lines of a stack trace follow its first line.
+  ///
+  /// @param component empty for a command's own messages
+  String line(Level level, String component, String message, @Nullable Throwable thrown) {
     Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
     String word = LogLevels.name(level);
-    String text = component.isEmpty() ? message : component + ": " + message;
+    String text = Printable.line(message) + (thrown == null ? "" : trace(thrown));
     return switch (this) {
       case PLAIN ->
           switch (word) {
@@ -30,8 +37,18 @@ public enum LogFormat {
               .put("time", now.toString())
               .put("level", word)
               .put("component", component.isEmpty() ? "vexor" : component)
-              .put("message", message.strip())
+              .put("message", text.strip())
               .toString();
     };
+  }
+
+  private static String trace(Throwable thrown) {
+    var trace = new StringWriter();
+    thrown.printStackTrace(new PrintWriter(trace));
+    return trace
+        .toString()
+        .lines()
+        .map(line -> Printable.line(line.strip()))
+        .collect(Collectors.joining("\n\t", ": ", ""));
   }
 }

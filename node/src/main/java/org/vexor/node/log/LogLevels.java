@@ -36,6 +36,19 @@ public record LogLevels(Level base, Map<String, Level> components) {
     return new LogLevels(base, Map.copyOf(components));
   }
 
+  /// The threshold of a component or logger: that of its longest configured prefix.
+  Level threshold(String component) {
+    for (String name = component.toLowerCase(Locale.ROOT);
+        !name.isEmpty();
+        name = name.substring(0, Math.max(0, name.lastIndexOf('.')))) {
+      Level level = components.get(name);
+      if (level != null) {
+        return level;
+      }
+    }
+    return base;
+  }
+
   static String name(Level level) {
     if (level.intValue() >= Level.WARNING.intValue()) {
       return level.intValue() >= Level.SEVERE.intValue() ? "error" : "warning";

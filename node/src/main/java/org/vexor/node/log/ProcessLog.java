@@ -2,7 +2,6 @@ package org.vexor.node.log;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,28 +12,28 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
+import org.jspecify.annotations.Nullable;
+import org.vexor.base.text.Printable;
 import org.vexor.runtime.status.NodeLog;
 
-/// The asynchronous `java.util.logging` handler of a long-running command. Thread-safe.
+/// The asynchronous log of a long-running command. The loggers of the libraries, the [NodeLog] and
+/// the command's own messages share its levels, format and output. Thread-safe.
 public final class ProcessLog extends Handler {
   private static final String ROOT = "org.vexor";
 
   private final LineOutput output;
   private final LogFormat format;
-  private final Level threshold;
+  private final LogLevels levels;
   private final boolean isFile;
 
   /// The JDK forgets the level of a logger that is not referenced.
   private final List<Logger> configured = new ArrayList<>();
 
-  private ProcessLog(Optional<Path> file, LogFormat format, Level threshold) throws IOException {
-    LongFunction<String> marker =
-        count -> format.line(Level.WARNING, "", "dropped " + count + " log lines");
-    output =
-        file.isPresent() ? LineOutput.file("log", file.get(), marker) : LineOutput.stderr(marker);
-    isFile = file.isPresent();
+  ProcessLog(LineOutput output, boolean isFile, LogFormat format, LogLevels levels) {
+    this.output = output;
+    this.isFile = isFile;
     this.format = format;
-    this.threshold = threshold;
+    this.levels = levels;
     setFormatter(new SimpleFormatter());
   }
 
@@ -44,7 +43,11 @@ public final class ProcessLog extends Handler {
   /// @param file empty for standard error
   public static PrintWriter install(Optional<Path> file, LogFormat format, LogLevels levels)
       throws IOException {
-    var log = new ProcessLog(file, format, levels.base());
+    LongFunction<String> marker =
+        count -> format.line(Level.WARNING, "", "dropped " + count + " log lines", null);
+    LineOutput output =
+        file.isPresent() ? LineOutput.file("log", file.get(), marker) : LineOutput.stderr(marker);
+    var log = new ProcessLog(output, file.isPresent(), format, levels);
     Logger root = Logger.getLogger("");
     for (Handler handler : root.getHandlers()) {
       if (handler instanceof java.util.logging.ConsoleHandler) {
@@ -60,14 +63,18 @@ public final class ProcessLog extends Handler {
     }
     levels.components().forEach((name, level) -> log.configure(ROOT + "." + name, level));
     Runtime.getRuntime().addShutdownHook(new Thread(LineOutput::flushAll, "flush-outputs"));
-    var messages = new Messages(log);
-    LineOutput.errorLog = messages;
+    PrintWriter messages = log.messages();
+    LineOutput.errorLog = of(messages).named("output");
     return messages;
   }
 
   /// The log behind a command's message writer.
   public static NodeLog of(PrintWriter messages) {
-    return messages instanceof NodeLog log ? log : NodeLog.to(messages);
+    return messages instanceof Messages own ? new Component(own.log, "") : NodeLog.to(messages);
+  }
+
+  PrintWriter messages() {
+    return new Messages(this);
   }
 
   private void configure(String name, Level level) {
@@ -75,8 +82,30 @@ public final class ProcessLog extends Handler {
     configured.getLast().setLevel(level);
   }
 
-  /// Bypasses the loggers, which the JDK resets on SIGINT before a command prints its summary.
-  private static final class Messages extends PrintWriter implements NodeLog {
+  /// Bypasses the JDK's loggers, which it resets on SIGINT before a command prints its summary.
+  private record Component(ProcessLog log, String name) implements NodeLog {
+    @Override
+    public void log(System.Logger.Level level, String message) {
+      String prefix = level.compareTo(System.Logger.Level.INFO) < 0 ? name + ": " : "";
+      log.write(convert(level), name, prefix + message, null);
+    }
+
+    @Override
+    public void log(System.Logger.Level level, String message, Throwable thrown) {
+      log.write(convert(level), name, message, thrown);
+    }
+
+    @Override
+    public NodeLog named(String component) {
+      return new Component(log, component);
+    }
+
+    private static Level convert(System.Logger.Level level) {
+      return Level.parse(Integer.toString(level.getSeverity()));
+    }
+  }
+
+  private static final class Messages extends PrintWriter {
     private final ProcessLog log;
 
     Messages(ProcessLog log) {
@@ -84,41 +113,41 @@ public final class ProcessLog extends Handler {
       this.log = log;
     }
 
+    /// One call is one record, even if remote text in it has line breaks.
     @Override
-    public void log(System.Logger.Level level, String message) {
-      Level mapped = Level.parse(Integer.toString(level.getSeverity()));
-      message.lines().forEach(line -> log.message(mapped, line));
+    public void println(String line) {
+      super.println(Printable.line(line));
     }
   }
 
   private void classify(String line) {
     if (line.startsWith("vexor: ")) {
-      message(Level.SEVERE, line.substring("vexor: ".length()));
-      if (isFile) {
-        System.err.println(line); // the reason for an exit also belongs in the terminal or journal
+      write(Level.SEVERE, "", line.substring("vexor: ".length()), null);
+      if (isFile) { // the reason for an exit also belongs in the terminal or journal
+        System.err.println(Printable.line(line));
       }
     } else if (line.startsWith("warning: ")) {
-      message(Level.WARNING, line.substring("warning: ".length()));
+      write(Level.WARNING, "", line.substring("warning: ".length()), null);
     } else {
-      message(Level.INFO, line);
+      write(Level.INFO, "", line, null);
     }
   }
 
-  private void message(Level level, String line) {
-    if (level.intValue() >= threshold.intValue()
-        && (format == LogFormat.PLAIN || !line.isBlank())) {
-      output.offer(format.line(level, "", line));
+  private void write(Level level, String component, String message, @Nullable Throwable thrown) {
+    if (level.intValue() >= levels.threshold(component).intValue()
+        && (format == LogFormat.PLAIN || !message.isBlank())) {
+      output.offer(format.line(level, component, message, thrown));
     }
   }
 
   @Override
   public void publish(LogRecord entry) {
-    var text = new StringWriter().append(getFormatter().formatMessage(entry));
-    if (entry.getThrown() != null) {
-      entry.getThrown().printStackTrace(new PrintWriter(text.append(": ")));
-    }
     String component = String.valueOf(entry.getLoggerName()).replace(ROOT + ".", "");
-    output.offer(format.line(entry.getLevel(), component, text.toString().stripTrailing()));
+    String message = String.valueOf(getFormatter().formatMessage(entry));
+    String text = format == LogFormat.JSON ? message : component + ": " + message;
+    output.offer(
+        format.line(
+            entry.getLevel(), component, text, entry.getThrown())); // the logger has filtered it
   }
 
   @Override

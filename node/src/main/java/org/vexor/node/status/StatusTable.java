@@ -3,58 +3,77 @@ package org.vexor.node.status;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import org.vexor.base.text.Printable;
 
-/// The table for a person, made of what a node answered.
+/// Formats a status document as a table of 120 columns.
 public final class StatusTable {
-  private static final List<String> HEADINGS =
-      List.of("component", "state", "measured performance", "why");
-  private static final List<String> FIELDS = List.of("component", "state", "performance", "why");
+  private static final int WIDTH = 120;
+
+  /// A longer name, such as the URL of a source, gets a line of its own.
+  private static final int MAX_NAME_WIDTH = 30;
+
+  private static final int STATE_WIDTH = "degraded".length();
 
   private StatusTable() {}
 
-  /// A line for each component, and one below it where somebody has to act.
+  /// A row for each component, followed by the action that it requires, if any.
   public static String of(JsonNode status) {
-    List<List<String>> rows = new ArrayList<>();
-    rows.add(HEADINGS);
-    for (JsonNode component : status.path("components")) {
-      rows.add(FIELDS.stream().map(field -> orDash(component.path(field))).toList());
-    }
-    int[] widths = new int[FIELDS.size() - 1];
-    for (List<String> row : rows) {
-      for (int column = 0; column < widths.length; column++) {
-        widths[column] = Math.max(widths[column], row.get(column).length());
-      }
-    }
-    var text = new StringBuilder();
-    text.append(
-        "vexor %s, process %d, up %s%n%n"
+    JsonNode components = status.path("components");
+    int nameWidth =
+        components
+            .valueStream()
+            .mapToInt(row -> field(row, "component").length())
+            .filter(length -> length <= MAX_NAME_WIDTH)
+            .reduce("component".length(), Math::max);
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "vexor %s, process %d, up %s"
             .formatted(
-                status.path("version").asText(),
+                field(status, "version"),
                 status.path("pid").asLong(),
                 time(status.path("uptime_seconds").asLong())));
-    for (int row = 0; row < rows.size(); row++) {
-      text.append(line(rows.get(row), widths)).append(System.lineSeparator());
-      String action =
-          row == 0 ? "" : status.path("components").path(row - 1).path("action").asText();
-      if (!action.isEmpty()) {
-        text.append("  action required: ").append(action).append(System.lineSeparator());
+    lines.add("");
+    addRow(lines, nameWidth, "component", "state", "details");
+    for (JsonNode row : components) {
+      addRow(lines, nameWidth, field(row, "component"), field(row, "state"), details(row));
+      if (!field(row, "action").isEmpty()) {
+        // Not wrapped, so that a command in it can be copied.
+        lines.add("  action required: " + field(row, "action"));
       }
     }
-    return text.toString();
+    return String.join(System.lineSeparator(), lines) + System.lineSeparator();
   }
 
-  private static String orDash(JsonNode field) {
-    String text = field.asText("");
-    return text.isEmpty() ? "-" : text;
+  /// The reason comes first if something is wrong.
+  private static String details(JsonNode row) {
+    List<String> parts = List.of(field(row, "performance"), field(row, "why"));
+    return (field(row, "state").equals("ready") ? parts : parts.reversed())
+        .stream().filter(part -> !part.isEmpty()).collect(Collectors.joining(" | "));
   }
 
-  private static String line(List<String> row, int[] widths) {
-    var text = new StringBuilder();
-    for (int column = 0; column < widths.length; column++) {
-      String cell = row.get(column);
-      text.append(cell).repeat(" ", widths[column] - cell.length() + 2);
+  private static void addRow(
+      List<String> lines, int nameWidth, String name, String state, String details) {
+    boolean isLong = name.length() > nameWidth;
+    if (isLong) {
+      lines.add(name);
     }
-    return text.append(row.getLast()).toString();
+    String start =
+        ("%-" + nameWidth + "s  %-" + STATE_WIDTH + "s  ").formatted(isLong ? "" : name, state);
+    int width = WIDTH - start.length();
+    String rest = details;
+    while (rest.length() > width) {
+      int space = rest.lastIndexOf(' ', width);
+      int end = space > 0 ? space : width;
+      lines.add(start + rest.substring(0, end));
+      rest = rest.substring(end).stripLeading();
+      start = " ".repeat(start.length());
+    }
+    lines.add((start + rest).stripTrailing());
+  }
+
+  private static String field(JsonNode object, String name) {
+    return Printable.line(object.path(name).asText(""));
   }
 
   private static String time(long seconds) {

@@ -2,11 +2,14 @@ package org.vexor.node.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.Components;
@@ -30,8 +33,13 @@ final class HealthMonitorTest {
           new HealthMonitor(
               new Watched(feed, () -> "", () -> Optional.of("no shreds")),
               supervisor,
-              (level, line) -> lines.add(level + " " + line),
-              sent::add);
+              (level, line) -> {
+                if (level != System.Logger.Level.DEBUG) {
+                  lines.add(level + " " + line);
+                }
+              },
+              sent::add,
+              Duration.ZERO);
       for (int second = 0; second < 60; second++) {
         monitor.tick();
       }
@@ -42,5 +50,25 @@ final class HealthMonitorTest {
       assertEquals("STATUS=not ready: no shreds", sent.getLast());
       assertEquals(List.of("WARNING nats is degraded: refused", "INFO nats has recovered"), lines);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 12", "3, 60", "4, 30", "60, 12"})
+  void notifiesWithinHalfOfTheWatchdogTimeout(int timeoutSeconds, int perMinute) {
+    var sent = new ArrayList<String>();
+    try (var feed = new PageFeed("run", "1", new Components());
+        var supervisor = new Supervisor(() -> nowNs, (_, _) -> {})) {
+      var monitor =
+          new HealthMonitor(
+              new Watched(feed, () -> "", Optional::empty),
+              supervisor,
+              (_, _) -> {},
+              sent::add,
+              Duration.ofSeconds(timeoutSeconds));
+      for (int second = 0; second < 60; second++) {
+        monitor.tick();
+      }
+    }
+    assertEquals(perMinute, sent.stream().filter(state -> state.contains("WATCHDOG=1")).count());
   }
 }

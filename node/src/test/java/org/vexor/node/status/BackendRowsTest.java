@@ -135,10 +135,20 @@ final class BackendRowsTest {
     assertEquals(60, json.path("engine").path("last_minute").path("seconds").asInt());
     List<String> lines = StatusTable.of(json).lines().toList();
     assertTrue(lines.get(0).startsWith("vexor 1.2, process "), lines.get(0));
-    assertTrue(lines.get(3).matches("AF_XDP +off +- +interface v0 is down"), lines.get(3));
+    assertTrue(lines.get(3).matches("AF_XDP +off +interface v0 is down"), lines.get(3));
     assertEquals("  action required: ip link set dev v0 up", lines.get(4));
     assertTrue(lines.get(5).matches("io_uring +ready +in 10 packets/s.*"), lines.get(5));
-    assertTrue(lines.get(7).matches("gossip +degraded +7 peers +few peers"), lines.get(7));
+    assertTrue(lines.getLast().matches("gossip +degraded +few peers \\| 7 peers"), lines.getLast());
+
+    components.add(
+        () ->
+            List.of(
+                new ComponentStatus(
+                    "x".repeat(50), State.READY, "a\n\033 ".repeat(99), "b".repeat(300), "")));
+    StatusTable.of(
+            new ObjectMapper().readTree(new StatusDocument("1.2", components, () -> status).get()))
+        .lines()
+        .forEach(line -> assertTrue(line.matches("[ -~]{0,120}"), line));
   }
 
   private static List<String> names(List<ComponentStatus> rows) {

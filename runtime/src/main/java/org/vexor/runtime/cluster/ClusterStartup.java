@@ -39,7 +39,7 @@ public final class ClusterStartup {
     this.query = query;
     this.config = config;
     this.sleeper = sleeper;
-    this.log = log;
+    this.log = log.named("gossip");
   }
 
   /// Creates a follower as soon as an RPC node responds.

@@ -35,7 +35,7 @@ public final class ConsensusWatch implements ComponentSource {
     this.follower = follower;
     this.newestAlpenglow = newestAlpenglow;
     this.blocks = blocks;
-    this.log = log;
+    this.log = log.named("consensus");
   }
 
   /// Looks at what has come; once a second or so.

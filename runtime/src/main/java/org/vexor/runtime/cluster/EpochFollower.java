@@ -72,7 +72,7 @@ public final class EpochFollower implements AutoCloseable {
 
   /// Polls once, without starting the thread.
   EpochFollower(RpcClient client, LongSupplier clockNs, NodeLog log) throws RpcException {
-    this.log = log;
+    this.log = log.named("leaders");
     this.rpc = new ClusterRpc(client);
     this.clockNs = clockNs;
     this.epochs = rpc.epochs();

@@ -28,7 +28,7 @@ final class ValidatorSets {
   private volatile Optional<String> failure = blsFault;
 
   ValidatorSets(RpcClient client, Epochs epochs, LongSupplier clockNs, NodeLog log) {
-    this.log = log;
+    this.log = log.named("finality");
     var rpc = new RankMapRpc(client);
     this.source = client.name();
     this.clockNs = clockNs;

@@ -1,14 +1,23 @@
 package org.vexor.runtime.status;
 
 import java.io.PrintWriter;
+import java.io.StringWriter;
+import org.vexor.base.text.Printable;
 
 /// Receives a node's log messages. Implementations must be thread-safe and should not block.
 @FunctionalInterface
 public interface NodeLog {
-  /// Logs a message.
+  /// Logs one record.
   ///
-  /// @param message may have several lines, and has no trailing line break
+  /// @param message may quote remote text, so an implementation should escape control characters
   void log(System.Logger.Level level, String message);
+
+  /// Logs one record with a stack trace.
+  default void log(System.Logger.Level level, String message, Throwable thrown) {
+    var trace = new StringWriter();
+    thrown.printStackTrace(new PrintWriter(trace));
+    log(level, message + ": " + trace.toString().strip());
+  }
 
   default void info(String message) {
     log(System.Logger.Level.INFO, message);
@@ -18,12 +27,24 @@ public interface NodeLog {
     log(System.Logger.Level.WARNING, message);
   }
 
-  /// Writes to `out`, with a prefix for warnings and errors.
+  /// The log of a component such as `gossip`; this one, unless the implementation uses names.
+  default NodeLog named(String component) {
+    return this;
+  }
+
+  /// Writes to the [System.Logger] `org.vexor.COMPONENT`.
+  static NodeLog system() {
+    return new SystemLog(System.getLogger(SystemLog.ROOT));
+  }
+
+  /// Writes a line for each record to `out`, with a prefix for warnings and errors.
   static NodeLog to(PrintWriter out) {
     return (level, message) -> {
-      out.println(
-          level.compareTo(System.Logger.Level.WARNING) < 0 ? message : "warning: " + message);
-      out.flush();
+      if (level.compareTo(System.Logger.Level.INFO) >= 0) {
+        out.println(
+            (level == System.Logger.Level.INFO ? "" : "warning: ") + Printable.line(message));
+        out.flush();
+      }
     };
   }
 }

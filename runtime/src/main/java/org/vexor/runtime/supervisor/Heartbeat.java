@@ -1,7 +1,5 @@
 package org.vexor.runtime.supervisor;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -46,11 +44,7 @@ final class Heartbeat {
     errorNs = nowNs;
     if (nowNs - loggedNs >= ERROR_NS) {
       loggedNs = nowNs;
-      var trace = new StringWriter();
-      error.printStackTrace(new PrintWriter(trace));
-      log.log(
-          System.Logger.Level.ERROR,
-          "exception %d in thread %s: %s".formatted(count, name, trace.toString().strip()));
+      log.log(System.Logger.Level.ERROR, "exception " + count + " in thread " + name, error);
     }
   }
 

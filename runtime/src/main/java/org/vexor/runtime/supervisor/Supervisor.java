@@ -43,7 +43,7 @@ public final class Supervisor implements ComponentSource, AutoCloseable {
   /// @param clockNs monotonic nanoseconds
   public Supervisor(LongSupplier clockNs, NodeLog log) {
     this.clockNs = clockNs;
-    this.log = log;
+    this.log = log.named("threads");
     nextTickNs = clockNs.getAsLong() + TICK_NS;
     monitor =
         new Runner(

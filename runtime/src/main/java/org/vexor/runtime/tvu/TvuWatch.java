@@ -131,8 +131,6 @@ public final class TvuWatch {
   }
 
   private void print(String lines) {
-    if (!lines.isBlank()) {
-      log.info(lines.stripTrailing());
-    }
+    lines.lines().filter(line -> !line.isBlank()).forEach(log::info);
   }
 }

@@ -46,7 +46,7 @@ public final class NodeRegistry implements ComponentSource {
   public NodeRegistry(Optional<Path> file, NodeLog log, LongSupplier clockNs)
       throws ConfigException {
     this.file = file;
-    this.log = log;
+    this.log = log.named("nodes");
     this.clockNs = clockNs;
     if (file.isPresent() && !Files.notExists(file.get())) {
       saved = load(file.get());

@@ -70,7 +70,7 @@ public final class RpcProxyService implements Service {
                       node.epochs().orElseThrow().leaders(),
                       nodes,
                       version,
-                      node.log()::info)));
+                      node.log().named("rpc")::info)));
     } catch (RpcException e) {
       throw new NodeFailure("cannot start the RPC proxy: " + e.getMessage(), null); // transient
     } catch (IOException | IllegalStateException e) {
@@ -79,6 +79,7 @@ public final class RpcProxyService implements Service {
     node.supervisor().watch("rpc", front.get().executor());
     Endpoint at = Endpoint.of(front.get().address());
     node.log()
+        .named("rpc")
         .info(
             "  JSON-RPC      http://%s, subscriptions ws://%s"
                 .formatted(at, at.withPort(at.port() + (address.getPort() == 0 ? 0 : 1))));

@@ -39,15 +39,19 @@ public final class StreamService implements Service {
     opened
         .sseAddress()
         .map(Endpoint::of)
-        .ifPresent(at -> node.log().info("  events        http://" + at + "/entries"));
+        .ifPresent(
+            at -> node.log().named("streams").info("  events        http://" + at + "/entries"));
     opened
         .grpcAddress()
         .map(Endpoint::of)
-        .ifPresent(at -> node.log().info("  gRPC          " + scheme + "://" + at));
+        .ifPresent(
+            at -> node.log().named("streams").info("  gRPC          " + scheme + "://" + at));
     if (config.tokens().isEmpty()
         && Stream.concat(opened.grpcAddress().stream(), opened.sseAddress().stream())
             .anyMatch(at -> !at.getAddress().isLoopbackAddress())) {
-      node.log().warn("streams accept remote clients without authentication; set --stream-tokens");
+      node.log()
+          .named("streams")
+          .warn("streams accept remote clients without authentication; set --stream-tokens");
     }
   }
 

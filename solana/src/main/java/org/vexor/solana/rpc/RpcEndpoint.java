@@ -306,7 +306,10 @@ final class RpcEndpoint {
   }
 
   private String start(String quoted) {
-    String text = url.redact(quoted);
+    // A gateway's error page is reduced to its text.
+    String plain =
+        quoted.stripLeading().startsWith("<") ? quoted.replaceAll("<[^<>]*>", " ") : quoted;
+    String text = url.redact(plain.isBlank() ? quoted : plain).replaceAll("\\s+", " ").strip();
     return text.length() <= LONGEST_TEXT ? text : text.substring(0, LONGEST_TEXT) + "...";
   }
 

@@ -1,0 +1,73 @@
+package org.vexor.node.log;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.runtime.status.NodeLog;
+
+final class ProcessLogTest {
+  private static final String REMOTE = "a\r\nwarning: forged\033[2J";
+  private static final String ESCAPED = "a\\r\\nwarning: forged\\u001b[2J";
+
+  @TempDir private Path directory;
+
+  private List<String> log(LogFormat format, String levels, Consumer<ProcessLog> use)
+      throws IOException {
+    Path file = directory.resolve("log");
+    try (var output = LineOutput.file("test", file, LineOutput.JSON_MARKER)) {
+      use.accept(new ProcessLog(output, false, format, LogLevels.parse(levels)));
+      assertEquals(0, output.awaitWritten(Duration.ofSeconds(30)));
+    }
+    return Files.readAllLines(file);
+  }
+
+  @Test
+  void everyPathEscapesRemoteText() throws IOException {
+    var entry = new LogRecord(Level.INFO, REMOTE);
+    entry.setLoggerName("org.vexor.quic");
+    assertEquals(
+        List.of(ESCAPED, ESCAPED, "quic: " + ESCAPED),
+        log(
+            LogFormat.PLAIN,
+            "info",
+            log -> {
+              log.messages().println(REMOTE);
+              ProcessLog.of(log.messages()).named("leaders").info(REMOTE);
+              log.publish(entry);
+            }));
+  }
+
+  @Test
+  void levelsAndJsonUseTheComponent() throws IOException {
+    List<String> lines =
+        log(
+            LogFormat.JSON,
+            "warn,gossip=debug",
+            log -> {
+              NodeLog node = ProcessLog.of(log.messages());
+              node.named("tvu").info("hidden");
+              node.named("gossip").info("shown");
+            });
+    assertEquals(1, lines.size());
+    assertTrue(lines.getFirst().endsWith("\"component\":\"gossip\",\"message\":\"shown\"}"));
+  }
+
+  @Test
+  void commandOutputKeepsLinesButNoEscapeSequences() {
+    var out = new StringWriter();
+    EscapingWriter.to(new PrintWriter(out)).println("a\tb\n\033[2J");
+    assertEquals("a\tb\n\\u001b[2J\n", out.toString());
+  }
+}
