@@ -2,23 +2,23 @@ package org.vexor.linux;
 
 import java.util.Locale;
 
-/// The machines whose system call numbers are known. Structures are the same on both: little
-/// endian, 64 bits.
+/// The supported CPU architectures. Both are 64-bit little-endian, and differ mainly in their
+/// system call numbers.
 public enum Arch {
   X86_64,
   AARCH64;
 
   private static final Arch CURRENT = of(System.getProperty("os.arch", ""));
 
-  /// The machine that runs us.
+  /// Returns the architecture of this JVM.
   public static Arch current() {
     return CURRENT;
   }
 
-  /// The machine that the system property `os.arch` names.
+  /// Returns the architecture for a value of the `os.arch` system property.
   ///
-  /// @throws UnsupportedOperationException for another one; the DatagramChannel backend needs no
-  ///   system calls and works there
+  /// @throws UnsupportedOperationException for any other architecture, where only the
+  ///   DatagramChannel backend works
   public static Arch of(String osArch) {
     return switch (osArch.toLowerCase(Locale.ROOT)) {
       case "amd64", "x86_64" -> X86_64;

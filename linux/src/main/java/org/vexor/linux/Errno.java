@@ -184,13 +184,14 @@ public final class Errno {
 
   private Errno() {}
 
-  /// The kernel's name of an error number, as "EPERM"; "errno 4000" for one that has none.
+  /// Returns the symbolic name of an error number, such as `EPERM`, or `errno N` if it has none.
   public static String name(int errno) {
     boolean named = errno > 0 && errno < NAMES.length && !NAMES[errno].isEmpty();
     return named ? NAMES[errno] : "errno " + errno;
   }
 
-  /// What generally mends an error, in words for an operator; empty when that depends on the call.
+  /// Returns the usual fix for an error, worded for an operator, or an empty string if it depends
+  /// on the call.
   public static String generalRemedy(int errno) {
     return switch (errno) {
       case EPERM, EACCES ->

@@ -2,10 +2,11 @@ package org.vexor.linux;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// The owner of one open file descriptor; closing it twice is harmless, so a number that the kernel
-/// has given to somebody else in between is never closed.
+/// Owns an open file descriptor. Closing is idempotent, so a number that the kernel has since
+/// reused is never closed by mistake.
 ///
-/// Threading: any thread may close; the owner sees to it that nobody uses the number meanwhile.
+/// Any thread may close it, but the owner must ensure that no other thread is still using the
+/// number.
 public final class FileDescriptor implements AutoCloseable {
   private static final int CLOSED = -1;
 
@@ -17,9 +18,9 @@ public final class FileDescriptor implements AutoCloseable {
     this.what = what;
   }
 
-  /// Takes ownership of a descriptor that a system call just gave.
+  /// Takes ownership of a descriptor returned by a system call.
   ///
-  /// @param what what it is, for messages: "AF_XDP socket of eth0 queue 0"
+  /// @param description for error messages, such as "AF_XDP socket of eth0 queue 0"
   public static FileDescriptor own(long number, String what) {
     if (number < 0) {
       throw new IllegalArgumentException(what + ": invalid file descriptor " + number);
@@ -27,9 +28,9 @@ public final class FileDescriptor implements AutoCloseable {
     return new FileDescriptor(Math.toIntExact(number), what);
   }
 
-  /// The kernel's number.
+  /// Returns the descriptor number.
   ///
-  /// @throws IllegalStateException when it has been closed
+  /// @throws IllegalStateException if it is closed
   public int number() {
     int current = number.getPlain();
     if (current == CLOSED) {
@@ -38,13 +39,12 @@ public final class FileDescriptor implements AutoCloseable {
     return current;
   }
 
-  /// Whether it has not been closed.
   public boolean isOpen() {
     return number.get() != CLOSED;
   }
 
-  /// Closes it once. Errors of close(2) are not reported: the number is gone in every case, and
-  /// nothing here buffers writes.
+  /// Closes the descriptor. Errors of close(2) are ignored: the descriptor is released regardless,
+  /// and no writes are buffered.
   @Override
   public void close() {
     int current = number.getAndSet(CLOSED);

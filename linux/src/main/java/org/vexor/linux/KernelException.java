@@ -1,8 +1,8 @@
 package org.vexor.linux;
 
-/// A system call that was not expected to fail did: which, with which values, and what mends it.
+/// An unexpected system call failure, with the call, the errno and a suggested fix.
 ///
-/// Thrown on cold paths only (set-up, probing); paths that run for each packet return `-errno`.
+/// Thrown only during setup and probing; per-packet calls return `-errno` instead.
 public final class KernelException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -11,10 +11,10 @@ public final class KernelException extends RuntimeException {
   private final String failure;
   private final String remedy;
 
-  /// @param call the kernel's name of the call, as "bpf" or "bind"
+  /// @param call the system call's name, such as `bind`
   /// @param errno the positive error number
-  /// @param what what was being done and with which values
-  /// @param remedy what an operator can type or change; empty for the general one of the errno
+  /// @param operation what was being attempted, with its arguments
+  /// @param remedy the fix for an operator, or empty to use [Errno#generalRemedy]
   public KernelException(String call, int errno, String what, String remedy) {
     super(message(failure(call, errno, what), mend(errno, remedy)));
     this.call = call;
@@ -35,27 +35,27 @@ public final class KernelException extends RuntimeException {
     return remedy.isEmpty() ? Errno.generalRemedy(errno) : remedy;
   }
 
-  /// The kernel's name of the call.
+  /// Returns the name of the system call.
   public String call() {
     return call;
   }
 
-  /// The positive error number; compare with the constants of [Errno].
+  /// Returns the positive error number; see [Errno].
   public int errno() {
     return errno;
   }
 
-  /// The kernel's name of the error number.
+  /// Returns the symbolic name of the error number.
   public String errnoName() {
     return Errno.name(errno);
   }
 
-  /// The message without the remedy.
+  /// Returns the message without the suggested fix.
   public String failure() {
     return failure;
   }
 
-  /// What an operator can type or change; empty when nothing is known to help.
+  /// Returns the suggested fix, or an empty string if none is known.
   public String remedy() {
     return remedy;
   }

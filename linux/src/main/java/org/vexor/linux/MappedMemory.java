@@ -4,8 +4,8 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
-/// Memory of mmap(2) as segments that live as long as an arena: its close unmaps them, and a
-/// segment used after that refuses instead of crashing the process.
+/// Creates mmap(2) mappings owned by an arena. Closing the arena unmaps them, and later access
+/// throws instead of crashing the process.
 public final class MappedMemory {
   public static final int PROT_READ = 1;
   public static final int PROT_WRITE = 2;
@@ -15,24 +15,24 @@ public final class MappedMemory {
   public static final int MAP_POPULATE = 0x8000;
   public static final int MAP_HUGETLB = 0x40000;
 
-  /// Pages of 2 MiB: log2 of the size from bit 26 on (MAP_HUGE_SHIFT).
+  /// Selects 2 MiB pages: log2 of the size, shifted by MAP_HUGE_SHIFT.
   public static final int MAP_HUGE_2MB = 21 << 26;
 
-  /// The size of those pages in bytes.
+  /// The size of a huge page.
   public static final long HUGE_PAGE_BYTES = 1L << 21;
 
   private static final int MADV_HUGEPAGE = 14;
 
-  /// Pages as mincore(2) counts them, also within huge ones. Larger ones only make fewer of them.
+  /// The smallest page size, which sizes the mincore(2) vector. It has one entry per base page,
+  /// even within huge pages.
   private static final int PAGE_BYTES = 4096;
 
   private MappedMemory() {}
 
-  /// Maps `bytes` of an open file (a ring of a socket, say) from `offset` on, readable and
-  /// writable, shared with the kernel.
+  /// Creates a shared read-write mapping of a file, such as a socket's ring.
   ///
-  /// @param arena its close unmaps
-  /// @throws KernelException when the kernel refuses
+  /// @param arena unmaps the memory when it is closed
+  /// @throws KernelException if mmap fails
   public static MemorySegment mapShared(Arena arena, FileDescriptor file, long bytes, long offset) {
     return map(
         arena,
@@ -43,10 +43,10 @@ public final class MappedMemory {
         bytes + " bytes of " + file + " at offset 0x" + Long.toHexString(offset));
   }
 
-  /// Maps `bytes` of zeroed memory in pages of the usual size, asking for transparent huge pages.
+  /// Maps zeroed anonymous memory, and advises the kernel to use transparent huge pages.
   ///
   /// @param bytes a multiple of the page size
-  /// @throws KernelException when the kernel refuses
+  /// @throws KernelException if mmap fails
   public static MemorySegment mapAnonymous(Arena arena, long bytes) {
     MemorySegment segment =
         map(
@@ -56,23 +56,22 @@ public final class MappedMemory {
             -1,
             0,
             bytes + " bytes of memory");
-    // Advice only: kernels without transparent huge pages answer EINVAL and lose nothing.
+    // Only a hint; kernels without transparent huge pages return EINVAL.
     long _ = Syscall.MADVISE.call(segment.address(), bytes, MADV_HUGEPAGE);
     return segment;
   }
 
-  /// Maps `bytes` of zeroed memory in huge pages of 2 MiB, all of them there.
+  /// Maps zeroed, fully populated memory in 2 MiB huge pages.
   ///
   /// @param bytes a multiple of [#HUGE_PAGE_BYTES]
-  /// @throws KernelException ENOMEM when too few huge pages are free (sysctl vm.nr_hugepages), or
-  ///   this process may not have them (a control group's hugetlb.2MB.max, as in a Kubernetes pod
-  ///   that requests none)
+  /// @throws KernelException ENOMEM if too few huge pages are free (vm.nr_hugepages) or the
+  ///   cgroup's hugetlb.2MB.max is too low, as in a Kubernetes pod that requests none
   public static MemorySegment mapHuge(Arena arena, long bytes) {
     String what = bytes + " bytes in huge pages";
     int flags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE | MAP_HUGETLB | MAP_HUGE_2MB;
     long address = address(bytes, flags, -1, 0, what);
     if (!isThere(address, bytes)) {
-      // The mapping succeeded and its pages did not come: a touch would be a SIGBUS.
+      // mmap succeeded without populating the pages, so touching one would raise SIGBUS.
       long _ = Syscall.MUNMAP.call(address, bytes);
       throw new KernelException(
           "mmap",
@@ -87,7 +86,7 @@ public final class MappedMemory {
     try (Arena call = Arena.ofConfined()) {
       MemorySegment pages = call.allocate(bytes / PAGE_BYTES);
       boolean there = Syscall.MINCORE.call(address, bytes, pages.address()) == 0;
-      // A huge page is there as a whole or not at all.
+      // One sample per huge page is enough.
       for (long page = 0; there && page < pages.byteSize(); page += HUGE_PAGE_BYTES / PAGE_BYTES) {
         there = (pages.get(ValueLayout.JAVA_BYTE, page) & 1) != 0;
       }

@@ -21,10 +21,9 @@ final class Native {
   private static final long ERRNO_OFFSET =
       CALL_STATE.byteOffset(MemoryLayout.PathElement.groupElement("errno"));
 
-  /// Not final, and never set again: the compiler makes the call a piece of machine code of its own
-  /// instead of inlining it. The linker slices the state segment at each call, and a loop that has
-  /// taken everything in is too large for the analysis that keeps this slice off the heap: 40 bytes
-  /// for each call, in some runs of a program and not in others.
+  /// Deliberately not final, so that the JIT does not inline the call. The linker slices the state
+  /// segment on each call, and in a large inlined loop escape analysis can fail to remove that
+  /// slice, which costs 40 bytes per call in some runs.
   @SuppressWarnings("FieldMayBeFinal")
   private static MethodHandle SYSCALL =
       Linker.nativeLinker()
@@ -36,7 +35,7 @@ final class Native {
               Linker.Option.captureCallState("errno"),
               Linker.Option.firstVariadicArg(1));
 
-  /// errno of the calling thread's last call; an automatic arena, freed after the thread is.
+  /// Captures errno per thread. The automatic arena is freed after the thread has ended.
   private static final ThreadLocal<MemorySegment> STATE =
       ThreadLocal.withInitial(() -> Arena.ofAuto().allocate(CALL_STATE));
 

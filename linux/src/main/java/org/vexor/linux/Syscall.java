@@ -2,16 +2,15 @@ package org.vexor.linux;
 
 import java.util.Locale;
 
-/// The system calls that Vexor makes, with their numbers on both supported machines (x86_64:
-/// asm/unistd_64.h, aarch64: asm-generic/unistd.h).
+/// The system calls that Vexor uses, with their numbers on x86_64 (asm/unistd_64.h) and aarch64
+/// (asm-generic/unistd.h).
 ///
-/// Each is made as `Syscall.SENDTO.call(fd, ...)`: every argument a `long`, pointers as
-/// [java.lang.foreign.MemorySegment#address()], and the answer is the kernel's own: a result, or
-/// `-errno` (never -1 with errno elsewhere), so that a busy poll costs no exception. [#check] is
-/// for calls that are not expected to fail. Whoever passes an address keeps its segment's arena
-/// open for the length of the call.
+/// The `call` methods take `long` arguments and return the result or `-errno`, as the kernel does,
+/// so that polling needs no exceptions. Use [#check] for calls that should not fail. Pass pointers
+/// as [java.lang.foreign.MemorySegment#address()], and keep the segment's arena open during the
+/// call.
 ///
-/// Threading: any thread. Allocates nothing after a thread's first call.
+/// Thread-safe. Allocates only on a thread's first call.
 public enum Syscall {
   READ(0, 63),
   WRITE(1, 64),
@@ -86,12 +85,12 @@ public enum Syscall {
         };
   }
 
-  /// The number of this call on the machine that runs us.
+  /// Returns the number of this call on the current architecture.
   public int number() {
     return number;
   }
 
-  /// The number of this call on `arch`.
+  /// Returns the number of this call on `arch`.
   public int number(Arch arch) {
     return switch (arch) {
       case X86_64 -> x86;
@@ -99,60 +98,59 @@ public enum Syscall {
     };
   }
 
-  /// The kernel's name of this call, as manual pages have it.
+  /// Returns the name of this call as in the manual pages.
   public String kernelName() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /// Makes the call without arguments; see the class for the answer.
+  /// Invokes the call and returns its result or `-errno`.
   public long call() {
     return Native.syscall(number, 0, 0, 0, 0, 0, 0);
   }
 
-  /// Makes the call with one argument; see the class for the answer.
+  /// Invokes the call and returns its result or `-errno`.
   public long call(long a) {
     return Native.syscall(number, a, 0, 0, 0, 0, 0);
   }
 
-  /// Makes the call with two arguments; see the class for the answer.
+  /// Invokes the call and returns its result or `-errno`.
   public long call(long a, long b) {
     return Native.syscall(number, a, b, 0, 0, 0, 0);
   }
 
-  /// Makes the call with three arguments; see the class for the answer.
+  /// Invokes the call and returns its result or `-errno`.
   public long call(long a, long b, long c) {
     return Native.syscall(number, a, b, c, 0, 0, 0);
   }
 
-  /// Makes the call with four arguments; see the class for the answer.
+  /// Invokes the call and returns its result or `-errno`.
   public long call(long a, long b, long c, long d) {
     return Native.syscall(number, a, b, c, d, 0, 0);
   }
 
-  /// Makes the call with five arguments; see the class for the answer.
+  /// Invokes the call and returns its result or `-errno`.
   public long call(long a, long b, long c, long d, long e) {
     return Native.syscall(number, a, b, c, d, e, 0);
   }
 
-  /// Makes the call with six arguments; see the class for the answer.
+  /// Invokes the call and returns its result or `-errno`.
   public long call(long a, long b, long c, long d, long e, long f) {
     return Native.syscall(number, a, b, c, d, e, f);
   }
 
-  /// Gives `result` back when it is one, else throws.
+  /// Returns `result` unless it is an error.
   ///
-  /// @param result what one of the `call` methods gave
-  /// @param what what was being done and with which values, for the message: "UDP socket on port
-  ///   8001"
-  /// @throws KernelException when `result` is `-errno`; it carries the general remedy of that errno
+  /// @param result the return value of a `call` method
+  /// @param operation what was being attempted, such as "UDP socket on port 8001"
+  /// @throws KernelException if `result` is `-errno`, with the usual fix for that error
   public long check(long result, String what) {
     return check(result, what, "");
   }
 
-  /// Gives `result` back when it is one, else throws.
+  /// Returns `result` unless it is an error.
   ///
-  /// @param remedy what the operator can type or change; empty for the general remedy of the errno
-  /// @throws KernelException when `result` is `-errno`
+  /// @param remedy the fix for an operator, or empty to use [Errno#generalRemedy]
+  /// @throws KernelException if `result` is `-errno`
   public long check(long result, String what, String remedy) {
     if (isError(result)) {
       throw new KernelException(kernelName(), (int) -result, what, remedy);
@@ -160,8 +158,8 @@ public enum Syscall {
     return result;
   }
 
-  /// Whether `result` is `-errno`; the kernel keeps -4095..-1 for errors (MAX_ERRNO), also where
-  /// addresses are returned.
+  /// Returns whether `result` is `-errno`. The kernel reserves -4095..-1 for errors (MAX_ERRNO),
+  /// even in calls that return addresses.
   public static boolean isError(long result) {
     return result < 0 && result >= -4095;
   }

@@ -143,7 +143,7 @@ final class SyscallTest {
     }
     MemorySegment gone = memory;
     assertThrows(IllegalStateException.class, () -> gone.get(ValueLayout.JAVA_LONG, 0));
-    // mincore would tell; munmap of a hole succeeds, madvise of one does not.
+    // madvise fails on an unmapped range, whereas munmap would succeed.
     assertTrue(Syscall.isError(Syscall.MADVISE.call(gone.address(), 4096, 0)));
   }
 }

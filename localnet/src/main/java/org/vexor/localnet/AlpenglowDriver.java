@@ -31,7 +31,8 @@ import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.block.PohResult;
 import org.vexor.votor.VotorListener;
 
-/// Windows that begin when votes allow it, votes between the nodes, finality in every footer.
+/// Drives Alpenglow consensus: nodes exchange votes, a leader window starts when its parent is
+/// ready, and block footers carry the certificates.
 final class AlpenglowDriver implements ConsensusDriver {
   private final LocalnetContext context;
   private final Tip genesis;
@@ -45,7 +46,7 @@ final class AlpenglowDriver implements ConsensusDriver {
   private Optional<Followed> followed = Optional.empty();
   private volatile Optional<WindowLeaders> leaders = Optional.empty();
 
-  /// What decides who sends votes to whom.
+  /// The inputs that determine the vote connections, kept to detect changes.
   private record Followed(long down, List<List<KnownContact>> contacts) {}
 
   AlpenglowDriver(LocalnetContext context) {
@@ -79,7 +80,7 @@ final class AlpenglowDriver implements ConsensusDriver {
             : new DirectElectors(electorate, listeners, context.clockNs());
   }
 
-  /// Passes on what one node learned.
+  /// Forwards one node's consensus events to the rest of the localnet.
   private final class VoteEvents implements Verdicts.Hearer {
     private final int node;
 

@@ -20,10 +20,10 @@ import org.vexor.solana.transaction.Transaction;
 import org.vexor.turbine.shredder.BlockShredder;
 import org.vexor.turbine.shredder.ShredOutput;
 
-/// Makes Alpenglow blocks, one at a time: header, entries as transactions come, footer, one tick.
-/// One thread.
+/// Builds and shreds Alpenglow blocks, one at a time: a header, entries, a footer and a single
+/// tick. Not thread-safe.
 final class BlockBuilder {
-  /// As many as Agave's leaders take into one entry.
+  /// The maximum number of transactions per entry, as in Agave.
   private static final int MOST_OF_ENTRY = 64;
 
   private final Supply supply;
@@ -39,12 +39,12 @@ final class BlockBuilder {
   private int leader;
   private int shreds;
 
-  /// What a finished block is.
+  /// A completed block.
   record Finished(Tip tip, MadeBlock block) {}
 
-  /// @param genesis the block that the first one builds on
-  /// @param banks the accounts; empty where transactions cost nothing
-  /// @param recent is told of each block
+  /// @param genesis the parent of the first block
+  /// @param banks the account state; empty if transactions are not executed
+  /// @param recent receives each completed block
   BlockBuilder(
       Cluster cluster,
       LocalnetOptions options,
@@ -80,9 +80,9 @@ final class BlockBuilder {
     shredders.get(leader).begin(slot, header, parent.lastRoot().bytes(), shredsTo(output));
   }
 
-  /// Puts in what has come since the last call.
+  /// Appends the pending transactions as one batch of entries.
   ///
-  /// @param pieces how often this is called for a block
+  /// @param batches the number of calls per block
   void addEntries(int pieces, Consumer<byte[]> output) {
     List<Transaction> due = supply.next(leader, pieces, parent.blockhash(), content);
     List<Entry> entries = new ArrayList<>();
@@ -95,7 +95,7 @@ final class BlockBuilder {
     }
   }
 
-  /// Ends the block.
+  /// Completes the block with its footer and tick.
   Finished end(Footer footer, Consumer<byte[]> output) {
     content.addEntries(1);
     BlockShredder shredder = shredders.get(leader);

@@ -9,7 +9,7 @@ import org.vexor.solana.transaction.Message;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.WellKnownPrograms;
 
-/// What one block holds while it is made, and what that does to the accounts. One thread.
+/// Accumulates the counts, digests and bank of a block under construction. Not thread-safe.
 final class BlockContent {
   private final Optional<Bank> bank;
 
@@ -19,7 +19,7 @@ final class BlockContent {
   private int votes;
   private int entries;
 
-  /// @param parent the accounts that it begins with; empty where none are kept
+  /// @param parent the parent block's bank; empty if transactions are not executed
   BlockContent(Optional<Bank> parent) {
     bank = parent.map(Bank::next);
   }
@@ -32,7 +32,7 @@ final class BlockContent {
     }
   }
 
-  /// Adds a transaction, unless nobody pays for it.
+  /// Executes and adds a transaction. Returns false if its fee cannot be paid.
   boolean add(Transaction transaction) {
     if (bank.isPresent() && !bank.get().execute(transaction).isCharged()) {
       return false;
@@ -57,12 +57,13 @@ final class BlockContent {
     entries += count;
   }
 
-  /// The accounts behind it.
+  /// Returns the bank after this block's transactions.
   Optional<Bank> bank() {
     return bank;
   }
 
-  /// What receivers must find. Once, at the end.
+  /// Returns the summary against which receivers are checked. Call it once, when the block is
+  /// complete.
   MadeBlock made(int shreds, Hash blockhash) {
     return new MadeBlock(
         shreds,

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.vexor.localnet.chain.SeenBlock;
 
-/// Passes on which node has which block. Any thread; the listeners are called by the thread that
-/// brings the block.
+/// Notifies listeners when a node has received a complete block. Thread-safe; listeners run on the
+/// caller's thread.
 final class BlockFeed {
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
-  /// Hears of blocks.
+  /// Receives a node's complete blocks.
   @FunctionalInterface
   interface Listener {
     void seen(int node, SeenBlock block);

@@ -16,17 +16,16 @@ import org.vexor.solana.entry.EntryChain;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.turbine.shredder.Shredder;
 
-/// Makes block after block, each on the one before: transactions into entries between ticks,
-/// entries into batches, batches into shreds signed by the slot's leader. One thread.
+/// Produces a chain of Tower-era blocks: it records transactions into entries between ticks, and
+/// shreds them with the slot leader's key. Not thread-safe.
 ///
-/// A block comes in [#PIECES] pieces, each a batch of its own, as a leader sends while its slot
-/// goes on.
+/// Each block is produced in [#PIECES] entry batches, so that it can be broadcast during its slot.
 final class BlockProducer {
-  /// Pieces of a block. Each fills at least one FEC set of 64 shreds, so that a burst stays well
-  /// below what a socket buffer of the system's default size holds (some 180 shreds).
+  /// Entry batches per block. Each fills at least one FEC set of 64 shreds, and a burst stays well
+  /// below the roughly 180 shreds that a default socket buffer holds.
   static final int PIECES = 8;
 
-  /// As every block has on the public clusters.
+  /// Ticks per slot, as on the public clusters.
   static final int TICKS = 64;
 
   private static final int TICKS_OF_PIECE = TICKS / PIECES;
@@ -49,9 +48,9 @@ final class BlockProducer {
   private int ticks;
   private int shreds;
 
-  /// @param intake what clients sent
-  /// @param banks the accounts; empty where transactions cost nothing
-  /// @param recent is told of each block
+  /// @param intake the clients' transactions
+  /// @param banks the account state; empty if transactions are not executed
+  /// @param recent receives each completed block
   BlockProducer(
       Cluster cluster,
       LocalnetOptions options,
@@ -76,7 +75,7 @@ final class BlockProducer {
     parentRoot = cluster.genesis().bytes();
   }
 
-  /// Starts the block of a slot, on the block finished last.
+  /// Starts the block of a slot, with the last finished block as its parent.
   void begin(long ofSlot, int byLeader) {
     slot = ofSlot;
     leader = byLeader;
@@ -86,12 +85,12 @@ final class BlockProducer {
     shredders.get(leader).startSlot(slot, parentSlot, parentRoot);
   }
 
-  /// Slot of the block below the one that is being made.
+  /// Returns the parent slot of the current block.
   long parentSlot() {
     return parentSlot;
   }
 
-  /// Makes the next piece; the last of them ends the slot.
+  /// Produces and shreds the next entry batch. The last one ends the slot.
   void nextPiece(Consumer<byte[]> output) {
     List<Transaction> due = supply.next(leader, PIECES, recentBlockhash, content);
     List<Entry> batch = new ArrayList<>();
@@ -123,7 +122,7 @@ final class BlockProducer {
             });
   }
 
-  /// Ends the block: what it holds, for comparison with what arrives.
+  /// Completes the block, and returns the summary against which receivers are checked.
   MadeBlock finish() {
     recentBlockhash = chain.current();
     recent.add(slot, parentSlot, recentBlockhash);

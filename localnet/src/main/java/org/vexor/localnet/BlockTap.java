@@ -11,7 +11,7 @@ import org.vexor.solana.vote.VoteReading;
 import org.vexor.solana.vote.VoteTransactions;
 import org.vexor.turbine.block.TransactionVisitor;
 
-/// Writes down the transactions of the block that passes. One thread.
+/// Collects the signatures and votes of the block that a node is reading. Not thread-safe.
 final class BlockTap implements TransactionVisitor {
 
   private List<Signature> signatures = new ArrayList<>();
@@ -25,14 +25,14 @@ final class BlockTap implements TransactionVisitor {
     }
   }
 
-  /// What was written down, as a block; begins anew.
+  /// Returns the collected block and resets.
   SeenBlock take(long slot, long parent, Hash blockhash) {
     SeenBlock block = new SeenBlock(slot, parent, blockhash, signatures, votes);
     forget();
     return block;
   }
 
-  /// The block came to nothing.
+  /// Discards what has been collected.
   void forget() {
     signatures = new ArrayList<>();
     votes = new ArrayList<>();

@@ -40,9 +40,9 @@ final class BroadcastStage implements ShredRoutes {
 
   private record Packet(PacketPort from, MemorySegment payload, Endpoint to) {}
 
-  /// The cluster according to the gossip of a slot's leader.
+  /// A leader's view of the cluster for one slot, from its gossip.
   ///
-  /// @param direct are sent every shred
+  /// @param direct the nodes that receive every shred directly
   private record Peers(long slot, TurbineTree tree, List<Endpoint> direct) {}
 
   BroadcastStage(LocalnetContext context, Validators validators) {
@@ -85,7 +85,7 @@ final class BroadcastStage implements ShredRoutes {
     return work + engine.doWork();
   }
 
-  /// Returns false while the leader's own node has no room for the shred.
+  /// Queues a shred's packets. Returns false while the leader's own node cannot accept it.
   private boolean route(Shred shred) {
     int leader = shred.leader();
     MemorySegment payload = shred.bytes();

@@ -5,15 +5,14 @@ import org.vexor.tpu.history.HistoryListener.Step;
 import org.vexor.tpu.history.LeaderStatistics;
 import org.vexor.tpu.history.TransactionHistory;
 
-/// What became of the transactions that were sent by QUIC.
+/// The outcomes of the transactions sent over QUIC.
 ///
-/// @param sent taken for sending
-/// @param landed in a block on the first node's chain, not counting skipped blocks
-/// @param expired too old, in no block
-/// @param ended given up for another reason
-/// @param open not over at the end of the run
-/// @param landP50Ns from taken to seen in a block of the leader it was sent to, half of them at
-///   most, at the slowest leader
+/// @param sent accepted for sending
+/// @param landed included in the first node's chain, excluding skipped blocks
+/// @param expired not included before their blockhash expired
+/// @param ended abandoned for another reason
+/// @param open still pending at the end of the run
+/// @param landP50Ns the median time from submission to inclusion, for the slowest leader
 public record ClientAccount(
     long sent, long landed, long expired, long ended, long open, long landP50Ns) {
   static ClientAccount of(TransactionHistory history) {

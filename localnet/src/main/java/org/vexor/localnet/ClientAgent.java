@@ -30,13 +30,12 @@ import org.vexor.tpu.send.QuicSender;
 import org.vexor.tpu.send.SenderOptions;
 import org.vexor.tpu.send.Submission;
 
-/// The first node as a client: sends transfers at a steady rate, and what others give it, by QUIC
-/// to the leaders that its gossip knows; from the first block on, which need not wait for it. One
-/// thread; [#submit] is for any.
+/// A TPU client on the first node. From the first block on, it sends transfers at a fixed rate, and
+/// any submitted transactions, over QUIC to the leaders. Not thread-safe, except where noted.
 final class ClientAgent implements Agent {
   private static final long TEND_NS = 100_000_000;
 
-  /// Made in one go: more would come as a burst after a pause.
+  /// Limits the burst after a pause.
   private static final int MOST_AT_ONCE = 64;
 
   private final ChainView view;
@@ -56,7 +55,7 @@ final class ClientAgent implements Agent {
   private boolean isStarted;
   private volatile boolean isClosed;
 
-  /// @param isLast whether what is sent now would find no leader any more
+  /// @param isEnding whether the run is too close to its end for new transfers to land
   ClientAgent(
       Cluster cluster,
       LocalnetOptions options,
@@ -120,7 +119,7 @@ final class ClientAgent implements Agent {
                     Optional.empty()));
   }
 
-  /// The first node has a block. Any thread.
+  /// Handles a block that the first node has received. Thread-safe.
   synchronized void seen(SeenBlock block) {
     if (isClosed) {
       return;
@@ -140,9 +139,9 @@ final class ClientAgent implements Agent {
     return clock.estimate(clockNs.getAsLong()).isPresent();
   }
 
-  /// Sends a transaction. Any thread.
+  /// Submits a transaction. Thread-safe.
   ///
-  /// @return false when it is not taken
+  /// @return false if it was rejected
   boolean submit(Signature signature, byte[] transaction) {
     if (isClosed) {
       return false;
@@ -181,12 +180,12 @@ final class ClientAgent implements Agent {
     return (int) Math.max(0, due);
   }
 
-  /// What became of the transactions. Any thread.
+  /// Returns the transaction history. Thread-safe.
   TransactionHistory history() {
     return history;
   }
 
-  /// Transactions that are not over. Any thread.
+  /// Returns the number of pending transactions. Thread-safe.
   int pending() {
     return client.pending();
   }

@@ -20,15 +20,14 @@ import org.vexor.solana.cluster.ShredVersion;
 import org.vexor.solana.cluster.StakedLeader;
 import org.vexor.solana.crypto.Keypair;
 
-/// Who takes part and who leads when, all drawn from a seed. Any thread.
+/// The validators, stakes and leader schedule of a localnet, derived from a seed. Thread-safe.
 public final class Cluster {
   private static final long LAMPORTS_PER_SOL = 1_000_000_000L;
 
-  /// Stakes lie between one and this many million SOL, so that leaders differ in how often they
-  /// lead.
+  /// Stakes range from one to this many million SOL, so that leaders get different shares of slots.
   private static final int MOST_STAKE = 10;
 
-  /// Another draw than that of the identities, which a seed has always given.
+  /// Gives vote accounts their own random stream, so that a seed's identities stay the same.
   private static final long VOTE_ACCOUNTS = 0x766f7465;
 
   private final List<Member> members;
@@ -39,15 +38,15 @@ public final class Cluster {
   private final Hash genesis;
   private final int shredVersion;
 
-  /// One node.
+  /// A validator.
   ///
-  /// @param number from 0
-  /// @param identity signs the blocks it leads
+  /// @param number its index, from 0
+  /// @param identity its identity keypair, which is also the authorized voter
   /// @param lamports its stake
-  /// @param voteAccount what it votes for; its identity is the authorized voter
+  /// @param voteAccount its vote account
   public record Member(int number, Keypair identity, long lamports, Pubkey voteAccount) {}
 
-  /// Draws the cluster of a seed.
+  /// Generates the cluster for a seed.
   Cluster(int nodes, long seed) {
     this.seed = seed;
     SplittableRandom random = new SplittableRandom(seed);
@@ -81,7 +80,8 @@ public final class Cluster {
     return members;
   }
 
-  /// Who makes transfers: made when somebody asks, as their keys take time.
+  /// Returns the accounts that make transfers. They are created lazily, since key generation is
+  /// slow.
   synchronized List<Transfers.Account> payers() {
     if (payers.isEmpty()) {
       payers = Transfers.accounts(seed);
@@ -89,12 +89,12 @@ public final class Cluster {
     return payers;
   }
 
-  /// Who leads each slot of the first epoch.
+  /// Returns the leader schedule of the first epoch.
   public LeaderSchedule schedule() {
     return schedule;
   }
 
-  /// The node that leads a slot of the schedule.
+  /// Returns the index of a slot's leader.
   int leaderOf(long slot) {
     Pubkey leader =
         schedule
@@ -108,9 +108,9 @@ public final class Cluster {
     return number;
   }
 
-  /// Its members as Alpenglow's voters.
+  /// Returns the members as an Alpenglow validator set.
   ///
-  /// @param first the block that all builds on
+  /// @param genesisBlock the initial root
   Electorate electorate(BlockRef first, Pace pace) {
     return new Electorate(
         members.stream()
@@ -124,17 +124,17 @@ public final class Cluster {
         pace);
   }
 
-  /// The number of a node; empty for a stranger.
+  /// Returns the index of a member, or empty for an external node.
   public Optional<Integer> numberOf(Pubkey identity) {
     return Optional.ofNullable(numbers.get(identity));
   }
 
-  /// Hash of this cluster's genesis: where its chain of hashes starts.
+  /// Returns the genesis hash, which starts the PoH chain.
   public Hash genesis() {
     return genesis;
   }
 
-  /// In every shred, so that no other cluster takes it.
+  /// Returns the shred version derived from the genesis hash.
   public int shredVersion() {
     return shredVersion;
   }

@@ -1,11 +1,12 @@
 package org.vexor.localnet;
 
-/// How a localnet agrees on its blocks.
+/// The consensus protocol of a localnet.
 public enum Consensus {
-  /// As public clusters did until 2026: a block each slot, 64 ticks in it, votes as transactions.
+  /// Tower BFT, used by the public clusters until 2026: 64 ticks per block, and votes as
+  /// transactions.
   TOWER,
 
-  /// As they do now: headers, footers with certificates and one tick in a block, votes between the
-  /// nodes, finality within a slot's time.
+  /// Alpenglow: blocks with a header, one tick and a certificate footer, votes sent directly
+  /// between nodes, and finality within a slot.
   ALPENGLOW
 }

@@ -9,15 +9,15 @@ import org.vexor.packet.Endpoint;
 import org.vexor.solana.certificate.RankMap;
 import org.vexor.turbine.block.BlockSummary;
 
-/// How the nodes agree: who makes the blocks and who votes. Opens the ports of votes when it is
-/// made.
+/// Provides block production and voting for one consensus protocol. Its vote ports are opened on
+/// construction.
 interface ConsensusDriver {
-  /// Where a node takes votes, for gossip to tell.
+  /// Returns the vote sockets that a node advertises in gossip.
   Map<SocketKey, Endpoint> sockets(int node);
 
-  /// Begins to lead and to vote; once.
+  /// Creates the block producers and voters. Call it once.
   ///
-  /// @param banks the accounts; empty where transactions cost nothing
+  /// @param banks the account state; empty if transactions are not executed
   Parts start(Validators validators, ShredRoutes routes, Optional<Banks> banks);
 
   /// The agents to drive. The caller closes the leaders.
@@ -33,25 +33,25 @@ interface ConsensusDriver {
   /// Closes the voters and their ports.
   void close();
 
-  /// A node has a whole block. Any thread.
+  /// Reports that a node has received a complete block. Thread-safe.
   void complete(int node, BlockSummary block);
 
-  /// Follows what has changed between the nodes. One thread.
+  /// Applies changes in faults and gossip to the vote connections. Not thread-safe.
   void follow();
 
-  /// In what order certificates name the voters; empty where there are none.
+  /// Returns the ranked validator set; empty with Tower.
   Optional<RankMap> ranks();
 
-  /// Why no block becomes final any more; empty while some do, or none ever will one by one.
+  /// Returns the current finality stall, if any. Always empty with Tower.
   Optional<Standstill> standstill();
 
-  /// Nothing becomes final.
+  /// A finality stall.
   ///
-  /// @param forNs since the last final block
-  /// @param why in words for people
+  /// @param forNs the time since the last finalized block
+  /// @param why the likely cause, for display
   record Standstill(long forNs, String why) {}
 
-  /// By the rules of the options.
+  /// Creates the driver for the configured protocol.
   static ConsensusDriver of(LocalnetContext context) {
     return switch (context.options().rules().consensus()) {
       case TOWER -> new TowerDriver(context);

@@ -10,7 +10,7 @@ public interface EngineFactory {
   /// A new engine, owned by the caller.
   PacketEngine open(EngineOptions options);
 
-  /// The best that this machine gives.
+  /// Returns a factory for the fastest local backend.
   static EngineFactory best() {
     return PacketEngines::local;
   }

@@ -2,22 +2,21 @@ package org.vexor.localnet;
 
 import java.util.Set;
 
-/// What goes wrong on purpose. Times count from the first slot, in nanoseconds.
+/// An injected fault. Times are in nanoseconds from the start of the first slot.
 public sealed interface Fault {
-  /// Whoever leads at that time is gone for good.
+  /// Permanently stops the node that is the leader at that time.
   record LeaderKilled(long atNs) implements Fault {}
 
-  /// The first window that a node leads from that time on reaches nobody else, and until others
-  /// lead it hears nobody: its blocks are a fork, which all drop.
+  /// Isolates a node for its first leader window after that time, so that its blocks form a fork
+  /// that the cluster abandons.
   ///
-  /// @param node by number from 0
+  /// @param node the node's index, from 0
   record Forked(int node, long atNs) implements Fault {}
 
-  /// Some nodes and the others do not hear each other for a while.
+  /// Partitions a set of nodes from the others for a while.
   ///
-  /// @param nodes by number from 0
+  /// @param nodes their indexes, from 0
   record CutOff(Set<Integer> nodes, long fromNs, long untilNs) implements Fault {
-    /// Copies the set.
     public CutOff {
       nodes = Set.copyOf(nodes);
     }

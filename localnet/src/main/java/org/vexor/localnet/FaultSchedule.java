@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// Which nodes are down or partitioned at present, a bit each. The leader thread updates it; reads
-/// are thread-safe.
+/// Applies the configured faults over time, and tracks which nodes are down or partitioned. The
+/// leader thread updates it; reads are thread-safe.
 final class FaultSchedule {
   private static final long LONGEST_FORK_NS = 10_000_000_000L;
 
@@ -15,16 +15,16 @@ final class FaultSchedule {
   private final List<Fault.Forked> forks = new ArrayList<>();
   private int leaderBefore = -1;
 
-  /// The node that builds on a fork of its own; below 0 none does.
+  /// The node that is isolated on a fork, or -1.
   private int forking = -1;
 
   private long forkingSinceNs;
   private volatile State state = new State(0, 0);
 
-  /// What holds at a moment.
+  /// The current faults, as bit sets of node indexes.
   ///
-  /// @param gone bits of nodes that do not run
-  /// @param apart bits of nodes that are cut off from the others
+  /// @param down the stopped nodes
+  /// @param partitioned the nodes that are cut off from the rest
   record State(long gone, long apart) {}
 
   FaultSchedule(int nodes, List<Fault> faults) {
@@ -40,9 +40,9 @@ final class FaultSchedule {
     }
   }
 
-  /// Lets happen what is due.
+  /// Starts and ends the faults that are due.
   ///
-  /// @param leader who leads now; below 0 nobody
+  /// @param leader the current leader, or -1
   void tick(long sinceStartNs, int leader) {
     if (faults.isEmpty()) {
       return;
@@ -68,8 +68,8 @@ final class FaultSchedule {
     }
   }
 
-  /// A fork begins with a window, but not with the cluster's first, for which all wait. It ends
-  /// when others lead; where they cannot, after a while.
+  /// A fork starts with a leader window other than the first, which all nodes wait for. It ends
+  /// when another node leads, or after a timeout.
   private void fork(long sinceStartNs, int leader) {
     boolean othersLead = leader >= 0 && leader != forking;
     if (forking >= 0 && (othersLead || sinceStartNs - forkingSinceNs > LONGEST_FORK_NS)) {
@@ -95,7 +95,8 @@ final class FaultSchedule {
     return (state.gone() >> node & 1) != 0;
   }
 
-  /// Whether what one node sends reaches another; of a node itself, whether it runs.
+  /// Returns whether packets from one node reach another. For the same node, returns whether it is
+  /// running.
   boolean hears(int to, int from) {
     State now = state;
     return (now.gone() >> to & 1) == 0
@@ -103,7 +104,7 @@ final class FaultSchedule {
         && (now.apart() >> to & 1) == (now.apart() >> from & 1);
   }
 
-  /// Bits of the nodes that a node reaches, itself included.
+  /// Returns the bit set of nodes that `sender` reaches, including itself.
   long audience(int of) {
     return IntStream.range(0, nodes)
         .filter(node -> hears(node, of))

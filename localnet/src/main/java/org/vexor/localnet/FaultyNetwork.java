@@ -98,8 +98,7 @@ final class FaultyNetwork {
     if (to == null) {
       return passes;
     }
-    sent.incrementAndGet(); // before the check, so that no shred is in flight uncounted after a
-    // stop
+    sent.incrementAndGet(); // count first, so that stopTurbine never leaves an uncounted shred in flight
     if (isTurbineStopped) {
       sent.decrementAndGet();
       return false;

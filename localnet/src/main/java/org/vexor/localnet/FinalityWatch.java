@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.vexor.solana.certificate.CertificateKind;
 
-/// Notices that nothing becomes final any more, and finds out why. Any thread.
+/// Detects that finality has stalled, and diagnoses the likely cause. Thread-safe.
 final class FinalityWatch {
-  /// Longer than it takes to skip the window of a leader that is gone.
+  /// Longer than it takes to skip the window of a leader that is down.
   private static final long AFTER_NS = 2_000_000_000L;
 
   private final Cluster cluster;
@@ -23,7 +23,7 @@ final class FinalityWatch {
     this.clockNs = clockNs;
   }
 
-  /// There are blocks now.
+  /// Starts the timer at the first block.
   void begin(long nowNs) {
     if (!isStarted) {
       finalized(0, nowNs);

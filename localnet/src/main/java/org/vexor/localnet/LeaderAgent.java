@@ -3,14 +3,13 @@ package org.vexor.localnet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// Leads every slot, in the name of whose turn it is: makes the block piece by piece over the time
-/// of its slot and sends it.
+/// Produces the Tower block of every slot on behalf of its scheduled leader, and broadcasts it in
+/// batches over the slot's duration.
 ///
-/// A piece that is late goes out as soon as the one before has had half its time, so that receivers
-/// are not flooded; a slot whose whole time has passed is skipped, and said to be. Nothing happens
-/// before [#start].
+/// Late batches stay at least half an interval apart, so that receivers are not flooded. A slot
+/// that has already ended is skipped and reported. Nothing happens before [#start].
 final class LeaderAgent implements Leaders {
-  /// What a client sends in the last slots may arrive after them.
+  /// Transactions sent in this many final slots may arrive too late.
   private static final int LAST_SLOTS = 2;
 
   private final ShredRoutes routes;
@@ -31,7 +30,7 @@ final class LeaderAgent implements Leaders {
   private long firstSentNs;
   private long lastPieceNs;
 
-  /// Written by the owner last of all, so that who sees it sees all counts.
+  /// Written last, so that a reader that sees it also sees all events.
   private volatile boolean finished;
 
   private volatile boolean starting;

@@ -2,21 +2,21 @@ package org.vexor.localnet;
 
 import org.agrona.concurrent.Agent;
 
-/// Makes the blocks of a run, in the name of whose turn it is, and sends them. One thread; the
-/// other methods are for any.
+/// Produces and broadcasts all blocks of a run on behalf of the scheduled leaders. [#doWork] runs
+/// on one thread; the control and status methods are thread-safe.
 interface Leaders extends Agent {
   @Override
   int doWork();
 
-  /// Lets the first slot begin.
+  /// Starts the first slot.
   void start();
 
-  /// Ends the run after the slot that is being made.
+  /// Ends the run after the current slot.
   void stop();
 
-  /// Whether what reaches a leader from now on may find no block any more.
+  /// Returns whether a transaction sent now may be too late for any block.
   boolean isEnding();
 
-  /// Whether all is sent and nothing will follow.
+  /// Returns whether the last block has been sent.
   boolean isFinished();
 }

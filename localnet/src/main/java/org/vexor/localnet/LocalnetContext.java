@@ -6,14 +6,14 @@ import org.vexor.localnet.chain.ChainView;
 import org.vexor.localnet.chain.Intake;
 import org.vexor.localnet.chain.RecentBlocks;
 
-/// The state that the parts of a localnet share.
+/// The state shared by the components of a localnet.
 ///
-/// @param chain of blocks as their leaders make them
+/// @param chain the recent blocks, as produced by the leaders
 /// @param view the chain as the first node sees it
-/// @param feed tells which node has which block
-/// @param events of slots, for the tracker
+/// @param feed announces each node's complete blocks
+/// @param events receives slot events for the tracker
 /// @param clockNs monotonic nanoseconds
-/// @param clockMs unix milliseconds
+/// @param clockMs Unix time in milliseconds
 record LocalnetContext(
     Cluster cluster,
     LocalnetOptions options,

@@ -1,29 +1,29 @@
 package org.vexor.localnet;
 
-/// Hears how a localnet goes, slot by slot in their order, on the thread that runs it.
+/// Receives a localnet's progress in slot order, on the thread that calls [Localnet#run].
 public interface LocalnetListener {
-  /// Every node has learned by gossip where every other is; the first slot begins.
+  /// Called when all nodes have discovered each other and the first slot begins.
   ///
-  /// @param tookNs since gossip started
+  /// @param tookNs the duration of discovery
   void discovered(long tookNs);
 
-  /// A slot is complete on every node, or will no longer be waited for.
+  /// Called when a slot is complete on every node, or has timed out.
   void slot(SlotReport report);
 
-  /// A slot passed while its leader was late.
+  /// Called when a slot ended before its leader could start it.
   ///
-  /// @param lateNs by how much, in nanoseconds after the slot's start
+  /// @param lateNs the delay since the start of the slot
   void skipped(long slot, int leader, long lateNs);
 
-  /// The nodes voted to go on without a block of this slot. May follow a [#slot] report in which
-  /// the block was not finalized.
+  /// Called when the cluster has voted to skip a slot. May follow a [#slot] report in which the
+  /// block was not finalized.
   ///
-  /// @param why in words for people
+  /// @param why the likely cause, for display
   default void passedOver(long slot, int leader, String why) {}
 
-  /// Nothing becomes final any more; told again when that changes.
+  /// Called when finality stalls, and again when it resumes.
   ///
-  /// @param forNs since the last final block; 0 when blocks become final again
-  /// @param why in words for people
+  /// @param forNs the time since the last finalized block, or 0 on resuming
+  /// @param why the likely cause, for display
   default void standstill(long forNs, String why) {}
 }

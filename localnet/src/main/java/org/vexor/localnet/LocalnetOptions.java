@@ -1,19 +1,20 @@
 package org.vexor.localnet;
 
-/// What a localnet is to be like. The same options give the same identities, stakes, schedule,
-/// transactions and draws of loss.
+/// The configuration of a localnet. Equal options give the same identities, stakes, schedule,
+/// transactions and random loss.
 ///
-/// @param nodes how many nodes, 2 to [#MAX_NODES]
-/// @param slots how many slots to run, 1 to [#MAX_SLOTS]
-/// @param slotNs how long a slot takes, in nanoseconds
-/// @param transactionsPerSecond transfers sent, 0 to [#MAX_TRANSACTIONS_PER_SECOND]
-/// @param loss probability that a shred to one receiver is thrown away, 0 to 1
-/// @param seed of everything that is drawn
-/// @param hashesPerTick work of one tick; the clusters have some 62,500, of which a machine could
-///   make but one leader
-/// @param byQuic whether transfers reach the leaders by QUIC, over ports that others can use too;
-///   else they appear in the blocks, as a run that is decided by its options needs it
-/// @param rules how its blocks come about
+/// @param nodes the number of validators, 2 to [#MAX_NODES]
+/// @param slots the number of slots to run, 1 to [#MAX_SLOTS]
+/// @param slotNs the slot duration
+/// @param transactionsPerSecond the rate of generated transfers, 0 to
+///   [#MAX_TRANSACTIONS_PER_SECOND]
+/// @param loss the probability that a shred to one receiver is dropped, 0 to 1
+/// @param seed the random seed
+/// @param hashesPerTick PoH hashes per tick; the public clusters' 62,500 would occupy a whole
+///   machine
+/// @param byQuic whether transfers reach the leaders over QUIC, on ports that external clients can
+///   also use; otherwise they are inserted directly, which keeps a run deterministic
+/// @param rules the protocol features and faults
 public record LocalnetOptions(
     int nodes,
     long slots,
@@ -24,20 +25,20 @@ public record LocalnetOptions(
     int hashesPerTick,
     boolean byQuic,
     LocalnetRules rules) {
-  /// Each sends to all others from one thread.
+  /// Limited because one thread broadcasts for all nodes.
   public static final int MAX_NODES = 50;
 
-  /// The leader schedule covers one epoch of the public clusters: two days.
+  /// The leader schedule covers one epoch of the public clusters, about two days.
   public static final long MAX_SLOTS = 431_999;
 
-  /// One thread signs and sends them all.
+  /// Limited because one thread signs and sends them all.
   public static final int MAX_TRANSACTIONS_PER_SECOND = 10_000;
 
-  /// Five nodes, slots of 400 ms until the schedule ends, 200 transfers a second, no loss.
+  /// Five nodes, 400 ms slots until the schedule ends, 200 transfers per second and no loss.
   public static final LocalnetOptions DEFAULT =
       new LocalnetOptions(5, MAX_SLOTS, 400_000_000L, 200, 0, 1, 64, false);
 
-  /// With the rules of [LocalnetRules#DEFAULT].
+  /// Creates options with [LocalnetRules#DEFAULT].
   public LocalnetOptions(
       int nodes,
       long slots,
@@ -59,7 +60,7 @@ public record LocalnetOptions(
         LocalnetRules.DEFAULT);
   }
 
-  /// Refuses what cannot run, naming the range.
+  /// @throws IllegalArgumentException if a value is out of range
   public LocalnetOptions {
     require("nodes", nodes, 2, MAX_NODES);
     require("slots", slots, 1, MAX_SLOTS);

@@ -2,16 +2,16 @@ package org.vexor.localnet;
 
 import java.util.List;
 
-/// How the blocks of a localnet come about.
+/// The protocol features and faults of a localnet.
 ///
-/// @param consensus how nodes agree
-/// @param keepsAccounts whether accounts have balances, so that a transaction needs somebody who
-///   pays for it; else every transaction goes into a block
-/// @param byTree whether shreds go by turbine's tree, from node to node; else each leader sends to
-///   all
-/// @param repairs whether nodes request missing shreds; with faults they always do. They always
+/// @param consensus the consensus protocol
+/// @param keepsAccounts whether transactions are executed and must pay fees; otherwise every valid
+///   one is included
+/// @param byTree whether shreds propagate through the turbine tree; otherwise the leader sends them
+///   to every node
+/// @param repairs whether nodes request missing shreds, as they always do with faults; they always
 ///   serve repair
-/// @param faults what goes wrong on purpose; with [Consensus#ALPENGLOW] only
+/// @param faults the faults to inject; requires [Consensus#ALPENGLOW]
 public record LocalnetRules(
     Consensus consensus,
     boolean keepsAccounts,
@@ -22,7 +22,7 @@ public record LocalnetRules(
   public static final LocalnetRules DEFAULT =
       new LocalnetRules(Consensus.TOWER, false, false, false, List.of());
 
-  /// Copies the list.
+  /// @throws IllegalArgumentException for faults with Tower, or repair without the tree
   public LocalnetRules {
     faults = List.copyOf(faults);
     if (!faults.isEmpty() && consensus == Consensus.TOWER) {
@@ -49,7 +49,7 @@ public record LocalnetRules(
     return new LocalnetRules(consensus, keepsAccounts, true, repairs, faults);
   }
 
-  /// By the tree, and by repair.
+  /// Returns a copy with the turbine tree and repair enabled.
   public LocalnetRules withRepair() {
     return new LocalnetRules(consensus, keepsAccounts, true, true, faults);
   }

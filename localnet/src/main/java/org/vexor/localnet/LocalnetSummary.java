@@ -3,22 +3,24 @@ package org.vexor.localnet;
 import java.util.List;
 import java.util.Optional;
 
-/// How a run ended.
+/// The results of a run.
 ///
-/// @param nodes nodes of the cluster
-/// @param slots slots that leaders made
-/// @param skipped slots that passed while a leader was late
-/// @param completeSlots slots complete on every node and as made
-/// @param incomplete the others
-/// @param recovered shreds rebuilt, on all nodes together
-/// @param transactionsSent transactions that leaders put into blocks
-/// @param votes votes among them
-/// @param transactionsFound of them, found on each node, by number; a leader finds its own
-/// @param medianCompleteNs from the first shred sent to complete on the last node, over good slots
-/// @param longestCompleteNs the longest of those times
-/// @param shreds where all shreds went
-/// @param client what became of transactions sent by QUIC
-/// @param finality of the good slots; empty where slots do not become final one by one, or none did
+/// @param nodes the number of validators
+/// @param slots slots with a produced block
+/// @param skipped slots skipped by a late leader or by vote
+/// @param completeSlots slots for which [SlotReport#isGood] holds
+/// @param incomplete the reports of the other produced slots
+/// @param recovered shreds recovered by erasure coding, over all nodes
+/// @param transactionsSent transactions that leaders included in blocks
+/// @param votes the vote transactions among them
+/// @param transactionsFound how many of them each node has, by node index, including its own blocks
+/// @param medianCompleteNs the median time from a good slot's first shred to its completion on the
+///   last node
+/// @param longestCompleteNs the maximum of that time
+/// @param shreds the shred counters
+/// @param client the outcomes of transactions sent over QUIC
+/// @param finality the finality latency of the good slots; empty with Tower, or if none was
+///   finalized
 public record LocalnetSummary(
     int nodes,
     long slots,
@@ -34,12 +36,12 @@ public record LocalnetSummary(
     ShredAccount shreds,
     Optional<ClientAccount> client,
     Optional<Finality> finality) {
-  /// How long slots took to become final, from their first shred until half the nodes knew.
+  /// The finality latency, from a slot's first shred until half the nodes have finalized it.
   ///
-  /// @param slots how many did
+  /// @param slots the number of finalized slots
   public record Finality(long slots, long medianNs, long longestNs) {}
 
-  /// Of a cluster whose slots do not become final one by one.
+  /// Creates a summary without finality latency.
   public LocalnetSummary(
       int nodes,
       long slots,
@@ -71,19 +73,18 @@ public record LocalnetSummary(
         Optional.empty());
   }
 
-  /// Copies the lists.
   public LocalnetSummary {
     incomplete = List.copyOf(incomplete);
     transactionsFound = List.copyOf(transactionsFound);
   }
 
-  /// Whether every transaction is on every node.
+  /// Returns whether every node has every transaction.
   public boolean hasAllTransactions() {
     return transactionsFound.stream().allMatch(found -> found == transactionsSent);
   }
 
-  /// Whether all went as it must: every slot that was made is complete and the same everywhere, and
-  /// the accounts close.
+  /// Returns whether the run succeeded: at least one block was produced, each is complete and
+  /// identical on all nodes, and the shred counters reconcile.
   public boolean isGood() {
     return slots > 0 && completeSlots == slots && shreds.closes();
   }

@@ -5,12 +5,12 @@ import org.vexor.solana.Hash;
 import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.block.PohResult;
 
-/// What a leader put into a block: every receiver must find the same.
+/// A summary of a produced block, against which received blocks are checked.
 ///
-/// @param shreds data and code shreds made
-/// @param votes votes among the transactions
-/// @param signaturesSha256 over the first signature of each transaction
-/// @param transactionsSha256 over the transactions' bytes on the wire
+/// @param shreds the number of data and coding shreds
+/// @param votes the number of vote transactions
+/// @param signaturesSha256 the digest of each transaction's first signature
+/// @param transactionsSha256 the digest of the serialized transactions
 record MadeBlock(
     int shreds,
     int entries,
@@ -20,8 +20,8 @@ record MadeBlock(
     Hash signaturesSha256,
     Hash transactionsSha256) {
 
-  /// Whether a block that was received is this one, to the last transaction and hash. The chain to
-  /// the parent is proven by the leader's own last hash, which no other parent leads to.
+  /// Returns whether a received block equals this one. A matching last entry hash also proves the
+  /// parent, since PoH chains from it.
   boolean isSameAs(BlockSummary block) {
     BlockSummary.Content content = block.content();
     return block.complete()

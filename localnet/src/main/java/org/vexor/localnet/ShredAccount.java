@@ -2,17 +2,17 @@ package org.vexor.localnet;
 
 import java.util.Map;
 
-/// Where all shreds went. A shred sent to four nodes counts four times.
+/// The shred counters of a run. A shred sent to four nodes counts four times.
 ///
 /// @param sent broadcast, retransmitted and repaired shreds, and the data shreds that leaders gave
 ///   their own nodes
-/// @param lostByInjection thrown away on purpose before the network
-/// @param lostOnTheWay dropped by the system or the ports, by reason
-/// @param received datagrams that receivers took
-/// @param kept new and wanted
-/// @param duplicates kept before
-/// @param surplus sound, of a slot that was complete without them
-/// @param refused dropped by receivers, by reason
+/// @param lostByInjection dropped by injected loss or faults
+/// @param lostOnTheWay dropped by the kernel or the ports, by reason
+/// @param received delivered to receivers
+/// @param kept new shreds that were accepted
+/// @param duplicates already received
+/// @param surplus valid, but for a slot that was already complete
+/// @param refused rejected by receivers, by reason
 public record ShredAccount(
     long sent,
     long lostByInjection,
@@ -22,19 +22,18 @@ public record ShredAccount(
     long duplicates,
     long surplus,
     Map<String, Long> refused) {
-  /// Copies the maps.
   public ShredAccount {
     lostOnTheWay = Map.copyOf(lostOnTheWay);
     refused = Map.copyOf(refused);
   }
 
-  /// Shreds that vanished without a name between sender and receiver; below zero, came from
-  /// nowhere.
+  /// Returns the number of sent shreds that were counted as neither lost nor received. Negative if
+  /// more were received than sent.
   public long unexplainedOnTheWay() {
     return sent - lostByInjection - sum(lostOnTheWay) - received;
   }
 
-  /// Shreds received of which nobody knows what became.
+  /// Returns the number of received shreds without a counted outcome.
   public long unexplainedAtReceivers() {
     return received - kept - duplicates - surplus - sum(refused);
   }

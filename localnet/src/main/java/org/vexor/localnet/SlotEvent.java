@@ -3,14 +3,14 @@ package org.vexor.localnet;
 import org.vexor.turbine.block.BlockListener.AbandonReason;
 import org.vexor.turbine.block.BlockSummary;
 
-/// What the leader and the receivers tell the tracker.
+/// An event that leaders and receivers report to the [SlotTracker].
 sealed interface SlotEvent {
   long slot();
 
-  /// The leader has sent its block out.
+  /// The leader has broadcast its block.
   ///
-  /// @param parent slot of the block below
-  /// @param audience bits of the nodes that it could reach, its own among them
+  /// @param parent the parent slot
+  /// @param recipients the bit set of nodes that it could reach, including itself
   record Produced(
       long slot,
       int leader,
@@ -21,16 +21,16 @@ sealed interface SlotEvent {
       long audience)
       implements SlotEvent {}
 
-  /// A node knows that the slot's block is final, and with it those below.
+  /// A node has finalized the slot's block, and so its ancestors.
   record Finalized(long slot, int node, long atNs, boolean isFast) implements SlotEvent {}
 
-  /// The leader was so late that the slot's time had passed.
+  /// The slot ended before its leader could start it.
   record Skipped(long slot, int leader, long lateNs) implements SlotEvent {}
 
-  /// A node has every data shred.
+  /// A node has received all data shreds.
   record Completed(long slot, int node, long atNs, BlockSummary block) implements SlotEvent {}
 
-  /// A node gave the slot up.
+  /// A node has abandoned the incomplete slot.
   record Abandoned(long slot, int node, AbandonReason reason, BlockSummary partial)
       implements SlotEvent {}
 }

@@ -1,9 +1,9 @@
 package org.vexor.localnet;
 
-/// How a slot became final. Times count from the first shred sent.
+/// The finalization of a slot. Times are from its first shred.
 ///
-/// @param finalOn nodes that know it to be final
-/// @param medianNs until half of them knew
-/// @param longestNs until the last of them did
-/// @param isFast whether one round of votes was enough everywhere
+/// @param finalOn the number of nodes that finalized it
+/// @param medianNs the time until half of them had
+/// @param longestNs the time until all of them had
+/// @param isFast whether all of them used fast finalization, with one round of votes
 public record SlotFinality(int finalOn, long medianNs, long longestNs, boolean isFast) {}

@@ -8,13 +8,13 @@ import java.util.OptionalLong;
 import java.util.stream.LongStream;
 import org.vexor.turbine.block.BlockSummary;
 
-/// What is known of one slot so far, in whatever order it became known. One thread.
+/// Accumulates the events of one slot, which may arrive in any order. Not thread-safe.
 final class SlotRecord {
   private final long slot;
   private final boolean getsFinal;
   private final List<Optional<BlockSummary>> blocks = new ArrayList<>();
 
-  /// By node; 0 where it is not known to be final.
+  /// The finalization time by node, or 0.
   private final long[] finalNs;
 
   private Optional<SlotEvent.Produced> produced = Optional.empty();
@@ -25,7 +25,7 @@ final class SlotRecord {
   private int recovered;
   private long lastNs = Long.MIN_VALUE;
 
-  /// @param getsFinal whether votes make slots final, one by one
+  /// @param tracksFinality whether slots are finalized individually, as with Alpenglow
   SlotRecord(long slot, int nodes, boolean getsFinal) {
     this.slot = slot;
     this.getsFinal = getsFinal;
@@ -70,7 +70,7 @@ final class SlotRecord {
     return skipped.isPresent() ? OptionalLong.of(skipped.get().lateNs()) : OptionalLong.empty();
   }
 
-  /// A later block is final that does not build on this slot.
+  /// Marks the slot as skipped by consensus: a later finalized block does not descend from it.
   void passOver() {
     isPassedOver = true;
   }
@@ -79,7 +79,7 @@ final class SlotRecord {
     return isPassedOver;
   }
 
-  /// Whether the leader has said what it did.
+  /// Returns whether the slot is known to be produced or skipped.
   boolean isKnown() {
     return produced.isPresent() || skipped.isPresent() || isPassedOver;
   }
@@ -88,7 +88,7 @@ final class SlotRecord {
     return produced.isPresent();
   }
 
-  /// Slot of the block below.
+  /// Returns the parent slot.
   long parent() {
     return made().parent();
   }
@@ -97,7 +97,8 @@ final class SlotRecord {
     return finalNs[node] != 0;
   }
 
-  /// Whether it can be reported: nothing more is to come, or it took too long.
+  /// Returns whether the slot can be reported: it was skipped, has reached all expected nodes, or
+  /// has timed out.
   boolean isDecided(long nowNs, long patienceNs) {
     return skipped.isPresent()
         || isPassedOver
@@ -115,7 +116,7 @@ final class SlotRecord {
     return true;
   }
 
-  /// Stops waiting for these nodes, a bit each, unless the block reached no others.
+  /// Stops waiting for a bit set of nodes, unless the block reached no others.
   void excuse(long nodes) {
     if (isMade() && (audience() & ~nodes) != 0) {
       excused |= nodes;
@@ -139,7 +140,7 @@ final class SlotRecord {
     return made().block().votes();
   }
 
-  /// Whether a node has the block as it was made.
+  /// Returns whether a node has received exactly the produced block.
   boolean hasOn(int node) {
     return blocks.get(node).filter(made().block()::isSameAs).isPresent();
   }

@@ -3,20 +3,19 @@ package org.vexor.localnet;
 import java.util.List;
 import java.util.Optional;
 
-/// What became of one slot, for people and programs to read.
+/// The outcome of one produced slot.
 ///
 /// @param slot the slot
-/// @param leader number of the node that led it
-/// @param shreds data and code shreds that the leader made
-/// @param recovered shreds rebuilt, on all nodes together
-/// @param transactions transactions in the block
-/// @param completeOn nodes that have the whole block, its leader among them
-/// @param nodes nodes that its leader could reach, itself among them
-/// @param completeNs from the first shred sent to complete on the last node; of those that are,
-///   where some are not
-/// @param missingOn nodes that lack it, by number
-/// @param differentOn nodes that got another block than the leader made
-/// @param finality how far it became final; empty where slots do not, one by one
+/// @param leader the leader's index
+/// @param shreds the number of data and coding shreds produced
+/// @param recovered shreds recovered by erasure coding, over all nodes
+/// @param transactions the number of transactions in the block
+/// @param completeOn the number of nodes with a complete block, including the leader
+/// @param nodes the number of nodes that the leader could reach, including itself
+/// @param completeNs the time from the first shred to the last completion
+/// @param missingOn the indexes of nodes without the block
+/// @param differentOn the indexes of nodes whose block differs from the leader's
+/// @param finality the slot's finalization; empty with Tower
 public record SlotReport(
     long slot,
     int leader,
@@ -29,7 +28,7 @@ public record SlotReport(
     List<Integer> missingOn,
     List<Integer> differentOn,
     Optional<SlotFinality> finality) {
-  /// Of a cluster whose slots do not become final one by one.
+  /// Creates a report without finality.
   public SlotReport(
       long slot,
       int leader,
@@ -55,8 +54,8 @@ public record SlotReport(
         Optional.empty());
   }
 
-  /// Whether every node has the very block that the leader made, and knows it to be final where
-  /// slots get so.
+  /// Returns whether every reachable node has exactly the leader's block and, with Alpenglow, has
+  /// finalized it.
   public boolean isGood() {
     return completeOn == nodes
         && differentOn.isEmpty()

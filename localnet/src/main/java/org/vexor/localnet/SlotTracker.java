@@ -14,13 +14,13 @@ import java.util.function.LongSupplier;
 import org.agrona.collections.LongArrayList;
 import org.vexor.solana.Epochs;
 
-/// Puts together what the leader and the receivers tell, and reports slot by slot. Events come from
-/// any thread through [#accept]; one thread does the rest.
+/// Combines the events of leaders and receivers into slot reports, in slot order. Only [#accept] is
+/// thread-safe.
 final class SlotTracker {
-  /// How long a slot may hold up the reports of those behind it.
+  /// How long an incomplete slot may delay the reports of later ones.
   private static final long PATIENCE_NS = 2_000_000_000L;
 
-  /// Further back no slot is passed over any more.
+  /// How many slots of history are kept.
   private static final long REMEMBERED_SLOTS = 4_096;
 
   private final int nodes;
@@ -37,8 +37,8 @@ final class SlotTracker {
   private final PassedOver passedOver;
   private final TreeSet<Long> passed = new TreeSet<>();
 
-  /// Slots of which all is told. What comes of them later must not open them again: nobody would
-  /// say any more how they end, and those behind them would wait for ever.
+  /// Slots that have been reported for good. A late event must not reopen one: it would never be
+  /// decided, and would block all later reports.
   private final TreeSet<Long> over = new TreeSet<>();
 
   private long newestFinal;
@@ -49,19 +49,19 @@ final class SlotTracker {
   private long transactions;
   private long votes;
 
-  /// Knows who would have led a slot without a block, and why it has none.
+  /// Explains why a slot was skipped by consensus.
   interface PassedOver {
     int leaderOf(long slot);
 
     String why(long slot, boolean isMade);
 
-    /// The nodes that are down or in the minority of a partition, a bit each.
+    /// Returns the bit set of nodes that are down or in the minority of a partition.
     default long unavailable() {
       return 0;
     }
   }
 
-  /// @param getsFinal whether votes make slots final, one by one
+  /// @param tracksFinality whether slots are finalized individually, as with Alpenglow
   SlotTracker(
       int nodes,
       boolean getsFinal,
@@ -76,14 +76,14 @@ final class SlotTracker {
     found = new long[nodes];
   }
 
-  /// Any thread.
+  /// Queues an event. Thread-safe.
   void accept(SlotEvent event) {
     inbox.add(event);
   }
 
-  /// Takes what was told and reports what is decided.
+  /// Processes queued events and reports the slots that are decided.
   ///
-  /// @return events taken
+  /// @return the number of events processed
   int doWork() {
     int work = 0;
     for (SlotEvent event = inbox.poll(); event != null; event = inbox.poll()) {
@@ -119,14 +119,14 @@ final class SlotTracker {
         : open.computeIfAbsent(slot, s -> new SlotRecord(s, nodes, getsFinal));
   }
 
-  /// A final block makes those below it final too, and the slots between them pass without any.
+  /// Finalizes a block and its ancestors on one node, and marks the slots between them as skipped.
   private void becameFinal(SlotEvent.Finalized known) {
     long slot = known.slot();
     newestFinal = Math.max(newestFinal, slot);
     while (slot > 0 && (open.containsKey(slot) || incomplete.containsKey(slot))) {
       SlotRecord record = record(slot);
       if (!record.isMade()) {
-        // Its leader has yet to say what it made.
+        // The Produced event has not arrived yet; retry later.
         early.add(new SlotEvent.Finalized(slot, known.node(), known.atNs(), known.isFast()));
         return;
       }
@@ -190,9 +190,9 @@ final class SlotTracker {
     }
   }
 
-  /// Whether votes have passed over a slot of the last window, and no later block is there to say
-  /// so: who voted for late blocks of a run that ends does not come to a result. More than a window
-  /// of them is a standstill.
+  /// Returns whether a block within the last window is complete everywhere but finalized nowhere.
+  /// Votes have skipped it, and the run ended before a later block could show that. More than a
+  /// window of such slots is a standstill.
   private boolean isOpenAtTheEnd(SlotRecord slot) {
     SlotReport report = slot.report();
     return getsFinal
@@ -203,14 +203,14 @@ final class SlotTracker {
         && report.finality().map(SlotFinality::finalOn).orElse(0) == 0;
   }
 
-  /// Whether every slot heard of is complete everywhere.
+  /// Returns whether every known slot is complete on all nodes.
   boolean isSettled() {
     return inbox.isEmpty()
         && open.isEmpty()
         && incomplete.values().stream().allMatch(slot -> slot.report().isGood());
   }
 
-  /// Reports what is left, and sums up.
+  /// Reports the remaining slots and returns the summary.
   LocalnetSummary finish(ShredAccount shreds, Optional<ClientAccount> client) {
     doWork();
     while (!open.isEmpty()) {

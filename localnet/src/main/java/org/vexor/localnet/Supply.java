@@ -6,10 +6,10 @@ import org.vexor.localnet.chain.Intake;
 import org.vexor.solana.Hash;
 import org.vexor.solana.transaction.Transaction;
 
-/// Where the transactions of blocks come from: made at a steady rate, unless they come by QUIC, and
-/// taken from clients. One thread.
+/// Supplies a block's transactions: the clients', and transfers generated at a fixed rate unless
+/// those are sent over QUIC. Not thread-safe.
 final class Supply {
-  /// Transactions of clients in one piece of a block: ten thousand a second.
+  /// Client transactions per entry batch, which allows about 10,000 per second.
   private static final int MOST_OF_CLIENTS = 500;
 
   private final Transfers transfers;
@@ -23,10 +23,10 @@ final class Supply {
     perSlot = options.byQuic() ? 0 : options.transactionsPerSecond() * (options.slotNs() / 1e9);
   }
 
-  /// Puts what is due into a block.
+  /// Adds the transactions that are due to a block.
   ///
-  /// @param pieces in how many steps the block is made
-  /// @return what went in
+  /// @param batches the number of calls per block
+  /// @return the transactions added
   List<Transaction> next(int leader, int pieces, Hash recentBlockhash, BlockContent into) {
     List<Transaction> taken = new ArrayList<>();
     due += perSlot / pieces;

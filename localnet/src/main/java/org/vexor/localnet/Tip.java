@@ -4,12 +4,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
 
-/// A block that others can be built on.
+/// A block that can be the parent of another.
 ///
-/// @param blockhash hash of its last entry
-/// @param lastRoot Merkle root of its last set
-/// @param producerTimeNs Unix time in its footer
-/// @param holders bits of the nodes that have it
+/// @param blockhash the hash of its last entry
+/// @param lastRoot the Merkle root of its last FEC set
+/// @param producerTimeNs the Unix time in its footer
+/// @param holders the bit set of nodes that have it
 record Tip(BlockRef block, Hash blockhash, Hash lastRoot, long producerTimeNs, AtomicLong holders) {
   boolean isHeldBy(int node) {
     return (holders.get() >> node & 1) != 0;

@@ -8,7 +8,8 @@ import org.vexor.packet.Endpoint;
 import org.vexor.solana.certificate.RankMap;
 import org.vexor.turbine.block.BlockSummary;
 
-/// Blocks by the clock, votes as transactions by UDP and gossip.
+/// Drives Tower BFT: blocks are produced by the clock, and votes are transactions sent over UDP and
+/// gossip.
 final class TowerDriver implements ConsensusDriver {
   private final LocalnetContext context;
   private final VotePorts ports;
@@ -55,12 +56,12 @@ final class TowerDriver implements ConsensusDriver {
 
   @Override
   public void complete(int node, BlockSummary block) {
-    // Votes are for blocks whose transactions were read; the feed brings those.
+    // Voters get their blocks from the BlockFeed instead.
   }
 
   @Override
   public void follow() {
-    // Gossip tells the voters where the others are.
+    // Voters look up their destinations in gossip for each vote.
   }
 
   @Override

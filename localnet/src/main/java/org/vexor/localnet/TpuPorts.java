@@ -11,9 +11,10 @@ import org.vexor.tpu.server.ServerLimits;
 import org.vexor.tpu.server.Stakes;
 import org.vexor.tpu.server.TpuServer;
 
-/// The QUIC ports at which the nodes take transactions. The event loop is one thread for them all.
+/// The TPU QUIC servers of all nodes, on one shared event loop.
 final class TpuPorts implements AutoCloseable {
-  /// The defaults, but for those of one address: here it is that of all clients there are.
+  /// The default limits, with higher ones per address because all clients share the loopback
+  /// address.
   private static final ServerLimits LIMITS =
       ServerLimits.DEFAULT
           .withConnectionsOfOne(ServerLimits.DEFAULT.perIdentity(), 256)
@@ -22,9 +23,9 @@ final class TpuPorts implements AutoCloseable {
   private final PortLoops loops;
   private final List<TpuServer> servers = new ArrayList<>();
 
-  /// Opens a port for each node, on loopback.
+  /// Opens a loopback port for each node.
   ///
-  /// @param intake gets what comes
+  /// @param intake receives the transactions
   TpuPorts(Cluster cluster, EngineFactory engines, Intake intake) {
     loops = PortLoops.start("localnet-tpu", 1, () -> engines.open(EngineOptions.DEFAULT));
     for (Cluster.Member member : cluster.members()) {
@@ -59,12 +60,12 @@ final class TpuPorts implements AutoCloseable {
     };
   }
 
-  /// Where a node takes transactions.
+  /// Returns a node's TPU address.
   Endpoint address(int node) {
     return Endpoint.of(servers.get(node).localAddress());
   }
 
-  /// On whose thread the servers run; a client may share it.
+  /// Returns the servers' event loop, which a client may share.
   PortLoops loops() {
     return loops;
   }

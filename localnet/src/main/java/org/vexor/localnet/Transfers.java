@@ -13,22 +13,22 @@ import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
 
-/// Signed transfers between a few accounts, no two alike: each moves one lamport more than the one
-/// before. One thread.
+/// Generates signed transfers between a few accounts. Each moves one lamport more than the last,
+/// which makes it unique. Not thread-safe.
 final class Transfers {
   private static final int ACCOUNTS = 16;
 
   private final List<Account> accounts;
   private long made;
 
-  /// @param accounts of [#accounts]
+  /// @param accounts the result of [#accounts(long)]
   Transfers(List<Account> accounts) {
     this.accounts = accounts;
   }
 
-  /// Who sends them to each other. Making keys takes time: once is enough for a cluster.
+  /// Generates the accounts. Key generation is slow, so do this once per cluster.
   static List<Account> accounts(long seed) {
-    // Other accounts than the identities of the same seed.
+    // Split, so that the keys differ from the identities of the same seed.
     SplittableRandom random = new SplittableRandom(seed).split();
     List<Account> accounts = new ArrayList<>();
     for (int i = 0; i < ACCOUNTS; i++) {
@@ -37,7 +37,7 @@ final class Transfers {
     return List.copyOf(accounts);
   }
 
-  /// One who pays.
+  /// A fee payer.
   record Account(Ed25519Signer signer) implements TransactionSigner {
     @Override
     public Pubkey pubkey() {

@@ -13,17 +13,17 @@ import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
 
-/// Who has what when a localnet begins, and an account that gives to whoever asks. Any thread.
+/// The genesis balances of a localnet, and its faucet. Thread-safe.
 final class Treasury {
   private static final long LAMPORTS_PER_SOL = 1_000_000_000L;
 
-  /// Of each node, and of each account that makes transfers: enough for the fees of years.
+  /// The balance of each validator and transfer account, enough for years of fees.
   private static final long PURSE = 1_000_000 * LAMPORTS_PER_SOL;
 
-  /// Of the account that gives: as much as solana-test-validator's.
+  /// The faucet's balance, as in solana-test-validator.
   private static final long TREASURE = 500_000_000 * LAMPORTS_PER_SOL;
 
-  /// Another draw than those of identities and transfers.
+  /// Gives the faucet's key its own random stream.
   private static final long GIVER = 0x67697665;
 
   private final TransactionSigner giver;
@@ -41,12 +41,12 @@ final class Treasury {
     genesis = Bank.genesis(accounts);
   }
 
-  /// The accounts before the first block.
+  /// Returns the genesis bank.
   Bank genesis() {
     return genesis;
   }
 
-  /// A gift, to be sent like any transaction. No two are alike, so that one may ask twice.
+  /// Returns an airdrop transaction. A random reference account makes repeated requests distinct.
   Transaction gift(Pubkey to, long lamports, Hash recentBlockhash) {
     Pubkey reference = reference();
     return Transaction.sign(

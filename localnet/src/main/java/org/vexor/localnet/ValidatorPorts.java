@@ -4,10 +4,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/// The ports at which nodes take votes and transactions.
+/// The vote and TPU ports of all nodes.
 record ValidatorPorts(ConsensusDriver consensus, Optional<TpuPorts> tpu) {
-  /// Opens them. QUIC is slow to load, so it gets a new thread; a pooled one might be in another
-  /// network namespace.
+  /// Opens the ports. QUIC is slow to load, so it gets a new thread; a pooled one might be in
+  /// another network namespace.
   static CompletableFuture<ValidatorPorts> open(LocalnetContext context) {
     return context.options().byQuic()
         ? CompletableFuture.supplyAsync(
@@ -23,9 +23,9 @@ record ValidatorPorts(ConsensusDriver consensus, Optional<TpuPorts> tpu) {
             : Optional.empty());
   }
 
-  /// Waits for them.
+  /// Waits until the ports are open.
   ///
-  /// @throws org.vexor.packet.PortException when a port could not be opened
+  /// @throws org.vexor.packet.PortException if a port could not be opened
   static ValidatorPorts await(CompletableFuture<ValidatorPorts> pending) {
     try {
       return pending.join();

@@ -11,17 +11,16 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 
-/// The ports at which the nodes take votes by UDP, and from which they send theirs. One thread,
-/// after it is opened.
+/// The UDP ports on which the nodes send and receive Tower votes. Not thread-safe.
 final class VotePorts implements AutoCloseable {
   private static final EngineOptions ENGINE = new EngineOptions(1232, 128, 128);
 
   private final PacketEngine engine;
   private final List<PacketPort> ports = new ArrayList<>();
 
-  /// Opens a port for each node, on loopback.
+  /// Opens a loopback port for each node.
   ///
-  /// @param intake gets what comes
+  /// @param intake receives the vote transactions
   VotePorts(int nodes, EngineFactory engines, Intake intake) {
     engine = engines.open(ENGINE);
     for (int node = 0; node < nodes; node++) {
@@ -39,12 +38,12 @@ final class VotePorts implements AutoCloseable {
     }
   }
 
-  /// Where a node takes votes.
+  /// Returns a node's vote address.
   Endpoint address(int node) {
     return ports.get(node).localEndpoint();
   }
 
-  /// Sends a vote of a node.
+  /// Sends a vote from a node's port.
   boolean send(int node, byte[] vote, Endpoint to) {
     return ports.get(node).send(MemorySegment.ofArray(vote), 0, vote.length, to);
   }

@@ -33,13 +33,14 @@ import org.vexor.tpu.vote.VoteOutcome;
 import org.vexor.tpu.vote.VoteSender;
 import org.vexor.tpu.vote.VoteWays;
 
-/// Votes for every node: for each block that it has, to the leaders of the next slots, by UDP and
-/// by gossip. One thread; [#seen] is for any.
+/// Casts the Tower votes of all nodes. Each node votes for every block that it receives, over UDP
+/// to the upcoming leaders and through gossip. Not thread-safe, except where noted.
 final class VoterAgent implements Agent {
-  /// Blocks that wait for a vote, of all nodes: more are not worth voting for any more.
+  /// The capacity of the queue of blocks awaiting a vote. With a longer backlog, votes would be
+  /// stale.
   private static final int MOST_WAITING = 4_096;
 
-  /// The places that an owner's votes have in gossip (agave crds MAX_VOTES).
+  /// The number of vote indexes per owner in gossip (MAX_VOTES in Agave).
   private static final int GOSSIP_VOTES = 12;
 
   private final VotePorts ports;
@@ -133,7 +134,7 @@ final class VoterAgent implements Agent {
                             (int) (slot % GOSSIP_VOTES), identity, Octets.of(vote), wallclockMs)));
   }
 
-  /// A node has a block. Any thread.
+  /// Queues a node's complete block for a vote. Thread-safe.
   void seen(int node, SeenBlock block) {
     if (!waiting.offer(new Seen(node, block))) {
       unsent.increment();
@@ -154,7 +155,7 @@ final class VoterAgent implements Agent {
     long nowNs = clockNs.getAsLong();
     voter.clock.observe(SlotSource.SHREDS, block.slot(), nowNs);
     if (block.slot() <= voter.highest) {
-      return; // a block that took longer than the one after it
+      return; // completed after a later block
     }
     voter.highest = block.slot();
     long nowSeconds = TimeUnit.MILLISECONDS.toSeconds(clockMs.getAsLong());
@@ -170,12 +171,13 @@ final class VoterAgent implements Agent {
     }
   }
 
-  /// Votes that left. Any thread.
+  /// Returns the number of votes sent. Thread-safe.
   long sent() {
     return sent.sum();
   }
 
-  /// Votes that did not: refused by the gate, or no leader known. Any thread.
+  /// Returns the number of votes not sent, because of a full queue, the vote history or an unknown
+  /// leader. Thread-safe.
   long unsent() {
     return unsent.sum();
   }

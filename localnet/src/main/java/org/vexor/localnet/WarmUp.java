@@ -5,8 +5,7 @@ import org.vexor.localnet.chain.Intake;
 import org.vexor.localnet.chain.RecentBlocks;
 import org.vexor.solana.entry.BlockComponent.Footer;
 
-/// A block of another cluster, made and thrown away, so that the first slot does not wait for the
-/// JVM to load what it needs.
+/// Produces and discards a block, so that the first slot is not delayed by class loading.
 final class WarmUp {
   private WarmUp() {}
 

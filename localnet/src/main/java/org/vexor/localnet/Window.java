@@ -7,18 +7,18 @@ import org.vexor.localnet.votes.Pace;
 import org.vexor.localnet.votes.Verdicts;
 import org.vexor.solana.Hash;
 
-/// The slots in a row that one leader has, block by block, each on the one before. One thread.
+/// Produces the consecutive blocks of one Alpenglow leader window. Not thread-safe.
 final class Window {
-  /// Batches of entries in a block: leaders gather some 50 ms for each (agave, broadcast_utils).
+  /// Entry batches per block. Agave coalesces entries for about 50 ms per batch (broadcast_utils).
   private static final int PIECES = 4;
 
-  /// What is left of a slot when its block has to be out (agave, block production offset).
+  /// A block is finished this long before its slot ends (Agave's block production offset).
   private static final long MARGIN_NS = 56_000_000;
 
-  /// So long after its time nobody waits for a block any more (votor, patience).
+  /// Votor's block timeout. A leader that is later than this abandons its window.
   private static final long PATIENCE_NS = 400_000_000;
 
-  /// The voters wait for the first blocks, while everybody starts.
+  /// Voters wait longer for the slots up to this one, while the nodes start.
   private static final long FIRST_WINDOW_END = 3;
 
   private static final String AGENT = "vexor localnet";
@@ -37,10 +37,10 @@ final class Window {
   private long audience;
   private long lastPieceNs;
 
-  /// What all windows of a run share.
+  /// The state shared by all windows of a run.
   ///
-  /// @param verdicts by node
-  /// @param clockMs unix milliseconds
+  /// @param verdicts the consensus state by node
+  /// @param clockMs Unix time in milliseconds
   record Surroundings(
       BlockBuilder builder,
       ShredRoutes routes,
@@ -51,15 +51,15 @@ final class Window {
       Pace pace,
       Hearer hearer) {}
 
-  /// Is told of blocks.
+  /// Receives produced blocks.
   interface Hearer {
-    /// A block is made; its last shreds are about to leave.
+    /// Called when a block is complete, before its last shreds are sent.
     ///
-    /// @param audience bits of the nodes that its leader could reach all the while
+    /// @param recipients the bit set of nodes that the leader could reach during the whole slot
     void made(int leader, BlockBuilder.Finished block, Tip parent, long firstSentNs, long audience);
   }
 
-  /// @param parent what the first block builds on
+  /// @param parent the parent of the first block
   Window(Surroundings with, int leader, long firstSlot, long lastSlot, Tip parent, long startNs) {
     this.with = with;
     this.leader = leader;
@@ -75,7 +75,7 @@ final class Window {
     return leader;
   }
 
-  /// The slot that is being made, or comes next.
+  /// Returns the slot being produced, or the next one.
   long slot() {
     return slot;
   }
@@ -84,12 +84,12 @@ final class Window {
     return slot > lastSlot;
   }
 
-  /// Lets the block that is being made be the last.
+  /// Ends the window after the current block.
   void finish() {
     lastSlot = isMaking ? slot : slot - 1;
   }
 
-  /// Goes on as far as time allows.
+  /// Produces whatever is due, and returns the work count.
   int doWork(long nowNs) {
 
     if (!isMaking) {
@@ -129,7 +129,7 @@ final class Window {
   }
 
   private void end() {
-    // A localnet has no hash of a bank's state: the parent's blockhash stands for it.
+    // The localnet computes no bank hash, so the parent's blockhash stands in for it.
     Hash bankHash = parent.blockhash();
     long nowTimeNs = TimeUnit.MILLISECONDS.toNanos(with.clockMs().getAsLong());
     long timeNs = Math.max(parent.producerTimeNs() + 1, nowTimeNs);

@@ -14,12 +14,12 @@ import org.vexor.localnet.votes.Verdicts;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.certificate.BlockRef;
 
-/// Leads by Alpenglow's rules: a window begins when votes say on which block, and has four slots in
-/// a row. A leader that is gone, far too late or without that block leaves its slots to be skipped.
+/// Produces Alpenglow leader windows. A window starts when votor reports its parent as ready. If
+/// the leader is down, too late or lacks the parent, its slots are left to be skipped.
 ///
-/// A later window takes the place of one that is still going on: votes have passed it over then.
+/// A later window replaces one in progress, since the cluster has then skipped the rest of it.
 final class WindowLeaders implements Leaders, Window.Hearer {
-  /// What a client sends in the last slots may arrive after them.
+  /// Transactions sent in this many final slots may arrive too late.
   private static final int LAST_SLOTS = 2;
 
   private static final int REMEMBERED_SLOTS = 256;
@@ -44,11 +44,11 @@ final class WindowLeaders implements Leaders, Window.Hearer {
   private volatile boolean stopping;
   private volatile boolean finished;
 
-  /// A node has learned on which block a window can begin.
+  /// A node's parent-ready event.
   record Ready(int node, long slot, BlockRef parent) {}
 
-  /// @param verdicts by node
-  /// @param ready gets what nodes learn, from any thread
+  /// @param verdicts the consensus state by node
+  /// @param ready a thread-safe queue of the nodes' parent-ready events
   WindowLeaders(
       LocalnetContext context,
       BlockBuilder builder,
@@ -71,7 +71,7 @@ final class WindowLeaders implements Leaders, Window.Hearer {
     tips.put(genesis.block(), genesis);
   }
 
-  /// A node has a block. Any thread.
+  /// Records that a node has a complete block. Thread-safe.
   void complete(int node, BlockRef block) {
     Tip tip = tips.get(block);
     if (tip != null) {
@@ -116,7 +116,7 @@ final class WindowLeaders implements Leaders, Window.Hearer {
     Optional<Window> next = nextWindow(nowNs);
     if (next.isPresent()) {
       window = next;
-      // A fork begins and ends with a window: before anything of it is sent.
+      // Forks start and end with a window, so update the faults before it sends anything.
       faults.tick(nowNs - startNs, next.get().leader());
     }
     if (window.isEmpty()) {
@@ -202,7 +202,7 @@ final class WindowLeaders implements Leaders, Window.Hearer {
     return "leader";
   }
 
-  /// The block that all builds on, which every node has.
+  /// Returns the genesis block, which every node has.
   static Tip genesis(Cluster cluster) {
     return new Tip(
         new BlockRef(0, cluster.genesis()),

@@ -66,7 +66,7 @@ final class AlpenglowTest {
     }
   }
 
-  /// More is lost than recovery makes up for.
+  /// The loss rate exceeds what erasure coding can recover.
   @Test
   void whatTheTreeLosesIsRepaired() throws Exception {
     LocalnetOptions options = alpenglow(6, 8).withLoss(0.7);

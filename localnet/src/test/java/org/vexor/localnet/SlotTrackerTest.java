@@ -14,7 +14,7 @@ import org.vexor.turbine.block.BlockListener.AbandonReason;
 import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.block.PohResult;
 
-/// Two nodes of which the first makes every block that there is.
+/// Tests with two nodes, of which the first produces every block.
 final class SlotTrackerTest {
   private final List<String> told = new ArrayList<>();
   private long nowNs;
@@ -125,7 +125,7 @@ final class SlotTrackerTest {
     made(1, 0);
     made(3, 1);
     assertEquals(List.of("1 made", "2 passed over", "3 made"), told);
-    // A receiver gives up what a dead leader had begun.
+    // A receiver abandons the partial block of a dead leader.
     tracker.accept(new SlotEvent.Abandoned(2, 1, AbandonReason.TOO_OLD, summary(2)));
     made(4, 3);
     assertEquals("4 made", told.getLast());

@@ -7,11 +7,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Writes bpf instructions, one call each, jumps to names that may come later.
+/// A minimal eBPF assembler with labels and forward jumps. Not thread-safe.
 ///
-/// A slot is u8 opcode, u8 source << 4 | destination, s16 jump in slots from the next one, s32
-/// immediate (Documentation/bpf/standardization/instruction-set.rst). Loads from packets give
-/// little-endian values: constants of network fields are written with their bytes swapped.
+/// Each 8-byte slot holds a u8 opcode, u8 `src << 4 | dst`, an s16 offset (for jumps, in slots from
+/// the next one) and an s32 immediate; see Documentation/bpf/standardization/instruction-set.rst.
+/// Loads are little-endian, so constants for network-order fields must be byte-swapped.
 public final class Assembler {
   private static final int SLOT_BYTES = 8;
   private static final int BPF_PSEUDO_MAP_FD = 1;
@@ -22,7 +22,7 @@ public final class Assembler {
   private final List<Slot> slots = new ArrayList<>();
   private final Map<String, Integer> labels = new HashMap<>();
 
-  /// Names the next instruction.
+  /// Labels the next instruction.
   public Assembler label(String name) {
     if (labels.put(name, slots.size()) != null) {
       throw new IllegalStateException("duplicate label " + name);
@@ -65,7 +65,7 @@ public final class Assembler {
     return add(0x67, to, Register.R0, 0, bits);
   }
 
-  /// `to >>= bits`, zeros coming in
+  /// `to >>= bits`, logical
   public Assembler shiftRight(Register to, int bits) {
     return add(0x77, to, Register.R0, 0, bits);
   }
@@ -152,7 +152,7 @@ public final class Assembler {
     return this;
   }
 
-  /// `to = &map[0]` of an ARRAY, without a call (since 5.2); two slots
+  /// `to = &map[0]` for an array map, without a helper call (Linux 5.2); two slots
   public Assembler loadFirstValue(Register to, BpfMap map) {
     slots.add(new Slot(0x18, BPF_PSEUDO_MAP_VALUE << 4 | to.number(), 0, map.file().number(), ""));
     slots.add(new Slot(0, 0, 0, 0, ""));
@@ -169,9 +169,9 @@ public final class Assembler {
     return add(0x95, Register.R0, Register.R0, 0, 0);
   }
 
-  /// The instructions, 8 bytes a slot.
+  /// Resolves the jumps and returns the bytecode.
   ///
-  /// @throws IllegalStateException when a jump names no label
+  /// @throws IllegalStateException if a label is undefined
   public byte[] assemble() {
     ByteBuffer code = ByteBuffer.allocate(slots.size() * SLOT_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     for (int i = 0; i < slots.size(); i++) {

@@ -3,18 +3,18 @@ package org.vexor.linux.bpf;
 import java.util.Optional;
 import org.vexor.linux.netlink.Link;
 
-/// The XDP program that an interface has, whoever attached it. Needs no privilege.
+/// The XDP program attached to an interface, by any process.
 ///
-/// @param mode where it runs: [XdpMode#NATIVE] or [XdpMode#GENERIC]; programs in both places or in
-///   the NIC itself are reported as native
-/// @param programId the kernel's number of it
+/// @param mode [XdpMode#NATIVE] or [XdpMode#GENERIC]; offloaded and multi-mode attachments are
+///   reported as native
+/// @param programId the kernel's program id
 public record AttachedXdp(XdpMode mode, int programId) {
   private static final int XDP_ATTACHED_NONE = 0;
   private static final int XDP_ATTACHED_SKB = 2;
 
-  /// Asks about an interface of the calling thread's network namespace.
+  /// Queries an interface in the calling thread's network namespace. Needs no privileges.
   ///
-  /// @throws org.vexor.linux.KernelException ENODEV when there is no such interface
+  /// @throws org.vexor.linux.KernelException ENODEV if the interface does not exist
   public static Optional<AttachedXdp> query(int interfaceIndex) {
     Link link = Link.of(interfaceIndex);
     return switch (link.xdpMode()) {

@@ -7,9 +7,9 @@ import java.nio.charset.StandardCharsets;
 import org.vexor.linux.Syscall;
 import org.vexor.linux.process.EffectiveCapabilities;
 
-/// Numbers and offsets of bpf(2), kernel names kept; from include/uapi/linux/bpf.h, the same on
-/// x86_64 and aarch64. The attribute union is zero-filled and its length passed: unknown trailing
-/// bytes that are not zero would be refused.
+/// Constants and `union bpf_attr` offsets of bpf(2), from include/uapi/linux/bpf.h; identical on
+/// x86_64 and aarch64. The union must be zero-filled, because the kernel rejects non-zero bytes
+/// that it does not know.
 final class Bpf {
   static final int BPF_MAP_CREATE = 0;
   static final int BPF_MAP_LOOKUP_ELEM = 1;
@@ -26,7 +26,7 @@ final class Bpf {
   static final int BPF_F_XDP_HAS_FRAGS = 32;
   static final int BPF_OBJ_NAME_LEN = 16;
 
-  /// Room for every attribute used here, a multiple of 8.
+  /// Large enough for every command used here, and a multiple of 8.
   static final int ATTRIBUTE_BYTES = 128;
 
   /// MAP_CREATE.
@@ -90,7 +90,7 @@ final class Bpf {
     private Link() {}
   }
 
-  /// OBJ_GET_INFO_BY_FD, and struct bpf_prog_info that it fills.
+  /// OBJ_GET_INFO_BY_FD, and the `struct bpf_prog_info` that it fills.
   static final class ObjectInfo {
     static final long BPF_FD = 0;
     static final long INFO_LEN = 4;
@@ -108,7 +108,7 @@ final class Bpf {
 
   private Bpf() {}
 
-  /// Makes the call; `-errno` or the command's result.
+  /// Invokes bpf(2) and returns the result or `-errno`.
   static long call(int command, MemorySegment attribute) {
     // Before Linux 5.19 even a map update can need CAP_BPF.
     try (var _ = EffectiveCapabilities.raise()) {
@@ -116,7 +116,7 @@ final class Bpf {
     }
   }
 
-  /// Writes a name as the kernel takes it: 15 letters, digits, `_` or `.`.
+  /// Writes an object name. The kernel allows up to 15 letters, digits, `_` or `.`.
   static void putName(MemorySegment attribute, long offset, String name) {
     byte[] bytes = name.getBytes(StandardCharsets.US_ASCII);
     if (bytes.length >= BPF_OBJ_NAME_LEN) {

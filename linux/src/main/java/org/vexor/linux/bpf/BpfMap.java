@@ -11,21 +11,21 @@ import org.vexor.linux.Errno;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.Syscall;
 
-/// A map that programs and this process share. Keys and values are the bytes as programs see them.
+/// A BPF map, accessed with raw key and value bytes. Each operation is a system call and allocates,
+/// so it is not for the packet path.
 ///
-/// Threading: any thread; the kernel orders the calls. For set-up, not for each packet. Closing
-/// gives up our hold; a loaded program keeps its own.
+/// Thread-safe. A loaded program keeps its own reference, so the map outlives [#close].
 public final class BpfMap implements AutoCloseable {
   private static final String REMEDY =
       "run as root or with CAP_BPF (or sysctl kernel.unprivileged_bpf_disabled=0);"
           + " before Linux 5.11 also raise the locked memory limit (ulimit -l)";
 
-  /// The kinds that are used here.
+  /// The supported map types.
   public enum Type {
     HASH(1),
-    /// Keys are u32 indexes; all entries exist and are zero at first.
+    /// Indexed by u32. All entries always exist, and start as zero.
     ARRAY(2),
-    /// By the longest prefix: a key is its length in bits (u32), and the bytes it is of.
+    /// Longest prefix match. A key is a u32 prefix length in bits, followed by the data.
     LPM_TRIE(11),
     /// AF_XDP sockets by queue; 4-byte keys and values.
     XSKMAP(17);
@@ -50,13 +50,13 @@ public final class BpfMap implements AutoCloseable {
     this.valueBytes = valueBytes;
   }
 
-  /// Makes an empty map.
+  /// Creates an empty map.
   ///
-  /// @param name for bpftool, up to 15 characters
+  /// @param name shown by bpftool; up to 15 characters
   /// @throws org.vexor.linux.KernelException EPERM without CAP_BPF
   public static BpfMap create(
       Type type, int keyBytes, int valueBytes, int maxEntries, String name) {
-    // The kernel has no preallocated trie.
+    // An LPM trie cannot be preallocated.
     return create(
         type,
         keyBytes,
@@ -87,25 +87,25 @@ public final class BpfMap implements AutoCloseable {
     }
   }
 
-  /// Its descriptor, for instructions of a program.
+  /// Returns the map's descriptor, which remains owned by this object.
   public FileDescriptor file() {
     return file;
   }
 
-  /// Sets the value of a key.
+  /// Inserts or updates an entry.
   ///
-  /// @throws org.vexor.linux.KernelException E2BIG when the map is full or has no such index
+  /// @throws org.vexor.linux.KernelException E2BIG if the map is full or the index is out of range
   public void put(byte[] key, byte[] value) {
     Syscall.BPF.check(
         element(Bpf.BPF_MAP_UPDATE_ELEM, key, value), "setting an entry of " + file, "");
   }
 
-  /// Sets the value of a 4-byte key to a 4-byte value, as sockets are set.
+  /// Inserts or updates an entry with a u32 key and value, as in an XSKMAP.
   public void put(int key, int value) {
     put(littleEndian(key), littleEndian(value));
   }
 
-  /// The value of a key.
+  /// Returns the value for `key`, if present.
   public Optional<byte[]> get(byte[] key) {
     byte[] value = new byte[valueBytes];
     long result = element(Bpf.BPF_MAP_LOOKUP_ELEM, key, value);
@@ -116,8 +116,8 @@ public final class BpfMap implements AutoCloseable {
     return Optional.of(value);
   }
 
-  /// Removes a key (not of an ARRAY, whose entries stay); whether it was there. An XSKMAP says yes
-  /// for every index it has.
+  /// Removes an entry and returns whether it existed. An XSKMAP reports true for any valid index,
+  /// and array entries cannot be removed.
   public boolean remove(byte[] key) {
     long result = element(Bpf.BPF_MAP_DELETE_ELEM, key, new byte[valueBytes]);
     if (result == -Errno.ENOENT) {
@@ -127,7 +127,7 @@ public final class BpfMap implements AutoCloseable {
     return true;
   }
 
-  /// Removes a 4-byte key; whether it was there.
+  /// Removes the entry with a u32 key and returns whether it existed.
   public boolean remove(int key) {
     return remove(littleEndian(key));
   }

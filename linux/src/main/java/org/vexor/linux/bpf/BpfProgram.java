@@ -11,8 +11,8 @@ import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.Syscall;
 
-/// An XDP program that the kernel has verified and holds; it does nothing until an [XdpLink]
-/// attaches it. Closing gives up our hold; a link keeps its own.
+/// A loaded and verified XDP program, which runs once an [XdpLink] attaches it. A link keeps its
+/// own reference, so it outlives [#close].
 public final class BpfProgram implements AutoCloseable {
   private static final int LOG_BYTES = 64 * 1024;
   private static final int LOG_TAIL = 2000;
@@ -20,7 +20,7 @@ public final class BpfProgram implements AutoCloseable {
   private static final String REMEDY =
       "run as root or with CAP_BPF and CAP_NET_ADMIN (before kernel 5.8: CAP_SYS_ADMIN)";
 
-  /// Far more than signals come in a row.
+  /// Far more than the number of consecutive loads that signals could interrupt.
   private static final int LOAD_ATTEMPTS = 20;
 
   private final FileDescriptor file;
@@ -29,12 +29,13 @@ public final class BpfProgram implements AutoCloseable {
     this.file = file;
   }
 
-  /// Has the kernel verify and take an XDP program.
+  /// Loads an XDP program into the kernel.
   ///
-  /// @param name for bpftool, up to 15 characters
-  /// @param instructions as [Assembler#assemble()] gives them
-  /// @param fragments whether frames of several buffers may be given to it (jumbo MTU)
-  /// @throws KernelException EPERM without capability; else the end of the verifier's log is in it
+  /// @param name shown by bpftool; up to 15 characters
+  /// @param instructions the output of [Assembler#assemble()]
+  /// @param fragments whether the program accepts multi-buffer frames (jumbo MTU)
+  /// @throws KernelException EPERM without the capabilities; a verifier error includes the end of
+  ///   its log
   public static BpfProgram loadXdp(String name, byte[] instructions, boolean fragments) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment attribute = arena.allocate(Bpf.ATTRIBUTE_BYTES, Long.BYTES);
@@ -43,7 +44,7 @@ public final class BpfProgram implements AutoCloseable {
       attribute.set(JAVA_INT, Bpf.Load.PROG_TYPE, Bpf.BPF_PROG_TYPE_XDP);
       attribute.set(JAVA_INT, Bpf.Load.INSN_CNT, instructions.length / SLOT_BYTES);
       attribute.set(JAVA_LONG, Bpf.Load.INSNS, code.address());
-      // No helper used is GPL only, so any licence will do; this is the project's.
+      // No GPL-only helper is used, so the project's own licence is accepted.
       attribute.set(JAVA_LONG, Bpf.Load.LICENSE, arena.allocateFrom("Apache-2.0").address());
       attribute.set(JAVA_INT, Bpf.Load.PROG_FLAGS, fragments ? Bpf.BPF_F_XDP_HAS_FRAGS : 0);
       Bpf.putName(attribute, Bpf.Load.PROG_NAME, name);
@@ -58,8 +59,8 @@ public final class BpfProgram implements AutoCloseable {
     }
   }
 
-  /// The verifier gives up with EAGAIN when a signal is on its way to the thread, as a JVM's often
-  /// is (kernel/bpf/verifier.c, do_check).
+  /// Loads the program, retrying on EAGAIN, which the verifier returns if a signal is pending
+  /// (kernel/bpf/verifier.c, do_check). That is common in a JVM.
   private static long load(MemorySegment attribute) {
     long result;
     int attempts = LOAD_ATTEMPTS;
@@ -69,7 +70,7 @@ public final class BpfProgram implements AutoCloseable {
     return result;
   }
 
-  /// Loads again for the log: asking for one from the start would cost every load that succeeds.
+  /// Repeats a failed load with logging enabled, so that successful loads do not pay for the log.
   private static String verifierLog(Arena arena, MemorySegment attribute) {
     MemorySegment log = arena.allocate(LOG_BYTES);
     attribute.set(JAVA_INT, Bpf.Load.LOG_LEVEL, 1);
@@ -85,12 +86,12 @@ public final class BpfProgram implements AutoCloseable {
         : " (verifier: " + text.substring(Math.max(0, text.length() - LOG_TAIL)) + ")";
   }
 
-  /// Its descriptor.
+  /// Returns the program's descriptor, which remains owned by this object.
   public FileDescriptor file() {
     return file;
   }
 
-  /// What the kernel knows of it.
+  /// Returns the kernel's information about the program.
   public ProgramInfo info() {
     return ProgramInfo.of(file);
   }

@@ -9,17 +9,16 @@ import java.util.Optional;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.Syscall;
 
-/// What the kernel knows of a loaded program, ours or another's.
+/// Information about a loaded BPF program.
 ///
-/// @param id the kernel's number of it, as in `bpftool prog show id ID`
+/// @param id the program id, as in `bpftool prog show id ID`
 /// @param name up to 15 characters
-/// @param compiledBytes machine code made by the compiler of the kernel; 0 when it interprets
-///   (sysctl net.core.bpf_jit_enable)
-/// @param instructionBytes instructions after verification; 0 when we may not know
+/// @param compiledBytes the size of the JIT-compiled code; 0 if it is interpreted
+///   (net.core.bpf_jit_enable)
+/// @param instructionBytes the size of the verified bytecode; 0 without permission to see it
 public record ProgramInfo(int id, String name, int compiledBytes, int instructionBytes) {
 
-  /// Looks up a program by the kernel's number; empty when it is gone or we may not look (this
-  /// takes CAP_SYS_ADMIN).
+  /// Looks up a program by id; empty if it does not exist or the process lacks CAP_SYS_ADMIN.
   public static Optional<ProgramInfo> byId(int id) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment attribute = arena.allocate(Bpf.ATTRIBUTE_BYTES, Long.BYTES);

@@ -1,7 +1,7 @@
 package org.vexor.linux.bpf;
 
-/// Registers of the bpf machine: R0 result, R1 to R5 arguments (lost in a call), R6 to R9 kept, R10
-/// the frame, read only.
+/// The eBPF registers: R0 holds the return value, R1 to R5 are arguments and are clobbered by
+/// calls, R6 to R9 are callee-saved, and R10 is the read-only frame pointer.
 public enum Register {
   R0(0),
   R1(1),

@@ -10,8 +10,8 @@ import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.Syscall;
 
-/// An XDP program attached to an interface for as long as this is open and the process lives:
-/// however it ends, the kernel detaches. Nothing is pinned.
+/// Attaches an XDP program to an interface. The link is not pinned, so the kernel detaches it on
+/// close or when the process ends for any reason.
 public final class XdpLink implements AutoCloseable {
   private final FileDescriptor file;
 
@@ -19,12 +19,11 @@ public final class XdpLink implements AutoCloseable {
     this.file = file;
   }
 
-  /// Attaches `program`; never replaces another's.
+  /// Attaches `program`. Never replaces another program.
   ///
   /// @param interfaceIndex in the calling thread's network namespace
-  /// @throws KernelException EBUSY or EEXIST when another program is attached (the message names
-  ///   its id), EOPNOTSUPP when the driver has no native XDP, ERANGE when the MTU is too large for
-  ///   it
+  /// @throws KernelException EBUSY or EEXIST if another program is attached (the message has its
+  ///   id), EOPNOTSUPP if the driver has no native XDP, ERANGE if the MTU is too large
   public static XdpLink attach(BpfProgram program, int interfaceIndex, XdpMode mode) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment attribute = arena.allocate(Bpf.ATTRIBUTE_BYTES, Long.BYTES);
@@ -77,12 +76,12 @@ public final class XdpLink implements AutoCloseable {
     };
   }
 
-  /// Its descriptor.
+  /// Returns the link's descriptor, which remains owned by this object.
   public FileDescriptor file() {
     return file;
   }
 
-  /// Detaches.
+  /// Detaches the program.
   @Override
   public void close() {
     file.close();

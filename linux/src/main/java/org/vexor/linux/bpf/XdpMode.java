@@ -1,12 +1,12 @@
 package org.vexor.linux.bpf;
 
-/// Where an XDP program is run (include/uapi/linux/if_link.h).
+/// The XDP attach modes (include/uapi/linux/if_link.h).
 public enum XdpMode {
-  /// Native when the driver can, else generic; what was obtained is in [AttachedXdp].
+  /// Native if the driver supports it, otherwise generic. [AttachedXdp] reports the result.
   AUTOMATIC(0),
-  /// After the kernel has made an sk_buff: XDP_FLAGS_SKB_MODE, on every device.
+  /// XDP_FLAGS_SKB_MODE: runs after sk_buff allocation, on any device.
   GENERIC(2),
-  /// In the driver: XDP_FLAGS_DRV_MODE.
+  /// XDP_FLAGS_DRV_MODE: runs in the driver.
   NATIVE(4);
 
   private final int flags;

@@ -1,14 +1,8 @@
-/// bpf(2): maps, a small assembler, programs, links. What an XDP program needs and no more.
+/// The subset of bpf(2) that an XDP program needs: [Assembler] builds it, [BpfProgram] loads it,
+/// [XdpLink] attaches it, and [BpfMap] shares data with it.
 ///
-/// ```
-/// Assembler --bytes--> BpfProgram --XdpLink--> interface
-///     |  loadMap           |
-///   BpfMap <---------------+  shared with this process
-/// ```
-///
-/// Invariants: another's program is never replaced; nothing outlives the process; a refusal of the
-/// verifier carries its log. Entry types: [Assembler], [BpfMap], [BpfProgram], [XdpLink]. Layouts:
-/// include/uapi/linux/bpf.h. Depends on [org.vexor.linux] and [org.vexor.linux.netlink] only.
+/// Another process's program is never replaced, and nothing outlives this process. Maps, programs
+/// and links are thread-safe. The layouts follow include/uapi/linux/bpf.h.
 @NullMarked
 package org.vexor.linux.bpf;
 

@@ -1,26 +1,27 @@
 package org.vexor.linux.ethtool;
 
-/// The queues of an interface (ETHTOOL_GCHANNELS): a combined one receives and sends.
+/// The queue counts of an interface (ETHTOOL_GCHANNELS). A combined queue both receives and
+/// transmits.
 ///
-/// @param maxReceive most receive-only queues
-/// @param maxTransmit most transmit-only queues
-/// @param maxCombined most combined queues
+/// @param maxReceive maximum number of receive-only queues
+/// @param maxTransmit maximum number of transmit-only queues
+/// @param maxCombined maximum number of combined queues
 /// @param receive receive-only queues in use
 /// @param transmit transmit-only queues in use
 /// @param combined combined queues in use
 public record Channels(
     int maxReceive, int maxTransmit, int maxCombined, int receive, int transmit, int combined) {
-  /// Queues that packets come in by.
+  /// Returns the number of queues that receive.
   public int receiveQueues() {
     return receive + combined;
   }
 
-  /// Queues that packets go out by.
+  /// Returns the number of queues that transmit.
   public int transmitQueues() {
     return transmit + combined;
   }
 
-  /// The same limits with other queues in use.
+  /// Returns a copy with other queue counts and the same limits.
   public Channels with(int receiveOnly, int transmitOnly, int combinedQueues) {
     return new Channels(
         maxReceive, maxTransmit, maxCombined, receiveOnly, transmitOnly, combinedQueues);

@@ -1,9 +1,9 @@
 package org.vexor.linux.ethtool;
 
-/// Which driver runs an interface (ETHTOOL_GDRVINFO).
+/// The driver of an interface (ETHTOOL_GDRVINFO).
 ///
-/// @param driver as the kernel names it: "ixgbe", "veth"
-/// @param version of the driver; in-tree ones give the kernel's
-/// @param firmware of the device, as its maker writes it; often empty
-/// @param bus where the device is: "0000:00:03.0"; empty for virtual ones
+/// @param driver the driver's name, such as `ixgbe` or `veth`
+/// @param version the driver's version; the kernel release for in-tree drivers
+/// @param firmware the vendor's firmware version; often empty
+/// @param bus the bus address, such as `0000:00:03.0`; empty for virtual devices
 public record DriverInfo(String driver, String version, String firmware, String bus) {}

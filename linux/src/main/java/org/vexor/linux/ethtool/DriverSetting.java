@@ -13,14 +13,14 @@ import java.util.function.Function;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 
-/// One thing a driver has words for that can be read and set.
+/// An ethtool setting with a get and a set command that share one structure.
 ///
-/// @param what its name in messages
-/// @param layout of the words, the command first
-/// @param read the command that reads it
-/// @param set the command that sets it
-/// @param decode makes it of the words
-/// @param encode puts into the words what can be set
+/// @param description its name in error messages
+/// @param layout the structure, which starts with the command
+/// @param read the get command
+/// @param set the set command
+/// @param decode converts the structure to a value
+/// @param encode writes a value's settable fields into the structure
 record DriverSetting<T>(
     String what,
     StructLayout layout,
@@ -70,7 +70,7 @@ record DriverSetting<T>(
         });
   }
 
-  /// What it is now; empty when the driver does not tell.
+  /// Returns the current value, or empty if the driver does not support it.
   Optional<T> of(EthtoolSocket socket, String name) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment words = command(arena, layout.byteSize(), read);
@@ -80,7 +80,7 @@ record DriverSetting<T>(
     }
   }
 
-  /// Sets it until the answer is closed.
+  /// Applies a value until the returned handle is closed.
   SettingChange<T> change(EthtoolSocket socket, String name, T wanted) {
     T before = of(socket, name).orElseThrow(() -> fixed(name));
     set(socket, name, wanted);
@@ -90,7 +90,7 @@ record DriverSetting<T>(
   private void set(EthtoolSocket socket, String name, T wanted) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment words = command(arena, layout.byteSize(), read);
-      // Read again first: what is not ours to change goes back as it is.
+      // Read first, so that the other fields are written back unchanged.
       if (!socket.ask(arena, name, words, what)) {
         throw fixed(name);
       }

@@ -11,11 +11,12 @@ import java.util.List;
 import java.util.Optional;
 import org.vexor.linux.KernelException;
 
-/// Asks drivers about interfaces of the network namespace in which it was opened.
+/// Queries and changes driver settings in the network namespace where it was opened. Thread-safe.
 ///
-/// Reading needs no privilege; an empty answer means that the driver does not tell. Every method
-/// throws [KernelException] ENODEV when there is no such interface. Changing needs CAP_NET_ADMIN,
-/// may reset the device, and is undone by closing what the method gave. Threading: any thread.
+/// Queries need no privileges, and return an empty result if the driver does not support them.
+/// Changes need CAP_NET_ADMIN, may reset the device, and are reverted by closing the returned
+/// [SettingChange]. Every method throws [KernelException] with ENODEV if the interface does not
+/// exist.
 public final class Ethtool implements AutoCloseable {
   private final EthtoolSocket socket;
 
@@ -23,14 +24,14 @@ public final class Ethtool implements AutoCloseable {
     this.socket = socket;
   }
 
-  /// Opens one in the calling thread's network namespace.
+  /// Opens a handle in the calling thread's network namespace.
   ///
-  /// @throws KernelException when no socket can be made
+  /// @throws KernelException if the socket cannot be created
   public static Ethtool open() {
     return new Ethtool(new EthtoolSocket());
   }
 
-  /// The driver.
+  /// Returns the interface's driver.
   public Optional<DriverInfo> driver(String name) {
     try (Arena arena = Arena.ofConfined()) {
       StructLayout layout = EthtoolLayouts.DRVINFO;
@@ -46,40 +47,41 @@ public final class Ethtool implements AutoCloseable {
     }
   }
 
-  /// The queues.
+  /// Returns the interface's queue counts.
   public Optional<Channels> channels(String name) {
     return DriverSetting.QUEUES.of(socket, name);
   }
 
-  /// Sets how many queues are in use, until the answer is closed.
+  /// Sets the queue counts until the result is closed.
   ///
-  /// @param wanted numbers in use; its limits are not looked at
-  /// @throws KernelException EPERM without CAP_NET_ADMIN, EINVAL over the limits, EOPNOTSUPP when
-  ///   the driver has fixed queues
+  /// @param wanted the new counts; its limits are ignored
+  /// @throws KernelException EPERM without CAP_NET_ADMIN, EINVAL above the limits, EOPNOTSUPP if
+  ///   the driver cannot change them
   public SettingChange<Channels> changeChannels(String name, Channels wanted) {
     return DriverSetting.QUEUES.change(socket, name, wanted);
   }
 
-  /// The ring sizes.
+  /// Returns the interface's ring sizes.
   public Optional<Rings> rings(String name) {
     return DriverSetting.RING_SIZES.of(socket, name);
   }
 
-  /// Sets the ring sizes, until the answer is closed.
+  /// Sets the ring sizes until the result is closed.
   ///
-  /// @param wanted sizes; its limits are not looked at
-  /// @throws KernelException EPERM without CAP_NET_ADMIN, EINVAL over the limits, EOPNOTSUPP when
-  ///   the driver has none
+  /// @param wanted the new sizes; its limits are ignored
+  /// @throws KernelException EPERM without CAP_NET_ADMIN, EINVAL above the limits, EOPNOTSUPP if
+  ///   the driver cannot change them
   public SettingChange<Rings> changeRings(String name, Rings wanted) {
     return DriverSetting.RING_SIZES.change(socket, name, wanted);
   }
 
-  /// The offloads and other features, in the kernel's order.
+  /// Returns the offloads and other features, in the kernel's order.
   public List<Offload> offloads(String name) {
     return OffloadTable.read(socket, name);
   }
 
-  /// The queue of each slot of the receive-side scaling table; empty when the driver has none.
+  /// Returns the queue of each entry in the RSS indirection table, or an empty array if there is
+  /// none.
   public int[] indirection(String name) {
     try (Arena arena = Arena.ofConfined()) {
       StructLayout layout = EthtoolLayouts.RXFH_INDIR;
@@ -97,8 +99,8 @@ public final class Ethtool implements AutoCloseable {
     }
   }
 
-  /// Closes the socket; harmless when called again. Changes stay in force and can no longer be
-  /// undone: close them first.
+  /// Closes the socket. Idempotent. Close each [SettingChange] first, because it cannot be reverted
+  /// afterwards.
   @Override
   public void close() {
     socket.close();

@@ -10,8 +10,8 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.StructLayout;
 
-/// Structures and numbers of ethtool, kernel names kept; from include/uapi/linux/ethtool.h and
-/// linux/if.h, the same on x86_64 and aarch64.
+/// The ethtool structures and constants, from include/uapi/linux/ethtool.h and linux/if.h;
+/// identical on x86_64 and aarch64.
 final class EthtoolLayouts {
   static final int SIOCETHTOOL = 0x8946;
   static final int IFNAMSIZ = 16;
@@ -74,7 +74,7 @@ final class EthtoolLayouts {
           "rx_jumbo_pending",
           "tx_pending");
 
-  /// With room for one count.
+  /// Includes space for one count.
   static final StructLayout SSET_INFO =
       MemoryLayout.structLayout(
           JAVA_INT.withName("cmd"),
@@ -83,16 +83,16 @@ final class EthtoolLayouts {
           JAVA_INT.withName("data"),
           paddingLayout(4));
 
-  /// Names of [#ETH_GSTRING_LEN] bytes follow.
+  /// Followed by names of [#ETH_GSTRING_LEN] bytes each.
   static final StructLayout GSTRINGS = words("cmd", "string_set", "len");
 
-  /// Blocks of [#FEATURES_BLOCK] follow, one for each 32 features.
+  /// Followed by one [#FEATURES_BLOCK] per 32 features.
   static final StructLayout GFEATURES = words("cmd", "size");
 
   static final StructLayout FEATURES_BLOCK =
       words("available", "requested", "active", "never_changed");
 
-  /// Queue numbers of 4 bytes follow.
+  /// Followed by u32 queue numbers.
   static final StructLayout RXFH_INDIR = words("cmd", "size");
 
   private EthtoolLayouts() {}

@@ -12,7 +12,7 @@ import org.vexor.linux.Errno;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.Syscall;
 
-/// ioctl(SIOCETHTOOL): commands to the driver of an interface. Any thread.
+/// Sends SIOCETHTOOL ioctls to an interface's driver. Thread-safe.
 final class EthtoolSocket implements AutoCloseable {
   private static final int AF_INET = 2;
   private static final int SOCK_DGRAM_CLOEXEC = 2 | 0x80000;
@@ -26,7 +26,7 @@ final class EthtoolSocket implements AutoCloseable {
             Syscall.SOCKET.check(Syscall.SOCKET.call(AF_INET, SOCK_DGRAM_CLOEXEC, 0), what), what);
   }
 
-  /// A zeroed structure whose first word is the command, as all of ethtool's are.
+  /// Allocates a zeroed ethtool structure with the command in its first word.
   static MemorySegment command(Arena arena, long bytes, int command) {
     MemorySegment structure = arena.allocate(bytes, Long.BYTES);
     structure.set(JAVA_INT, 0, command);
@@ -37,7 +37,7 @@ final class EthtoolSocket implements AutoCloseable {
     return structure.get(JAVA_INT, EthtoolLayouts.offset(layout, field));
   }
 
-  /// Makes a call that reads; false when the driver does not offer it.
+  /// Runs a get command, and returns false if the driver does not support it.
   boolean ask(Arena arena, String name, MemorySegment structure, String what) {
     long result = call(arena, name, structure);
     if (result == -Errno.EOPNOTSUPP || result == -Errno.EINVAL) {
@@ -47,7 +47,7 @@ final class EthtoolSocket implements AutoCloseable {
     return true;
   }
 
-  /// Makes a call that changes.
+  /// Runs a set command.
   void change(Arena arena, String name, MemorySegment structure, String what) {
     long result = call(arena, name, structure);
     String remedy = result == -Errno.EPERM ? "run as root or with CAP_NET_ADMIN" : "";

@@ -1,8 +1,8 @@
 package org.vexor.linux.ethtool;
 
-/// One feature of an interface, as `ethtool -k` lists it (ETHTOOL_GFEATURES).
+/// A feature of an interface, as listed by `ethtool -k` (ETHTOOL_GFEATURES).
 ///
-/// @param name the kernel's: "rx-vlan-hw-parse", "rx-udp-gro-forwarding", "tx-checksum-ipv4"
-/// @param active whether it is in force
-/// @param changeable whether an operator can change it
+/// @param name the kernel's name, such as `rx-vlan-hw-parse` or `tx-checksum-ipv4`
+/// @param active whether it is enabled
+/// @param changeable whether it can be toggled
 public record Offload(String name, boolean active, boolean changeable) {}

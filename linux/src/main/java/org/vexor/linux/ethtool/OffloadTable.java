@@ -11,8 +11,8 @@ import java.lang.foreign.StructLayout;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The features of an interface: the kernel numbers them differently from version to version, so
-/// their names are read first (ETHTOOL_GSTRINGS), then their bits (ETHTOOL_GFEATURES).
+/// Reads an interface's features. Their numbering varies between kernels, so the names
+/// (ETHTOOL_GSTRINGS) are read along with the bits (ETHTOOL_GFEATURES).
 final class OffloadTable {
   private static final int BITS = 32;
 

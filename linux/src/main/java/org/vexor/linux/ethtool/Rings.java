@@ -1,12 +1,12 @@
 package org.vexor.linux.ethtool;
 
-/// The descriptor rings of each queue of a device (ETHTOOL_GRINGPARAM), in packets. Not always
-/// powers of two.
+/// The descriptor ring sizes of each queue of a device, in packets (ETHTOOL_GRINGPARAM). They need
+/// not be powers of two.
 ///
-/// @param maxReceive largest that the device takes
-/// @param maxTransmit largest that the device takes
+/// @param maxReceive the device's limit for `receive`
+/// @param maxTransmit the device's limit for `transmit`
 public record Rings(int maxReceive, int maxTransmit, int receive, int transmit) {
-  /// The same limits with other sizes.
+  /// Returns a copy with other sizes and the same limits.
   public Rings with(int receivePackets, int transmitPackets) {
     return new Rings(maxReceive, maxTransmit, receivePackets, transmitPackets);
   }

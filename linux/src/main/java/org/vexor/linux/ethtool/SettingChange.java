@@ -3,13 +3,11 @@ package org.vexor.linux.ethtool;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// A setting of an interface that was changed; closing puts the former values back.
+/// A change to an interface setting, which [#close] reverts. Thread-safe.
 ///
-/// Owned by who asked for the change. Threading: any thread may close. A process that is killed
-/// leaves the change behind: [#former()] says what it was, for a log line that tells how to undo
-/// it.
+/// A killed process leaves the change in place, so log [#former()] to let an operator undo it.
 ///
-/// @param <T> the kind of setting
+/// @param <T> the type of the setting
 public final class SettingChange<T> implements AutoCloseable {
   private final T former;
   private final Consumer<T> restore;
@@ -20,15 +18,15 @@ public final class SettingChange<T> implements AutoCloseable {
     this.restore = restore;
   }
 
-  /// What was in force before.
+  /// Returns the previous value.
   public T former() {
     return former;
   }
 
-  /// Puts the former values back; harmless when called again.
+  /// Restores the previous value. Idempotent.
   ///
-  /// @throws org.vexor.linux.KernelException when the driver refuses, ENODEV when the interface is
-  ///   gone
+  /// @throws org.vexor.linux.KernelException if the driver rejects it, or ENODEV if the interface
+  ///   no longer exists
   @Override
   public void close() {
     if (restored.compareAndSet(false, true)) {

@@ -1,14 +1,8 @@
-/// What drivers say of an interface and let be changed (ioctl SIOCETHTOOL, linux/ethtool.h): the
-/// driver itself, queues, ring sizes, offloads, how packets are spread over the queues.
+/// NIC driver settings through the SIOCETHTOOL ioctl: driver information, queues, ring sizes,
+/// offloads and the RSS table. Start with [Ethtool], which is thread-safe.
 ///
-/// ```
-/// Ethtool --driver, channels, rings, features, indirection--> facts (records)
-///    `--changeChannels, changeRings--> SettingChange --close--> as it was before
-/// ```
-///
-/// Invariants: reading needs no privilege and changes nothing; what a driver does not offer is an
-/// empty answer, not an error; a change is asked for explicitly and undone by closing it. Layouts
-/// are the same on x86_64 and aarch64. Entry type: [Ethtool]. Depends on [org.vexor.linux] only.
+/// Queries need no privileges, and an unsupported one gives an empty result rather than an error.
+/// Each change returns a [SettingChange] that reverts it when closed.
 @NullMarked
 package org.vexor.linux.ethtool;
 

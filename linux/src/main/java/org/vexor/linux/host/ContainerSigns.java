@@ -6,24 +6,23 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Whether this process runs in a container: there is no one place that says so, only traces of the
-/// programs that make them.
+/// Heuristic evidence that this process runs in a container.
 ///
-/// @param signs what was found, for people; empty outside of containers
-/// @param ownUserNamespace whether users are mapped: root in here is nobody special outside, and
-///   capabilities count only for what this namespace owns; empty when the kernel does not say
+/// @param signs human-readable descriptions of the evidence; empty outside containers
+/// @param ownUserNamespace whether the process is in a non-initial user namespace, where
+///   capabilities apply only to resources that the namespace owns; empty if unknown
 public record ContainerSigns(List<String> signs, Optional<Boolean> ownUserNamespace) {
   private static final Pattern CGROUP =
       Pattern.compile(".*[:/](docker|kubepods|lxc|libpod|containerd|machine\\.slice).*");
 
-  /// All 32-bit users, to themselves: the first user namespace.
+  /// The `uid_map` of the initial user namespace: the identity mapping of all ids.
   private static final Pattern WHOLE = Pattern.compile("\\s*0\\s+0\\s+4294967295\\s*");
 
   public ContainerSigns {
     signs = List.copyOf(signs);
   }
 
-  /// Reads them.
+  /// Collects the evidence from the host's files.
   public static ContainerSigns read(HostFiles files) {
     List<String> signs = new ArrayList<>();
     if (files.has(".dockerenv")) {
@@ -56,7 +55,7 @@ public record ContainerSigns(List<String> signs, Optional<Boolean> ownUserNamesp
     return fields.length > 2 && fields[1].equals("/") && fields[2].equals("overlay");
   }
 
-  /// Whether there is any sign.
+  /// Returns whether any evidence was found.
   public boolean isContainer() {
     return !signs.isEmpty();
   }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The processors that are online, and what they share.
+/// The online CPUs with their sockets, cores and NUMA nodes.
 public record CpuTopology(List<Cpu> cpus) {
   private static final String FOLDER = "sys/devices/system/cpu/";
   private static final String NODES = "sys/devices/system/node/";
@@ -17,16 +17,15 @@ public record CpuTopology(List<Cpu> cpus) {
     cpus = List.copyOf(cpus);
   }
 
-  /// One of them.
+  /// A logical CPU.
   ///
   /// @param number as in /proc/cpuinfo
-  /// @param socket number of the package it sits in; -1 when the kernel does not say
-  /// @param core number of its core, unique within the package; processors with the same one are
-  ///   hardware threads of it
-  /// @param node its NUMA node; -1 when the kernel does not say
+  /// @param socket the physical package id, or -1 if unknown
+  /// @param core the core id within the package, shared by SMT siblings
+  /// @param node the NUMA node, or -1 if unknown
   public record Cpu(int number, int socket, int core, int node) {}
 
-  /// Reads it; no processors when the kernel does not say.
+  /// Reads the topology from sysfs; it has no CPUs if that is unavailable.
   public static CpuTopology read(HostFiles files) {
     BitSet online = list(files.read(FOLDER + "online").value().orElse(""));
     List<BitSet> nodes = new ArrayList<>();
@@ -63,7 +62,7 @@ public record CpuTopology(List<Cpu> cpus) {
         .orElse(UNKNOWN);
   }
 
-  /// Reads the kernel's form of a set, "0-3,8"; what is malformed in it is left out.
+  /// Parses a CPU list such as `0-3,8`, ignoring malformed parts.
   public static BitSet list(String text) {
     BitSet set = new BitSet();
     for (String part : text.strip().split(",", -1)) {
@@ -77,17 +76,17 @@ public record CpuTopology(List<Cpu> cpus) {
     return set;
   }
 
-  /// How many packages there are.
+  /// Returns the number of physical packages.
   public int sockets() {
     return (int) cpus.stream().mapToInt(Cpu::socket).distinct().count();
   }
 
-  /// How many cores there are; each may run several hardware threads.
+  /// Returns the number of physical cores.
   public int cores() {
     return (int) cpus.stream().map(cpu -> List.of(cpu.socket, cpu.core)).distinct().count();
   }
 
-  /// How many NUMA nodes have processors.
+  /// Returns the number of NUMA nodes with CPUs.
   public int nodes() {
     return (int) cpus.stream().mapToInt(Cpu::node).distinct().count();
   }

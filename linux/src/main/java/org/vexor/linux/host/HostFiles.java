@@ -14,20 +14,20 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The kernel's files under a root folder.
+/// Reads procfs and sysfs files below a root directory.
 ///
-/// @param root `/`, or a folder that stands for it in a test
+/// @param root `/`, or a fake root in tests
 public record HostFiles(Path root) {
   private static final int BUFFER_BYTES = 1 << 16;
 
-  /// Those of this host.
+  /// Returns the files of this host.
   public static HostFiles here() {
     return new HostFiles(Path.of("/"));
   }
 
   /// Reads a file.
   ///
-  /// @param path without the leading slash: "proc/meminfo"
+  /// @param path relative to the root, such as `proc/meminfo`
   public Reading read(String path) {
     Path file = root.resolve(path);
     try {
@@ -37,7 +37,7 @@ public record HostFiles(Path root) {
     } catch (AccessDeniedException e) {
       return new Reading.Refused("no permission to read /" + path);
     } catch (FileSystemException e) {
-      // "Not a directory": a file stands where a folder was looked for.
+      // ENOTDIR, where a path component is a file, counts as absent.
       return Files.exists(file, LinkOption.NOFOLLOW_LINKS)
           ? new Reading.Refused("reading /" + path + ": " + e.getReason())
           : new Reading.Absent();
@@ -46,8 +46,8 @@ public record HostFiles(Path root) {
     }
   }
 
-  /// Reads with a large buffer from the start on: a numeric setting gives its text to the first
-  /// read only, however short that is, and then says that it is over (proc_dointvec).
+  /// Reads with a large buffer from the start. A numeric sysctl returns data only to the first
+  /// read, however short, and then reports EOF (proc_dointvec).
   private static String text(Path file) throws IOException {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     try (SeekableByteChannel channel = Files.newByteChannel(file)) {
@@ -57,23 +57,23 @@ public record HostFiles(Path root) {
         buffer.clear();
       }
     }
-    // ISO-8859-1 takes every byte: what the kernel writes is ASCII, names of others may be not.
+    // Mostly ASCII, but names may hold any bytes, which ISO-8859-1 always decodes.
     return text.toString(StandardCharsets.ISO_8859_1).strip();
   }
 
-  /// Reads a kernel setting.
+  /// Reads a sysctl.
   ///
-  /// @param name as `sysctl` has it: "kernel.io_uring_disabled"
+  /// @param name such as `kernel.io_uring_disabled`
   public Reading sysctl(String name) {
     return read("proc/sys/" + name.replace('.', '/'));
   }
 
-  /// Whether a file or folder is there, as far as we may see.
+  /// Returns whether a file or directory exists and is visible to this process.
   public boolean has(String path) {
     return Files.exists(root.resolve(path), LinkOption.NOFOLLOW_LINKS);
   }
 
-  /// The names in a folder; none when there is no such folder or we may not look.
+  /// Returns the sorted entries of a directory, or an empty list if it is missing or unreadable.
   public List<String> names(String path) {
     try (Stream<Path> entries = Files.list(root.resolve(path))) {
       return entries.map(entry -> String.valueOf(entry.getFileName())).sorted().toList();

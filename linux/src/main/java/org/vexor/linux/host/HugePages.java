@@ -4,17 +4,17 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Huge pages of 2 MiB.
+/// The state of 2 MiB huge pages.
 ///
-/// @param total reserved by sysctl vm.nr_hugepages
-/// @param free of those, not in use
-/// @param transparent what the kernel does unasked: "always", "madvise", "never"; empty when it
-///   does not say
+/// @param total the number reserved by vm.nr_hugepages
+/// @param free the number not in use
+/// @param transparent the transparent huge page mode: `always`, `madvise`, `never`, or empty if
+///   unknown
 public record HugePages(long total, long free, String transparent) {
   private static final String FOLDER = "sys/kernel/mm/hugepages/hugepages-2048kB/";
   private static final Pattern CHOSEN = Pattern.compile(".*\\[(\\w+)].*");
 
-  /// Reads them; empty when this kernel has none of that size, or does not say.
+  /// Reads the state; empty if the kernel does not report pages of that size.
   public static Optional<HugePages> read(HostFiles files) {
     Optional<Long> total = number(files, FOLDER + "nr_hugepages");
     Optional<Long> free = number(files, FOLDER + "free_hugepages");

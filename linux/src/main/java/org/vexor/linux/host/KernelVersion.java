@@ -4,18 +4,18 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Which kernel runs.
+/// A Linux kernel version.
 ///
-/// @param release as `uname -r` has it: "6.1.0-18-amd64"
+/// @param release as printed by `uname -r`, such as `6.1.0-18-amd64`
 public record KernelVersion(int major, int minor, String release) {
   private static final Pattern NUMBERS = Pattern.compile("(\\d{1,4})\\.(\\d{1,4}).*");
 
-  /// Reads it; empty without /proc.
+  /// Returns the running kernel's version, or empty without /proc.
   public static Optional<KernelVersion> read(HostFiles files) {
     return files.sysctl("kernel.osrelease").value().flatMap(KernelVersion::parse);
   }
 
-  /// Reads a release; empty when it does not begin with two numbers.
+  /// Parses a release string; empty if it does not start with `major.minor`.
   public static Optional<KernelVersion> parse(String release) {
     Matcher matcher = NUMBERS.matcher(release);
     return matcher.matches()
@@ -25,7 +25,7 @@ public record KernelVersion(int major, int minor, String release) {
         : Optional.empty();
   }
 
-  /// Whether it is this version or a later one.
+  /// Returns whether this is the given version or later.
   public boolean isAtLeast(int wantedMajor, int wantedMinor) {
     return major > wantedMajor || (major == wantedMajor && minor >= wantedMinor);
   }

@@ -2,18 +2,18 @@ package org.vexor.linux.host;
 
 import java.util.Optional;
 
-/// What came of reading a file of the kernel.
+/// The result of reading a procfs or sysfs file.
 public sealed interface Reading {
-  /// Its text, without white space around it.
+  /// The file's content, stripped of surrounding whitespace.
   record Value(String text) implements Reading {}
 
-  /// There is no such file: this kernel has not what it tells of, or it is not mounted.
+  /// The file does not exist: the kernel lacks the feature, or the file system is not mounted.
   record Absent() implements Reading {}
 
-  /// It is there, or may be, and could not be read.
+  /// The file may exist, but could not be read.
   record Refused(String why) implements Reading {}
 
-  /// The text when there is one.
+  /// Returns the content if the file was read.
   default Optional<String> value() {
     return this instanceof Value(String text) ? Optional.of(text) : Optional.empty();
   }

@@ -1,14 +1,8 @@
-/// Facts about this host that the kernel shows in /proc and /sys: its version, settings, memory
-/// pages, processors, and whether we are inside a container.
+/// Host information from /proc and /sys: the kernel version, sysctls, huge pages, CPU topology and
+/// container detection. Start with [HostFiles], whose root directory tests can replace.
 ///
-/// ```
-/// /proc, /sys --HostFiles--> Reading (value, absent, refused) --> HugePages, CpuTopology,
-///                                                                 KernelVersion, ContainerSigns
-/// ```
-///
-/// Invariants: reading needs no privilege and changes nothing; "may not look" is never reported as
-/// "is not there". The folder that stands for `/` is a parameter, so tests make their own host.
-/// Entry type: [HostFiles]. Depends on the JDK only.
+/// Reading needs no privileges, and a [Reading] distinguishes an unreadable file from a missing
+/// one. All types are immutable.
 @NullMarked
 package org.vexor.linux.host;
 

@@ -2,10 +2,10 @@ package org.vexor.linux.netlink;
 
 import java.util.Arrays;
 
-/// A hash table from (tag, address) to a number that is not negative. Filled once, then read by any
-/// thread; reads allocate nothing.
+/// An open-addressing hash map from a tag and an IP address to a non-negative `long`. Once it is
+/// filled, any thread may read it. Lookups do not allocate.
 final class AddressTable {
-  /// What is not there.
+  /// Returned by [#get] for a missing key.
   static final long ABSENT = -1;
 
   private final int[] tags;
@@ -14,9 +14,9 @@ final class AddressTable {
   private final long[] values;
   private final int mask;
 
-  /// @param expected most entries that will be put
+  /// @param expected the maximum number of entries; the table does not grow
   AddressTable(int expected) {
-    // At most half full: probes stay short.
+    // Keep the load factor below one half, so that probes stay short.
     int size = Math.max(Integer.highestOneBit(Math.max(expected, 1)) * 4, 4);
     tags = new int[size];
     highs = new long[size];
@@ -26,7 +26,7 @@ final class AddressTable {
     mask = size - 1;
   }
 
-  /// Sets the number of an address, replacing the one from before.
+  /// Inserts or replaces an entry.
   void put(int tag, long high, long low, long value) {
     int slot = slot(tag, high, low);
     tags[slot] = tag;
@@ -35,12 +35,12 @@ final class AddressTable {
     values[slot] = value;
   }
 
-  /// The number of an address; [#ABSENT] when it has none.
+  /// Returns the value for a key, or [#ABSENT].
   long get(int tag, long high, long low) {
     return values[slot(tag, high, low)];
   }
 
-  /// Whether another table holds the same, put in the same order.
+  /// Returns whether both tables have the same entries in the same slots.
   boolean isSameAs(AddressTable other) {
     return Arrays.equals(tags, other.tags)
         && Arrays.equals(highs, other.highs)
@@ -49,7 +49,7 @@ final class AddressTable {
   }
 
   private int slot(int tag, long high, long low) {
-    // Fibonacci multipliers: the upper bits depend on all lower ones.
+    // Multiplicative hashing: the high bits depend on all lower ones.
     long hash = (low ^ tag) * 0x9E37_79B9_7F4A_7C15L;
     hash = (hash ^ (hash >>> 32) ^ high) * 0xC2B2_AE3D_27D4_EB4FL;
     int slot = (int) (hash >>> 32) & mask;

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.vexor.linux.KernelException;
 
-/// The messages that answer one request, up to the one that ends them.
+/// Collects the response messages of one netlink request.
 final class Answers {
   private static final int NLM_F_DUMP_INTR = 0x10;
   private static final int NLMSG_ERROR = 2;
@@ -15,17 +15,17 @@ final class Answers {
   private final int sequence;
   private boolean interrupted;
 
-  /// @param sequence the number of the request; what answers others is passed over
+  /// @param sequence the request's sequence number; other messages are ignored
   Answers(String what, int sequence) {
     this.what = what;
     this.sequence = sequence;
   }
 
-  /// Takes the next message.
+  /// Adds a received message.
   ///
-  /// @return whether it was the last: the end of a dump (which carries an error too), an
-  ///   acknowledgement
-  /// @throws KernelException when the kernel refuses the request
+  /// @return whether it ends the response: NLMSG_DONE or an acknowledgement, either of which can
+  ///   carry an error
+  /// @throws KernelException if the kernel reports an error
   boolean accept(Message message) {
     if (message.sequence() != sequence) {
       return false;
@@ -46,7 +46,8 @@ final class Answers {
     return messages;
   }
 
-  /// Whether a table changed while it was dumped: entries may be missing or twice there.
+  /// Returns whether the table changed during the dump, so that entries may be missing or
+  /// duplicated.
   boolean isInterrupted() {
     return interrupted;
   }

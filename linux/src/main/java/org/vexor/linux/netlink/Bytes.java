@@ -10,10 +10,11 @@ import java.util.List;
 import java.util.Optional;
 import org.vexor.linux.socket.SocketAddress;
 
-/// A window of kernel bytes; a read outside gives zero, so that a short message never throws.
+/// A view of part of a netlink message. Out-of-range reads return zero, so a truncated message
+/// never throws.
 ///
-/// Numbers are in the order of the machine, which is little endian on both that are supported;
-/// addresses are in network order.
+/// Integers are in host order, which is little-endian on both supported architectures; addresses
+/// are in network order.
 final class Bytes {
   private static final VarHandle SHORT =
       MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
@@ -26,7 +27,7 @@ final class Bytes {
   private static final VarHandle NETWORK_LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-  /// The two upper bits say "nested" and "network order"; they are no part of the type.
+  /// Masks out the NLA_F_NESTED and NLA_F_NET_BYTEORDER flags.
   private static final int NLA_TYPE_MASK = 0x3FFF;
 
   private static final int ATTRIBUTE_HEADER_BYTES = 4;
@@ -74,17 +75,17 @@ final class Bytes {
     return has(at, 8) ? (long) LONG.get(array, from + at) : 0;
   }
 
-  /// Whether this is as long as an IPv4 or IPv6 address.
+  /// Returns whether the length is that of an IPv4 or IPv6 address.
   boolean isAddress() {
     return length == 4 || length == 16;
   }
 
-  /// The upper half of an address of 4 or 16 bytes; 0 for another length.
+  /// Returns the upper 64 bits of the address, or 0 if this is not an address.
   long addressHigh() {
     return length == 16 ? (long) NETWORK_LONG.get(array, from) : 0;
   }
 
-  /// The lower half of an address of 4 or 16 bytes; 0 for another length.
+  /// Returns the lower 64 bits of the address, with IPv4 mapped, or 0 if this is not an address.
   long addressLow() {
     return switch (length) {
       case 4 ->
@@ -94,7 +95,7 @@ final class Bytes {
     };
   }
 
-  /// A MAC address in the low 48 bits, first byte highest; -1 when this is none.
+  /// Returns a MAC address as a big-endian 48-bit value, or -1 if the length is not 6.
   long mac() {
     if (length != 6) {
       return -1;
@@ -106,7 +107,7 @@ final class Bytes {
     return mac;
   }
 
-  /// Text up to the first zero byte.
+  /// Returns the NUL-terminated string.
   String text() {
     int end = from;
     while (end < from + length && array[end] != 0) {
@@ -115,29 +116,29 @@ final class Bytes {
     return new String(array, from, end - from, UTF_8);
   }
 
-  /// A part of this; empty when it is not inside.
+  /// Returns a sub-range, or an empty view if it is out of bounds.
   Bytes window(int at, int size) {
     return has(at, size) ? new Bytes(array, from + at, size) : NONE;
   }
 
-  /// Everything from `at`; empty when that is outside.
+  /// Returns the bytes from `at` on, or an empty view if that is out of bounds.
   Bytes after(int at) {
     return window(at, length - at);
   }
 
-  /// The size of the attribute at `at` with its header; 0 when none fits there.
+  /// Returns the size of the attribute at `at`, including its header, or 0 if it is malformed.
   private int attributeSize(int at) {
     int size = u16(at);
     return size >= ATTRIBUTE_HEADER_BYTES && size <= length - at ? size : 0;
   }
 
-  /// The last attribute of `type` in this window of attributes, without its header.
+  /// Returns the payload of the last attribute of `type`.
   Optional<Bytes> attribute(int type) {
     List<Bytes> found = attributes(type);
     return found.isEmpty() ? Optional.empty() : Optional.of(found.getLast());
   }
 
-  /// All attributes of `type`, in order and without their headers.
+  /// Returns the payloads of all attributes of `type`, in order.
   List<Bytes> attributes(int type) {
     var found = new ArrayList<Bytes>();
     int size;
@@ -149,7 +150,7 @@ final class Bytes {
     return found;
   }
 
-  /// A bit for each type of attribute that is there; bit 63 stands for 63 and all above.
+  /// Returns a bit set of the attribute types present; bit 63 stands for 63 and above.
   long attributeTypes() {
     long types = 0;
     int size;

@@ -1,30 +1,30 @@
 package org.vexor.linux.netlink;
 
-/// What a change in the kernel's tables concerns; in sets as bits of an int.
+/// The kernel table that a netlink event concerns. Sets of these are `int` bit masks.
 public enum Change {
   LINKS,
   ADDRESSES,
-  /// Routes, policy rules, next-hop objects.
+  /// Routes, policy rules and nexthop objects.
   ROUTES,
   NEIGHBOURS;
 
-  /// The set of all.
+  /// The mask of all tables.
   public static final int ALL = (1 << values().length) - 1;
 
-  /// The empty set.
+  /// The empty mask.
   public static final int NONE = 0;
 
-  /// The set of this one.
+  /// Returns this table's bit.
   public int bit() {
     return 1 << ordinal();
   }
 
-  /// Whether this is in a set.
+  /// Returns whether this table's bit is set in a mask.
   public boolean in(int set) {
     return (set & bit()) != 0;
   }
 
-  /// The set that a message of the kernel is about; [#NONE] for others.
+  /// Returns the mask for a netlink event, or [#NONE] if it is irrelevant.
   static int of(Message message) {
     return switch (message.type()) {
       case NetworkReader.RTM_NEWLINK, NetworkReader.RTM_NEWLINK + 1 -> LINKS.bit();
@@ -36,7 +36,7 @@ public enum Change {
           RTM_NEWNEXTHOP,
           RTM_NEWNEXTHOP + 1 ->
           ROUTES.bit();
-      // Bridges announce what they learn as neighbours of their own family.
+      // Ignore bridge FDB updates, which use the same message types.
       case NetworkReader.RTM_NEWNEIGH, NetworkReader.RTM_NEWNEIGH + 1 ->
           message.body().u8(0) == AF_BRIDGE ? NONE : NEIGHBOURS.bit();
       default -> NONE;

@@ -4,11 +4,10 @@ import org.vexor.linux.Errno;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.Syscall;
 
-/// A subscription to changes of links, addresses, routes and neighbours in the network namespace of
-/// the thread that opened it.
+/// An rtnetlink subscription to changes of links, addresses, routes and neighbours, in the network
+/// namespace where it was opened.
 ///
-/// Open it before the first snapshot is read, so that no change falls between. Threading: one
-/// thread at a time.
+/// Open it before reading the first snapshot, so that no change is missed. Not thread-safe.
 public final class ChangeEvents implements AutoCloseable {
   private static final int RTMGRP_LINK = 1;
   private static final int RTMGRP_NEIGH = 4;
@@ -18,7 +17,7 @@ public final class ChangeEvents implements AutoCloseable {
   private static final int RTMGRP_IPV6_IFADDR = 0x100;
   private static final int RTMGRP_IPV6_ROUTE = 0x400;
 
-  /// Groups above have a number only (RTNLGRP_IPV6_RULE 19, RTNLGRP_NEXTHOP 32).
+  /// These groups have no RTMGRP_ mask, only a number (RTNLGRP_IPV6_RULE 19, RTNLGRP_NEXTHOP 32).
   private static final int IPV6_RULE = 1 << 18;
 
   private static final int NEXTHOP = 1 << 31;
@@ -33,7 +32,7 @@ public final class ChangeEvents implements AutoCloseable {
           | IPV6_RULE
           | NEXTHOP;
 
-  /// Bounds one poll in a storm of changes.
+  /// Bounds the work of one poll during a burst of events.
   private static final int DATAGRAM_LIMIT = 64;
 
   private final NetlinkSocket socket;
@@ -42,17 +41,17 @@ public final class ChangeEvents implements AutoCloseable {
     this.socket = socket;
   }
 
-  /// Subscribes; needs no privilege.
+  /// Opens the subscription. Needs no privileges.
   ///
-  /// @throws org.vexor.linux.KernelException when the kernel refuses
+  /// @throws org.vexor.linux.KernelException if the socket cannot be opened
   public static ChangeEvents open() {
     return new ChangeEvents(NetlinkSocket.open(NetlinkSocket.NETLINK_ROUTE, GROUPS));
   }
 
-  /// What changed since the last poll, as a set of [Change]; never waits. All of it when the kernel
-  /// had to drop events. Allocates nothing when nothing changed.
+  /// Returns the [Change] mask since the last poll, or [Change#ALL] if events were lost. Never
+  /// blocks, and allocates only if there are events.
   ///
-  /// @throws org.vexor.linux.KernelException when the socket fails
+  /// @throws org.vexor.linux.KernelException if the socket fails
   public int poll() {
     int changes = Change.NONE;
     for (int i = 0; i < DATAGRAM_LIMIT; i++) {
@@ -72,12 +71,12 @@ public final class ChangeEvents implements AutoCloseable {
     return changes;
   }
 
-  /// The descriptor to wait at for POLLIN; it stays owned by this.
+  /// Returns the descriptor to poll for POLLIN, which remains owned by this object.
   public FileDescriptor file() {
     return socket.file();
   }
 
-  /// Ends the subscription; harmless when called again.
+  /// Closes the subscription. Idempotent.
   @Override
   public void close() {
     socket.close();

@@ -4,8 +4,8 @@ import java.util.Collection;
 import java.util.Optional;
 import org.vexor.linux.socket.SocketAddress;
 
-/// Adds to a route what the kernel takes from elsewhere: the MTU of its link and the source address
-/// when the route names none.
+/// Fills in the route attributes that the kernel derives at lookup time: the link's MTU and the
+/// source address.
 record Completion(Collection<Link> links, Collection<OwnAddress> addresses) {
   private static final int IFA_F_SECONDARY = 1;
   private static final int RT_SCOPE_UNIVERSE = 0;
@@ -36,8 +36,8 @@ record Completion(Collection<Link> links, Collection<OwnAddress> addresses) {
         whole);
   }
 
-  /// As inet_select_addr does for one device: the first primary address of the gateway's subnet,
-  /// else the first at all, of a scope that reaches as far as the route.
+  /// Selects the IPv4 source like inet_select_addr: among the device's primary addresses with a
+  /// wide enough scope, the first in the gateway's subnet, or else the first.
   private Route withSource4(RouteEntry entry) {
     Route route = entry.route();
     if (route.hasSource()) {
@@ -61,8 +61,8 @@ record Completion(Collection<Link> links, Collection<OwnAddress> addresses) {
     return first.map(own -> route.withSource(own.high(), own.low())).orElse(route);
   }
 
-  /// With one address to choose it is that; among several the kernel weighs the destination (RFC
-  /// 6724), and the choice is left to it.
+  /// Selects the IPv6 source only if there is a single candidate. With several, the kernel's choice
+  /// depends on the destination (RFC 6724).
   private Route withSource6(RouteEntry entry) {
     Route route = entry.route();
     if (route.hasSource()) {

@@ -8,10 +8,10 @@ import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.socket.SocketAddress;
 
-/// Gives an interface its addresses, routes and MTU, in the network namespace of the thread that
-/// opened this. Addresses are two longs, IPv4 mapped, as everywhere here.
+/// Configures an interface's addresses, routes and MTU, in the network namespace where it was
+/// opened. Addresses are pairs of longs, as in [SocketAddress].
 ///
-/// Needs CAP_NET_ADMIN. Threading: one thread at a time.
+/// Needs CAP_NET_ADMIN. Not thread-safe.
 public final class InterfaceSetup implements AutoCloseable {
   private static final int ACKNOWLEDGED = NetlinkSocket.NLM_F_ACK;
   private static final int NLM_F_REPLACE = 0x100;
@@ -21,7 +21,7 @@ public final class InterfaceSetup implements AutoCloseable {
   private static final int IFA_ADDRESS = 1;
   private static final int IFA_LOCAL = 2;
 
-  /// Nobody else is on such a link, so that there is nobody to ask whether an address is taken.
+  /// A tunnel link has no other hosts, so duplicate address detection is pointless.
   private static final int IFA_F_NODAD = 2;
 
   private static final int RTA_DST = 1;
@@ -39,7 +39,7 @@ public final class InterfaceSetup implements AutoCloseable {
   private static final int AF_INET6 = 10;
   private static final int MAPPED_BITS = 96;
 
-  /// RTM_DEL is one above RTM_NEW in each group.
+  /// Each RTM_DEL* is its RTM_NEW* plus one.
   private static final int DELETE = 1;
 
   private final NetlinkSocket socket = NetlinkSocket.open(NetlinkSocket.NETLINK_ROUTE, 0);
@@ -51,9 +51,9 @@ public final class InterfaceSetup implements AutoCloseable {
     this.index = index;
   }
 
-  /// For an interface that is there.
+  /// Opens a handle for an existing interface.
   ///
-  /// @throws KernelException when there is none of that name
+  /// @throws KernelException ENODEV if there is none with that name
   public static InterfaceSetup of(String name) {
     try (NetworkReader reader = NetworkReader.open()) {
       int index =
@@ -112,9 +112,9 @@ public final class InterfaceSetup implements AutoCloseable {
     return new IpPrefix(address.high(), address.low(), offset + address.prefix());
   }
 
-  /// Switches it on with an MTU, or changes that of one that is on.
+  /// Brings the interface up and sets its MTU.
   ///
-  /// @throws KernelException when the kernel refuses
+  /// @throws KernelException if the request fails
   public void up(int mtu) {
     byte[] header = bytes(16).putInt(4, index).putInt(8, IFF_UP).putInt(12, IFF_UP).array();
     ask(
@@ -123,17 +123,17 @@ public final class InterfaceSetup implements AutoCloseable {
             .attribute(IFLA_MTU, mtu));
   }
 
-  /// Adds an address; nothing when it is there.
+  /// Adds an address, unless it already exists.
   ///
-  /// @param prefixBits of 128, as IPv4 is mapped
-  /// @throws KernelException when the kernel refuses
+  /// @param prefixBits the prefix length out of 128, also for IPv4
+  /// @throws KernelException if the request fails
   public void addAddress(long high, long low, int prefixBits) {
     ask(address(high, low, prefixBits, 0, NetlinkSocket.NLM_F_CREATE | NLM_F_REPLACE));
   }
 
-  /// Takes an address away, and with it the routes that lean on it.
+  /// Removes an address; the kernel also removes the routes that depend on it.
   ///
-  /// @throws KernelException when the kernel refuses
+  /// @throws KernelException if the request fails
   public void removeAddress(long high, long low, int prefixBits) {
     ask(address(high, low, prefixBits, DELETE, 0));
   }
@@ -154,12 +154,12 @@ public final class InterfaceSetup implements AutoCloseable {
         .address(IFA_ADDRESS, high, low);
   }
 
-  /// Sends what goes to a network by this interface, unless there is a route to just that network
-  /// already: that one is somebody else's.
+  /// Adds a route through this interface to the main table. Never replaces an existing route.
   ///
-  /// @param sourceHigh with `sourceLow`: from which address by itself; `::` for the kernel's choice
-  /// @return whether it is there now; false when another one is
-  /// @throws KernelException when the kernel refuses
+  /// @param sourceHigh with `sourceLow`, the preferred source address, or `::` to let the kernel
+  ///   choose
+  /// @return false if a route to this prefix already exists
+  /// @throws KernelException if the request fails
   public boolean addRoute(long high, long low, int prefixBits, long sourceHigh, long sourceLow) {
     Request request = route(high, low, prefixBits, 0, NetlinkSocket.NLM_F_CREATE | NLM_F_EXCL);
     try {
@@ -202,9 +202,9 @@ public final class InterfaceSetup implements AutoCloseable {
                 RTA_METRICS, bytes(8).putShort((short) 8).putShort(RTAX_MTU).putInt(mtu).array()));
   }
 
-  /// Undoes [#addRoute].
+  /// Removes a route added by [#addRoute].
   ///
-  /// @throws KernelException when the kernel refuses
+  /// @throws KernelException if the request fails
   public void removeRoute(long high, long low, int prefixBits) {
     ask(route(high, low, prefixBits, DELETE, 0));
   }
@@ -235,7 +235,7 @@ public final class InterfaceSetup implements AutoCloseable {
     return ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
   }
 
-  /// Closes the socket; the interface stays as it is.
+  /// Closes the socket, leaving the configuration in place.
   @Override
   public void close() {
     socket.close();

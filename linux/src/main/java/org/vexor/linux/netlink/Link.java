@@ -9,17 +9,15 @@ import org.vexor.linux.KernelException;
 
 /// A network interface (RTM_NEWLINK).
 ///
-/// @param mtu bytes
-/// @param mac in the low 48 bits, first byte highest; -1 when it has no Ethernet address
-/// @param flags the kernel's IFF_ bits
+/// @param mtu in bytes
+/// @param mac a big-endian 48-bit value, or -1 without an Ethernet address
+/// @param flags the IFF_ bits
 /// @param operState IF_OPER_: 6 up, 0 unknown (loopback), 2 down, 3 lower layer down
-/// @param xdpMode XDP_ATTACHED_: 0 none, 1 native, 2 generic, 3 hardware, 4 several
-/// @param xdpProgramId the kernel's id of the attached program (the native one when there are
-///   several), 0 for none
-/// @param master index of the interface that this one is a part of (bond, team, bridge, VRF), 0 for
-///   none
-/// @param kind of a device made of software, as `bond`, `bridge` or `vlan`; empty for a NIC's
-/// @param alternativeNames those of `ip link property add altname`
+/// @param xdpMode XDP_ATTACHED_: 0 none, 1 native, 2 generic, 3 offloaded, 4 several
+/// @param xdpProgramId the attached program's id (the native one if there are several), or 0
+/// @param master the index of its bond, team, bridge or VRF, or 0
+/// @param kind the type of a virtual device, such as `bond` or `vlan`; empty for a physical NIC
+/// @param alternativeNames as set by `ip link property add altname`
 public record Link(
     int index,
     String name,
@@ -85,7 +83,7 @@ public record Link(
         List.of());
   }
 
-  /// One of a NIC, part of no other.
+  /// A physical interface without a master.
   public Link(
       int index,
       String name,
@@ -104,30 +102,29 @@ public record Link(
     return name.equals(candidate) || alternativeNames.contains(candidate);
   }
 
-  /// Whether packets can pass: set up by the operator, carrier there.
+  /// Returns whether the interface is both administratively and operationally up.
   public boolean isRunning() {
     return (flags & (IFF_UP | IFF_RUNNING)) == (IFF_UP | IFF_RUNNING);
   }
 
-  /// Whether there is carrier; unlike [#isRunning] without the second that the kernel may take to
-  /// announce it.
+  /// Returns whether the link has carrier. Unlike [#isRunning], this does not lag by up to a
+  /// second.
   public boolean hasCarrier() {
     return (flags & IFF_LOWER_UP) != 0;
   }
 
-  /// Whether the operator has set it up; there may be no carrier.
+  /// Returns whether the interface is administratively up, with or without carrier.
   public boolean isUp() {
     return (flags & IFF_UP) != 0;
   }
 
-  /// Whether it is the loopback.
   public boolean isLoopback() {
     return (flags & IFF_LOOPBACK) != 0;
   }
 
-  /// Asks for one interface in the network namespace of the calling thread; needs no privilege.
+  /// Queries an interface in the calling thread's network namespace. Needs no privileges.
   ///
-  /// @throws org.vexor.linux.KernelException ENODEV when there is no such interface
+  /// @throws org.vexor.linux.KernelException ENODEV if it does not exist
   public static Link of(int index) {
     ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).order(ByteOrder.nativeOrder());
     Request request =
@@ -142,7 +139,7 @@ public record Link(
     }
   }
 
-  /// Reads ifinfomsg (index 4:4, flags 8:4) and attributes; empty when it is no link.
+  /// Parses an ifinfomsg (index at 4, flags at 8) and its attributes; empty if it is malformed.
   static Optional<Link> parse(Bytes body) {
     if (body.length() < HEADER_BYTES || body.s32(4) <= 0) {
       return Optional.empty();
@@ -175,7 +172,7 @@ public record Link(
                 .toList()));
   }
 
-  /// With programs in several modes the kernel names only each mode's own.
+  /// With programs attached in several modes, the kernel reports only the per-mode ids.
   private static int programId(Bytes xdp) {
     for (int type = IFLA_XDP_PROG_ID; type <= IFLA_XDP_HW_PROG_ID; type++) {
       int id = xdp.s32Attribute(type, 0);

@@ -6,13 +6,13 @@ import java.util.Set;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 
-/// Keeps packets with a mark on this host instead of sending them to a gateway, so that a socket
-/// here may take them (TPROXY; Documentation/networking/tproxy.rst of the kernel). What has a route
-/// other than the default one goes there all the same, if that is wanted.
+/// Policy routing that delivers packets with a firewall mark locally, for TPROXY
+/// (Documentation/networking/tproxy.rst). Optionally, non-default routes of the main table take
+/// precedence.
 ///
-/// Two policy rules and a routing table for each family, in the network namespace of the thread
-/// that opened this. They outlive the process; [#open] takes what an earlier one left. Needs
-/// CAP_NET_ADMIN. One thread at a time.
+/// It installs a routing table and up to two rules per address family, in the network namespace
+/// where it was opened. They survive a crash, and [#open] replaces such leftovers. Needs
+/// CAP_NET_ADMIN. Not thread-safe.
 public final class MarkedRoutes implements AutoCloseable {
   private static final int FRA_PRIORITY = 6;
   private static final int FRA_FWMARK = 10;
@@ -30,14 +30,14 @@ public final class MarkedRoutes implements AutoCloseable {
   private static final int NLM_F_EXCL = 0x200;
   private static final int CREATE = NetlinkSocket.NLM_F_CREATE | NLM_F_EXCL;
 
-  /// The first interface of each network namespace (net/core/dev.c, LOOPBACK_IFINDEX).
+  /// The loopback's index in every network namespace (LOOPBACK_IFINDEX).
   private static final int LOOPBACK = 1;
 
-  /// No such rule, no such route, no such family.
+  /// The errors for a missing rule, route or address family.
   private static final Set<Integer> ABSENT =
       Set.of(Errno.ENOENT, Errno.ESRCH, Errno.EAFNOSUPPORT, Errno.EOPNOTSUPP);
 
-  /// RTM_DEL is one above RTM_NEW in each group.
+  /// Each RTM_DEL* is its RTM_NEW* plus one.
   private static final int DELETE = 1;
 
   private final NetlinkSocket socket = NetlinkSocket.open(NetlinkSocket.NETLINK_ROUTE, 0);
@@ -54,12 +54,12 @@ public final class MarkedRoutes implements AutoCloseable {
     this.number = number;
   }
 
-  /// Sets them up.
+  /// Installs the rules and routes.
   ///
-  /// @param number of the routing table and the first rule; nobody else's
-  /// @param ownRoutes whether routes other than the default one count for marked packets too
-  /// @param ipv6 whether there is IPv6 to be routed
-  /// @throws KernelException when the kernel refuses; nothing is left then
+  /// @param number the routing table's number and the first rule's priority; must be unused
+  /// @param ownRoutes whether marked packets still follow the main table's non-default routes
+  /// @param ipv6 whether to route IPv6 too
+  /// @throws KernelException if a request fails; nothing remains installed
   public static MarkedRoutes open(int mark, int number, boolean ownRoutes, boolean ipv6) {
     var routes = new MarkedRoutes(mark, number, ownRoutes, ipv6);
     try {
@@ -111,7 +111,7 @@ public final class MarkedRoutes implements AutoCloseable {
     }
   }
 
-  /// What is not there is as good as removed.
+  /// Sends a delete request, ignoring an entry that does not exist.
   private void removed(Request request) {
     try {
       ask(request);
@@ -160,7 +160,7 @@ public final class MarkedRoutes implements AutoCloseable {
     return ByteBuffer.allocate(12).order(ByteOrder.LITTLE_ENDIAN);
   }
 
-  /// Takes all of it back.
+  /// Removes the rules and routes.
   @Override
   public void close() {
     try {

@@ -3,11 +3,12 @@ package org.vexor.linux.netlink;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One netlink message: nlmsghdr (length 0:4, type 4:2, flags 6:2, sequence 8:4, port 12:4), body.
+/// A netlink message. The nlmsghdr fields, as offset:size, are length 0:4, type 4:2, flags 6:2,
+/// sequence 8:4 and port 12:4.
 record Message(int type, int flags, int sequence, Bytes body) {
   static final int HEADER_BYTES = 16;
 
-  /// The messages of a datagram; stops at the first whose length cannot be.
+  /// Splits a datagram into messages, stopping at the first invalid length.
   static List<Message> split(Bytes datagram) {
     List<Message> messages = new ArrayList<>();
     int at = 0;

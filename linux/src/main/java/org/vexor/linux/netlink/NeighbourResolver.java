@@ -32,9 +32,9 @@ public final class NeighbourResolver implements AutoCloseable {
     this.socket = socket;
   }
 
-  /// Opens one in the network namespace of the calling thread.
+  /// Opens a resolver in the calling thread's network namespace.
   ///
-  /// @throws KernelException when the kernel refuses
+  /// @throws KernelException if the socket cannot be opened
   public static NeighbourResolver open() {
     return new NeighbourResolver(NetlinkSocket.open(NetlinkSocket.NETLINK_ROUTE, 0));
   }
@@ -86,7 +86,7 @@ public final class NeighbourResolver implements AutoCloseable {
     }
   }
 
-  /// Closes the socket; harmless when called again.
+  /// Closes the socket. Idempotent.
   @Override
   public void close() {
     socket.close();

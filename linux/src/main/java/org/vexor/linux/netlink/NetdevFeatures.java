@@ -6,11 +6,12 @@ import java.util.Optional;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 
-/// What a driver says of its XDP (generic netlink family "netdev", linux/netdev.h; since 6.3).
+/// The XDP features that a driver advertises, from the generic netlink family `netdev`
+/// (linux/netdev.h, Linux 6.3).
 ///
-/// @param xdp NETDEV_XDP_ACT_ bits
-/// @param zeroCopyMaxSegments most fragments of a zero-copy packet; 0 when the kernel does not say
-/// @param xsk NETDEV_XSK_FLAGS_ bits: transmit metadata that the driver understands
+/// @param xdp the NETDEV_XDP_ACT_ bits
+/// @param zeroCopyMaxSegments maximum number of fragments of a zero-copy packet, or 0 if unknown
+/// @param xsk the NETDEV_XSK_FLAGS_ bits for supported transmit metadata
 public record NetdevFeatures(long xdp, int zeroCopyMaxSegments, long xsk) {
   private static final int NETDEV_XDP_ACT_BASIC = 1;
   private static final int NETDEV_XDP_ACT_REDIRECT = 2;
@@ -32,41 +33,41 @@ public record NetdevFeatures(long xdp, int zeroCopyMaxSegments, long xsk) {
   /// genlmsghdr: command 0, version 1, reserved 2:2.
   static final int GENERIC_HEADER_BYTES = 4;
 
-  /// Whether the driver runs XDP programs itself (native mode).
+  /// Returns whether the driver supports native XDP.
   public boolean hasNativeXdp() {
     return (xdp & NETDEV_XDP_ACT_BASIC) != 0;
   }
 
-  /// Whether native programs can redirect, as to an AF_XDP socket.
+  /// Returns whether native programs can use XDP_REDIRECT, which AF_XDP needs.
   public boolean hasRedirect() {
     return (xdp & NETDEV_XDP_ACT_REDIRECT) != 0;
   }
 
-  /// Whether frames can be redirected to this device for sending; some drivers say so only while a
-  /// program is attached.
+  /// Returns whether the device can transmit redirected frames. Some drivers report this only while
+  /// a program is attached.
   public boolean isRedirectTarget() {
     return (xdp & NETDEV_XDP_ACT_NDO_XMIT) != 0;
   }
 
-  /// Whether AF_XDP sockets can work without copying.
+  /// Returns whether the driver supports AF_XDP zero-copy.
   public boolean hasZeroCopy() {
     return (xdp & NETDEV_XDP_ACT_XSK_ZEROCOPY) != 0;
   }
 
-  /// Whether native programs get packets in several fragments.
+  /// Returns whether native programs can receive multi-buffer packets.
   public boolean hasFragments() {
     return (xdp & NETDEV_XDP_ACT_RX_SG) != 0;
   }
 
-  /// Whether the device fills in checksums of AF_XDP packets.
+  /// Returns whether the device can offload the checksums of AF_XDP packets.
   public boolean hasTransmitChecksum() {
     return (xsk & NETDEV_XSK_FLAGS_TX_CHECKSUM) != 0;
   }
 
-  /// Asks for an interface in the network namespace of the calling thread; needs no privilege.
+  /// Queries an interface in the calling thread's network namespace. Needs no privileges.
   ///
-  /// @return empty when this kernel does not say
-  /// @throws KernelException ENODEV when there is no such interface
+  /// @return empty if the kernel has no `netdev` family
+  /// @throws KernelException ENODEV if the interface does not exist
   public static Optional<NetdevFeatures> of(int interfaceIndex) {
     try (NetlinkSocket socket = NetlinkSocket.open(NetlinkSocket.NETLINK_GENERIC, 0)) {
       int family = family(socket);
@@ -85,7 +86,7 @@ public record NetdevFeatures(long xdp, int zeroCopyMaxSegments, long xsk) {
     }
   }
 
-  /// The number of the family, 0 when this kernel has none.
+  /// Returns the id of the `netdev` family, or 0 if the kernel does not have it.
   static int family(NetlinkSocket socket) {
     Request request =
         new Request(
@@ -113,7 +114,7 @@ public record NetdevFeatures(long xdp, int zeroCopyMaxSegments, long xsk) {
     }
   }
 
-  /// Reads the body of an answer to dev-get.
+  /// Parses the body of a dev-get response.
   static NetdevFeatures parse(Bytes body) {
     Bytes attributes = body.after(GENERIC_HEADER_BYTES);
     return new NetdevFeatures(

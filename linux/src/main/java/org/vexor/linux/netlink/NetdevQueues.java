@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import org.vexor.linux.KernelException;
 
-/// Which queues of an interface AF_XDP sockets have, whoever opened them (generic netlink family
-/// "netdev", linux/netdev.h, queue-get; since 6.14).
+/// Finds the queues of an interface that have an AF_XDP socket of any process, with queue-get of
+/// the generic netlink family `netdev` (linux/netdev.h, Linux 6.14).
 public final class NetdevQueues {
   private static final byte NETDEV_CMD_QUEUE_GET = 10;
   private static final int NETDEV_A_QUEUE_ID = 1;
@@ -14,10 +14,10 @@ public final class NetdevQueues {
 
   private NetdevQueues() {}
 
-  /// Asks in the network namespace of the calling thread; needs no privilege.
+  /// Queries an interface in the calling thread's network namespace. Needs no privileges.
   ///
-  /// @return queue numbers, ascending; empty list also where the kernel does not say: before 6.14,
-  ///   and while the interface is down
+  /// @return the queue numbers in ascending order; always empty before Linux 6.14 and while the
+  ///   interface is down
   public static List<Integer> withAfXdp(int interfaceIndex) {
     try (NetlinkSocket socket = NetlinkSocket.open(NetlinkSocket.NETLINK_GENERIC, 0)) {
       int family = NetdevFeatures.family(socket);
@@ -35,12 +35,12 @@ public final class NetdevQueues {
           .sorted()
           .toList();
     } catch (KernelException e) {
-      // EOPNOTSUPP or EINVAL: a kernel that knows the family and not the command.
+      // EOPNOTSUPP or EINVAL: the kernel has the family, but not this command.
       return List.of();
     }
   }
 
-  /// The number of a queue that an AF_XDP socket has.
+  /// Returns the queue's number if it has an AF_XDP socket.
   static Optional<Integer> parse(Bytes body) {
     Bytes attributes = body.after(NetdevFeatures.GENERIC_HEADER_BYTES);
     return attributes

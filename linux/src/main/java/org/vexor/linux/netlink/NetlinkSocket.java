@@ -12,10 +12,8 @@ import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.Syscall;
 
-/// One netlink(7) socket in the network namespace of the thread that opened it; requests and their
-/// answers.
-///
-/// Set-up path: throws [KernelException]. One thread at a time.
+/// A netlink(7) socket in the network namespace where it was opened. Requests block and throw
+/// [KernelException], so it is not for the packet path. Not thread-safe.
 final class NetlinkSocket implements AutoCloseable {
   static final int NETLINK_ROUTE = 0;
   static final int NETLINK_GENERIC = 16;
@@ -38,21 +36,21 @@ final class NetlinkSocket implements AutoCloseable {
   private static final int NAME_PORT = 4;
   private static final int NAME_GROUPS = 8;
 
-  /// A dump is whole within a few attempts unless the table never rests; then its reader is told.
+  /// A dump is retried this often if concurrent changes interrupt it.
   private static final int DUMP_ATTEMPTS = 8;
 
   /// The kernel puts at most 32 KiB of a dump into a datagram (netlink_recvmsg caps
   /// max_recvmsg_len).
   private static final int BUFFER_BYTES = 1 << 16;
 
-  /// A kernel that does not answer within this time is reported rather than waited for.
+  /// The receive timeout for a response.
   private static final long ANSWER_LIMIT_SECONDS = 5;
 
   private final FileDescriptor descriptor;
   private final Arena arena = Arena.ofShared();
   private final MemorySegment buffer = arena.allocate(BUFFER_BYTES, 8);
 
-  /// sockaddr_nl of the sender, then its length.
+  /// The sender's sockaddr_nl, followed by its length.
   private final MemorySegment sender = arena.allocate(NAME_BYTES + 4, 8);
 
   private int sequence;
@@ -61,9 +59,9 @@ final class NetlinkSocket implements AutoCloseable {
     this.descriptor = descriptor;
   }
 
-  /// Opens one.
+  /// Opens and binds a socket.
   ///
-  /// @param groups the RTMGRP_ bits to subscribe to, 0 for none
+  /// @param groups the RTMGRP_ bits to subscribe to, or 0
   static NetlinkSocket open(int protocol, int groups) {
     String what = "netlink socket of protocol " + protocol;
     long number =
@@ -94,12 +92,12 @@ final class NetlinkSocket implements AutoCloseable {
     return descriptor;
   }
 
-  /// All messages of a dump, taken again while the kernel says that it changed under way.
+  /// Returns all messages of a dump, retrying while the kernel reports it as interrupted.
   List<Message> dump(Request request) {
     return untilWhole(request, () -> exchange(request));
   }
 
-  /// The answers to a request that is acknowledged or refused.
+  /// Sends a request and returns the messages that precede its acknowledgement.
   List<Message> request(Request request) {
     return exchange(request).messages();
   }
@@ -111,7 +109,7 @@ final class NetlinkSocket implements AutoCloseable {
         return answers.messages();
       }
     }
-    // EINTR is what libmnl gives for NLM_F_DUMP_INTR.
+    // libmnl also reports NLM_F_DUMP_INTR as EINTR.
     throw new KernelException(
         "netlink",
         Errno.EINTR,
@@ -131,7 +129,7 @@ final class NetlinkSocket implements AutoCloseable {
     boolean last = false;
     while (!last) {
       long length = receive(0);
-      // SO_RCVTIMEO ends with EAGAIN; "timed out" is what that means here.
+      // An expired SO_RCVTIMEO shows as EAGAIN; report it as a timeout.
       long _ = Syscall.RECVFROM.check(length == -Errno.EAGAIN ? -Errno.ETIMEDOUT : length, what);
       for (Message message : messages((int) length)) {
         last |= answers.accept(message);
@@ -140,10 +138,11 @@ final class NetlinkSocket implements AutoCloseable {
     return answers;
   }
 
-  /// Waits for a datagram, or only looks with MSG_DONTWAIT, and keeps it for [#messages].
+  /// Receives one datagram into the buffer, for [#messages]. Blocks unless `flags` has
+  /// MSG_DONTWAIT.
   ///
-  /// @return its length; 0 when it is not from the kernel; `-errno`: EAGAIN for none, ENOBUFS when
-  ///   the kernel had to drop events, EMSGSIZE when it is longer than any datagram should be
+  /// @return its length, 0 if it is not from the kernel, or `-errno`: EAGAIN if there is none,
+  ///   ENOBUFS if events were lost, EMSGSIZE if it was truncated
   long receive(int flags) {
     while (true) {
       sender.set(JAVA_INT, NAME_BYTES, NAME_BYTES);
@@ -162,13 +161,13 @@ final class NetlinkSocket implements AutoCloseable {
         return length;
       }
       if (sender.get(JAVA_INT, NAME_PORT) != 0) {
-        return 0; // another process that may: what it says is no fact of the kernel
+        return 0; // from another process, so not trustworthy
       }
       return length > BUFFER_BYTES ? -Errno.EMSGSIZE : length;
     }
   }
 
-  /// The messages of the datagram that [#receive] got.
+  /// Parses the datagram that [#receive] has just returned.
   List<Message> messages(int length) {
     byte[] copy = new byte[length];
     MemorySegment.copy(buffer, 0, MemorySegment.ofArray(copy), 0, length);

@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Reads snapshots of the network namespace of the thread that opened it; later ones ask the kernel
-/// only for what changed.
+/// Reads [NetworkSnapshot]s of the network namespace where it was opened. After the first read, it
+/// can refresh only the tables that changed:
 ///
 /// ```java
 /// int changes = events.poll();
 /// if (changes != Change.NONE) { snapshot = reader.read(changes); }
 /// ```
 ///
-/// Needs no privilege. Threading: one thread at a time; takes some round trips to the kernel, so it
-/// is not for the thread that moves packets.
+/// Needs no privileges. Not thread-safe. A read blocks for several netlink round trips, so keep it
+/// off packet threads.
 public final class NetworkReader implements AutoCloseable {
   static final int RTM_NEWLINK = 16;
   static final int RTM_GETLINK = 18;
@@ -23,7 +23,7 @@ public final class NetworkReader implements AutoCloseable {
   static final int RTM_NEWNEIGH = 28;
   static final int RTM_NEWRULE = 32;
 
-  /// RTM_GET is two above RTM_NEW in each group.
+  /// Each RTM_GET* is its RTM_NEW* plus two.
   private static final int GET = 2;
 
   private final NetlinkSocket socket;
@@ -37,23 +37,23 @@ public final class NetworkReader implements AutoCloseable {
     this.socket = socket;
   }
 
-  /// Opens one.
+  /// Opens a reader.
   ///
-  /// @throws org.vexor.linux.KernelException when the kernel refuses
+  /// @throws org.vexor.linux.KernelException if the socket cannot be opened
   public static NetworkReader open() {
     return new NetworkReader(NetlinkSocket.open(NetlinkSocket.NETLINK_ROUTE, 0));
   }
 
-  /// Reads everything.
+  /// Reads all tables.
   ///
-  /// @throws org.vexor.linux.KernelException when the kernel refuses, does not answer within 5 s,
-  ///   or a table changes during each of 8 attempts to read it (EINTR)
+  /// @throws org.vexor.linux.KernelException if a request fails or takes over 5 s, or EINTR if
+  ///   changes interrupt a dump 8 times
   public NetworkSnapshot read() {
     return read(Change.ALL);
   }
 
-  /// Reads what is in a set of [Change] again and takes the rest from before; the first time
-  /// everything. Errors as in [#read()]; the next read then takes everything.
+  /// Rereads the tables in a [Change] mask and reuses the rest. The first read, and the one after a
+  /// failure, read everything. Throws like [#read()].
   public NetworkSnapshot read(int changes) {
     Optional<NetworkSnapshot> before = last;
     last = Optional.empty();
@@ -64,7 +64,7 @@ public final class NetworkReader implements AutoCloseable {
     if (Change.ADDRESSES.in(wanted)) {
       addresses = addresses(socket);
     }
-    // A link that goes down takes routes with it without an event for each (IPv4).
+    // A link that goes down removes its IPv4 routes without route events.
     if (Change.ROUTES.in(wanted) || Change.LINKS.in(wanted) || Change.ADDRESSES.in(wanted)) {
       rules = dump(socket, "policy rules", RTM_NEWRULE, 12, Rule::parse);
       routes = routes(socket);
@@ -90,7 +90,7 @@ public final class NetworkReader implements AutoCloseable {
     return dump(socket, "routes", RTM_NEWROUTE, 12, RouteEntry::parse);
   }
 
-  /// All of one kind, of every family (the family header is zero).
+  /// Dumps one table for all address families, which a zeroed header selects.
   private static <T> List<T> dump(
       NetlinkSocket socket,
       String what,
@@ -107,7 +107,7 @@ public final class NetworkReader implements AutoCloseable {
     return found;
   }
 
-  /// Closes the socket; harmless when called again.
+  /// Closes the socket. Idempotent.
   @Override
   public void close() {
     socket.close();

@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// What the kernel knew of the network when it was asked; see [NetworkReader].
+/// A snapshot of the kernel's links, addresses, routes and neighbours, from a [NetworkReader].
+/// Immutable; lookups by address neither allocate nor lock.
 ///
-/// Addresses are two longs in network order, IPv4 as `::ffff:a.b.c.d`. Immutable, for any thread;
-/// the lookups allocate nothing and take no lock.
+/// Addresses are pairs of big-endian longs, with IPv4 mapped to `::ffff:a.b.c.d`.
 public final class NetworkSnapshot {
-  /// What [#neighbourMac] and [#nextHopMac] give for a neighbour that is not known.
+  /// Returned by [#neighbourMac] and [#nextHopMac] for an unresolved neighbour.
   public static final long UNKNOWN_MAC = -1;
 
   private static final int NO_TAG = 0;
@@ -42,7 +42,7 @@ public final class NetworkSnapshot {
     }
   }
 
-  /// Builds one of the parts, filling in what routes take from links and addresses.
+  /// Builds a snapshot, completing each route's MTU and source address.
   static NetworkSnapshot of(
       List<Link> links,
       List<OwnAddress> addresses,
@@ -57,39 +57,38 @@ public final class NetworkSnapshot {
     return new NetworkSnapshot(links, addresses, new RoutingTables(rules, whole), neighbours);
   }
 
-  /// The same with other neighbours; this one when that changes no answer, as when an entry goes
-  /// stale and is confirmed again.
+  /// Returns a snapshot with other neighbours, or this one if no lookup would change, as when an
+  /// entry goes stale and is confirmed again.
   NetworkSnapshot withNeighbours(List<Neighbour> neighbours) {
     var other = new NetworkSnapshot(links, addresses, routing, neighbours);
     return macs.isSameAs(other.macs) ? this : other;
   }
 
-  /// How packets to an address leave, as the kernel would decide for an unmarked, unbound socket of
-  /// this process without type of service. No route is a route of kind [RouteKind#UNREACHABLE].
-  /// Path MTUs that the kernel learned are not in it.
+  /// Returns the route that the kernel would choose for an unmarked, unbound socket without a TOS.
+  /// If there is none, its kind is [RouteKind#UNREACHABLE]. Learned path MTUs are not included.
   public Route route(long high, long low) {
     return routing.route(high, low, 0, 0);
   }
 
-  /// As [#route(long, long)], for packets from a source address that is chosen already: there may
-  /// be rules for it. The source of the answer is that of the route.
+  /// Like [#route(long, long)], but also applies the policy rules for a source address. The result
+  /// still carries the route's own source.
   public Route route(long high, long low, long sourceHigh, long sourceLow) {
     return routing.route(high, low, sourceHigh, sourceLow);
   }
 
-  /// Whether there are policy rules of a family that only the kernel can judge: what comes to one
-  /// of them has a route of kind [RouteKind#POLICY].
+  /// Returns whether an address family has policy rules that only the kernel can evaluate. A lookup
+  /// that reaches one yields [RouteKind#POLICY].
   public boolean hasPolicyRules(boolean ipv4) {
     return routing.hasPolicy(ipv4);
   }
 
-  /// The MAC address of a neighbour in the low 48 bits, first byte highest; [#UNKNOWN_MAC] when the
-  /// kernel has none that may be used. See [NeighbourResolver].
+  /// Returns a neighbour's MAC address as a big-endian 48-bit value, or [#UNKNOWN_MAC] if there is
+  /// no usable entry. See [NeighbourResolver].
   public long neighbourMac(int interfaceIndex, long high, long low) {
     return macs.get(interfaceIndex, high, low);
   }
 
-  /// The MAC address to send to for a destination of `route`: its gateway's or its own; form as in
+  /// Returns the MAC address of the route's gateway, or of the destination if it is on-link; see
   /// [#neighbourMac].
   public long nextHopMac(Route route, long high, long low) {
     return route.hasGateway()
@@ -97,12 +96,12 @@ public final class NetworkSnapshot {
         : neighbourMac(route.interfaceIndex(), high, low);
   }
 
-  /// Whether an address is set on one of this host's interfaces.
+  /// Returns whether an address is assigned to a local interface.
   public boolean isOwn(long high, long low) {
     return own.get(NO_TAG, high, low) != AddressTable.ABSENT;
   }
 
-  /// The interface with an index.
+  /// Returns the interface with this index.
   public Optional<Link> link(int index) {
     for (int i = 0; i < linksInOrder.size(); i++) {
       if (links.get(i).index() == index) {
@@ -117,12 +116,12 @@ public final class NetworkSnapshot {
     return links.stream().filter(link -> link.hasName(name)).findFirst();
   }
 
-  /// All interfaces.
+  /// Returns all interfaces.
   public List<Link> links() {
     return links;
   }
 
-  /// All addresses of this host.
+  /// Returns all local addresses.
   public List<OwnAddress> addresses() {
     return addresses;
   }

@@ -2,11 +2,11 @@ package org.vexor.linux.netlink;
 
 import java.util.Optional;
 
-/// An address of this host (RTM_NEWADDR); IPv4 mapped.
+/// An address assigned to a local interface (RTM_NEWADDR), with IPv4 mapped.
 ///
-/// @param prefix in bits of its own family, 0..32 or 0..128
-/// @param flags IFA_F_ bits
-/// @param scope RT_SCOPE_: 0 everywhere, 253 this link only, 254 this host only
+/// @param prefix the prefix length within its own family, 0..32 or 0..128
+/// @param flags the IFA_F_ bits
+/// @param scope RT_SCOPE_: 0 global, 253 link, 254 host
 public record OwnAddress(
     long high, long low, int prefix, int interfaceIndex, int flags, int scope) {
   private static final int IFA_ADDRESS = 1;
@@ -18,13 +18,15 @@ public record OwnAddress(
   private static final int IFA_F_OPTIMISTIC = 0x04;
   private static final int HEADER_BYTES = 8;
 
-  /// Whether packets may carry it as source now: duplicate detection done, not deprecated.
+  /// Returns whether it may be used as a source: it has passed duplicate address detection and is
+  /// not deprecated.
   public boolean isPreferred() {
     int unfit = IFA_F_DADFAILED | IFA_F_DEPRECATED | IFA_F_TENTATIVE | IFA_F_OPTIMISTIC;
     return (flags & unfit) == 0;
   }
 
-  /// Reads ifaddrmsg (family 0, prefix 1, flags 2, scope 3, index 4:4); empty when it is none.
+  /// Parses an ifaddrmsg (prefix at 1, flags at 2, scope at 3, index at 4) and its attributes;
+  /// empty if it is malformed.
   static Optional<OwnAddress> parse(Bytes body) {
     if (body.length() < HEADER_BYTES) {
       return Optional.empty();

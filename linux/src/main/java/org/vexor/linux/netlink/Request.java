@@ -16,7 +16,7 @@ final class Request {
   private final int type;
   private final int flags;
 
-  /// @param what for messages: "dump of routes"
+  /// @param description for error messages, such as "dump of routes"
   Request(String what, int type, int flags) {
     this.what = what;
     this.type = type;
@@ -28,7 +28,7 @@ final class Request {
     return what;
   }
 
-  /// Appends the family header, padded to 4.
+  /// Appends the family header, padded to 4 bytes.
   Request header(byte... bytes) {
     buffer.put(bytes);
     return pad();

@@ -1,14 +1,14 @@
 package org.vexor.linux.netlink;
 
-/// How packets to one prefix leave. Addresses are two longs in network order, IPv4 mapped.
+/// The result of a route lookup. Addresses are pairs of big-endian longs, with IPv4 mapped.
 ///
-/// @param kind only [RouteKind#UNICAST] means that a frame can be built from the rest
-/// @param interfaceIndex the interface to send by, 0 for none
-/// @param gatewayHigh upper half of the gateway; it may be IPv6 for an IPv4 destination
-/// @param gatewayLow lower half of the gateway; both 0 when the destination is on the link
+/// @param kind a frame can be built from the other fields only if this is [RouteKind#UNICAST]
+/// @param interfaceIndex the egress interface, or 0
+/// @param gatewayHigh upper half of the gateway, which may be IPv6 for an IPv4 destination
+/// @param gatewayLow lower half of the gateway; both are 0 for an on-link destination
 /// @param sourceHigh upper half of the source address
-/// @param sourceLow lower half of the source address; both 0 when the choice is the kernel's
-/// @param mtuBytes largest IP packet, the smaller of route's and interface's; 0 when not known
+/// @param sourceLow lower half of the source address; both are 0 if only the kernel can choose it
+/// @param mtuBytes the smaller of the route's and the interface's MTU, or 0 if unknown
 public record Route(
     RouteKind kind,
     int interfaceIndex,
@@ -17,12 +17,12 @@ public record Route(
     long sourceHigh,
     long sourceLow,
     int mtuBytes) {
-  /// A route of a kind that the kernel alone handles.
+  /// Returns a route that has only a kind, and no next hop.
   static Route without(RouteKind kind) {
     return new Route(kind, 0, 0, 0, 0, 0, 0);
   }
 
-  /// Whether frames go to the gateway instead of the destination itself.
+  /// Returns whether the next hop is a gateway rather than the destination.
   public boolean hasGateway() {
     return (gatewayHigh | gatewayLow) != 0;
   }

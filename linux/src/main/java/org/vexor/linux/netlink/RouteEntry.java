@@ -3,9 +3,9 @@ package org.vexor.linux.netlink;
 import java.util.Optional;
 import org.vexor.linux.socket.SocketAddress;
 
-/// A route with its place in the kernel's tables (RTM_NEWROUTE).
+/// An entry of a kernel routing table (RTM_NEWROUTE).
 ///
-/// @param prefix in bits of the mapped form: 96..128 for IPv4
+/// @param prefix the prefix length out of 128, so 96..128 for IPv4
 /// @param metric unsigned; the lowest wins
 record RouteEntry(
     boolean ipv4, int table, long high, long low, int prefix, int metric, Route route) {
@@ -25,12 +25,11 @@ record RouteEntry(
   private static final int RTAX_MTU = 2;
   private static final int RTNH_F_DEAD = 1;
 
-  /// Learned for one destination (path MTU, redirect); changes without an event.
+  /// A cached per-destination route (path MTU, redirect), which changes without an event.
   private static final int RTM_F_CLONED = 0x200;
 
-  /// Reads rtmsg (family 0, dst_len 1, src_len 2, tos 3, table 4, type 7, flags 8:4) and
-  /// attributes; empty when it is none or does not concern us: dead, learned, or for a type of
-  /// service that we never send.
+  /// Parses an rtmsg (family 0, dst_len 1, src_len 2, tos 3, table 4, type 7, flags 8:4) and its
+  /// attributes. Empty if it is malformed, dead, cached or specific to a TOS.
   static Optional<RouteEntry> parse(Bytes body) {
     int family = body.u8(0);
     boolean ipv4 = family == AF_INET;
@@ -61,7 +60,7 @@ record RouteEntry(
     if (kind != RouteKind.UNICAST) {
       return new Route(kind, oif, 0, 0, 0, 0, 0);
     }
-    // RTA_VIA: family 0:2, address; an IPv4 route by an IPv6 neighbour.
+    // RTA_VIA is a u16 family and an address: an IPv4 route with an IPv6 next hop.
     Bytes gateway =
         attributes
             .attribute(RTA_GATEWAY)

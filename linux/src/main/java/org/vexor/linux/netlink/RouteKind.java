@@ -1,30 +1,30 @@
 package org.vexor.linux.netlink;
 
-/// What becomes of a packet to a destination. Only [#UNICAST] says where to send a frame; with
-/// every other kind the packet belongs to a kernel socket, which does or refuses the right thing.
+/// The type of a route. Only [#UNICAST] provides a next hop for building a frame; for all other
+/// types, send through a kernel socket.
 public enum RouteKind {
-  /// To one neighbour by one interface.
+  /// A single next hop on one interface.
   UNICAST,
-  /// To this host itself.
+  /// A local address.
   LOCAL,
-  /// To all on a link (IPv4).
+  /// An IPv4 broadcast address.
   BROADCAST,
-  /// To this host as one of several (IPv6).
+  /// A local IPv6 anycast address.
   ANYCAST,
-  /// To a group.
+  /// A multicast group.
   MULTICAST,
-  /// No route, or one that refuses: unreachable, prohibit, blackhole.
+  /// No route, or an unreachable, prohibit or blackhole route.
   UNREACHABLE,
-  /// The kernel chooses among several next hops, or has them in an object of their own.
+  /// Several next hops, or a nexthop object.
   MULTIPATH,
-  /// The kernel wraps the packet (MPLS, SRv6, tunnel metadata).
+  /// A lightweight tunnel (MPLS, SRv6, tunnel metadata).
   ENCAPSULATED,
-  /// More than the destination decides: policy rules, source-specific routes.
+  /// Depends on more than the destination, through policy rules or source-specific routes.
   POLICY,
-  /// "Look in the next table"; a lookup does so and never gives this.
+  /// Continue with the next table. A lookup never returns this.
   THROW;
 
-  /// RTN_ numbers (linux/rtnetlink.h); one that is not known is left to the kernel.
+  /// Maps an RTN_ number (linux/rtnetlink.h). Unknown types are left to the kernel.
   static RouteKind of(int routeType) {
     return switch (routeType) {
       case 1 -> UNICAST;

@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
-/// One routing table of one family: the route of the longest prefix, by one hash lookup for each
-/// prefix length that occurs, longest first.
+/// One routing table of one address family. Longest prefix match takes one hash lookup per distinct
+/// prefix length.
 final class RouteTable {
   private final AddressTable byPrefix;
   private final Route[] routes;
   private final int[] lengths;
 
-  /// @param entries of one table and family, in the kernel's order
+  /// @param entries the routes of one table and family, in the kernel's order
   RouteTable(List<RouteEntry> entries) {
     byPrefix = new AddressTable(entries.size());
     List<RouteEntry> best = new ArrayList<>();
@@ -36,7 +36,7 @@ final class RouteTable {
     }
   }
 
-  /// The one that the kernel would take of two routes to the same prefix.
+  /// Returns the route that the kernel would prefer of two with the same prefix.
   private static RouteEntry better(RouteEntry first, RouteEntry second) {
     if (first.route().kind() == RouteKind.POLICY || second.route().kind() == RouteKind.POLICY) {
       return first.route().kind() == RouteKind.POLICY ? first : second;
@@ -48,7 +48,7 @@ final class RouteTable {
             && first.route().kind() == RouteKind.UNICAST
             && second.route().kind() == RouteKind.UNICAST;
     if (choice) {
-      // IPv6 weighs preference and reachability of routers with the same metric.
+      // Among equal metrics, IPv6 chooses by router preference and reachability.
       return new RouteEntry(
           first.ipv4(),
           first.table(),
@@ -61,7 +61,7 @@ final class RouteTable {
     return order <= 0 ? first : second;
   }
 
-  /// The route to an address; `otherwise` when there is none.
+  /// Returns the longest prefix match, or `fallback` if there is none.
   Route lookup(long high, long low, Route otherwise) {
     for (int length : lengths) {
       long at = byPrefix.get(length, high & highMask(length), low & lowMask(length));

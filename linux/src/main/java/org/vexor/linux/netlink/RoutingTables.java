@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.vexor.linux.socket.SocketAddress;
 
-/// The routing tables of both families in the order in which the rules ask them.
+/// Evaluates policy rules and their routing tables in the kernel's order, for both address
+/// families.
 final class RoutingTables {
   private static final Route UNREACHABLE = Route.without(RouteKind.UNREACHABLE);
   private static final Route LOCAL = Route.without(RouteKind.LOCAL);
@@ -17,7 +18,7 @@ final class RoutingTables {
   private static final Route POLICY = Route.without(RouteKind.POLICY);
   private static final Route THROW = Route.without(RouteKind.THROW);
 
-  /// A rule that may concern us, with the table that it names.
+  /// A rule that can match our packets, with its table.
   private record Step(Rule rule, RouteTable table) {}
 
   private final Step[] steps4;
@@ -50,7 +51,7 @@ final class RoutingTables {
         .anyMatch(step -> step.rule.effect() == Rule.Effect.DEPENDS);
   }
 
-  /// @param sourceLow with `sourceHigh` the source address; unspecified when it is not chosen
+  /// @param sourceLow with `sourceHigh`, the source address, or 0 if it is not chosen yet
   Route route(long high, long low, long sourceHigh, long sourceLow) {
     if (SocketAddress.isIpv4(high, low)) {
       int address = (int) low;

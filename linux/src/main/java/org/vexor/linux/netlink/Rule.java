@@ -3,26 +3,26 @@ package org.vexor.linux.netlink;
 import java.util.Optional;
 import org.vexor.linux.socket.SocketAddress;
 
-/// A policy rule (RTM_NEWRULE), as far as it concerns packets that this process sends unmarked.
+/// A policy routing rule (RTM_NEWRULE), reduced to its effect on this process's unmarked packets.
 ///
-/// @param table the routing table that it names
-/// @param from packets with such a source address; one that is not chosen yet is 0 in the kernel's
-///   look-up, which no prefix but the empty one holds (net/ipv4/fib_rules.c, fib4_rule_match)
-/// @param to packets to such an address
+/// @param table the routing table that it selects
+/// @param from the source prefix; the kernel matches an unchosen source as address 0
+///   (net/ipv4/fib_rules.c, fib4_rule_match)
+/// @param to the destination prefix
 record Rule(boolean ipv4, int table, Effect effect, Prefix from, Prefix to) {
-  /// Which of our packets a rule applies to.
+  /// Whether a rule applies to our packets.
   enum Effect {
-    /// All that have its addresses: look in the table.
+    /// It selects its table for all packets that match its prefixes.
     ALWAYS,
-    /// None of ours: it asks for a mark or for packets that came in by an interface.
+    /// It never matches, since it requires a mark, an input interface or a bound device.
     NEVER,
-    /// Only the kernel can say.
+    /// Only the kernel can evaluate it.
     DEPENDS
   }
 
-  /// Addresses that begin alike.
+  /// An address prefix.
   ///
-  /// @param bits of the mapped form that count: none, or 96 and more for IPv4
+  /// @param bits the length out of 128; 0, or at least 96, for IPv4
   record Prefix(long high, long low, int bits) {
     static final Prefix ALL = new Prefix(0, 0, 0);
 
@@ -32,12 +32,12 @@ record Rule(boolean ipv4, int table, Effect effect, Prefix from, Prefix to) {
     }
   }
 
-  /// One that asks for no address.
+  /// Creates a rule that matches all addresses.
   Rule(boolean ipv4, int table, Effect effect) {
     this(ipv4, table, effect, Prefix.ALL, Prefix.ALL);
   }
 
-  /// Whether it is to be looked at for packets to an address.
+  /// Returns whether the rule may apply to a packet with these addresses.
   boolean concerns(long high, long low, long sourceHigh, long sourceLow) {
     return effect != Effect.NEVER && from.holds(sourceHigh, sourceLow) && to.holds(high, low);
   }
@@ -59,7 +59,7 @@ record Rule(boolean ipv4, int table, Effect effect, Prefix from, Prefix to) {
   private static final int FRA_L3MDEV = 19;
   private static final int FRA_PROTOCOL = 21;
 
-  /// Attributes that select nothing.
+  /// The attributes that are not selectors.
   private static final long NEUTRAL =
       1L << FRA_PRIORITY
           | 1L << FRA_FLOW
@@ -67,8 +67,8 @@ record Rule(boolean ipv4, int table, Effect effect, Prefix from, Prefix to) {
           | 1L << FRA_TABLE
           | 1L << FRA_PROTOCOL;
 
-  /// Reads fib_rule_hdr (family 0, dst_len 1, src_len 2, tos 3, table 4, action 7, flags 8:4) and
-  /// attributes; empty when it is none of IPv4 or IPv6.
+  /// Parses a fib_rule_hdr (family 0, dst_len 1, src_len 2, tos 3, table 4, action 7, flags 8:4)
+  /// and its attributes; empty unless it is an IPv4 or IPv6 rule.
   static Optional<Rule> parse(Bytes body) {
     int family = body.u8(0);
     if (body.length() < HEADER_BYTES || (family != AF_INET && family != AF_INET6)) {
@@ -110,7 +110,7 @@ record Rule(boolean ipv4, int table, Effect effect, Prefix from, Prefix to) {
     return onlyAddresses && body.u8(7) == FR_ACT_TO_TBL ? Effect.ALWAYS : Effect.DEPENDS;
   }
 
-  /// Our sockets are bound to no device, so to no VRF either.
+  /// Our sockets are not bound to a device, and so not to a VRF either.
   private static boolean asksForDevice(Bytes attributes) {
     return attributes.attribute(FRA_OIFNAME).isPresent()
         || attributes.attribute(FRA_L3MDEV).isPresent();
@@ -120,7 +120,7 @@ record Rule(boolean ipv4, int table, Effect effect, Prefix from, Prefix to) {
     return attributes.s32Attribute(FRA_FWMARK, 0) != 0;
   }
 
-  /// Packets of this host count as arrived by the loopback.
+  /// Locally generated packets have the loopback as their input interface.
   private static boolean asksForArrival(Bytes attributes) {
     return attributes.attribute(FRA_IIFNAME).filter(name -> !name.text().equals("lo")).isPresent();
   }

@@ -1,21 +1,12 @@
-/// Route netlink and generic netlink: what the kernel knows of links, addresses, routes,
-/// neighbours.
+/// Reads and configures links, addresses, routes and neighbours through rtnetlink and generic
+/// netlink. Start with [NetworkReader], which produces an immutable [NetworkSnapshot], and
+/// [ChangeEvents], which signals when to refresh it.
 ///
-/// ```
-/// ChangeEvents --"routes changed"--> NetworkReader --> NetworkSnapshot --route, MAC--> sender
-///                                        | dumps            ^ immutable                  |
-///                                        v                                     unknown neighbour
-///     NetlinkSocket <-- Request     Link, OwnAddress, Rule,                              v
-///        |                          RouteEntry, Neighbour                       NeighbourResolver
-///        `--> Message, Bytes ----------> (parsers)                 NetdevFeatures (XDP of a driver)
-/// ```
+/// Parsers skip malformed messages instead of throwing. A lookup that depends on more than the
+/// addresses returns a [RouteKind] that defers to the kernel, never a guess. Addresses are pairs of
+/// longs, with IPv4 mapped to `::ffff:a.b.c.d`.
 ///
-/// Invariants: parsers never throw on a kernel message, they skip or stop; a snapshot is immutable
-/// and its lookups allocate nothing; where more than the destination decides, the answer is "ask
-/// the kernel", never a guess; addresses are two longs, IPv4 mapped to `::ffff:a.b.c.d`. Entry
-/// types: [NetworkReader], [NetworkSnapshot], [ChangeEvents], [NeighbourResolver],
-/// [NetdevFeatures], [NetdevQueues]. May depend on `org.vexor.linux` and the address form of
-/// `org.vexor.linux.socket` only.
+/// Snapshots are thread-safe; the classes that own a socket are not.
 @NullMarked
 package org.vexor.linux.netlink;
 

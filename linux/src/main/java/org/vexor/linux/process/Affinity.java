@@ -7,17 +7,17 @@ import java.lang.foreign.MemorySegment;
 import java.util.BitSet;
 import org.vexor.linux.Syscall;
 
-/// On which processors the calling platform thread may run (sched_setaffinity(2)).
+/// The CPU affinity of the calling platform thread (sched_setaffinity(2)).
 public final class Affinity {
-  /// The kernel's largest NR_CPUS; masks that are longer than the machine's are accepted.
+  /// Covers the kernel's largest NR_CPUS; an oversized mask is accepted.
   private static final int MASK_BYTES = 1024;
 
   private Affinity() {}
 
-  /// Binds the calling thread to these processors.
+  /// Pins the calling thread to a set of CPUs.
   ///
-  /// @param processors numbers as in /proc/cpuinfo
-  /// @throws org.vexor.linux.KernelException EINVAL when none of them may be used
+  /// @param processors CPU numbers as in /proc/cpuinfo
+  /// @throws org.vexor.linux.KernelException EINVAL if none of them is available
   public static void set(BitSet processors) {
     if (processors.length() > MASK_BYTES * 8) {
       throw new IllegalArgumentException("no such CPU: " + (processors.length() - 1));
@@ -33,7 +33,7 @@ public final class Affinity {
     }
   }
 
-  /// The processors that the calling thread may run on.
+  /// Returns the CPUs on which the calling thread may run.
   public static BitSet get() {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment mask = arena.allocate(MASK_BYTES, Long.BYTES);

@@ -1,6 +1,6 @@
 package org.vexor.linux.process;
 
-/// The capabilities that packet I/O asks for (include/uapi/linux/capability.h); bit = number.
+/// The Linux capabilities relevant to packet I/O (include/uapi/linux/capability.h).
 public enum Capability {
   CAP_NET_ADMIN(12),
   CAP_NET_RAW(13),
@@ -17,12 +17,12 @@ public enum Capability {
     this.bit = bit;
   }
 
-  /// The kernel's number of this capability.
+  /// Returns the capability's number, which is also its bit in a mask.
   public int number() {
     return bit;
   }
 
-  /// Whether a mask of /proc/self/status has this capability.
+  /// Returns whether a capability mask includes this one.
   public boolean in(long mask) {
     return (mask >>> bit & 1) != 0;
   }

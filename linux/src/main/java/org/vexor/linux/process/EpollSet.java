@@ -10,11 +10,10 @@ import org.vexor.linux.Arch;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.Syscall;
 
-/// Many descriptors of which few are ready at a time (epoll(7), level-triggered): asking costs what
-/// the ready ones cost. It is a descriptor itself, ready when one of its own is, so it can be one
-/// of a [PollSet].
+/// A level-triggered epoll(7) instance. It is itself pollable, so it can be a member of a
+/// [PollSet].
 ///
-/// Threading: one owner thread; it does not own the descriptors. Asking allocates nothing.
+/// It does not own its member descriptors. Polling does not allocate. Not thread-safe.
 public final class EpollSet implements AutoCloseable {
   public static final int EPOLLIN = 1;
   public static final int EPOLLERR = 8;
@@ -23,7 +22,7 @@ public final class EpollSet implements AutoCloseable {
   private static final int EPOLL_CTL_ADD = 1;
   private static final int EPOLL_CTL_DEL = 2;
 
-  /// struct epoll_event is packed on x86_64 alone (linux/eventpoll.h).
+  /// struct epoll_event is packed only on x86_64 (linux/eventpoll.h).
   private static final long DATA = Arch.current() == Arch.X86_64 ? 4 : 8;
 
   private static final long EVENT_BYTES = DATA + Long.BYTES;
@@ -34,7 +33,7 @@ public final class EpollSet implements AutoCloseable {
   private final MemorySegment change;
   private final int capacity;
 
-  /// @param capacity most events that one [#poll] gives; the others come with the next
+  /// @param capacity maximum number of events per [#poll]
   public EpollSet(int capacity) {
     this.capacity = capacity;
     events = arena.allocate(capacity * EVENT_BYTES, Long.BYTES);
@@ -46,15 +45,15 @@ public final class EpollSet implements AutoCloseable {
             "epoll instance");
   }
 
-  /// What to poll for POLLIN.
+  /// Returns the epoll descriptor, which is readable when a member is ready.
   public FileDescriptor file() {
     return file;
   }
 
-  /// From now on `member` is asked about; errors are told in any case.
+  /// Registers a descriptor. Errors are always reported.
   ///
-  /// @param interest [#EPOLLIN]
-  /// @param data what its events carry
+  /// @param interest the event mask, such as [#EPOLLIN]
+  /// @param data returned by [#data] for its events
   public void add(FileDescriptor member, int interest, long data) {
     change.set(JAVA_INT, 0, interest);
     change.set(JAVA_LONG_UNALIGNED, DATA, data);
@@ -64,7 +63,7 @@ public final class EpollSet implements AutoCloseable {
             "adding " + member + " to " + file);
   }
 
-  /// Undoes [#add]; closing the descriptor does so too.
+  /// Unregisters a descriptor, as closing it also does.
   public void remove(FileDescriptor member) {
     long _ =
         Syscall.EPOLL_CTL.check(
@@ -72,15 +71,15 @@ public final class EpollSet implements AutoCloseable {
             "removing " + member + " from " + file);
   }
 
-  /// Asks which are ready, without waiting.
+  /// Collects ready events without blocking.
   ///
-  /// @return how many events there are now, or `-errno`
+  /// @return the number of events, or `-errno`
   public int poll() {
     return (int)
         Syscall.EPOLL_PWAIT.call(file.number(), events.address(), capacity, 0, 0, Long.BYTES);
   }
 
-  /// What [#add] was given, of event `i` of the last [#poll].
+  /// Returns the user data of event `i` of the last [#poll].
   public long data(int i) {
     return events.get(JAVA_LONG_UNALIGNED, Objects.checkIndex(i, capacity) * EVENT_BYTES + DATA);
   }

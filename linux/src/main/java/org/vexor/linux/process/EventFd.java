@@ -7,7 +7,7 @@ import java.lang.foreign.MemorySegment;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.Syscall;
 
-/// A wake-up that a thread sleeping in [PollSet] hears, from any thread (eventfd(2)).
+/// An eventfd(2), with which any thread can wake one that is blocked in a [PollSet].
 public final class EventFd implements AutoCloseable {
   private static final int EFD_CLOEXEC = 0x80000;
   private static final int EFD_NONBLOCK = 0x800;
@@ -17,7 +17,7 @@ public final class EventFd implements AutoCloseable {
   private final MemorySegment count = arena.allocate(JAVA_LONG);
   private final FileDescriptor file;
 
-  /// Opens one that is not signalled.
+  /// Creates an unsignalled eventfd.
   public EventFd() {
     file =
         FileDescriptor.own(
@@ -26,18 +26,18 @@ public final class EventFd implements AutoCloseable {
             "eventfd");
   }
 
-  /// What to poll for POLLIN.
+  /// Returns the descriptor to poll for POLLIN.
   public FileDescriptor file() {
     return file;
   }
 
-  /// Wakes the sleeper. Any thread.
+  /// Signals the eventfd. Thread-safe.
   public void signal() {
-    // EAGAIN: the counter is at its top, so the sleeper is woken already.
+    // EAGAIN means that the counter is saturated, so it is already signalled.
     long _ = Syscall.WRITE.call(file.number(), one.address(), Long.BYTES);
   }
 
-  /// Takes back all signals since the last call; whether there were some. Owner thread only.
+  /// Resets the eventfd, and returns whether it was signalled. Call only on the polling thread.
   public boolean drain() {
     return Syscall.READ.call(file.number(), count.address(), Long.BYTES) == Long.BYTES;
   }

@@ -10,12 +10,12 @@ import java.util.Optional;
 import org.vexor.linux.Errno;
 import org.vexor.linux.Syscall;
 
-/// The capabilities that a program file gives to whoever runs it, as `setcap` writes them (extended
-/// attribute security.capability: struct vfs_cap_data of linux/capability.h).
+/// The capabilities of an executable, as written by `setcap` to its `security.capability` attribute
+/// (struct vfs_cap_data in linux/capability.h).
 ///
-/// @param permitted mask of those it gives; test with [Capability#in]
-/// @param inheritable mask of those it lets through
-/// @param effective whether those given are in force at once
+/// @param permitted the permitted mask; see [Capability#in]
+/// @param inheritable the inheritable mask
+/// @param effective whether the permitted capabilities become effective on exec
 public record FileCapabilities(long permitted, long inheritable, boolean effective) {
   private static final String ATTRIBUTE = "security.capability";
 
@@ -25,10 +25,10 @@ public record FileCapabilities(long permitted, long inheritable, boolean effecti
   private static final int FLAG_EFFECTIVE = 1;
   private static final int LEAST_BYTES = 20;
 
-  /// Reads them; empty when the file gives none. Needs no privilege.
+  /// Reads a file's capabilities; empty if it has none. Needs no privileges.
   ///
-  /// @throws org.vexor.linux.KernelException ENOENT when there is no such file, EACCES when a
-  ///   folder of its path is closed to us
+  /// @throws org.vexor.linux.KernelException ENOENT if the file does not exist, EACCES if a parent
+  ///   directory is not searchable
   public static Optional<FileCapabilities> of(Path file) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment data = arena.allocate(BYTES, Integer.BYTES);
@@ -46,7 +46,7 @@ public record FileCapabilities(long permitted, long inheritable, boolean effecti
     }
   }
 
-  /// Reads the attribute's value; empty when it is too short or of the form before Linux 2.6.25.
+  /// Parses the attribute; empty if it is too short, as is the format before Linux 2.6.25.
   static Optional<FileCapabilities> parse(byte[] value) {
     if (value.length < LEAST_BYTES) {
       return Optional.empty();

@@ -6,14 +6,14 @@ import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.Syscall;
 
-/// A visit of the calling thread to another network namespace: sockets that it opens meanwhile
-/// belong there for good. Closing brings the thread back.
+/// Moves the calling thread into another network namespace until it is closed. Sockets opened
+/// meanwhile stay in that namespace.
 ///
 /// ```java
-/// try (var visit = NetworkNamespace.enter(Path.of("/run/netns/lab"))) { socket = open(); }
+/// try (var _ = NetworkNamespace.enter(Path.of("/run/netns/lab"))) { socket = open(); }
 /// ```
 ///
-/// Threading: for platform threads; enter and close on the same one. Needs CAP_SYS_ADMIN.
+/// Enter and close it on the same platform thread. Needs CAP_SYS_ADMIN.
 public final class NetworkNamespace implements AutoCloseable {
   private static final int CLONE_NEWNET = 0x40000000;
   private static final int O_CLOEXEC = 0x80000;
@@ -28,10 +28,10 @@ public final class NetworkNamespace implements AutoCloseable {
     this.home = home;
   }
 
-  /// Moves the calling thread.
+  /// Enters a namespace.
   ///
-  /// @param path file of the namespace: /run/netns/NAME or /proc/PID/ns/net
-  /// @throws KernelException when there is none, or without CAP_SYS_ADMIN
+  /// @param path such as /run/netns/NAME or /proc/PID/ns/net
+  /// @throws KernelException if it does not exist, or without CAP_SYS_ADMIN
   public static NetworkNamespace enter(Path path) {
     if (Thread.currentThread().isVirtual()) {
       throw new IllegalStateException("a virtual thread cannot enter a network namespace");
@@ -61,9 +61,9 @@ public final class NetworkNamespace implements AutoCloseable {
     }
   }
 
-  /// Brings the thread back; harmless when called again.
+  /// Returns the thread to its original namespace. Idempotent.
   ///
-  /// @throws IllegalStateException on another thread than the one that entered
+  /// @throws IllegalStateException if called on another thread
   @Override
   public void close() {
     if (!home.isOpen()) {

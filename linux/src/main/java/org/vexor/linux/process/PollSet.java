@@ -9,9 +9,8 @@ import java.lang.foreign.MemorySegment;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.Syscall;
 
-/// A fixed set of descriptors to sleep on (ppoll(2)). Waiting allocates nothing.
-///
-/// Threading: one owner thread; it does not own the descriptors.
+/// A fixed-capacity set of descriptors for ppoll(2). It does not own them, and waiting does not
+/// allocate. Not thread-safe.
 public final class PollSet implements AutoCloseable {
   public static final short POLLIN = 1;
   public static final short POLLOUT = 4;
@@ -30,7 +29,7 @@ public final class PollSet implements AutoCloseable {
   private final int capacity;
   private int size;
 
-  /// @param capacity most descriptors it will hold
+  /// @param capacity maximum number of descriptors
   public PollSet(int capacity) {
     this.capacity = capacity;
     entries = arena.allocate(capacity * ENTRY_BYTES, Long.BYTES);
@@ -49,19 +48,19 @@ public final class PollSet implements AutoCloseable {
     return size++;
   }
 
-  /// Changes what is looked for at descriptor `index`.
+  /// Changes the requested events of the descriptor at `index`.
   public void watch(int index, int events) {
     entries.set(JAVA_SHORT, index * ENTRY_BYTES + EVENTS, (short) events);
   }
 
-  /// Sleeps until a descriptor is ready or the time is over.
+  /// Blocks until a descriptor is ready or the timeout expires.
   ///
-  /// @param timeoutNs nanoseconds; 0 only looks, negative sleeps without end
-  /// @return how many are ready, 0 for none in time, or `-errno` (EINTR: a signal came)
+  /// @param timeoutNs 0 to return immediately, negative to wait indefinitely
+  /// @return the number of ready descriptors, 0 on timeout, or `-errno` such as EINTR
   public int await(long timeoutNs) {
     long time = 0;
     if (timeoutNs >= 0) {
-      // The kernel writes the rest back, so both words are set each time.
+      // The kernel overwrites this with the remaining time, so set both fields on each call.
       timeout.setAtIndex(JAVA_LONG, 0, timeoutNs / NANOS_PER_SECOND);
       timeout.setAtIndex(JAVA_LONG, 1, timeoutNs % NANOS_PER_SECOND);
       time = timeout.address();
@@ -69,8 +68,7 @@ public final class PollSet implements AutoCloseable {
     return (int) Syscall.PPOLL.call(entries.address(), size, time, 0, 0);
   }
 
-  /// What the last [#await] saw at descriptor `index`: bits of POLLIN, POLLOUT, POLLERR, POLLHUP,
-  /// POLLNVAL.
+  /// Returns the `revents` bits of the descriptor at `index` from the last [#await].
   public int ready(int index) {
     return entries.get(JAVA_SHORT, index * ENTRY_BYTES + REVENTS);
   }

@@ -7,14 +7,14 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 
-/// What this process may do, as /proc/self/status tells.
+/// The privileges of this process, from /proc/self/status. Test the masks with [Capability#in].
 ///
-/// @param effective mask of the capabilities in force; test with [Capability#in]
-/// @param permitted mask of those it could put in force
-/// @param ambient mask of those that programs it starts inherit
-/// @param bounding mask of those that no program it starts can go beyond, whatever its file gives
-/// @param seccomp what the seccomp filter is
-/// @param noNewPrivileges whether file capabilities and setuid are ignored on exec
+/// @param effective the effective capabilities
+/// @param permitted the capabilities that it can make effective
+/// @param ambient the capabilities that programs it executes inherit
+/// @param bounding the limit on the capabilities that it can gain by exec
+/// @param seccomp the seccomp mode
+/// @param noNewPrivileges whether exec ignores file capabilities and setuid
 public record ProcessStatus(
     long effective,
     long permitted,
@@ -23,7 +23,7 @@ public record ProcessStatus(
     Seccomp seccomp,
     boolean noNewPrivileges) {
 
-  /// The state of seccomp: a filter may answer EPERM or ENOSYS to calls the kernel has.
+  /// The seccomp mode. A filter can make calls that the kernel supports fail with EPERM or ENOSYS.
   public enum Seccomp {
     OFF,
     STRICT,
@@ -33,7 +33,7 @@ public record ProcessStatus(
 
   private static final Path STATUS = Path.of("/proc/self/status");
 
-  /// Reads it for the main thread of this process.
+  /// Reads the status of the process's main thread.
   ///
   /// @throws UncheckedIOException without /proc
   public static ProcessStatus read() {
@@ -44,7 +44,7 @@ public record ProcessStatus(
     }
   }
 
-  /// Reads the lines of such a file; a line that is missing counts as no capability.
+  /// Parses the lines of a status file. A missing mask counts as empty.
   public static ProcessStatus parse(List<String> lines) {
     return new ProcessStatus(
         mask(lines, "CapEff:"),
@@ -60,7 +60,7 @@ public record ProcessStatus(
         field(lines, "NoNewPrivs:").equals("1"));
   }
 
-  /// Whether the capability is in force.
+  /// Returns whether a capability is effective.
   public boolean has(Capability capability) {
     return capability.in(effective);
   }

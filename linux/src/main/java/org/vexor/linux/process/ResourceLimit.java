@@ -8,17 +8,17 @@ import org.vexor.linux.Syscall;
 
 /// A resource limit of this process (prlimit(2)), in the resource's own unit.
 ///
-/// @param soft the limit in force; -1 for none (RLIM_INFINITY)
-/// @param hard up to where the process may raise it itself; -1 for none
+/// @param soft the current limit, or [#INFINITY]
+/// @param hard the ceiling for the soft limit, or [#INFINITY]
 public record ResourceLimit(long soft, long hard) {
   public static final long INFINITY = -1;
 
-  /// The resources that packet I/O runs into (asm-generic/resource.h).
+  /// The resources that Vexor reads or sets (asm-generic/resource.h).
   public enum Resource {
-    /// Bytes of a core file.
+    /// The size of a core dump, in bytes.
     RLIMIT_CORE(4),
     RLIMIT_NOFILE(7),
-    /// Bytes of locked memory: AF_XDP and io_uring buffers count unless CAP_IPC_LOCK.
+    /// Locked memory in bytes. AF_XDP and io_uring buffers count against it without CAP_IPC_LOCK.
     RLIMIT_MEMLOCK(8);
 
     private final int number;
@@ -28,7 +28,7 @@ public record ResourceLimit(long soft, long hard) {
     }
   }
 
-  /// The present limit.
+  /// Returns the current limit.
   public static ResourceLimit get(Resource resource) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment now = arena.allocate(JAVA_LONG, 2);
@@ -38,9 +38,10 @@ public record ResourceLimit(long soft, long hard) {
     }
   }
 
-  /// Makes this the limit of the process.
+  /// Applies this limit to the process.
   ///
-  /// @throws org.vexor.linux.KernelException EPERM above the hard limit without CAP_SYS_RESOURCE
+  /// @throws org.vexor.linux.KernelException EPERM if it raises the hard limit without
+  ///   CAP_SYS_RESOURCE
   public void set(Resource resource) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment wanted = arena.allocateFrom(JAVA_LONG, soft, hard);

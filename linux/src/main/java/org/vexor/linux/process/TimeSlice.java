@@ -7,14 +7,14 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import org.vexor.linux.Syscall;
 
-/// How long the calling platform thread keeps a processor that others wait for (sched_setattr(2)).
-/// Who asks for little gets it sooner when he wakes up: since Linux 6.12 such a thread need not
-/// wait until the one that runs has had its own, some milliseconds. Needs no privilege.
+/// The scheduler time slice of the calling platform thread (sched_setattr(2)). Since Linux 6.12, a
+/// thread with a short slice can preempt on wakeup instead of waiting several milliseconds for the
+/// running thread. Needs no privileges.
 public final class TimeSlice {
-  /// The least that the kernel gives.
+  /// The kernel's minimum.
   public static final long SHORTEST_NS = 100_000;
 
-  // struct sched_attr, its first version
+  // struct sched_attr, first version
   private static final int BYTES = 48;
   private static final int POLICY = 4;
   private static final int RUNTIME = 24;
@@ -22,9 +22,10 @@ public final class TimeSlice {
 
   private TimeSlice() {}
 
-  /// Asks for a slice, for this thread and those that it starts from now on.
+  /// Requests a slice for this thread and those that it starts later.
   ///
-  /// @return whether the kernel gives it: older ones, real-time threads and other systems do not
+  /// @return whether it took effect; false on older kernels, real-time threads and other operating
+  ///   systems
   public static boolean set(long ns) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment attributes = arena.allocate(BYTES, Long.BYTES);
@@ -36,7 +37,7 @@ public final class TimeSlice {
     }
   }
 
-  /// What the calling thread has; 0 where that is not known.
+  /// Returns the calling thread's slice in nanoseconds, or 0 if it is unknown.
   public static long get() {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment attributes = arena.allocate(BYTES, Long.BYTES);

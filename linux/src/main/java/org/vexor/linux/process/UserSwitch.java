@@ -47,10 +47,11 @@ public record UserSwitch(String name, long uid, long gid, String home) {
     }
   }
 
-  /// Does not return on success. Needs root.
+  /// Replaces this process, and so does not return on success. Needs root.
   ///
-  /// @param keep those of them that this process has become ambient; all others are dropped
-  /// @throws org.vexor.linux.KernelException when setpriv cannot be executed
+  /// @param keep the capabilities to keep as ambient, as far as they are effective now; all others
+  ///   are dropped
+  /// @throws org.vexor.linux.KernelException if setpriv cannot be executed
   public void restart(Set<Capability> keep) throws IOException {
     // By number: setpriv before util-linux 2.36 does not know the name of CAP_BPF.
     String capabilities =

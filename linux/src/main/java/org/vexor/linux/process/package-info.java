@@ -1,8 +1,9 @@
-/// Facts about this process and its threads, and the few that it changes: capabilities, limits,
-/// processors and how long to keep them, sleeping and waking, network namespaces.
+/// Process and thread facilities: capabilities ([ProcessStatus], [EffectiveCapabilities]), resource
+/// limits, CPU affinity and time slices, polling ([PollSet], [EpollSet], [EventFd]) and network
+/// namespaces.
 ///
-/// Invariants: reading a fact needs no privilege; nothing here changes the host. Entry types:
-/// [ProcessStatus], [PollSet], [NetworkNamespace]. Depends on [org.vexor.linux] only.
+/// Reading needs no privileges, and changes affect only this process. Affinity, time slices,
+/// capabilities and namespaces apply to the calling platform thread.
 @NullMarked
 package org.vexor.linux.process;
 

@@ -1,6 +1,6 @@
 package org.vexor.linux.socket;
 
-/// The two families of Internet sockets.
+/// The IPv4 and IPv6 socket address families.
 public enum AddressFamily {
   INET(2, 16),
   INET6(10, 28);
@@ -13,12 +13,12 @@ public enum AddressFamily {
     this.addressBytes = addressBytes;
   }
 
-  /// The kernel's AF_ number.
+  /// Returns the AF_ constant.
   public int number() {
     return number;
   }
 
-  /// The size of its socket address structure.
+  /// Returns the size of the family's sockaddr structure.
   public int addressBytes() {
     return addressBytes;
   }

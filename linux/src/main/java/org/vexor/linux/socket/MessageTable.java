@@ -6,11 +6,14 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
-/// An array of mmsghdr with one name, one iovec and one control area each, wired up once.
+/// A preallocated array of mmsghdr, each linked to its own address, iovec and control buffer.
 ///
-/// Layouts (64 bits, linux/socket.h): mmsghdr 64 = name 0, namelen 8, iov 16, iovlen 24, control
-/// 32, controllen 40, flags 48, len 56; iovec 16 = base, length; cmsghdr 16 = length 0, level 8,
-/// type 12, then data, padded to 8.
+/// The 64-bit layouts are from linux/socket.h:
+///
+/// - mmsghdr, 64 bytes: name 0, namelen 8, iov 16, iovlen 24, control 32, controllen 40, flags 48,
+///   len 56
+/// - iovec, 16 bytes: base 0, length 8
+/// - cmsghdr, 16 bytes: length 0, level 8, type 12, then data padded to 8
 final class MessageTable {
   static final int HEADER_BYTES = 64;
   static final int NAME_LENGTH = 8;
@@ -33,7 +36,7 @@ final class MessageTable {
 
   MessageTable(Arena arena, int capacity, int controlBytes) {
     if (capacity < 1 || capacity > 1024) {
-      // UIO_MAXIOV: the kernel looks at no more in one call.
+      // UIO_MAXIOV, the kernel's limit per call.
       throw new IllegalArgumentException("a batch holds 1..1024 messages, not " + capacity);
     }
     this.capacity = capacity;
@@ -67,12 +70,14 @@ final class MessageTable {
     return (long) i * controlBytes;
   }
 
-  /// The offset in `controls` of the data of a control message that tells of an option, or -1.
+  /// Returns the offset in `controls` of the data of message `i`'s control message for `option`, or
+  /// -1.
   long findControl(int i, SocketOption option, int dataBytes) {
     return findControl(i, option.level(), option.number(), dataBytes);
   }
 
-  /// The offset in `controls` of the data of a control message, or -1.
+  /// Returns the offset in `controls` of the data of message `i`'s control message of this type, or
+  /// -1.
   long findControl(int i, int level, int type, int dataBytes) {
     long at = control(i);
     long given = headers.get(JAVA_LONG, header(i) + CONTROL_LENGTH);

@@ -7,10 +7,8 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
-/// Where a received datagram was sent to, as its control messages tell on a socket with IP_PKTINFO
-/// or IPV6_RECVPKTINFO (in_pktinfo of linux/in.h, in6_pktinfo of linux/ipv6.h).
-///
-/// Pointed at one datagram after another by [#read]; allocates nothing. One thread at a time.
+/// A reusable parser for the IP_PKTINFO and IPV6_PKTINFO control messages, which carry a received
+/// datagram's destination address (linux/in.h, linux/ipv6.h). Does not allocate. Not thread-safe.
 public final class PacketInfo {
   private static final int HEADER_BYTES = 16;
   private static final int INFO4_BYTES = 12;
@@ -24,10 +22,10 @@ public final class PacketInfo {
   private int interfaceIndex;
   private boolean own;
 
-  /// Reads control messages.
+  /// Parses a control buffer.
   ///
-  /// @param bytes how many the kernel wrote from `offset` on
-  /// @return whether they tell; the fields are good until the next call then
+  /// @param bytes the length of the control data at `offset`
+  /// @return whether it has packet info; if so, the accessors are valid until the next call
   public boolean read(MemorySegment controls, long offset, long bytes) {
     long at = offset;
     long end = offset + bytes;
@@ -53,7 +51,7 @@ public final class PacketInfo {
     return type == option.number() && level == option.level();
   }
 
-  /// Interface, the local address that answers leave from, the header's destination.
+  /// Parses an in_pktinfo: interface index, local address for replies, and header destination.
   private boolean read4(MemorySegment controls, long at) {
     int local = controls.get(INT, at + 4);
     int target = controls.get(INT, at + 8);
@@ -72,23 +70,23 @@ public final class PacketInfo {
     return true;
   }
 
-  /// Upper half of the address that it was sent to.
+  /// Returns the upper half of the destination address.
   public long high() {
     return high;
   }
 
-  /// Lower half of it.
+  /// Returns the lower half of the destination address.
   public long low() {
     return low;
   }
 
-  /// The interface that it came in by.
+  /// Returns the index of the receiving interface.
   public int interfaceIndex() {
     return interfaceIndex;
   }
 
-  /// Whether that address is this host's alone, so that answers can leave from it; not for groups
-  /// and broadcasts.
+  /// Returns whether the destination is a local unicast address, and so can be the source of a
+  /// reply.
   public boolean isOwn() {
     return own;
   }

@@ -11,11 +11,11 @@ import java.util.Objects;
 import java.util.Optional;
 import org.vexor.linux.Syscall;
 
-/// Receives up to `capacity` datagrams by one recvmmsg(2).
+/// Receives a batch of datagrams with one recvmmsg(2).
 ///
-/// Message `i` of the last [#receive] lies in [#payload()] at [#offset], [#length] bytes long, in
-/// the place that [#point] gave it, until the next call into that place. One thread at a time;
-/// lives as long as its arena; allocates nothing per call.
+/// Message `i` of the last [#receive] is at [#offset] in [#payload()], and is valid until that
+/// buffer is received into again. The batch is valid as long as its arena, and receiving does not
+/// allocate. Not thread-safe.
 public final class ReceiveBatch {
   private static final int MSG_TRUNC = 0x20;
   private static final int MSG_DONTWAIT = 0x40;
@@ -34,8 +34,8 @@ public final class ReceiveBatch {
   /// struct sockaddr_in.
   private static final int INET_BYTES = 16;
 
-  /// Room for UDP_GRO (24), SO_RXQ_OVFL (24), packet info of either family (32 + 40); or for an
-  /// extended error with the address of who reported it (16 + 16 + 28).
+  /// Space for UDP_GRO (24), SO_RXQ_OVFL (24) and the packet info of both families (32 + 40), or
+  /// for an extended error with its offender's address (16 + 16 + 28).
   private static final int CONTROL_BYTES = 128;
 
   private final MessageTable table;
@@ -44,10 +44,10 @@ public final class ReceiveBatch {
   private final long[] offsets;
   private int used;
 
-  /// With memory of its own, one place after another.
+  /// Creates a batch with its own contiguous buffers.
   ///
   /// @param capacity 1..1024 messages
-  /// @param messageBytes the room of each; with UDP_GRO 65536, else the MTU at least
+  /// @param messageBytes the size of each buffer: 65536 with UDP_GRO, otherwise at least the MTU
   public ReceiveBatch(Arena arena, int capacity, int messageBytes) {
     this(arena, capacity, arena.allocate((long) capacity * messageBytes, 64), messageBytes);
     for (int i = 0; i < capacity; i++) {
@@ -55,12 +55,13 @@ public final class ReceiveBatch {
     }
   }
 
-  /// With the caller's memory; each message that is to be received is pointed into it first.
+  /// Creates a batch that receives into the caller's memory. Assign each message a buffer with
+  /// [#point] before receiving.
   ///
-  /// @param arena of the kernel structures
+  /// @param arena owns the kernel structures
   /// @param capacity 1..1024 messages
-  /// @param payload native memory that lives as long as the batch is used
-  /// @param messageBytes the room of each message
+  /// @param payload native memory that outlives the batch
+  /// @param messageBytes the size of each buffer
   public ReceiveBatch(Arena arena, int capacity, MemorySegment payload, int messageBytes) {
     table = new MessageTable(arena, capacity, CONTROL_BYTES);
     this.messageBytes = messageBytes;
@@ -72,32 +73,32 @@ public final class ReceiveBatch {
     used = capacity;
   }
 
-  /// Says where in [#payload()] message `i` of the next [#receive] goes.
+  /// Sets the offset in [#payload()] of the buffer for message `i`.
   public void point(int i, long offset) {
     Objects.checkFromIndexSize(offset, (long) messageBytes, payload.byteSize());
     offsets[i] = offset;
     table.vectors.set(JAVA_LONG, MessageTable.vector(i), payload.address() + offset);
   }
 
-  /// Receives what is there without waiting; the former messages are gone.
+  /// Receives a batch without blocking, replacing the previous one.
   ///
-  /// @return how many messages, or `-errno`: `-EAGAIN` when there are none
+  /// @return the number of messages, or `-errno`; `-EAGAIN` if there are none
   public int receive(int socket) {
     return receive(socket, table.capacity);
   }
 
-  /// Receives up to `count` messages without waiting; the former messages are gone.
+  /// Receives up to `count` messages without blocking, replacing the previous batch.
   ///
-  /// @return how many messages, or `-errno`: `-EAGAIN` when there are none
+  /// @return the number of messages, or `-errno`; `-EAGAIN` if there are none
   public int receive(int socket, int count) {
     return receive(socket, count, MSG_DONTWAIT);
   }
 
-  /// Receives, without waiting, what the socket noted since it has IP_RECVERR or IPV6_RECVERR: each
-  /// message is the beginning of a datagram that was sent from it and came to nothing, and its
-  /// source is where that was sent to. [#reportedByHost] says why.
+  /// Reads the error queue of a socket with IP_RECVERR or IPV6_RECVERR, without blocking. Each
+  /// message holds the start of an undeliverable datagram, with its destination as the source
+  /// address. See [#reportedByHost].
   ///
-  /// @return how many messages, or `-errno`: `-EAGAIN` when there are none
+  /// @return the number of messages, or `-errno`; `-EAGAIN` if there are none
   public int receiveErrors(int socket) {
     return receive(socket, table.capacity, MSG_DONTWAIT | MSG_ERRQUEUE);
   }
@@ -111,7 +112,7 @@ public final class ReceiveBatch {
     }
     int result =
         (int) Syscall.RECVMMSG.call(socket, table.headers.address(), count, messageFlags, 0);
-    // The kernel writes only the headers of messages it gave, and of the one it failed on.
+    // The kernel modifies only the returned headers and the one at which it stopped.
     used = result < 0 ? 1 : Math.min(result + 1, table.capacity);
     return result;
   }
@@ -120,23 +121,23 @@ public final class ReceiveBatch {
     return table.capacity;
   }
 
-  /// The memory of all messages.
+  /// Returns the memory that holds all messages.
   public MemorySegment payload() {
     return payload;
   }
 
-  /// Where message `i` begins in [#payload()].
+  /// Returns the offset of message `i` in [#payload()].
   public long offset(int i) {
     return offsets[i];
   }
 
-  /// The bytes of message `i`, never more than its room.
+  /// Returns the length of message `i`, at most the buffer size.
   public int length(int i) {
     int given = table.headers.get(JAVA_INT, MessageTable.header(i) + MessageTable.LENGTH);
     return Math.clamp(given, 0, messageBytes);
   }
 
-  /// Whether message `i` was longer than its room.
+  /// Returns whether message `i` was longer than its buffer.
   public boolean truncated(int i) {
     return (table.headers.get(JAVA_INT, MessageTable.header(i) + MessageTable.FLAGS) & MSG_TRUNC)
         != 0;
@@ -157,17 +158,17 @@ public final class ReceiveBatch {
     return SocketAddress.port(table.names, MessageTable.name(checked(i)));
   }
 
-  /// Points `info` at where message `i` was sent to.
+  /// Parses the destination address of message `i` into `info`.
   ///
-  /// @return false when the message does not tell
+  /// @return false if the message has no packet info
   public boolean readTarget(int i, PacketInfo info) {
     long given =
         table.headers.get(JAVA_LONG, MessageTable.header(checked(i)) + MessageTable.CONTROL_LENGTH);
     return info.read(table.controls, table.control(i), Math.clamp(given, 0, CONTROL_BYTES));
   }
 
-  /// Where message `i` was going when the kernel handed it to this socket instead (TPROXY), on a
-  /// socket with IP_RECVORIGDSTADDR or IPV6_RECVORIGDSTADDR; empty when it does not tell.
+  /// Returns the original destination of a message redirected by TPROXY. Empty unless the socket
+  /// has IP_RECVORIGDSTADDR or IPV6_RECVORIGDSTADDR.
   public Optional<InetSocketAddress> originalTarget(int i) {
     long at = table.findControl(checked(i), SocketOption.IP_RECVORIGDSTADDR, INET_BYTES);
     if (at < 0) {
@@ -182,22 +183,22 @@ public final class ReceiveBatch {
                 SocketAddress.port(table.controls, at)));
   }
 
-  /// The size of the datagrams that UDP_GRO joined in message `i` (the last may be shorter), or 0
-  /// when it is a single one.
+  /// Returns the GRO segment size of message `i`, or 0 if it is a single datagram. The last segment
+  /// may be shorter.
   public int segmentBytes(int i) {
     long at = table.findControl(i, SocketOption.UDP_GRO, 4);
     return at < 0 ? 0 : Math.max(0, table.controls.get(JAVA_INT, at));
   }
 
-  /// The socket's count of datagrams dropped for want of buffer when message `i` was queued
-  /// (SO_RXQ_OVFL; an unsigned 32-bit counter), or -1 when the message does not carry it.
+  /// Returns the socket's unsigned 32-bit drop counter (SO_RXQ_OVFL) at the time message `i` was
+  /// queued, or -1 if the message does not carry it.
   public long dropped(int i) {
     long at = table.findControl(i, SocketOption.SO_RXQ_OVFL, 4);
     return at < 0 ? -1 : Integer.toUnsignedLong(table.controls.get(JAVA_INT, at));
   }
 
-  /// Which errno an ICMP message means that message `i` of [#receiveErrors] is about, as
-  /// ECONNREFUSED for a closed port; 0 when no ICMP message reported it.
+  /// Returns the errno of the ICMP error in message `i` of [#receiveErrors], such as ECONNREFUSED
+  /// for a closed port, or 0 if the error did not come from ICMP.
   public int reportedByHost(int i) {
     long at = table.findControl(i, SocketOption.IP_RECVERR, EXTENDED_ERROR_BYTES);
     if (at < 0) {

@@ -11,22 +11,22 @@ import java.nio.ByteOrder;
 import java.util.Objects;
 import org.vexor.linux.Syscall;
 
-/// Sends up to `capacity` datagrams by one sendmmsg(2).
+/// Sends a batch of datagrams with one sendmmsg(2).
 ///
-/// Each message is set by [#set], or by [#payload] and [#message] when several datagrams are joined
-/// into one message for the kernel to cut again (UDP_SEGMENT), with payload in native memory that
-/// stays alive and unchanged until [#send] returned. One thread at a time; lives as long as its
-/// arena; allocates nothing per call.
+/// Prepare each message with [#set], or with [#payload] and [#message] to gather several payloads
+/// for GSO. Payloads must be native memory, and stay valid and unchanged until [#send] returns. The
+/// batch is valid as long as its arena, and sending does not allocate. Not thread-safe.
 public final class SendBatch {
   private static final int MSG_DONTWAIT = 0x40;
 
-  /// Room for packet info of either family, which ends where the other message begins.
+  /// Space for the packet info of either family, which is placed directly before the UDP_SEGMENT
+  /// message.
   private static final int INFO_BYTES = 40;
 
   private static final int INFO4_BYTES = 12;
   private static final int INFO6_BYTES = 20;
 
-  /// One UDP_SEGMENT message: header 16, u16 padded to 8.
+  /// A UDP_SEGMENT control message: a 16-byte header and a u16 padded to 8.
   private static final int SEGMENT_BYTES = 24;
 
   private static final int CONTROL_BYTES = INFO_BYTES + SEGMENT_BYTES;
@@ -38,7 +38,7 @@ public final class SendBatch {
   private final AddressFamily family;
 
   /// @param capacity 1..1024 messages
-  /// @param family that of the socket
+  /// @param family the socket's address family
   public SendBatch(Arena arena, int capacity, AddressFamily family) {
     table = new MessageTable(arena, capacity, CONTROL_BYTES);
     this.family = family;
@@ -54,19 +54,21 @@ public final class SendBatch {
     return table.capacity;
   }
 
-  /// Sets message `i`.
+  /// Sets the payload and destination of message `i`.
   ///
-  /// @return false when the socket's family cannot name the address; the message is then unset
+  /// @return false if the address does not fit the socket's family; the message must not be sent
+  ///   then
   public boolean set(
       int i, MemorySegment payload, long offset, int length, long high, long low, int port) {
     payload(i, payload, offset, length);
     return message(i, i, 1, high, low, port);
   }
 
-  /// Sets message `i` to payloads `first` to `first + payloads - 1`, set by [#payload], one after
-  /// another.
+  /// Sets message `i` to the concatenation of `payloads` entries, starting at `first`, that were
+  /// set with [#payload].
   ///
-  /// @return false when the socket's family cannot name the address; the message is then unset
+  /// @return false if the address does not fit the socket's family; the message must not be sent
+  ///   then
   public boolean message(int i, int first, int payloads, long high, long low, int port) {
     setPayloads(i, first, payloads);
     long header = MessageTable.header(i);
@@ -82,7 +84,7 @@ public final class SendBatch {
     messageConnected(i, i, 1);
   }
 
-  /// As [#message], for a connected socket.
+  /// Like [#message], for a connected socket.
   public void messageConnected(int i, int first, int payloads) {
     setPayloads(i, first, payloads);
     long header = MessageTable.header(i);
@@ -90,7 +92,7 @@ public final class SendBatch {
     table.headers.set(JAVA_INT, header + MessageTable.NAME_LENGTH, 0);
   }
 
-  /// Sets payload `i`, of as many as there are messages at most.
+  /// Sets payload entry `i`. There are [#capacity] entries.
   public void payload(int i, MemorySegment payload, long offset, int length) {
     Objects.checkFromIndexSize(offset, (long) length, payload.byteSize());
     long vector = MessageTable.vector(i);
@@ -109,16 +111,16 @@ public final class SendBatch {
     table.headers.set(JAVA_LONG, header + MessageTable.CONTROL_LENGTH, 0);
   }
 
-  /// Lets the kernel cut message `i`, set before, into datagrams of `segmentBytes` (the last may be
-  /// shorter); up to 64 of them and 65507 bytes.
+  /// Enables GSO for message `i`, which must already be set. The kernel splits it into datagrams of
+  /// `segmentBytes`, of which the last may be shorter. The limits are 64 segments and 65507 bytes.
   public void segment(int i, int segmentBytes) {
     long control = table.control(i) + INFO_BYTES;
     table.controls.set(JAVA_SHORT, control + MessageTable.CMSG_HEADER_BYTES, (short) segmentBytes);
     control(i, control, SEGMENT_BYTES);
   }
 
-  /// Lets message `i` leave from one of this host's addresses, whatever the socket is bound to; to
-  /// be called after [#segment]. An address that the host has not makes the send fail with EINVAL.
+  /// Sets the source address of message `i`, overriding the socket's. Call it after [#segment]. The
+  /// send fails with EINVAL if the address is not local.
   public void from(int i, long high, long low) {
     boolean ipv4 = family == AddressFamily.INET;
     int infoBytes = ipv4 ? INFO4_BYTES : INFO6_BYTES;
@@ -130,7 +132,7 @@ public final class SendBatch {
     table.controls.set(JAVA_INT, at + 12, option.number());
     long info = at + MessageTable.CMSG_HEADER_BYTES;
     if (ipv4) {
-      // Any interface, this source; the last word is for reception only.
+      // in_pktinfo: any interface, this source, and a destination that only receivers use.
       table.controls.set(INT, info, 0);
       table.controls.set(INT, info + 4, (int) low);
       table.controls.set(INT, info + 8, 0);
@@ -150,9 +152,9 @@ public final class SendBatch {
     table.headers.set(JAVA_LONG, header + MessageTable.CONTROL_LENGTH, bytes);
   }
 
-  /// Sends `count` messages from message `first` on, without waiting.
+  /// Sends `count` messages starting at `first`, without blocking.
   ///
-  /// @return how many the kernel took (perhaps fewer: go on from there), or `-errno` of the first
+  /// @return the number sent, which may be less than `count`, or the `-errno` of the first message
   public int send(int socket, int first, int count) {
     Objects.checkFromIndexSize(first, count, table.capacity);
     long address = table.headers.address() + MessageTable.header(first);

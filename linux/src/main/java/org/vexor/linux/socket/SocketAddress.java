@@ -8,15 +8,16 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/// Reads and writes sockaddr_in and sockaddr_in6 (linux/in.h, linux/in6.h) in place.
+/// Reads and writes sockaddr_in and sockaddr_in6 in native memory, without allocating (linux/in.h,
+/// linux/in6.h).
 ///
-/// An address is two longs as on the wire, big endian; IPv4 is mapped to `::ffff:a.b.c.d`.
-/// Allocates nothing; reads of an unknown family give the unspecified address and port 0.
+/// An address is a pair of big-endian longs, with IPv4 mapped to `::ffff:a.b.c.d`. An unknown
+/// family reads as the unspecified address and port 0.
 public final class SocketAddress {
-  /// The room for either structure.
+  /// The size of the larger structure.
   public static final int MAX_BYTES = 28;
 
-  /// The upper half of the 64 bits that hold a mapped IPv4 address.
+  /// The bits of an IPv4-mapped address's lower half that precede the IPv4 address.
   public static final long MAPPED_PREFIX = 0xFFFF_0000_0000L;
 
   private static final ValueLayout.OfShort SHORT =
@@ -31,14 +32,14 @@ public final class SocketAddress {
 
   private SocketAddress() {}
 
-  /// Whether the two longs are a mapped IPv4 address.
+  /// Returns whether an address is IPv4-mapped.
   public static boolean isIpv4(long high, long low) {
     return high == 0 && (low >>> 32) == 0xFFFF;
   }
 
-  /// Writes an address for a socket of `family`.
+  /// Writes the sockaddr for a socket of `family`.
   ///
-  /// @return the length of the structure; -1 when an IPv4 socket cannot name that address
+  /// @return its length, or -1 for an IPv6 address with an IPv4 socket
   public static int write(
       MemorySegment to, long offset, AddressFamily family, long high, long low, int port) {
     if (family == AddressFamily.INET) {
@@ -80,16 +81,16 @@ public final class SocketAddress {
     return family == INET || family == INET6 ? from.get(SHORT, offset + 2) & 0xFFFF : 0;
   }
 
-  /// An address and a port for messages; allocates.
+  /// Formats an address and port for messages. Allocates.
   public static String text(long high, long low, int port) {
     return toJava(high, low, port).toString().substring(1);
   }
 
-  /// An address and a port as the JDK has them; allocates.
+  /// Converts an address and port to the JDK's type. Allocates.
   static InetSocketAddress toJava(long high, long low, int port) {
     byte[] bytes = ByteBuffer.allocate(16).putLong(high).putLong(low).array();
     try {
-      // The JDK turns mapped addresses into IPv4 by itself.
+      // InetAddress converts mapped addresses to IPv4.
       return new InetSocketAddress(InetAddress.getByAddress(bytes), port);
     } catch (UnknownHostException e) {
       throw new AssertionError("invalid IP address length", e);

@@ -1,6 +1,6 @@
 package org.vexor.linux.socket;
 
-/// Options of UDP sockets whose value is one int (asm-generic/socket.h, linux/in.h, linux/in6.h,
+/// The `int`-valued options of UDP sockets (asm-generic/socket.h, linux/in.h, linux/in6.h,
 /// linux/udp.h).
 public enum SocketOption {
   SO_REUSEADDR(1, 2),
@@ -21,7 +21,7 @@ public enum SocketOption {
   IP_PKTINFO(0, 8),
   IP_MTU_DISCOVER(0, 10),
   IP_RECVERR(0, 11),
-  /// Lets a socket have addresses that are not this host's. Needs CAP_NET_ADMIN.
+  /// Allows binding to and sending from non-local addresses. Needs CAP_NET_ADMIN.
   IP_TRANSPARENT(0, 19),
   IP_RECVORIGDSTADDR(0, 20),
   IP_MULTICAST_IF(0, 32),
@@ -34,7 +34,7 @@ public enum SocketOption {
   IPV6_RECVERR(41, 25),
   IPV6_V6ONLY(41, 26),
   IPV6_RECVPKTINFO(41, 49),
-  /// Only of control messages here, in both directions.
+  /// Used only as a control message type, for sending and receiving.
   IPV6_PKTINFO(41, 50),
   IPV6_TCLASS(41, 67),
   IPV6_RECVORIGDSTADDR(41, 74),
@@ -43,13 +43,13 @@ public enum SocketOption {
   /// The firewall mark of sent packets. Needs CAP_NET_ADMIN.
   SO_MARK(1, 36);
 
-  /// Value of the MTU_DISCOVER options, the system's default: fragment what does not fit.
+  /// The default MTU_DISCOVER mode: fragment datagrams that exceed the path MTU.
   public static final int PMTUDISC_WANT = 1;
 
-  /// Value of the MTU_DISCOVER options: set DF, and refuse with EMSGSIZE what does not fit.
+  /// An MTU_DISCOVER mode: set DF, and fail with EMSGSIZE above the path MTU.
   public static final int PMTUDISC_DO = 2;
 
-  /// Value of the MTU_DISCOVER options: set DF, and ignore the path MTU.
+  /// An MTU_DISCOVER mode: set DF, and ignore the path MTU.
   public static final int PMTUDISC_PROBE = 3;
 
   private final int level;
@@ -60,12 +60,12 @@ public enum SocketOption {
     this.number = number;
   }
 
-  /// The SOL_ or IPPROTO_ number.
+  /// Returns the SOL_ or IPPROTO_ level.
   public int level() {
     return level;
   }
 
-  /// The number within its level.
+  /// Returns the option's number within its level.
   public int number() {
     return number;
   }

@@ -11,10 +11,10 @@ import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.Syscall;
 
-/// A non-blocking UDP socket in the calling thread's network namespace.
+/// A non-blocking UDP socket in the network namespace where it was opened.
 ///
-/// Set-up methods throw [KernelException]; packets go by [ReceiveBatch] and [SendBatch] with
-/// [#number()]. Closing twice is harmless; whoever closes sees that no thread uses it meanwhile.
+/// Setup methods throw [KernelException]. For I/O, pass [#number()] to a [ReceiveBatch] or
+/// [SendBatch]. Closing is idempotent, but no other thread may still be using the socket.
 public final class UdpSocket implements AutoCloseable {
   private static final int SOCK_DGRAM = 2;
   private static final int SOCK_NONBLOCK = 0x800;
@@ -31,7 +31,7 @@ public final class UdpSocket implements AutoCloseable {
   private static final int IPV6_ADD_MEMBERSHIP = 20;
   private static final int IPV6_DROP_MEMBERSHIP = 21;
 
-  /// The counts of SO_MEMINFO and their length.
+  /// The SO_MEMINFO result, followed by its length.
   private final MemorySegment memory = Arena.ofAuto().allocate(JAVA_INT, MEMINFO_COUNTS + 1);
 
   private final FileDescriptor descriptor;
@@ -42,7 +42,7 @@ public final class UdpSocket implements AutoCloseable {
     this.family = family;
   }
 
-  /// Opens one. An INET6 socket takes IPv4 too unless [SocketOption#IPV6_V6ONLY] is set.
+  /// Opens a socket. An INET6 socket is dual-stack unless [SocketOption#IPV6_V6ONLY] is set.
   public static UdpSocket open(AddressFamily family) {
     int type = SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC;
     String what = "UDP socket (" + family + ")";
@@ -54,26 +54,26 @@ public final class UdpSocket implements AutoCloseable {
     return family;
   }
 
-  /// The kernel's descriptor number.
+  /// Returns the file descriptor number.
   public int number() {
     return descriptor.number();
   }
 
-  /// The owner of the number, for other facilities (io_uring, poll).
+  /// Returns the descriptor, for use with poll or io_uring. It remains owned by this socket.
   public FileDescriptor descriptor() {
     return descriptor;
   }
 
-  /// Binds it; port 0 lets the kernel choose.
+  /// Binds the socket; port 0 selects an ephemeral port.
   ///
-  /// @param high upper half of the address, see [SocketAddress]
-  /// @param low lower half
+  /// @param high upper half of the address; see [SocketAddress]
+  /// @param low lower half of the address
   public void bind(long high, long low, int port) {
     name(Syscall.BIND, high, low, port);
   }
 
-  /// Fixes the peer: others' datagrams are refused, sends need no address, ICMP errors are
-  /// reported.
+  /// Connects the socket. It then receives only from this peer, sends without an address, and
+  /// reports ICMP errors.
   public void connect(long high, long low, int port) {
     name(Syscall.CONNECT, high, low, port);
   }
@@ -81,7 +81,7 @@ public final class UdpSocket implements AutoCloseable {
   /// Undoes [#connect].
   public void disconnect() {
     try (Arena arena = Arena.ofConfined()) {
-      // All zero: family AF_UNSPEC (connect(2)).
+      // An all-zero address has the family AF_UNSPEC; see connect(2).
       MemorySegment name = arena.allocate(SocketAddress.MAX_BYTES, 8);
       long result = Syscall.CONNECT.call(number(), name.address(), SocketAddress.MAX_BYTES);
       long _ = Syscall.CONNECT.check(result, "disconnecting " + descriptor);
@@ -101,17 +101,17 @@ public final class UdpSocket implements AutoCloseable {
     }
   }
 
-  /// The upper half of the address it is bound to.
+  /// Returns the upper half of the bound address.
   public long localHigh() {
     return SocketAddress.high(localName(), 0);
   }
 
-  /// The lower half of the address it is bound to.
+  /// Returns the lower half of the bound address.
   public long localLow() {
     return SocketAddress.low(localName(), 0);
   }
 
-  /// The port it is bound to; 0 when it is not.
+  /// Returns the bound port, or 0 if unbound.
   public int localPort() {
     return SocketAddress.port(localName(), 0);
   }
@@ -128,12 +128,14 @@ public final class UdpSocket implements AutoCloseable {
     }
   }
 
-  /// Sets an option and throws when the kernel refuses.
+  /// Sets an option.
+  ///
+  /// @throws KernelException if the kernel rejects it
   public void set(SocketOption option, int value) {
     long _ = Syscall.SETSOCKOPT.check(trySet(option, value), option + "=" + value);
   }
 
-  /// Sets an option; 0 or `-errno`, for those that need a newer kernel or a capability.
+  /// Sets an option that may need a newer kernel or a capability, and returns 0 or `-errno`.
   public int trySet(SocketOption option, int value) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment cell = arena.allocateFrom(JAVA_INT, value);
@@ -155,11 +157,11 @@ public final class UdpSocket implements AutoCloseable {
     }
   }
 
-  /// Datagrams that the kernel dropped at this socket, in most cases for want of buffer: the
-  /// counter of SO_RXQ_OVFL without a datagram that carries it (SO_MEMINFO, since 4.12). Allocates
-  /// nothing.
+  /// Returns the number of datagrams that the kernel dropped at this socket, usually because its
+  /// buffer was full. This reads the SO_RXQ_OVFL counter through SO_MEMINFO (Linux 4.12), without
+  /// allocating.
   ///
-  /// @return an unsigned counter of 32 bits, or `-errno`
+  /// @return an unsigned 32-bit counter, or `-errno`
   public long dropped() {
     memory.setAtIndex(JAVA_INT, MEMINFO_COUNTS, Integer.BYTES * MEMINFO_COUNTS);
     long length = memory.address() + Integer.BYTES * MEMINFO_COUNTS;
@@ -206,8 +208,7 @@ public final class UdpSocket implements AutoCloseable {
     }
   }
 
-  /// Chooses the interface that IPv4 multicast leaves by; an IPv6 socket takes
-  /// [SocketOption#IPV6_MULTICAST_IF] as an int.
+  /// Sets the egress interface for IPv4 multicast. For IPv6, set [SocketOption#IPV6_MULTICAST_IF].
   public void multicastInterface(int interfaceIndex) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment request = arena.allocate(12, 4);

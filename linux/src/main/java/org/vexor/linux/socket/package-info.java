@@ -1,13 +1,8 @@
-/// UDP sockets by system calls, with batches whose kernel structures are made once.
+/// UDP sockets on raw system calls. Open and configure a [UdpSocket], then use [ReceiveBatch]
+/// (recvmmsg) and [SendBatch] (sendmmsg) for I/O.
 ///
-/// ```
-/// UdpSocket (open, bind, options)  -->  ReceiveBatch.receive  recvmmsg(2)
-///                                  -->  SendBatch.send        sendmmsg(2)
-/// ```
-///
-/// Addresses are two longs in network order and a port; IPv4 is `::ffff:a.b.c.d`. Invariants:
-/// batches allocate nothing after they are made and answer a count or `-errno`. Entry type:
-/// [UdpSocket]. May depend on `org.vexor.linux` only.
+/// Batches preallocate their kernel structures and return a count or `-errno`. They are not
+/// thread-safe. Addresses are pairs of big-endian longs, with IPv4 mapped to `::ffff:a.b.c.d`.
 @NullMarked
 package org.vexor.linux.socket;
 

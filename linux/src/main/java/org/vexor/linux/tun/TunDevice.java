@@ -11,17 +11,17 @@ import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.Syscall;
 
-/// A network interface whose other end is this program: IP packets that the kernel sends by it are
-/// read here, and what is written here comes in by it (Documentation/networking/tuntap.rst). It
-/// goes with its descriptor, and its addresses and routes go with it, however the program ends.
+/// A TUN interface, through which this process exchanges IP packets with the kernel
+/// (Documentation/networking/tuntap.rst). The interface disappears with its addresses and routes
+/// when it is closed or the process ends.
 ///
-/// Threading: one reader and one writer at a time. Reading and writing allocate nothing.
+/// One thread may read while another writes. Neither allocates.
 public final class TunDevice implements AutoCloseable {
   private static final long TUNSETIFF = 0x400454caL;
   private static final int IFF_TUN = 0x0001;
   private static final int IFF_TUN_EXCL = 0x8000;
 
-  /// No header of four bytes in front of each packet: the packet says which IP it is.
+  /// Omits the 4-byte packet information header; the IP version identifies the protocol.
   private static final int IFF_NO_PI = 0x1000;
 
   /// struct ifreq: the name, then the flags.
@@ -39,11 +39,11 @@ public final class TunDevice implements AutoCloseable {
     this.name = name;
   }
 
-  /// Makes one in the network namespace of this thread. It is down and has no addresses.
+  /// Opens a TUN interface in the calling thread's network namespace. A new one is down and has no
+  /// addresses.
   ///
-  /// @param wanted its name; with `%d` in it the kernel fills in a free number
-  /// @throws KernelException when the kernel has no such devices, the name is taken, or
-  ///   CAP_NET_ADMIN is missing
+  /// @param namePattern the interface name; the kernel replaces `%d` with a free number
+  /// @throws KernelException if TUN is unavailable, the name is in use or CAP_NET_ADMIN is missing
   public static TunDevice open(String wanted) {
     return open(wanted, 0);
   }
@@ -91,32 +91,32 @@ public final class TunDevice implements AutoCloseable {
     };
   }
 
-  /// What the kernel calls it.
+  /// Returns the interface name.
   public String name() {
     return name;
   }
 
-  /// To wait at for POLLIN; it stays owned by this.
+  /// Returns the descriptor to poll for POLLIN, which remains owned by this object.
   public FileDescriptor file() {
     return file;
   }
 
-  /// Takes the next packet that the kernel sent, without waiting.
+  /// Reads one outbound packet from the kernel, without blocking.
   ///
-  /// @return its length; `-EAGAIN` when there is none
+  /// @return its length, or `-errno`; `-EAGAIN` if there is none
   public int read(long address, int capacity) {
     return (int) Syscall.READ.call(file.number(), address, capacity);
   }
 
-  /// Hands a packet to the kernel.
+  /// Injects a packet into the kernel.
   ///
-  /// @return its length, or `-errno`: EINVAL for what is no IP packet, EIO while the interface is
+  /// @return its length, or `-errno`: EINVAL if it is not an IP packet, EIO while the interface is
   ///   down
   public int write(long address, int length) {
     return (int) Syscall.WRITE.call(file.number(), address, length);
   }
 
-  /// Takes the interface away.
+  /// Closes the descriptor, which deletes a non-persistent interface.
   @Override
   public void close() {
     file.close();

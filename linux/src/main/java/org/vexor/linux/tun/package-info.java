@@ -1,12 +1,6 @@
-/// Network interfaces that are a program (TUN).
-///
-/// ```
-/// routes ─▶ kernel ─▶ TunDevice.read ─▶ program
-/// sockets, forwarding ◀─ kernel ◀─ TunDevice.write ◀─ program
-/// ```
-///
-/// Invariants: an interface goes with its process, and takes its addresses and routes along. Entry
-/// type: [TunDevice]. Addresses, routes and MTU: [org.vexor.linux.netlink.InterfaceSetup].
+/// TUN interfaces. [TunDevice] reads and writes their packets, with one reader and one writer
+/// thread at most, and [org.vexor.linux.netlink.InterfaceSetup] configures their addresses, routes
+/// and MTU.
 @NullMarked
 package org.vexor.linux.tun;
 

@@ -11,16 +11,15 @@ import org.vexor.linux.Errno;
 import org.vexor.linux.MappedMemory;
 import org.vexor.linux.Syscall;
 
-/// Buffers that the kernel takes one by one for what it receives (a provided-buffer ring, since
-/// 5.19).
+/// An io_uring provided-buffer ring, from which the kernel picks receive buffers (Linux 5.19).
 ///
-/// Whoever adds counts: never more than `entries` may be with the kernel. Owner thread only; lives
-/// no longer than its [IoUring], which is closed first.
+/// The caller must never have more than `entries` buffers in it. Confined to the thread that owns
+/// the [IoUring], which must be closed first.
 public final class BufferRing implements AutoCloseable {
-  /// The most that the kernel takes; ids are 16 bits.
+  /// The kernel's limit.
   public static final int MAX_ENTRIES = 1 << 15;
 
-  /// A multiple of the page size of both machines, which aarch64 chooses when the kernel is built.
+  /// The largest page size; on aarch64 it is a kernel build option.
   private static final long PAGE_BYTES = 1 << 16;
 
   private static final VarHandle TAIL = JAVA_SHORT.varHandle();
@@ -31,11 +30,11 @@ public final class BufferRing implements AutoCloseable {
   private final int group;
   private int tail;
 
-  /// Registers an empty one.
+  /// Registers an empty ring.
   ///
   /// @param entries a power of two up to [#MAX_ENTRIES]
-  /// @param group its number within the io_uring
-  /// @throws org.vexor.linux.KernelException when the kernel refuses
+  /// @param group the buffer group id
+  /// @throws org.vexor.linux.KernelException if the registration fails
   public BufferRing(IoUring owner, int entries, int group) {
     if (entries < 1 || entries > MAX_ENTRIES || Integer.bitCount(entries) != 1) {
       throw new IllegalArgumentException(
@@ -67,18 +66,18 @@ public final class BufferRing implements AutoCloseable {
     return group;
   }
 
-  /// Adds a buffer; the kernel sees it after [#publish].
+  /// Adds a buffer, which the kernel sees after [#publish].
   ///
-  /// @param id 0..65535, which the completion names
+  /// @param id 0..65535; reported in the completion that uses the buffer
   public void add(long address, int length, int id) {
     long at = (long) (tail++ & (entries - 1)) * UringLayout.BUF_BYTES;
     ring.set(JAVA_LONG, at, address);
     ring.set(JAVA_INT, at + UringLayout.BUF_LEN, length);
-    // Two bytes, not four: behind the id of entry 0 lies the tail.
+    // Write only two bytes: the ring's tail follows the id of entry 0.
     ring.set(JAVA_SHORT, at + UringLayout.BUF_ID, (short) id);
   }
 
-  /// Hands over what was added.
+  /// Makes the added buffers available to the kernel.
   public void publish() {
     // Pairs with the kernel's acquire in io_ring_buffer_select.
     TAIL.setRelease(ring, (long) UringLayout.BUF_RING_TAIL, (short) tail);

@@ -15,13 +15,12 @@ import org.vexor.linux.MappedMemory;
 import org.vexor.linux.Syscall;
 import org.vexor.linux.process.EventFd;
 
-/// One io_uring: a queue of requests to the kernel and a queue of their results.
+/// An io_uring instance with its submission and completion queues.
 ///
-/// Made by any thread and, where the kernel can, disabled until [#enable], which makes its caller
-/// the owner: the one thread that may do all else. Nothing allocates after the opening.
+/// Any thread may open it. The thread that then calls [#enable] owns it, and only that thread may
+/// use it. The I/O methods do not allocate.
 public final class IoUring implements AutoCloseable {
-  /// [#result]s are `-errno` when negative; a completion with this flag is not the last of its
-  /// request.
+  /// A completion flag: the request will produce more completions.
   public static final int CQE_F_MORE = 1 << 1;
 
   private static final int CQE_F_BUFFER = 1;
@@ -29,8 +28,8 @@ public final class IoUring implements AutoCloseable {
   private static final int CANCEL_ALL = 1;
   private static final int NO_TIMEOUT = -1;
 
-  /// Kernel threads that may serve requests which block: sockets do not, so none is needed; one of
-  /// each kind is the least that can be asked for.
+  /// The limit on kernel worker threads of each kind. Socket requests need none, but 1 is the
+  /// minimum.
   private static final int WORKERS = 1;
 
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
@@ -69,11 +68,11 @@ public final class IoUring implements AutoCloseable {
     enabled = !setup.disabled();
   }
 
-  /// Opens one with the best set-up that this kernel takes.
+  /// Opens a ring with the best setup flags that the kernel supports.
   ///
-  /// @param submissions requests that can be queued before an enter; a power of two
-  /// @param completions results that can wait; a power of two, more than can arrive at once
-  /// @throws KernelException when the kernel has none, or keeps it from this process
+  /// @param submissions the submission queue size, a power of two
+  /// @param completions the completion queue size, a power of two above the largest burst
+  /// @throws KernelException if io_uring is unavailable or disabled for this process
   public static IoUring open(int submissions, int completions) {
     UringSetup setup = UringSetup.create(submissions, completions);
     IoUring opened = null;
@@ -97,16 +96,16 @@ public final class IoUring implements AutoCloseable {
     }
   }
 
-  /// What the kernel gave, for reports: `deferred task running` and so on.
+  /// Describes the task running mode for reports, such as `deferred task running`.
   public String mode() {
     return setup.mode();
   }
 
-  /// From now on `event` is signalled when there are completions, or work to be run by [#enter], as
-  /// long as [#signalling] says so. To poll the ring itself is not enough: with deferred task
-  /// running nobody wakes the sleeper (seen on 6.18).
+  /// Registers an eventfd that is signalled for completions and deferred work while [#signalling]
+  /// is on. Polling the ring's own descriptor is not enough: with deferred task running it does not
+  /// wake the thread (observed on Linux 6.18).
   ///
-  /// @throws KernelException when the kernel refuses
+  /// @throws KernelException if the registration fails
   public void signal(EventFd event) {
     signalling(false);
     try (Arena local = Arena.ofConfined()) {
@@ -116,16 +115,16 @@ public final class IoUring implements AutoCloseable {
     }
   }
 
-  /// Switches the signals on or off. After it was switched on, [#available] and [#needsEnter] show
-  /// all that was not signalled; so look there before going to sleep.
+  /// Enables or disables eventfd signals. After enabling them, check [#available] and [#needsEnter]
+  /// before sleeping, since earlier events were not signalled.
   public void signalling(boolean on) {
-    // Ordered before the looks at the ring that follow; pairs with the kernel's order in
-    // io_req_local_work_add: first the ring's flags, then this one.
+    // Must be ordered before the following reads of the ring. Pairs with io_req_local_work_add,
+    // which sets the ring's flags and then reads this one.
     WORD.setVolatile(ring, (long) setup.cqFlags(), on ? 0 : UringLayout.CQ_EVENTFD_DISABLED);
     VarHandle.fullFence();
   }
 
-  /// Makes the calling thread the owner; the first time only.
+  /// Enables the ring and makes the calling thread its owner. Later calls have no effect.
   public void enable() {
     if (!enabled) {
       long _ =
@@ -139,9 +138,9 @@ public final class IoUring implements AutoCloseable {
     return enabled;
   }
 
-  /// Begins a request, all zero but what is given.
+  /// Claims a zeroed submission queue entry and sets its common fields.
   ///
-  /// @return where it lies in [#requests()], or -1 when the queue is full: enter first
+  /// @return its offset in [#requests()], or -1 if the queue is full
   long prepare(int opcode, int fd, long userData) {
     int head = (int) WORD.getAcquire(ring, (long) setup.sqHead());
     if (sqTail - head == setup.sqEntries()) {
@@ -161,21 +160,21 @@ public final class IoUring implements AutoCloseable {
     return sqes;
   }
 
-  /// Queues a request that does nothing but complete with 0.
+  /// Queues a no-op, which completes with 0.
   ///
-  /// @return false when the queue is full
+  /// @return false if the submission queue is full
   public boolean nop(long userData) {
     return prepare(UringLayout.OP_NOP, -1, userData) >= 0;
   }
 
-  /// Queues a wait for a descriptor, once.
+  /// Queues a one-shot poll.
   ///
-  /// @param events as those of a [org.vexor.linux.process.PollSet]
-  /// @return false when the queue is full
+  /// @param events the poll mask, as for [org.vexor.linux.process.PollSet]
+  /// @return false if the submission queue is full
   public boolean poll(FileDescriptor of, int events, long userData) {
     long at = prepare(UringLayout.OP_POLL_ADD, of.number(), userData);
     if (at >= 0) {
-      // poll32_events shares its place with the flags of messages.
+      // poll32_events is in a union with msg_flags.
       sqes.set(JAVA_INT, at + UringLayout.SQE_MSG_FLAGS, events);
     }
     return at >= 0;
@@ -183,9 +182,9 @@ public final class IoUring implements AutoCloseable {
 
   /// Queues a sendmsg(2).
   ///
-  /// @param message address of a msghdr that stays as it is until the completion
-  /// @param flags MSG_ flags
-  /// @return false when the queue is full
+  /// @param message the address of a msghdr, which must not change until the completion
+  /// @param flags the MSG_ flags
+  /// @return false if the submission queue is full
   public boolean sendMessage(int socket, long message, int flags, long userData) {
     long at = prepare(UringLayout.OP_SENDMSG, socket, userData);
     if (at >= 0) {
@@ -196,7 +195,7 @@ public final class IoUring implements AutoCloseable {
     return at >= 0;
   }
 
-  /// Queues a recvmsg(2) that repeats itself into buffers of a [BufferRing].
+  /// Queues a multishot recvmsg(2) that takes its buffers from a [BufferRing].
   boolean receiveMessages(int socket, long template, int group, int flags, long userData) {
     long at = prepare(UringLayout.OP_RECVMSG, socket, userData);
     if (at >= 0) {
@@ -210,25 +209,25 @@ public final class IoUring implements AutoCloseable {
     return at >= 0;
   }
 
-  /// Whether [#enter] has something to do: requests queued, or completions that the kernel holds
-  /// back until the owner runs its deferred work or makes room.
+  /// Returns whether [#enter] is needed, for unsubmitted requests, deferred task work or overflowed
+  /// completions.
   public boolean needsEnter() {
     int flags = (int) WORD.getAcquire(ring, (long) setup.sqFlags());
     return sqTail != sqPublished
         || (flags & (UringLayout.SQ_TASKRUN | UringLayout.SQ_CQ_OVERFLOW)) != 0;
   }
 
-  /// Hands queued requests over and lets the kernel post completions, without waiting.
+  /// Submits queued requests and runs deferred work, without blocking.
   ///
-  /// @return how many requests it took, or `-errno`: EBUSY and EAGAIN mean later, EEXIST another
-  ///   thread owns this ring
+  /// @return the number submitted, or `-errno`: EBUSY or EAGAIN to retry later, EEXIST if another
+  ///   thread owns the ring
   public int enter() {
     int count = publish();
     return entered(
         Syscall.IO_URING_ENTER.call(file.number(), count, 0, UringLayout.ENTER_GETEVENTS, 0, 0));
   }
 
-  /// As [#enter], and waits until `completions` are there or the time is over (`-ETIME`).
+  /// Like [#enter()], but waits for `completions` completions or the timeout (`-ETIME`).
   public int enter(int completions, long timeoutNs) {
     int count = publish();
     waitTime.setAtIndex(JAVA_LONG, 0, timeoutNs / NANOS_PER_SECOND);
@@ -250,33 +249,33 @@ public final class IoUring implements AutoCloseable {
   }
 
   private int entered(long result) {
-    // What the kernel took it has read: its head says how far, also when the wait failed.
+    // The kernel's head shows what was submitted, even if the wait failed.
     sqPublished = (int) WORD.getAcquire(ring, (long) setup.sqHead());
     return (int) result;
   }
 
-  /// Completions that wait.
+  /// Returns the number of unconsumed completions.
   public int available() {
     // Pairs with the kernel's release in io_commit_cqring.
     return (int) WORD.getAcquire(ring, (long) setup.cqTail()) - cqHead;
   }
 
-  /// The `user_data` of the request that completion `i` answers, 0 being the oldest.
+  /// Returns the `user_data` of completion `i`, where 0 is the oldest.
   public long userData(int i) {
     return ring.get(JAVA_LONG, completion(i));
   }
 
-  /// Its result, or `-errno`.
+  /// Returns the result of completion `i`, or `-errno`.
   public int result(int i) {
     return ring.get(JAVA_INT, completion(i) + UringLayout.CQE_RES);
   }
 
-  /// Its flags.
+  /// Returns the flags of completion `i`.
   public int flags(int i) {
     return ring.get(JAVA_INT, completion(i) + UringLayout.CQE_FLAGS);
   }
 
-  /// The buffer that completion flags name, or -1.
+  /// Returns the buffer id in a completion's flags, or -1 if it has none.
   public static int bufferId(int flags) {
     return (flags & CQE_F_BUFFER) == 0 ? -1 : flags >>> CQE_BUFFER_SHIFT;
   }
@@ -285,22 +284,23 @@ public final class IoUring implements AutoCloseable {
     return setup.cqes() + (long) ((cqHead + i) & (setup.cqEntries() - 1)) * UringLayout.CQE_BYTES;
   }
 
-  /// Gives the places of the oldest `count` completions back to the kernel.
+  /// Consumes the oldest `count` completions.
   public void advance(int count) {
     cqHead += count;
-    // Pairs with the kernel's acquire where it looks for room.
+    // Pairs with the kernel's acquire when it checks for free entries.
     WORD.setRelease(ring, (long) setup.cqHead(), cqHead);
   }
 
-  /// Completions that the kernel lost for want of memory; 0 unless the system is out of it.
+  /// Returns the number of completions that the kernel dropped, which happens only when it is out
+  /// of memory.
   public int overflowed() {
     return (int) WORD.getAcquire(ring, (long) setup.cqOverflow());
   }
 
-  /// Cancels the requests with this `user_data` and waits until they are; their last completions
-  /// come by the next [#enter].
+  /// Synchronously cancels the requests with this `user_data`. Their final completions arrive with
+  /// the next [#enter].
   ///
-  /// @return how many there were, or `-errno`: EEXIST when another thread owns this ring
+  /// @return the number cancelled, or `-errno`; EEXIST if another thread owns the ring
   public int cancel(long userData) {
     cancelArgument.set(JAVA_LONG, UringLayout.SYNC_CANCEL_ADDR, userData);
     return (int) register(UringLayout.REGISTER_SYNC_CANCEL, cancelArgument.address(), 1);
@@ -310,8 +310,8 @@ public final class IoUring implements AutoCloseable {
     return Syscall.IO_URING_REGISTER.call(file.number(), operation, argument, count);
   }
 
-  /// Closes the ring; the kernel cancels what is still under way, soon after. Cancel requests first
-  /// whose buffers are to be used for something else.
+  /// Closes the ring. The kernel cancels pending requests asynchronously, so [#cancel] them first
+  /// if their buffers will be reused.
   @Override
   public void close() {
     if (file.isOpen()) {

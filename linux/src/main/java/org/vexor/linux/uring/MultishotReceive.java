@@ -11,27 +11,26 @@ import org.vexor.linux.socket.PacketInfo;
 import org.vexor.linux.socket.SocketAddress;
 import org.vexor.linux.socket.SocketOption;
 
-/// A recvmsg(2) that is armed once and completes for each datagram, into a buffer of its own (since
-/// 6.0).
+/// A multishot recvmsg(2), which is armed once and completes for each datagram with a provided
+/// buffer (Linux 6.0). Each buffer has this fixed layout:
 ///
 /// ```
-///  buffer: | name length, control length, payload length, flags | name 32 | control 64 | payload |
-///            16 bytes                                                                  ▲ PAYLOAD
+/// | io_uring_recvmsg_out 16 | name 32 | control 64 | payload |
 /// ```
 ///
-/// The areas keep their size whatever is in them. A completion without [IoUring#CQE_F_MORE] is the
-/// last: arm again, after giving buffers back when it was `-ENOBUFS`; datagrams wait in the socket
-/// meanwhile. An empty datagram ends it too, and is none the less received.
+/// A completion without [IoUring#CQE_F_MORE] ends the request, which must then be rearmed; after
+/// `-ENOBUFS`, add buffers first. Datagrams stay queued in the socket meanwhile. An empty datagram
+/// also ends the request, but is delivered.
 public final class MultishotReceive {
   private static final int OUT_BYTES = 16;
   private static final int OUT_CONTROL_LENGTH = 4;
   private static final int OUT_FLAGS = 12;
   private static final int NAME_BYTES = 32;
 
-  /// Room for SO_RXQ_OVFL (24) and packet info of either family (32 or 40).
+  /// Space for SO_RXQ_OVFL (24) and the packet info of either family (32 or 40).
   private static final int CONTROL_BYTES = 64;
 
-  /// Where in a buffer the payload begins; the room before it is the kernel's.
+  /// The offset of the payload in a buffer. The kernel writes metadata before it.
   public static final int PAYLOAD = OUT_BYTES + NAME_BYTES + CONTROL_BYTES;
 
   private static final int CONTROL = OUT_BYTES + NAME_BYTES;
@@ -43,29 +42,29 @@ public final class MultishotReceive {
 
   private final MemorySegment template;
 
-  /// @param arena lives as long as a request of this is armed
+  /// @param arena must stay open while a request is armed
   public MultishotReceive(Arena arena) {
     template = arena.allocate(MSGHDR_BYTES, 8);
     template.set(JAVA_INT, MSGHDR_NAME_LENGTH, NAME_BYTES);
     template.set(JAVA_LONG, MSGHDR_CONTROL_LENGTH, CONTROL_BYTES);
   }
 
-  /// Queues the request. Give buffers first: with none it ends at once with `-ENOBUFS`, whether a
-  /// datagram waits or not.
+  /// Queues the request. Publish buffers first: without any, it fails immediately with `-ENOBUFS`,
+  /// even if no datagram is waiting.
   ///
-  /// @return false when the submission queue is full
+  /// @return false if the submission queue is full
   public boolean arm(IoUring ring, int socket, BufferRing buffers, long userData) {
     return ring.receiveMessages(socket, template.address(), buffers.group(), 0, userData);
   }
 
-  /// The payload bytes in a buffer, or -1 when the result cannot hold the kernel's own header.
+  /// Returns the payload length, or -1 if the result is shorter than the metadata.
   ///
-  /// @param result of the completion
+  /// @param result the completion's result
   public static int length(int result) {
     return result < PAYLOAD ? -1 : result - PAYLOAD;
   }
 
-  /// Whether the datagram at `buffer` was longer than its room.
+  /// Returns whether the datagram was longer than its buffer.
   public static boolean truncated(MemorySegment memory, long buffer) {
     return (memory.get(JAVA_INT_UNALIGNED, buffer + OUT_FLAGS) & MSG_TRUNC) != 0;
   }
@@ -85,9 +84,9 @@ public final class MultishotReceive {
     return SocketAddress.port(memory, buffer + OUT_BYTES);
   }
 
-  /// Points `info` at where the datagram was sent to.
+  /// Parses the datagram's destination address into `info`.
   ///
-  /// @return false when the message does not tell
+  /// @return false if the message has no packet info
   public static boolean readTarget(MemorySegment memory, long buffer, PacketInfo info) {
     int given = memory.get(JAVA_INT_UNALIGNED, buffer + OUT_CONTROL_LENGTH);
     return info.read(memory, buffer + CONTROL, Math.clamp(given, 0, CONTROL_BYTES));

@@ -87,7 +87,7 @@ final class UringLayout {
   static final int BUF_LEN = 8;
   static final int BUF_ID = 12;
 
-  /// The ring's tail lies in the unused bytes of its first entry.
+  /// The ring's tail overlays the reserved field of its first entry.
   static final int BUF_RING_TAIL = 14;
 
   static final int OP_NOP = 0;

@@ -9,24 +9,24 @@ import org.vexor.linux.socket.SendBatch;
 import org.vexor.linux.socket.SocketAddress;
 import org.vexor.linux.socket.UdpSocket;
 
-/// Whether io_uring can receive UDP here, found out by doing it: the kernel's own list of
-/// operations does not tell multishot requests.
+/// Tests whether io_uring can receive UDP on this host. It does a real receive, because the
+/// kernel's opcode probe does not reveal multishot support.
 public sealed interface UringProbe {
-  /// It received.
+  /// Multishot receive works.
   ///
-  /// @param mode what the kernel gave, as [IoUring#mode]
+  /// @param mode see [IoUring#mode]
   record Supported(String mode) implements UringProbe {}
 
-  /// It cannot.
+  /// io_uring or multishot receive is unavailable.
   ///
-  /// @param remedy what to type or change; empty when nothing is known to help
+  /// @param remedy the fix for an operator, or empty if none is known
   record Unsupported(String reason, String remedy) implements UringProbe {}
 
-  /// It could not be tried.
+  /// The test itself could not be run.
   record Unknown(String why) implements UringProbe {}
 
-  /// Sends a datagram to itself over the loopback interface; takes well below a millisecond, and a
-  /// second when it does not come.
+  /// Sends a datagram to itself over loopback. Takes well under a millisecond, or one second if the
+  /// datagram is lost.
   static UringProbe run() {
     try (UdpSocket socket = UdpSocket.open(AddressFamily.INET)) {
       socket.bind(0, SocketAddress.MAPPED_PREFIX | 0x7f000001, 0);

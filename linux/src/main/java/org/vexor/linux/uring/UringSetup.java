@@ -9,9 +9,8 @@ import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.Syscall;
 
-/// What io_uring_setup(2) gave: the descriptor and where things lie in the mapped ring.
-///
-/// The index of a ring is read at the offset that the kernel names, since kernels differ.
+/// The result of io_uring_setup(2): the descriptor, and the offsets of the ring's fields, which
+/// vary between kernels.
 record UringSetup(
     FileDescriptor file,
     int flags,
@@ -33,7 +32,7 @@ record UringSetup(
           | UringLayout.SETUP_TASKRUN_FLAG
           | UringLayout.SETUP_R_DISABLED;
 
-  /// Best first: 6.6, 6.1, 5.19, then what every kernel takes.
+  /// The setup flags to try, in order: for Linux 6.6, 6.1, 5.19 and older.
   private static final int[] LADDER = {
     DEFERRED | UringLayout.SETUP_NO_SQARRAY,
     DEFERRED,
@@ -93,7 +92,7 @@ record UringSetup(
         params.get(JAVA_INT, cq + UringLayout.CQ_CQES));
   }
 
-  /// What mends a refusal of io_uring_setup(2); it is switched off in many places.
+  /// Returns the fix for an io_uring_setup(2) error. Many hosts and containers disable io_uring.
   static String remedy(long result) {
     return switch ((int) -result) {
       case Errno.EPERM ->
@@ -113,7 +112,7 @@ record UringSetup(
     return (flags & UringLayout.SETUP_NO_SQARRAY) == 0;
   }
 
-  /// Both rings lie in one mapping.
+  /// Returns the size of the single mapping that holds both rings.
   long ringBytes() {
     long completions = cqes + (long) cqEntries * UringLayout.CQE_BYTES;
     long requests = hasSqArray() ? sqArray + 4L * sqEntries : 0;

@@ -1,17 +1,9 @@
-/// io_uring(7) for UDP: rings shared with the kernel, buffers lent to it, one request that receives
-/// for ever.
+/// The subset of io_uring(7) needed for UDP. [IoUring] is the ring, [BufferRing] provides receive
+/// buffers, [MultishotReceive] receives into them, and [UringProbe] tests for support.
 ///
-/// ```
-///  MultishotReceive.arm ──▶ IoUring submission queue ──enter──▶ kernel
-///  BufferRing.add, publish ───────────────────────────────────▶ kernel takes one for each datagram
-///  handler ◀── buffer id ◀── IoUring completion queue ◀──────── kernel
-/// ```
-///
-/// Invariants: a buffer is the kernel's from `publish` until a completion names it; with deferred
-/// task running, completions appear only while the owner enters, and only the owner may enter.
-/// Layouts and numbers: include/uapi/linux/io_uring.h. Entry types: [IoUring]; [UringProbe] says
-/// whether it works here. May depend on `org.vexor.linux`, `org.vexor.linux.process` and
-/// `org.vexor.linux.socket`.
+/// A buffer belongs to the kernel from `publish` until a completion returns it. A ring is confined
+/// to the thread that enabled it; with deferred task running, completions appear only while that
+/// thread calls `enter`. The layouts follow include/uapi/linux/io_uring.h.
 @NullMarked
 package org.vexor.linux.uring;
 

@@ -1,13 +1,13 @@
 package org.vexor.linux.xdp;
 
-/// Who copies packets between NIC and UMEM.
+/// Whether an AF_XDP socket copies packets between the NIC and the UMEM.
 public enum BindMode {
-  /// The kernel: XDP_COPY. Works on every device.
+  /// XDP_COPY, which works on any device.
   COPY(2),
-  /// Nobody: XDP_ZEROCOPY. EOPNOTSUPP when the driver cannot.
+  /// XDP_ZEROCOPY. Binding fails with EOPNOTSUPP if the driver does not support it.
   ZERO_COPY(4),
-  /// Zero-copy if the driver can, else copy; ask [XdpSocket#zeroCopy()] which it was. Some old i40e
-  /// drivers then fail at the first send only.
+  /// Zero-copy if available, otherwise copy; see [XdpSocket#zeroCopy()]. Some old i40e drivers
+  /// accept the bind and fail only at the first send.
   EITHER(0);
 
   private final int flags;

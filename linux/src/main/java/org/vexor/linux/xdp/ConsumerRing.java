@@ -2,8 +2,8 @@ package org.vexor.linux.xdp;
 
 import java.lang.foreign.MemorySegment;
 
-/// A ring that the kernel fills and we empty: available, read, release. Memory order and threading
-/// as in [ProducerRing], with the roles changed.
+/// An AF_XDP ring that the kernel produces into. Call [#available], read the entries, then
+/// [#release] them. See [ProducerRing] for memory ordering. Not thread-safe.
 public abstract sealed class ConsumerRing permits CompletionRing, ReceiveRing {
   final MemorySegment memory;
   private final RingOffsets offsets;
@@ -23,8 +23,8 @@ public abstract sealed class ConsumerRing permits CompletionRing, ReceiveRing {
     this.seenProducer = producerAcquire();
   }
 
-  /// How many entries may be read now, at most `limit`. Looks at the kernel's index only when those
-  /// seen before are used up, so a batch may be shorter than what is there.
+  /// Returns the number of readable entries, up to `limit`. The producer index is reread only when
+  /// the cached entries are used up, so more may be waiting.
   public final int available(int limit) {
     int count = seenProducer - consumer;
     if (count == 0) {
@@ -34,28 +34,29 @@ public abstract sealed class ConsumerRing permits CompletionRing, ReceiveRing {
     return Math.min(count, limit);
   }
 
-  /// Entries that the kernel has published and that are not released yet.
+  /// Returns the number of published entries that have not been released.
   public final int backlog() {
     return producerAcquire() - consumer;
   }
 
-  /// Whether the kernel has put anything here since the ring was made. Any thread.
+  /// Returns whether the kernel has produced any entry. Thread-safe.
   public final boolean wasUsed() {
     return producerAcquire() != 0;
   }
 
-  /// Gives the first `count` entries back to the kernel; reading them is over.
+  /// Releases the first `count` entries, which must not be read afterwards.
   public final void release(int count) {
     consumer += count;
     ProducerRing.INDEX.setRelease(memory, offsets.consumer(), consumer);
   }
 
-  /// Entries it holds; a power of two.
+  /// Returns the ring's capacity, a power of two.
   public final int size() {
     return size;
   }
 
-  /// The slot of the entry `ahead` of the next to release, in entries of `bytes`.
+  /// Returns the byte offset of the entry `ahead` positions past the consumer index, for entries of
+  /// `bytes` each.
   final long slot(int ahead, int bytes) {
     return entries + (long) ((consumer + ahead) & mask) * bytes;
   }

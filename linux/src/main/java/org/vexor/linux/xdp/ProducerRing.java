@@ -5,12 +5,12 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.VarHandle;
 
-/// A ring that we fill and the kernel empties: reserve, put, submit.
+/// An AF_XDP ring that the kernel consumes. Call [#reserve], write the entries, then [#submit]
+/// them.
 ///
-/// Indexes are free-running u32: an entry is at `index & (size - 1)`, a distance is a wrapping
-/// subtraction. Entries are written plainly; the release of the producer index publishes them and
-/// pairs with the kernel's acquire (net/xdp/xsk_queue.h). One thread owns the ring; nothing is
-/// allocated.
+/// Indexes are free-running u32 values, masked by `size - 1`. Entries are written with plain stores
+/// and published by the release store of the producer index, which pairs with the kernel's acquire
+/// (net/xdp/xsk_queue.h). Does not allocate. Not thread-safe.
 public abstract sealed class ProducerRing permits FillRing, TransmitRing {
   static final VarHandle INDEX = JAVA_INT.varHandle().withInvokeExactBehavior();
   private static final int XDP_RING_NEED_WAKEUP = 1;
@@ -33,7 +33,7 @@ public abstract sealed class ProducerRing permits FillRing, TransmitRing {
     this.seenConsumer = consumerAcquire();
   }
 
-  /// How many of `wanted` entries may be put now; fewer when the ring is nearly full.
+  /// Returns the number of entries that may be written now, up to `wanted`.
   public final int reserve(int wanted) {
     int free = size - (producer - seenConsumer);
     if (free < wanted) {
@@ -43,31 +43,33 @@ public abstract sealed class ProducerRing permits FillRing, TransmitRing {
     return Math.min(free, wanted);
   }
 
-  /// Gives the first `count` entries that were put since the last submit to the kernel.
+  /// Publishes the first `count` entries written since the last submit.
   public final void submit(int count) {
     producer += count;
     INDEX.setRelease(memory, offsets.producer(), producer);
   }
 
-  /// How many submitted entries the kernel has not taken yet.
+  /// Returns the number of submitted entries that the kernel has not consumed.
   public final int pending() {
     seenConsumer = consumerAcquire();
     return producer - seenConsumer;
   }
 
-  /// Entries it holds; a power of two.
+  /// Returns the ring's capacity, a power of two.
   public final int size() {
     return size;
   }
 
-  /// Whether the kernel sleeps and wants a system call to go on. To be asked after [#submit]: the
-  /// fence keeps this read from passing the release of the index, or both sides could sleep.
+  /// Returns whether the kernel needs a system call to continue. Call it after [#submit]. The fence
+  /// keeps this load from being reordered before the index store, which could leave both sides
+  /// asleep.
   public final boolean needsWakeup() {
     VarHandle.fullFence();
     return ((int) INDEX.getOpaque(memory, offsets.flags()) & XDP_RING_NEED_WAKEUP) != 0;
   }
 
-  /// The slot of the entry `ahead` of the next to submit, in entries of `bytes`.
+  /// Returns the byte offset of the entry `ahead` positions past the producer index, for entries of
+  /// `bytes` each.
   final long slot(int ahead, int bytes) {
     return entries + (long) ((producer + ahead) & mask) * bytes;
   }

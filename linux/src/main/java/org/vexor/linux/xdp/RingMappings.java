@@ -8,13 +8,14 @@ import java.lang.foreign.StructLayout;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.MappedMemory;
 
-/// The rings of a socket as mapped memory: sized, found and mapped here, unmapped by close.
+/// Creates and maps the four rings of an AF_XDP socket. Closing unmaps them.
 final class RingMappings implements AutoCloseable {
   private final Arena arena = Arena.ofShared();
   private final FileDescriptor file;
   private final MemorySegment offsets = arena.allocate(XdpLayouts.XDP_MMAP_OFFSETS_LAYOUT);
 
-  /// Has the kernel make the rings. One of size 0 is left out, and stands empty in plain memory.
+  /// Sets the ring sizes and reads their offsets. A ring of size 0 is not created, and is backed by
+  /// ordinary memory so that it stays empty.
   RingMappings(FileDescriptor file, XdpSocketOptions options) {
     this.file = file;
     try {

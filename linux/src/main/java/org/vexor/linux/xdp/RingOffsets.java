@@ -1,10 +1,10 @@
 package org.vexor.linux.xdp;
 
-/// Where the parts of a ring lie in its mapping, in bytes; the kernel tells (XDP_MMAP_OFFSETS), and
-/// kernels differ.
+/// The byte offsets of a ring's fields in its mapping, as reported by XDP_MMAP_OFFSETS. They vary
+/// between kernels.
 ///
-/// @param producer u32 index of who fills
-/// @param consumer u32 index of who empties
+/// @param producer the u32 producer index
+/// @param consumer the u32 consumer index
 /// @param entries the first entry
-/// @param flags u32 with XDP_RING_NEED_WAKEUP
+/// @param flags the u32 that holds XDP_RING_NEED_WAKEUP
 public record RingOffsets(long producer, long consumer, long entries, long flags) {}

@@ -9,7 +9,7 @@ import org.vexor.linux.Errno;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.Syscall;
 
-/// The calls that set up an AF_XDP socket, each with what mends it.
+/// The system calls that set up an AF_XDP socket, with a suggested fix for each failure.
 final class SocketCalls {
   private static final int SOCK_RAW = 3;
   private static final int SOCK_CLOEXEC = 0x80000;
@@ -44,7 +44,7 @@ final class SocketCalls {
         socket.number(), level, option, value.address(), value.byteSize());
   }
 
-  /// Reads an option into `value`; how many bytes the kernel knows of it, old ones know fewer.
+  /// Reads an option into `value` and returns its length, which is shorter on old kernels.
   static int get(FileDescriptor socket, int option, MemorySegment value, String what) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment length = arena.allocateFrom(JAVA_INT, (int) value.byteSize());

@@ -4,24 +4,24 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.MemorySegment;
 
-/// Packets for the kernel to send (XDP_TX_RING): struct xdp_desc.
+/// The TX ring (XDP_TX_RING), with a struct xdp_desc for each packet to send.
 public final class TransmitRing extends ProducerRing {
-  /// @param memory the mapping of the ring, or memory laid out like one
-  /// @param size entries, a power of two
+  /// @param memory the ring's mapping, or memory with the same layout
+  /// @param size the number of entries, a power of two
   public TransmitRing(MemorySegment memory, RingOffsets offsets, int size) {
     super(memory, offsets, size);
   }
 
-  /// Puts a packet as entry `index` of those reserved. Its frame is the kernel's until it comes
-  /// back on the completion ring.
+  /// Writes a packet descriptor to reserved entry `index`. The kernel owns the frame until it
+  /// appears on the completion ring.
   ///
-  /// @param address byte offset in the UMEM of the Ethernet header; anywhere in a frame
-  /// @param length bytes from there, within the frame and the MTU plus header (longer ones are
-  ///   completed but never sent)
+  /// @param address the UMEM offset of the Ethernet header, anywhere in a frame
+  /// @param length must stay within the frame, and within the MTU plus header; longer packets are
+  ///   completed but never sent
   public void put(int index, long address, int length) {
     long slot = slot(index, XdpLayouts.DESCRIPTOR_BYTES);
     memory.set(JAVA_LONG, slot + XdpLayouts.DESCRIPTOR_ADDRESS, address);
-    // With the options behind it, which are 0: one word, as all of our machines are little-endian.
+    // One little-endian store sets the length and zeroes the options field after it.
     memory.set(JAVA_LONG, slot + XdpLayouts.DESCRIPTOR_LENGTH, length);
   }
 }

@@ -6,13 +6,12 @@ import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.MappedMemory;
 
-/// The packet memory that this process and the kernel share: equal frames, addressed by byte
-/// offset.
+/// An AF_XDP UMEM: packet memory shared with the kernel, divided into equal frames that are
+/// addressed by byte offset.
 ///
-/// It outlives the sockets that are opened over it: any number, one after another or at once, each
-/// of which registers it anew. It is unmapped when nothing refers to its segment any more, so a
-/// frame that somebody still reads stays good. Which frame is whose is its user's business, and so
-/// is that no frame is given to two sockets.
+/// Any number of sockets may use it, in turn or concurrently. It is unmapped by the garbage
+/// collector, so a frame stays readable after its socket is closed. The caller tracks frame
+/// ownership, and must not give a frame to two sockets.
 public final class Umem {
   private record Mapping(MemorySegment segment, boolean hugePages) {}
 
@@ -26,11 +25,11 @@ public final class Umem {
     this.frameBytes = frameBytes;
   }
 
-  /// Maps memory for `frames` frames of `frameBytes`, in huge pages when enough are free, else in
-  /// usual ones. Touched by the calling thread: pin it before, for memory near its processor.
+  /// Maps a UMEM, in huge pages if enough are free. The calling thread touches the memory, so pin
+  /// it first for NUMA locality.
   ///
   /// @param frameBytes 2048 or 4096
-  /// @throws KernelException when the kernel has no memory
+  /// @throws KernelException if the memory cannot be mapped
   public static Umem map(int frames, int frameBytes) {
     return new Umem(map(Arena.ofAuto(), (long) frames * frameBytes), frames, frameBytes);
   }
@@ -42,7 +41,7 @@ public final class Umem {
         MemorySegment whole = MappedMemory.mapHuge(arena, (bytes + huge - 1) / huge * huge);
         return new Mapping(whole.asSlice(0, bytes), true);
       } catch (KernelException e) {
-        // No huge pages (ENOMEM), or a kernel without them (EINVAL): usual ones serve.
+        // Fall back to normal pages if none are free (ENOMEM) or supported (EINVAL).
         if (e.errno() != Errno.ENOMEM && e.errno() != Errno.EINVAL) {
           throw e;
         }
@@ -51,27 +50,27 @@ public final class Umem {
     return new Mapping(MappedMemory.mapAnonymous(arena, bytes), false);
   }
 
-  /// All of it; an address of a ring is an offset in here.
+  /// Returns the whole memory. Ring addresses are offsets into it.
   public MemorySegment segment() {
     return mapping.segment;
   }
 
-  /// Bytes of a frame; a power of two.
+  /// Returns the frame size, a power of two.
   public int frameBytes() {
     return frameBytes;
   }
 
-  /// How many frames there are.
+  /// Returns the number of frames.
   public int frames() {
     return frames;
   }
 
-  /// Whether it lies in huge pages of 2 MiB.
+  /// Returns whether the memory is in 2 MiB huge pages.
   public boolean hugePages() {
     return mapping.hugePages;
   }
 
-  /// The start of the frame that an address lies in: what goes back on the fill ring.
+  /// Returns the start of the frame that contains `address`, for the fill ring.
   public long frameOf(long address) {
     return address & -(long) frameBytes;
   }

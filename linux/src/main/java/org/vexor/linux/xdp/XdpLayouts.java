@@ -8,8 +8,8 @@ import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.StructLayout;
 
-/// Structures and numbers of AF_XDP, kernel names kept; from include/uapi/linux/if_xdp.h, the same
-/// on x86_64 and aarch64.
+/// The AF_XDP structures and constants, from include/uapi/linux/if_xdp.h; identical on x86_64 and
+/// aarch64.
 final class XdpLayouts {
   static final int AF_XDP = 44;
   static final int SOL_XDP = 283;
@@ -77,7 +77,7 @@ final class XdpLayouts {
           JAVA_LONG.withName("rx_fill_ring_empty_descs"),
           JAVA_LONG.withName("tx_ring_empty_descs"));
 
-  // As numbers for the rings, which must not look up names for each packet.
+  // Precomputed, so that the rings do not look up fields by name for each packet.
   static final int DESCRIPTOR_BYTES = (int) XDP_DESC.byteSize();
   static final long DESCRIPTOR_ADDRESS = offset(XDP_DESC, "addr");
   static final long DESCRIPTOR_LENGTH = offset(XDP_DESC, "len");

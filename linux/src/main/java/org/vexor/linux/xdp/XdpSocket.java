@@ -12,18 +12,13 @@ import org.vexor.linux.Errno;
 import org.vexor.linux.FileDescriptor;
 import org.vexor.linux.Syscall;
 
-/// An AF_XDP socket with its packet memory and its four rings: one queue of one interface.
+/// An AF_XDP socket for one queue of one interface, with its UMEM and four rings.
 ///
-/// ```
-///            fill ->  kernel -> receive        frames for packets in
-///        transmit ->  kernel -> completion     frames of packets out
-/// ```
+/// Set it up in this order: open, populate the fill ring, [#bind], insert it into the XSKMAP,
+/// attach the program. Tear it down in reverse. An XSKMAP entry silently drops packets if its
+/// socket is unbound, or closed but still mapped.
 ///
-/// Order: open, put frames on the fill ring, [#bind], then the slot of the XSKMAP, then attach the
-/// program; to end, the reverse: an unbound socket in a slot, and one that is closed but still
-/// mapped, swallow packets.
-///
-/// Threading: one thread owns rings and wake-ups; [#statistics()] may be asked from any.
+/// One thread owns the rings and wakeups; [#statistics()] is thread-safe.
 public final class XdpSocket implements AutoCloseable {
   private static final int SOL_SOCKET = 1;
   private static final int SO_SNDBUF = 7;
@@ -33,8 +28,8 @@ public final class XdpSocket implements AutoCloseable {
   private static final int SO_BUSY_POLL_BUDGET = 70;
   private static final int MSG_DONTWAIT = 0x40;
 
-  /// A queue that was closed a moment ago is busy until a work queue of the kernel has run, about
-  /// 17 ms on a quiet machine; a hundred times that is certainly another program's.
+  /// A just-released queue stays busy until a kernel work item has run, about 17 ms on an idle
+  /// machine. After a hundred times that, another program must own it.
   private static final long BIND_PATIENCE_NS = 2_000_000_000;
 
   private static final long BIND_RETRY_NS = 5_000_000;
@@ -59,23 +54,22 @@ public final class XdpSocket implements AutoCloseable {
     transmit = mappings.transmit(options.transmitEntries());
   }
 
-  /// Opens a socket with packet memory of its own; as [#open(Umem, XdpSocketOptions)].
+  /// Opens a socket with a new UMEM; see [#open(Umem, XdpSocketOptions)].
   public static XdpSocket open(XdpSocketOptions options) {
     return open(Umem.map(options.frames(), options.frameBytes()), options);
   }
 
-  /// Opens a socket in the calling thread's network namespace over packet memory that is there,
-  /// with rings, not yet bound.
+  /// Opens an unbound socket on an existing UMEM, in the calling thread's network namespace.
   ///
-  /// @param options `frames` and `frameBytes` are those of `umem`
-  /// @throws org.vexor.linux.KernelException EPERM without CAP_NET_RAW, ENOBUFS above the limit of
-  ///   locked memory
+  /// @param options its `frames` and `frameBytes` must match `umem`
+  /// @throws org.vexor.linux.KernelException EPERM without CAP_NET_RAW, ENOBUFS above the locked
+  ///   memory limit
   public static XdpSocket open(Umem umem, XdpSocketOptions options) {
     return open(umem, options, true);
   }
 
-  /// As [#open(Umem, XdpSocketOptions)], for [#bindBeside]: the kernel pins and charges the packet
-  /// memory once for all sockets that share it, not for each again.
+  /// Opens a socket for [#bindBeside], without registering the UMEM again. The kernel then pins and
+  /// accounts the memory only once.
   public static XdpSocket openBeside(Umem umem, XdpSocketOptions options) {
     return open(umem, options, false);
   }
@@ -105,20 +99,20 @@ public final class XdpSocket implements AutoCloseable {
     }
   }
 
-  /// Binds to a queue. Waits up to half a second for one that is just being released.
+  /// Binds the socket to a queue, waiting up to 2 s if the queue is still being released.
   ///
   /// @param interfaceIndex in the calling thread's network namespace
-  /// @param queue receive queue number, from 0
-  /// @throws org.vexor.linux.KernelException EBUSY when another socket has the queue, EINVAL when
-  ///   there is no such queue, EOPNOTSUPP when the driver has no zero-copy
+  /// @param queue the receive queue number, from 0
+  /// @throws org.vexor.linux.KernelException EBUSY if another socket has the queue, EINVAL if the
+  ///   queue does not exist, EOPNOTSUPP if the driver lacks zero-copy
   public void bind(int interfaceIndex, int queue, BindMode mode) {
     bind(interfaceIndex, queue, mode.flags() | XdpLayouts.XDP_USE_NEED_WAKEUP, 0, "(" + mode + ")");
   }
 
-  /// As [#bind], in the mode of a socket that is bound already and whose packet memory this one
-  /// uses too (XDP_SHARED_UMEM with rings of its own, since 5.10).
+  /// Binds with XDP_SHARED_UMEM, using the UMEM and mode of a bound socket but separate rings
+  /// (Linux 5.10).
   ///
-  /// @param first not closed yet; it may be closed before this one afterwards
+  /// @param first must be open now, but may later be closed before this socket
   public void bindBeside(int interfaceIndex, int queue, XdpSocket first) {
     bind(
         interfaceIndex,
@@ -155,63 +149,64 @@ public final class XdpSocket implements AutoCloseable {
     }
   }
 
-  /// Whether the bound socket works without copies, as the kernel says.
+  /// Returns whether the socket was bound in zero-copy mode.
   public boolean zeroCopy() {
     return zeroCopy;
   }
 
-  /// Frames for packets to come.
+  /// Returns the fill ring.
   public FillRing fill() {
     return fill;
   }
 
-  /// Frames of packets that are sent.
+  /// Returns the completion ring.
   public CompletionRing completion() {
     return completion;
   }
 
-  /// Packets received.
+  /// Returns the RX ring.
   public ReceiveRing receive() {
     return receive;
   }
 
-  /// Packets to send.
+  /// Returns the TX ring.
   public TransmitRing transmit() {
     return transmit;
   }
 
-  /// The packet memory; it outlives this socket.
+  /// Returns the UMEM, which outlives this socket.
   public Umem umem() {
     return umem;
   }
 
-  /// Its descriptor: for the XSKMAP and for polling (POLLIN).
+  /// Returns the descriptor, for the XSKMAP and for polling. It remains owned by this socket.
   public FileDescriptor file() {
     return file;
   }
 
-  /// Has the kernel send what is on the transmit ring. In copy mode it is always needed and sends
-  /// some 32 packets a call; in zero-copy mode only when [ProducerRing#needsWakeup()] says so.
+  /// Makes the kernel process the TX ring. Copy mode always needs this, and sends about 32 packets
+  /// per call; zero-copy mode needs it only if [ProducerRing#needsWakeup()].
   ///
-  /// @return 0, or `-errno`: EAGAIN, EBUSY and ENOBUFS mean call again, ENETDOWN the link is down,
-  ///   ENXIO the device is gone
+  /// @return 0 or `-errno`: EAGAIN, EBUSY or ENOBUFS to retry, ENETDOWN if the link is down, ENXIO
+  ///   if the device was removed
   public int wakeTransmit() {
     return (int) Syscall.SENDTO.call(file.number(), 0, 0, MSG_DONTWAIT, 0, 0);
   }
 
-  /// Has the kernel go on receiving after the fill ring was empty ([ProducerRing#needsWakeup()] of
-  /// the fill ring), or poll the NIC when busy polling.
+  /// Makes the kernel resume receiving when the fill ring's [ProducerRing#needsWakeup()] is set, or
+  /// polls the NIC in busy-poll mode.
   ///
-  /// @return 0, or `-errno` as of [#wakeTransmit()]
+  /// @return 0 or `-errno`, as for [#wakeTransmit()]
   public int wakeReceive() {
     return (int) Syscall.RECVFROM.call(file.number(), 0, 0, MSG_DONTWAIT, 0, 0);
   }
 
-  /// Moves the NIC's work into our system calls: busy polling, since 5.11. Also wants
-  /// `napi_defer_hard_irqs` and `gro_flush_timeout` of the interface, which are not touched here.
+  /// Enables preferred busy polling, which runs the NIC's NAPI processing in this socket's system
+  /// calls (Linux 5.11). The interface's `napi_defer_hard_irqs` and `gro_flush_timeout` must be set
+  /// separately.
   ///
-  /// @param micros how long one call may poll
-  /// @param budget packets of one poll, 64 by default
+  /// @param micros maximum polling time per call
+  /// @param budget maximum number of packets per poll, normally 64
   /// @throws org.vexor.linux.KernelException EPERM without CAP_NET_ADMIN
   public void preferBusyPoll(int micros, int budget) {
     SocketCalls.setInt(file, SOL_SOCKET, SO_PREFER_BUSY_POLL, 1, "SO_PREFER_BUSY_POLL");
@@ -219,10 +214,10 @@ public final class XdpSocket implements AutoCloseable {
     SocketCalls.setInt(file, SOL_SOCKET, SO_BUSY_POLL_BUDGET, budget, "SO_BUSY_POLL_BUDGET");
   }
 
-  /// Lets one [#wakeTransmit()] send up to `packets` in copy mode; whether the kernel knows how
-  /// (since about 6.17).
+  /// Sets how many packets one [#wakeTransmit()] sends in copy mode.
   ///
-  /// @param packets 32 up to the size of the transmit ring
+  /// @param packets from 32 to the size of the TX ring
+  /// @return whether the kernel supports this (about Linux 6.17)
   public boolean transmitBudget(int packets) {
     try (Arena call = Arena.ofConfined()) {
       MemorySegment word = call.allocateFrom(JAVA_INT, packets);
@@ -230,9 +225,8 @@ public final class XdpSocket implements AutoCloseable {
     }
   }
 
-  /// Lets packets of so many bytes be on their way in copy mode, where each is charged to the
-  /// socket until the NIC has sent it. As much as the kernel allows: above sysctl net.core.wmem_max
-  /// it takes CAP_NET_ADMIN.
+  /// Sets the send buffer size, which in copy mode limits the bytes that the NIC has yet to send.
+  /// Without CAP_NET_ADMIN it is capped at net.core.wmem_max.
   public void sendBuffer(int bytes) {
     try (Arena call = Arena.ofConfined()) {
       MemorySegment word = call.allocateFrom(JAVA_INT, bytes);
@@ -244,7 +238,7 @@ public final class XdpSocket implements AutoCloseable {
     }
   }
 
-  /// The kernel's counters; those that old kernels have not are 0.
+  /// Returns the kernel's counters. Those that an old kernel lacks are 0.
   public XdpStatistics statistics() {
     StructLayout layout = XdpLayouts.XDP_STATISTICS_LAYOUT;
     try (Arena call = Arena.ofConfined()) {
@@ -260,12 +254,12 @@ public final class XdpSocket implements AutoCloseable {
     }
   }
 
-  /// Unmaps the rings and closes the socket; harmless when called again. The owner has taken it out
-  /// of the XSKMAP before. After it the kernel touches no frame any more: all are the owner's.
+  /// Unmaps the rings and closes the socket, after which the caller owns all frames. Remove it from
+  /// the XSKMAP first. Idempotent.
   @Override
   public void close() {
     if (file.isOpen()) {
-      // Rings first: a mapping keeps a closed socket alive in its slot.
+      // Unmap first: a mapping keeps a closed socket alive in the XSKMAP.
       mappings.close();
       file.close();
     }

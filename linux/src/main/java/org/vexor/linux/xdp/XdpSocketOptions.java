@@ -1,14 +1,14 @@
 package org.vexor.linux.xdp;
 
-/// Sizes of an AF_XDP socket. Ring sizes are powers of two.
+/// The UMEM and ring sizes of an AF_XDP socket. Ring sizes are powers of two.
 ///
-/// @param frames frames of the UMEM; as many as all rings together, or they starve each other
-/// @param frameBytes 2048, or 4096 for frames over 1792 bytes and for some drivers; received
-///   packets start 256 bytes (XDP_PACKET_HEADROOM) after the frame
-/// @param fillEntries fewer than `frames`; twice `receiveEntries` rides out a pause
-/// @param completionEntries at least `transmitEntries`, so a full transmit ring can always complete
-/// @param receiveEntries 0 for a socket that only sends
-/// @param transmitEntries 0 for a socket that only receives
+/// @param frames the number of UMEM frames; enough for the rings, or they starve each other
+/// @param frameBytes 2048, or 4096 for packets over 1792 bytes and for some drivers; a received
+///   packet starts 256 bytes (XDP_PACKET_HEADROOM) into its frame
+/// @param fillEntries less than `frames`; twice `receiveEntries` absorbs a pause
+/// @param completionEntries at least `transmitEntries`, so that a full TX ring can always complete
+/// @param receiveEntries 0 for a send-only socket
+/// @param transmitEntries 0 for a receive-only socket
 public record XdpSocketOptions(
     int frames,
     int frameBytes,
@@ -17,7 +17,7 @@ public record XdpSocketOptions(
     int receiveEntries,
     int transmitEntries) {
 
-  /// Refuses what the kernel would refuse with a bare EINVAL.
+  /// Validates the sizes, for which the kernel would give only EINVAL.
   public XdpSocketOptions {
     power("fillEntries", fillEntries);
     power("completionEntries", completionEntries);
@@ -48,16 +48,17 @@ public record XdpSocketOptions(
     }
   }
 
-  /// Both ways, for a host of a cluster: 32768 frames of 2 KiB (64 MiB), 8192 each way.
+  /// Returns the defaults for a cluster node: 32768 frames of 2 KiB (64 MiB), and RX and TX rings
+  /// of 8192 entries.
   public static XdpSocketOptions standard() {
     return symmetric(8192);
   }
 
-  /// Both ways with `entries` in the receive and transmit rings.
+  /// Returns options with RX and TX rings of the same size.
   ///
   /// @param entries a power of two
   public static XdpSocketOptions symmetric(int entries) {
-    // Frames of 2 KiB hold MTU 1500 behind the headroom and halve the memory of 4 KiB.
+    // A 2 KiB frame holds the headroom and an MTU of 1500, in half the memory of 4 KiB.
     return new XdpSocketOptions(4 * entries, 2048, 2 * entries, entries, entries, entries);
   }
 

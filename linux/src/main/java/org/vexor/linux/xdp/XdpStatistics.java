@@ -1,14 +1,14 @@
 package org.vexor.linux.xdp;
 
-/// What the kernel counted for one socket since it was opened (XDP_STATISTICS).
+/// The kernel's cumulative counters for one socket (XDP_STATISTICS).
 ///
-/// @param rxDropped packets lost for want of anything
-/// @param rxInvalidDescriptors bad addresses on the fill ring: our fault
-/// @param txInvalidDescriptors bad entries on the transmit ring: our fault
-/// @param rxRingFull packets lost because we read too slowly
-/// @param fillRingEmpty packets lost for want of a free frame; also counted in `rxDropped`. In
-///   zero-copy mode it counts the driver's refill attempts instead, which are not losses
-/// @param txRingEmpty times the kernel looked for packets to send and found none
+/// @param rxDropped packets dropped for reasons other than a full RX ring
+/// @param rxInvalidDescriptors invalid addresses on the fill ring, which indicate a bug
+/// @param txInvalidDescriptors invalid entries on the TX ring, which indicate a bug
+/// @param rxRingFull packets dropped because the RX ring was full
+/// @param fillRingEmpty packets dropped for lack of a free frame, also counted in `rxDropped`; in
+///   zero-copy mode, the driver's failed refill attempts, which are not losses
+/// @param txRingEmpty the number of times that the kernel found the TX ring empty
 public record XdpStatistics(
     long rxDropped,
     long rxInvalidDescriptors,

@@ -63,8 +63,7 @@ final class EthtoolTest {
     try (VirtualHosts hosts = VirtualHosts.create("linux-ethtool");
         var _ = NetworkNamespace.enter(hosts.left().path());
         Ethtool ethtool = Ethtool.open()) {
-      // The tool lists some by older names of its own, in groups; those with the kernel's names
-      // must all agree.
+      // ethtool lists some features under legacy group names; compare those with kernel names.
       int compared = 0;
       for (String line : hosts.left().run("ethtool", "-k", "v0").lines().toList()) {
         String[] parts = line.strip().split(":? +", -1);
@@ -95,7 +94,7 @@ final class EthtoolTest {
       assertEquals(1, ethtool.channels("v0").orElseThrow().receiveQueues());
       change.close();
       assertEquals(before, ethtool.channels("v0").orElseThrow());
-      // A second close leaves alone what was set since.
+      // A second close must not revert later changes.
       hosts.left().run("ethtool", "-L", "v0", "rx", "1");
       change.close();
       assertEquals(1, ethtool.channels("v0").orElseThrow().receiveQueues());
@@ -124,7 +123,7 @@ final class EthtoolTest {
   @Test
   void ringSizesAndSpreadOfARealDeviceAreWithinItsLimits() {
     try (Ethtool ethtool = Ethtool.open()) {
-      // Virtual devices have neither; the host's own card may.
+      // Virtual devices have neither rings nor RSS, but the host's NIC may.
       Optional<Rings> found =
           HostFiles.here().names("sys/class/net").stream()
               .flatMap(name -> ethtool.rings(name).stream())

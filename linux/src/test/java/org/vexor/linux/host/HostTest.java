@@ -40,7 +40,7 @@ final class HostTest {
 
   @Test
   void aNumberOfTheKernelIsReadWhole() {
-    // These files answer the first read only, and java.nio.file.Files reads one byte first.
+    // A sysctl returns data only to the first read, and Files.readString starts with one byte.
     String pids = HostFiles.here().sysctl("kernel.pid_max").value().orElseThrow();
     assertTrue(pids.length() >= 3, pids);
   }

@@ -165,7 +165,7 @@ final class LiveNetlinkTest {
     }
   }
 
-  /// Waits for a change; others may come with it.
+  /// Waits for a change, ignoring any others.
   private static void assertSeen(ChangeEvents events, Change wanted) {
     assertTrue(await(events, () -> wanted.in(events.poll())), () -> wanted + " was not seen");
   }
@@ -202,7 +202,7 @@ final class LiveNetlinkTest {
             await(
                 events,
                 () ->
-                    // Again and again: the kernel stays silent while its own address is on trial.
+                    // Retry: the kernel sends no solicitation while its own address is tentative.
                     resolver.resolve(v0, to.high(), to.low()) == 0
                         && mac
                             == reader
@@ -221,7 +221,7 @@ final class LiveNetlinkTest {
     try (VirtualHosts hosts = VirtualHosts.create("netlink");
         var _ = NetworkNamespace.enter(hosts.left().path())) {
       var found = NetdevFeatures.of(hosts.left().interfaceIndex());
-      // Kernels before 6.3 do not say.
+      // Kernels before 6.3 do not report features.
       found.ifPresent(
           features -> {
             assertTrue(features.hasNativeXdp() && features.hasRedirect(), features::toString);

@@ -161,7 +161,7 @@ final class NetworkSnapshotTest {
 
   @Test
   void aRuleForASourceCountsForThatSourceOnly() {
-    // As Amazon Linux has it for a second network card.
+    // Amazon Linux installs such a rule for a second NIC.
     var second = new Rule.Prefix(0, v4(10, 78, 0, 2), 128);
     List<Rule> rules = new ArrayList<>(RULES);
     rules.addFirst(new Rule(true, 100, Rule.Effect.ALWAYS, second, new Rule.Prefix(0, 0, 0)));

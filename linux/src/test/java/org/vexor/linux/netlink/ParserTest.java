@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 
-/// Offsets and numbers against tables of linux/rtnetlink.h, if_link.h, if_addr.h, neighbour.h,
-/// fib_rules.h, netdev.h; they are the same on x86_64 and aarch64.
+/// Checks offsets and constants against linux/rtnetlink.h, if_link.h, if_addr.h, neighbour.h,
+/// fib_rules.h and netdev.h, which are identical on x86_64 and aarch64.
 final class ParserTest {
   private static final long MAPPED = 0xFFFF_0000_0000L;
 
@@ -118,7 +118,7 @@ final class ParserTest {
                   .attribute(2, bytes("020000000001")));
       Neighbour neighbour = Neighbour.parse(body).orElseThrow();
       assertEquals(new Neighbour(5, 0xFE80L << 48, 10, 0x020000000001L, state), neighbour);
-      // INCOMPLETE 1 and FAILED 0x20 have no address that works
+      // INCOMPLETE (1) and FAILED (0x20) have no valid address
       assertEquals(state != 1 && state != 0x20, neighbour.isUsable());
     }
   }
@@ -157,7 +157,7 @@ final class ParserTest {
         RouteKind.POLICY, kind(request("0a 00 40 00 fe 03 00 01 00000000").attribute(4, 2)));
     assertEquals(RouteKind.UNREACHABLE, kind(request("0a 00 00 00 fe 03 00 06 00000000")));
     assertEquals(RouteKind.THROW, kind(request("0a 00 00 00 fe 03 00 09 00000000")));
-    // an IPv4 route by an IPv6 neighbour
+    // an IPv4 route with an IPv6 next hop
     Request via =
         request("02 00 00 00 fe 03 00 01 00000000")
             .attribute(4, 2)
@@ -177,7 +177,7 @@ final class ParserTest {
         List.of(
             "02 08 00 10 fe 03 00 01 00000000", // type of service
             "02 08 00 00 fe 03 00 01 01000000", // dead
-            "02 08 00 00 fe 03 00 01 00020000", // learned for one destination
+            "02 08 00 00 fe 03 00 01 00020000", // cloned
             "80 08 00 00 fe 03 00 01 00000000", // multicast routing
             "02 21 00 00 fe 03 00 01 00000000", // prefix of 33 bits
             "02 08 00 00 fe 03 00 01")) {
@@ -277,7 +277,7 @@ final class ParserTest {
     }
   }
 
-  /// One attempt at a dump whose last message carries the flag when the table changed.
+  /// Returns a one-message dump, optionally flagged as interrupted.
   private static Answers attempt(int type, boolean interrupted) {
     Answers answers = new Answers("dump of routes", 7);
     answers.accept(message(type, 2, 7, ""));

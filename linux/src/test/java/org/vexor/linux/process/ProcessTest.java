@@ -50,7 +50,7 @@ final class ProcessTest {
 
   @Test
   void capabilitiesOfAFileAreThoseThatSetcapWrote() throws Exception {
-    // cap_net_raw,cap_net_admin,cap_bpf+ep in the second form of struct vfs_cap_data.
+    // cap_net_raw,cap_net_admin,cap_bpf+ep in revision 2 of struct vfs_cap_data.
     byte[] value = HexFormat.of().parseHex("0100000200300000000000008000000000000000");
     FileCapabilities parsed = FileCapabilities.parse(value).orElseThrow();
     assertTrue(parsed.effective());

@@ -143,7 +143,7 @@ final class UdpSocketTest {
       ReceiveBatch in = new ReceiveBatch(arena, 64, 1000);
       int got = in.receive(receiver.number());
       assertTrue(got > 0 && got < 64, () -> "received " + got);
-      // The count travels with datagrams queued after the loss.
+      // Only datagrams queued after the loss carry the drop count.
       out.setConnected(0, bytes, 0, 1000);
       assertEquals(1, out.send(sender.number(), 0, 1));
       assertEquals(1, in.receive(receiver.number()));

@@ -141,7 +141,7 @@ final class IoUringTest {
         buffers.publish();
         assertTrue(receive.arm(ring, receiver.number(), buffers, 42));
         assertEquals(1, ring.enter());
-        // Six for four buffers: the request ends, the two are received after it is armed again.
+        // Six datagrams for four buffers: the request ends, and two arrive after rearming.
         send(arena, sender, receiver, round == 0 ? 6 : 4, round);
         assertTrue(ring.enter(5, SECOND) >= 0);
         assertEquals(5, ring.available());
@@ -226,7 +226,7 @@ final class IoUringTest {
     }
   }
 
-  /// The kernel's structures as pahole shows them.
+  /// The expected values are from pahole.
   @Test
   void layoutsAreTheKernels() {
     int[][] table = {

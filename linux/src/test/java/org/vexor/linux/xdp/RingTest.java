@@ -16,12 +16,12 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
-/// The rings over plain memory, with the test in the place of the kernel.
+/// Tests the rings on ordinary memory, with the test acting as the kernel.
 final class RingTest {
   private static final RingOffsets OFFSETS = new RingOffsets(0, 128, 320, 196);
   private static final int SIZE = 8;
 
-  /// Starts so that the indexes wrap after three entries.
+  /// A start index that wraps around after three entries.
   private static final int NEAR_WRAP = -3;
 
   private static MemorySegment memory(int start) {
@@ -93,8 +93,8 @@ final class RingTest {
     assertTrue(ring.needsWakeup());
   }
 
-  /// A pair of rings as fill and receive, or transmit and completion, are: what goes in comes out,
-  /// once and in order, whatever the batches and wherever the indexes start.
+  /// Every frame put on the TX ring returns on the completion ring once and in order, for any batch
+  /// sizes and start index.
   @Property(tries = 200)
   void everyFrameComesBackOnceAndInOrder(@ForAll int start, @ForAll byte[] sizes) {
     MemorySegment out = memory(start);

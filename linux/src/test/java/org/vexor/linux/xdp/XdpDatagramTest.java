@@ -22,8 +22,8 @@ import org.vexor.linux.xdp.program.XdpFrames;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// A datagram from the other host's kernel socket comes in by AF_XDP, and one goes back the same
-/// way that the other kernel accepts, checksums and all.
+/// Exchanges datagrams between an AF_XDP socket and a kernel socket in another namespace, which
+/// validates the checksums.
 @RequiresRoot
 final class XdpDatagramTest {
   private static final int PORT = 8001;
@@ -64,7 +64,7 @@ final class XdpDatagramTest {
           peer.socket().receive(packet);
           assertEquals(PORT, packet.getPort());
           assertEquals("pong", new String(answer.array(), 0, packet.getLength(), US_ASCII));
-          // What is not ours still finds the kernel: echo, ARP and neighbour discovery.
+          // Other traffic still reaches the kernel: ICMP echo, ARP and neighbour discovery.
           hosts.right().run("ping", "-c", "1", "-W", "5", local.getHostAddress());
         } finally {
           filter.clearSocket(0);

@@ -29,7 +29,7 @@ final class XdpSocketTest {
         var _ = NetworkNamespace.enter(hosts.left().path())) {
       int index = hosts.left().interfaceIndex();
       for (int round = 0; round < 3; round++) {
-        // The second and third meet the queue while the kernel is still releasing it.
+        // Later rounds bind while the kernel is still releasing the queue.
         try (XdpSocket socket = XdpSocket.open(SMALL)) {
           socket.bind(index, 0, BindMode.COPY);
           assertFalse(socket.zeroCopy());
@@ -107,7 +107,7 @@ final class XdpSocketTest {
   void optionsOfBusyPollAndBudgetAreTaken() {
     try (XdpSocket socket = XdpSocket.open(SMALL)) {
       socket.preferBusyPoll(20, 64);
-      // Old kernels refuse it, which is an answer as well.
+      // Old kernels do not support this option.
       boolean known = socket.transmitBudget(64);
       assertEquals(known, socket.transmitBudget(32));
       assertFalse(socket.transmitBudget(1 << 20));

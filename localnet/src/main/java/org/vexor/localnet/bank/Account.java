@@ -4,20 +4,20 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.transaction.Octets;
 import org.vexor.solana.transaction.WellKnownPrograms;
 
-/// What is kept under a key.
+/// The state of an account. Immutable.
 ///
-/// @param owner the program that may change it
+/// @param owner the program that may modify it
 public record Account(long lamports, Pubkey owner, Octets data) {
-  /// Of an account's own bookkeeping, which is paid for too (solana-rent ACCOUNT_STORAGE_OVERHEAD).
+  /// The metadata size that counts towards rent (ACCOUNT_STORAGE_OVERHEAD in solana-rent).
   private static final long OVERHEAD_BYTES = 128;
 
-  /// For two years, after which an account need not pay again (solana-rent).
+  /// Two years of rent, which makes an account rent-exempt (solana-rent).
   private static final long LAMPORTS_PER_BYTE = 2 * 3_480;
 
-  /// Where nothing is kept yet.
+  /// The state of an account that does not exist.
   static final Account EMPTY = new Account(0, WellKnownPrograms.SYSTEM, Octets.EMPTY);
 
-  /// An account of the system program without data, as a wallet is.
+  /// Returns a system-owned account without data.
   public static Account wallet(long lamports) {
     return EMPTY.withLamports(lamports);
   }
@@ -26,9 +26,9 @@ public record Account(long lamports, Pubkey owner, Octets data) {
     return new Account(now, owner, data);
   }
 
-  /// The least that an account must hold.
+  /// Returns the rent-exempt minimum balance.
   ///
-  /// @param dataBytes length of its data
+  /// @param dataBytes the length of the account's data
   public static long minimumLamports(long dataBytes) {
     return (OVERHEAD_BYTES + dataBytes) * LAMPORTS_PER_BYTE;
   }

@@ -14,9 +14,10 @@ import org.vexor.solana.transaction.Message;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.WellKnownPrograms;
 
-/// The accounts after one block. One thread executes; from then on any thread reads.
+/// The account state after one block. One thread executes the block's transactions; after that, any
+/// thread may read it.
 public final class Bank {
-  /// For each signature (solana-fee-structure).
+  /// The base fee (solana-fee-structure).
   public static final long LAMPORTS_PER_SIGNATURE = 5_000;
 
   private static final Pubkey MEMO =
@@ -25,7 +26,7 @@ public final class Bank {
   private static final List<Pubkey> WITHOUT_EFFECT =
       List.of(WellKnownPrograms.VOTE, WellKnownPrograms.COMPUTE_BUDGET, MEMO);
 
-  /// Below the lowest bank that still stands for itself; shared by all.
+  /// The rooted state, shared by all banks.
   private final Map<Pubkey, Account> settled;
 
   private final Map<Pubkey, Account> changed = new HashMap<>();
@@ -37,17 +38,17 @@ public final class Bank {
     this.parent = parent;
   }
 
-  /// The accounts before the first block.
+  /// Creates the genesis bank.
   public static Bank genesis(Map<Pubkey, Account> accounts) {
     return new Bank(new ConcurrentHashMap<>(accounts), null);
   }
 
-  /// For a block on top of this one.
+  /// Creates a child bank for the next block.
   public Bank next() {
     return new Bank(settled, this);
   }
 
-  /// What is kept under a key.
+  /// Returns an account, or empty if it has no lamports.
   public Optional<Account> account(Pubkey key) {
     return Optional.of(find(key)).filter(account -> account.lamports() != 0);
   }
@@ -62,12 +63,12 @@ public final class Bank {
     return settled.getOrDefault(key, Account.EMPTY);
   }
 
-  /// What a transaction of this block failed with, as JSON.
+  /// Returns the error of a failed transaction in this block, as JSON.
   public Optional<String> error(Signature signature) {
     return Optional.ofNullable(errors.get(signature));
   }
 
-  /// Does what a transaction says, and takes its fee.
+  /// Charges a transaction's fee and executes it.
   public Outcome execute(Transaction transaction) {
     Map<Pubkey, Account> result = new HashMap<>();
     Outcome outcome = execute(transaction, line -> {}, result);
@@ -79,9 +80,9 @@ public final class Bank {
     return outcome;
   }
 
-  /// Tells what would become of a transaction on top of this block, and changes nothing.
+  /// Simulates a transaction against this bank, without changing it.
   ///
-  /// @param log is told what programs say
+  /// @param log receives the program logs
   public Outcome simulate(Transaction transaction, Consumer<String> log) {
     return execute(transaction, log, new HashMap<>());
   }
@@ -146,8 +147,8 @@ public final class Bank {
     return "{\"InsufficientFundsForRent\":{\"account_index\":" + index + "}}";
   }
 
-  /// This block will never be taken back: what lies below it is put together, so that it costs no
-  /// look-ups any more. One thread at a time; others may read meanwhile.
+  /// Roots this bank: merges it and its ancestors into the shared state, which shortens lookups.
+  /// Call it from one thread at a time; concurrent reads are safe.
   public void settle() {
     Bank below = parent;
     if (below != null) {

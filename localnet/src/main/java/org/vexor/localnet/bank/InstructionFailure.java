@@ -1,6 +1,6 @@
 package org.vexor.localnet.bank;
 
-/// An instruction that cannot be done; never leaves the package.
+/// An instruction error, which [Bank] converts to an [Outcome].
 final class InstructionFailure extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -11,12 +11,12 @@ final class InstructionFailure extends Exception {
     this.json = json;
   }
 
-  /// By its name in solana-instruction-error.
+  /// Creates an error with a variant name from solana-instruction-error.
   static InstructionFailure named(String name, String words) {
     return new InstructionFailure('"' + name + '"', words);
   }
 
-  /// By the program's own number.
+  /// Creates a program-specific error.
   static InstructionFailure custom(int number) {
     return new InstructionFailure(
         "{\"Custom\":" + number + "}", "custom program error: 0x" + Integer.toHexString(number));

@@ -2,19 +2,19 @@ package org.vexor.localnet.bank;
 
 import java.util.Optional;
 
-/// What became of a transaction.
+/// The result of executing a transaction.
 ///
-/// @param isCharged whether its fee is paid, so that it may stand in a block
-/// @param error JSON as `err` of a status has it; empty when all of it was done
+/// @param isCharged whether its fee was paid, so that it can be included in a block
+/// @param error the `err` field of its status, as JSON; empty on success
 public record Outcome(boolean isCharged, Optional<String> error) {
   static final Outcome DONE = new Outcome(true, Optional.empty());
 
-  /// No block may hold it.
+  /// The transaction cannot be included in a block.
   static Outcome refused(String error) {
     return new Outcome(false, Optional.of(error));
   }
 
-  /// It stands in a block, without effect but for the fee.
+  /// The transaction is included, but has no effect except for its fee.
   static Outcome failed(String error) {
     return new Outcome(true, Optional.of(error));
   }

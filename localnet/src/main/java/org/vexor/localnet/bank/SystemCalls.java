@@ -8,8 +8,8 @@ import org.vexor.solana.transaction.CompiledInstruction;
 import org.vexor.solana.transaction.Octets;
 import org.vexor.solana.transaction.WellKnownPrograms;
 
-/// The system program (solana-system-interface, instruction and error): makes accounts and moves
-/// lamports. Accounts made from seeds and nonces are not known here.
+/// Executes the system program's CreateAccount, Assign, Transfer and Allocate instructions
+/// (solana-system-interface). Seeded and nonce accounts are not supported.
 final class SystemCalls {
   private static final int CREATE_ACCOUNT = 0;
   private static final int ASSIGN = 1;

@@ -9,14 +9,16 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.transaction.CompiledInstruction;
 import org.vexor.solana.transaction.Message;
 
-/// The accounts while one transaction runs: changed all together, or not at all. One thread.
+/// The account changes of one transaction, which are committed together or not at all. Not
+/// thread-safe.
 final class Trial {
   private final Message message;
   private final Function<Pubkey, Account> before;
   private final Consumer<String> log;
   private final Map<Pubkey, Account> changed = new HashMap<>();
 
-  /// @param before accounts as they are; [Account#EMPTY] where there is none
+  /// @param before looks up the state before the transaction, with [Account#EMPTY] for missing
+  ///   accounts
   Trial(Message message, Function<Pubkey, Account> before, Consumer<String> log) {
     this.message = message;
     this.before = before;
@@ -36,7 +38,7 @@ final class Trial {
     log.accept(line);
   }
 
-  /// The key of an instruction's account.
+  /// Returns the key of an instruction's account.
   Pubkey key(CompiledInstruction instruction, int index) throws InstructionFailure {
     if (index >= instruction.accountIndexes().length()) {
       throw InstructionFailure.named(
@@ -54,7 +56,7 @@ final class Trial {
     }
   }
 
-  /// Index of an account that holds something, but less than it must; -1 when there is none.
+  /// Returns the index of a changed account that is neither empty nor rent-exempt, or -1.
   int poorAccount() {
     List<Pubkey> keys = message.accounts();
     for (int i = 0; i < keys.size(); i++) {

@@ -1,14 +1,11 @@
-/// The accounts of a localnet: lamports, and what the system program does with them.
+/// The account state of a localnet. Start with [Bank], which holds one block's changes on top of
+/// its parent.
 ///
-/// ```
-/// genesis accounts -> Bank -> next() for each block -> execute(transaction) -> Outcome
-///                       ^ parent: what a block did not change is looked up below it
-/// ```
+/// Only the system program is executed. Vote, memo and compute budget instructions have no effect,
+/// and other programs do not exist. A failed transaction changes nothing except for its fee, which
+/// is burned. Errors use Agave's names and JSON.
 ///
-/// Invariants: a transaction that fails costs its fee and changes nothing else; fees are burnt; a
-/// block that is taken back leaves no trace, as its bank is not asked any more. Errors have the
-/// names and the JSON of Agave. Entry type: [Bank]. Runs the system program, memos and compute
-/// budgets; votes pass without effect; other programs are not there. Knows no network and no clock.
+/// One thread executes transactions; any thread may read a completed bank.
 @NullMarked
 package org.vexor.localnet.bank;
 

@@ -6,7 +6,8 @@ import java.util.function.ToLongFunction;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.vote.TowerSync;
 
-/// How far the stake agrees, by the votes in blocks. Guarded by its view's lock.
+/// Computes the confirmed and rooted slots from the validators' latest votes. Guarded by the lock
+/// of its [ChainView].
 final class Agreement {
   private final Map<Pubkey, Long> stakes;
   private final long total;
@@ -16,7 +17,7 @@ final class Agreement {
     private static final Standing NONE = new Standing(0, 0);
   }
 
-  /// @param stakes lamports, by vote account
+  /// @param stakes lamports by vote account
   Agreement(Map<Pubkey, Long> stakes) {
     this.stakes = Map.copyOf(stakes);
     total = stakes.values().stream().mapToLong(Long::longValue).sum();
@@ -31,28 +32,28 @@ final class Agreement {
         voteAccount, now, (before, after) -> after.voted() > before.voted() ? after : before);
   }
 
-  /// A vote that is in no block.
+  /// Records an Alpenglow vote, which is not in a block.
   void voted(Pubkey voteAccount, long slot, long root) {
     standings.put(voteAccount, new Standing(slot, root));
   }
 
-  /// The highest slot that more than two thirds of the stake voted for, or for one above it: there
-  /// is one fork only.
+  /// Returns the highest slot at or above which more than two thirds of the stake has voted. This
+  /// assumes a single fork.
   long confirmed() {
     return supermajority(Standing::voted);
   }
 
-  /// The highest slot that more than two thirds of the stake have rooted.
+  /// Returns the highest slot that more than two thirds of the stake has rooted.
   long rooted() {
     return supermajority(Standing::root);
   }
 
-  /// The last slot that a vote account voted for; 0 before its first vote.
+  /// Returns a vote account's last voted slot, or 0.
   long votedBy(Pubkey voteAccount) {
     return standings.getOrDefault(voteAccount, Standing.NONE).voted();
   }
 
-  /// The slot that a vote account has rooted; 0 before its first.
+  /// Returns a vote account's root slot, or 0.
   long rootOf(Pubkey voteAccount) {
     return standings.getOrDefault(voteAccount, Standing.NONE).root();
   }

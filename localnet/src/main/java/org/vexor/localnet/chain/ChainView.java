@@ -14,13 +14,13 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 
-/// The chain as one node sees it: in which block which transaction is, and how far the votes in
-/// blocks agree. Any thread; short locks, none of them while listeners are told.
+/// One node's view of the chain: which block holds each transaction, and the confirmed and rooted
+/// slots. Thread-safe; listeners are called without the lock.
 public final class ChainView {
-  /// Blocks whose transactions are remembered: twice as long as a blockhash is good.
+  /// The number of blocks whose transactions are kept: twice the lifetime of a blockhash.
   private static final int REMEMBERED_BLOCKS = 2 * RecentBlocks.BLOCKHASH_LIFE;
 
-  /// So many blocks after one that did not come, it will not come any more.
+  /// A missing parent is given up on once more than this many blocks are waiting.
   private static final int PATIENCE_BLOCKS = 16;
 
   private final RecentBlocks blocks;
@@ -32,24 +32,25 @@ public final class ChainView {
   private final List<Consumer<SeenBlock>> listeners = new CopyOnWriteArrayList<>();
   private final List<Runnable> finalListeners = new CopyOnWriteArrayList<>();
 
-  /// Final slots above the chain, whose blocks are still on their way.
+  /// Finalized slots whose blocks have not arrived yet.
   private final TreeSet<Long> finalAhead = new TreeSet<>();
 
   private long confirmed;
   private long rooted;
 
-  /// @param stakes lamports, by vote account
+  /// @param stakes lamports by vote account
   public ChainView(Hash genesis, Map<Pubkey, Long> stakes) {
     blocks = new RecentBlocks(genesis);
     agreement = new Agreement(stakes);
   }
 
-  /// Asks to be told of each block, in the order of the chain, on the thread that brings it.
+  /// Adds a listener for each block in chain order. It runs on the thread that calls [#seen].
   public void onBlock(Consumer<SeenBlock> listener) {
     listeners.add(listener);
   }
 
-  /// A block is complete. One that comes before its parent waits for it, not for ever.
+  /// Adds a complete block. One that arrives before its parent is held back, until too many are
+  /// waiting.
   public void seen(SeenBlock block) {
     List<SeenBlock> connected = connect(block);
     for (SeenBlock next : connected) {
@@ -77,7 +78,7 @@ public final class ChainView {
     return connected;
   }
 
-  /// The blocks that lead from the chain to this one; empty while one is missing.
+  /// Returns the blocks that connect the chain to `block`, or an empty list if one is missing.
   private List<SeenBlock> pathTo(SeenBlock block) {
     ArrayDeque<SeenBlock> path = new ArrayDeque<>();
     SeenBlock first = block;
@@ -92,7 +93,7 @@ public final class ChainView {
     return List.copyOf(path);
   }
 
-  /// Puts aside what lies above a slot: it may be built on yet.
+  /// Moves the blocks above `slot` off the chain, keeping them in case their fork is extended.
   private void leaveFork(long slot) {
     while (!remembered.isEmpty() && remembered.getLast().slot() > slot) {
       SeenBlock left = remembered.removeLast();
@@ -117,19 +118,18 @@ public final class ChainView {
     }
   }
 
-  /// Asks to be told whenever more is final by votes outside of blocks, on the thread that brings
-  /// it.
+  /// Adds a listener that runs after each call of [#finalized], on the caller's thread.
   public void onFinal(Runnable listener) {
     finalListeners.add(listener);
   }
 
-  /// The block of this slot is final, as votes outside of blocks say.
+  /// Records that Alpenglow has finalized a slot's block.
   public void finalized(long slot) {
     synchronized (this) {
       if (blocks.at(slot).slot() == slot) {
         settle(slot);
       } else if (slot > rooted) {
-        finalAhead.add(slot); // what is here may be another fork than that of its block
+        finalAhead.add(slot); // the current chain may be a different fork
       }
     }
     finalListeners.forEach(Runnable::run);
@@ -141,38 +141,38 @@ public final class ChainView {
     finalAhead.headSet(slot, true).clear();
   }
 
-  /// A vote account voted for a slot, outside of blocks.
+  /// Records an Alpenglow vote.
   public synchronized void voted(Pubkey voteAccount, long slot) {
     agreement.voted(voteAccount, slot, rooted);
   }
 
-  /// The chain's last blocks.
+  /// Returns the chain's recent blocks.
   public RecentBlocks blocks() {
     return blocks;
   }
 
-  /// The block that holds a transaction.
+  /// Returns the slot of the block that holds a transaction, if it is recent.
   public synchronized OptionalLong slotOf(Signature signature) {
     Long slot = slots.get(signature);
     return slot == null ? OptionalLong.empty() : OptionalLong.of(slot);
   }
 
-  /// The highest slot that two thirds of the stake voted for; 0 before the first.
+  /// Returns the highest confirmed slot, or 0.
   public synchronized long confirmedSlot() {
     return confirmed;
   }
 
-  /// The highest slot that two thirds of the stake have rooted; 0 before the first.
+  /// Returns the highest rooted slot, or 0.
   public synchronized long rootedSlot() {
     return rooted;
   }
 
-  /// The last slot that a vote account voted for; 0 before its first vote.
+  /// Returns a vote account's last voted slot, or 0.
   public synchronized long votedBy(Pubkey voteAccount) {
     return agreement.votedBy(voteAccount);
   }
 
-  /// The slot that a vote account has rooted; 0 before its first.
+  /// Returns a vote account's root slot, or 0.
   public synchronized long rootOf(Pubkey voteAccount) {
     return agreement.rootOf(voteAccount);
   }

@@ -17,22 +17,23 @@ import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionView;
 
-/// Takes transactions for the leaders, and gives each leader what it may put into its block.
-/// [#offer] is for any thread, [#take] and [#made] for the one that makes blocks.
+/// The leaders' transaction pools. It queues incoming transactions per leader, and validates and
+/// deduplicates them for a block. [#offer] and [#counts] are thread-safe; the other methods belong
+/// to the block producer's thread.
 public final class Intake {
-  /// Four slots at ten thousand a second.
+  /// About four slots at 10,000 transactions per second.
   private static final int POOL = 1 << 14;
 
-  /// As long as a blockhash is good, where every other block is dropped too.
+  /// Covers the lifetime of a blockhash even if every other block is abandoned.
   private static final int REMEMBERED_BLOCKS = 2 * RecentBlocks.BLOCKHASH_LIFE;
 
   private final List<MpscAtomicArrayQueue<byte[]>> pools = new ArrayList<>();
   private final RecentBlocks chain;
 
-  /// What the block of `latest` holds, and all beneath it.
+  /// The signatures in the current block and its ancestors.
   private final Set<Signature> included = new HashSet<>();
 
-  /// By slot, those that nobody built on too: the cluster may agree to them yet.
+  /// Blocks by slot, including abandoned forks, which may still be extended.
   private final TreeMap<Long, Taken> blocks = new TreeMap<>();
 
   private final AtomicLongArray counts = new AtomicLongArray(IntakeCount.values().length);
@@ -40,20 +41,20 @@ public final class Intake {
   private final Ed25519Verifier verifier = new Ed25519Verifier();
   private Taken ofThisBlock = new Taken(0, 0);
 
-  /// The block on top of which the present one is made.
+  /// The slot of the current block's parent.
   private long latest;
 
   private long parent = Long.MAX_VALUE;
 
-  /// What a block took.
+  /// The signatures included in one block.
   private record Taken(long slot, long parent, List<Signature> signatures) {
     Taken(long slot, long parent) {
       this(slot, parent, new ArrayList<>());
     }
   }
 
-  /// @param leaders how many there are
-  /// @param chain whose blockhashes count
+  /// @param leaders the number of leaders
+  /// @param chain provides the valid blockhashes
   public Intake(int leaders, RecentBlocks chain) {
     for (int leader = 0; leader < leaders; leader++) {
       pools.add(new MpscAtomicArrayQueue<>(POOL));
@@ -61,10 +62,10 @@ public final class Intake {
     this.chain = chain;
   }
 
-  /// A transaction has reached a leader.
+  /// Queues a transaction for a leader.
   ///
-  /// @param transaction the intake's from now on
-  /// @return false when there is no room
+  /// @param transaction owned by the intake from now on
+  /// @return false if the leader's pool is full
   public boolean offer(int leader, byte[] transaction) {
     boolean taken = pools.get(leader).offer(transaction);
     if (!taken) {
@@ -73,8 +74,8 @@ public final class Intake {
     return taken;
   }
 
-  /// The block of a slot begins on top of another. What others held than those beneath it, or one
-  /// that was never finished, may come again.
+  /// Starts the block of a slot. Transactions from other forks, or from an unfinished block, become
+  /// eligible again.
   public void begin(long slot, long onTopOf) {
     parent = onTopOf;
     forget(ofThisBlock);
@@ -83,7 +84,7 @@ public final class Intake {
       Taken below = blocks.get(onTopOf);
       while (below != null) {
         included.addAll(below.signatures());
-        // The first is its own parent.
+        // Slot 0 is its own parent.
         below = below.parent() < below.slot() ? blocks.get(below.parent()) : null;
       }
       latest = onTopOf;
@@ -95,14 +96,14 @@ public final class Intake {
     block.signatures().forEach(included::remove);
   }
 
-  /// What a leader may put into its block now; looks at `limit` transactions at most.
+  /// Dequeues up to `limit` of a leader's transactions, and returns the valid ones.
   public List<Transaction> take(int leader, int limit) {
     return take(leader, limit, transaction -> true);
   }
 
-  /// The same, where a block may have no room for one that is good by itself.
+  /// Like [#take(int, int)], but also executes each valid transaction.
   ///
-  /// @param block puts it in, unless nobody pays for it
+  /// @param block adds a transaction to the block, or returns false if its fee cannot be paid
   public List<Transaction> take(int leader, int limit, Predicate<Transaction> block) {
     List<Transaction> taken = new ArrayList<>();
     for (int i = 0; i < limit; i++) {
@@ -145,7 +146,7 @@ public final class Intake {
     return isSigned ? IntakeCount.INCLUDED : IntakeCount.BAD_SIGNATURE;
   }
 
-  /// A block is made of what was taken; forgets what no blockhash lets come again.
+  /// Completes the current block, and forgets signatures whose blockhash has expired.
   public void made() {
     latest = ofThisBlock.slot();
     blocks.put(latest, ofThisBlock);
@@ -159,7 +160,7 @@ public final class Intake {
     counts.getAndIncrement(outcome.ordinal());
   }
 
-  /// What was counted so far. Any thread.
+  /// Returns the number of transactions by outcome. Thread-safe.
   public Map<IntakeCount, Long> counts() {
     Map<IntakeCount, Long> all = new EnumMap<>(IntakeCount.class);
     for (IntakeCount count : IntakeCount.values()) {

@@ -1,19 +1,19 @@
 package org.vexor.localnet.chain;
 
-/// What became of transactions that reached a leader.
+/// The outcome of a transaction that reached a leader.
 public enum IntakeCount {
-  /// Put into a block.
+  /// Included in a block.
   INCLUDED,
-  /// In a block, or waiting, already: it came to two leaders, or was sent again.
+  /// Already included; it was sent to two leaders, or resent.
   DUPLICATE,
-  /// Not a transaction.
+  /// Not a valid transaction.
   MALFORMED,
-  /// A signature is wrong.
+  /// A signature is invalid.
   BAD_SIGNATURE,
-  /// Nobody pays its fee.
+  /// Its fee cannot be paid.
   UNPAID,
-  /// Its blockhash is none of the last 150.
+  /// Its blockhash is not among the last 150.
   OLD_BLOCKHASH,
-  /// No room in the leader's pool.
+  /// The leader's pool was full.
   POOL_FULL
 }

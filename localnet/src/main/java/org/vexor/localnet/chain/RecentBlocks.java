@@ -4,25 +4,25 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import org.vexor.solana.Hash;
 
-/// The last blocks of a chain, to tell how old a blockhash is. Any thread; a short lock.
+/// The most recent blocks of a chain, which determine the valid blockhashes. Thread-safe.
 public final class RecentBlocks {
-  /// Blocks for which a blockhash is good (agave sdk clock MAX_PROCESSING_AGE).
+  /// The number of blocks for which a blockhash is valid (MAX_PROCESSING_AGE in Agave).
   public static final int BLOCKHASH_LIFE = 150;
 
   private final ArrayDeque<Block> blocks = new ArrayDeque<>();
 
-  /// A block.
+  /// A block of the chain.
   ///
-  /// @param height blocks below it
-  /// @param blockhash hash of its last entry
+  /// @param height the block height
+  /// @param blockhash the hash of its last entry
   public record Block(long slot, long parent, long height, Hash blockhash) {}
 
-  /// A chain that begins with the genesis, as slot 0.
+  /// Creates a chain with the genesis block in slot 0.
   public RecentBlocks(Hash genesis) {
     blocks.add(new Block(0, 0, 0, genesis));
   }
 
-  /// Adds the block on top of its parent; what lay above that belongs to another fork, and is gone.
+  /// Appends a block to its parent, discarding any blocks of another fork above that.
   public synchronized Block add(long slot, long parent, Hash blockhash) {
     while (blocks.size() > 1 && blocks.getLast().slot() > parent) {
       blocks.removeLast();
@@ -35,12 +35,12 @@ public final class RecentBlocks {
     return block;
   }
 
-  /// The last block.
+  /// Returns the newest block.
   public synchronized Block latest() {
     return blocks.getLast();
   }
 
-  /// The last block of these that is not above a slot; the lowest kept when all are.
+  /// Returns the newest block at or below `slot`, or the oldest retained block if there is none.
   public synchronized Block at(long slot) {
     for (var newestFirst = blocks.descendingIterator(); newestFirst.hasNext(); ) {
       Block block = newestFirst.next();
@@ -51,7 +51,7 @@ public final class RecentBlocks {
     return blocks.getFirst();
   }
 
-  /// The block with this blockhash, while transactions with it can still land.
+  /// Returns the block with this blockhash, if it is still valid.
   public synchronized Optional<Block> withBlockhash(Hash blockhash) {
     return blocks.stream().filter(block -> block.blockhash().equals(blockhash)).findFirst();
   }

@@ -6,14 +6,13 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.vote.TowerSync;
 
-/// A complete block, as one node has it.
+/// A complete block, as received by one node.
 ///
-/// @param blockhash hash of the last entry
-/// @param transactions first signature of each
-/// @param votes those among them
+/// @param blockhash the hash of its last entry
+/// @param transactions the first signature of each transaction
+/// @param votes the vote transactions
 public record SeenBlock(
     long slot, long parent, Hash blockhash, List<Signature> transactions, List<SeenVote> votes) {
-  /// Copies the lists.
   public SeenBlock {
     transactions = List.copyOf(transactions);
     votes = List.copyOf(votes);

@@ -7,16 +7,16 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.vote.Lockout;
 import org.vexor.solana.vote.TowerSync;
 
-/// The votes of one node: each new one confirms those below it, which doubles for how long they
-/// bind; the 32nd roots the oldest (solana vote program, process_next_vote_slot). One thread.
+/// A validator's Tower BFT vote stack. Each vote doubles the lockouts of those that it confirms,
+/// and the 32nd roots the oldest (process_next_vote_slot in the vote program). Not thread-safe.
 public final class Tower {
   private final List<Lockout> lockouts = new ArrayList<>();
   private OptionalLong root = OptionalLong.empty();
 
-  /// Votes for a slot above the last.
+  /// Votes for a slot above the last voted one, and returns the new tower.
   ///
-  /// @param bankHash a localnet has no bank: the hash that stands for it
-  /// @param blockId which block of that slot
+  /// @param bankHash a stand-in, since the localnet computes no bank hash
+  /// @param blockId the id of the block in that slot
   public TowerSync vote(long slot, Hash bankHash, long timestampSeconds, Hash blockId) {
     while (!lockouts.isEmpty() && bindsUntil(lockouts.getLast()) < slot) {
       lockouts.removeLast();

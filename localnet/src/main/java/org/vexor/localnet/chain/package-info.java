@@ -1,14 +1,10 @@
-/// What the nodes of a localnet make of transactions and blocks, without any accounts.
+/// Transaction and block bookkeeping for a localnet, without account state or I/O. [Intake]
+/// validates transactions for leaders, [ChainView] tracks a node's chain and commitment levels, and
+/// [Tower] computes vote lockouts.
 ///
-/// ```
-/// bytes from clients, votes -> Intake: a pool for each leader -> checked, once each -> the block
-/// blocks that arrived  -> ChainView: which transaction is in which block, what is confirmed
-/// blocks voted for     -> Tower: the lockouts of a vote (the rules of the vote program)
-/// ```
-///
-/// Invariants: a transaction is in one block at most, and only while its blockhash is one of the
-/// last 150; everything refused is counted under a reason; tables are bounded by those 150 blocks
-/// and what follows. Entry types: [Intake], [ChainView]. Opens no ports, knows no clock.
+/// A transaction is included at most once per fork, and only while its blockhash is among the last
+/// 150. Every rejection is counted by reason, and all tables are bounded. [ChainView] and
+/// [RecentBlocks] are thread-safe; see [Intake] for its rules.
 @NullMarked
 package org.vexor.localnet.chain;
 

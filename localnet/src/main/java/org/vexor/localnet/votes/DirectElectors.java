@@ -14,8 +14,8 @@ import org.vexor.solana.certificate.Certificate;
 import org.vexor.votor.VotorAgent;
 import org.vexor.votor.VotorListener;
 
-/// Voters whose datagrams reach the others through memory, all of them and at once, so that a run
-/// is decided by what drives it. One thread; [#complete] is for any.
+/// Alpenglow voters that exchange datagrams in memory without loss or delay, for deterministic
+/// runs. [#doWork] runs on one thread; the methods that supply input are thread-safe.
 public final class DirectElectors implements Electors {
   private final Electorate electorate;
   private final LongSupplier clockNs;
@@ -26,7 +26,7 @@ public final class DirectElectors implements Electors {
 
   private record Letter(int from, int to, ByteBuffer datagram) {}
 
-  /// @param listeners of each node, called by [#doWork] and by this constructor
+  /// @param listeners the listener by node, called from this constructor and from [#doWork]
   public DirectElectors(
       Electorate electorate, IntFunction<VotorListener> listeners, LongSupplier clockNs) {
     this.electorate = electorate;

@@ -12,9 +12,9 @@ import org.vexor.solana.crypto.Keypair;
 import org.vexor.votor.VotorSetup;
 import org.vexor.votor.voter.VoteHistory;
 
-/// Who votes, with what keys, and from which block on. Immutable.
+/// The Alpenglow validator set of a localnet, with its keys and genesis block. Immutable.
 public final class Electorate {
-  /// Before the first blocks nodes have yet to find each other: nobody is late there.
+  /// The first window gets a long timeout, while the nodes connect to each other.
   private static final long FIRST_WINDOW_END = 4;
 
   private static final long FIRST_SLOT_NS = 60_000_000_000L;
@@ -26,15 +26,15 @@ public final class Electorate {
   private final BlockRef genesis;
   private final Pace pace;
 
-  /// One who votes.
+  /// A voting validator.
   ///
-  /// @param identity of its node, which is the authorized voter too
+  /// @param identity its identity keypair, which is also the authorized voter
   /// @param lamports its stake
   public record Elector(Keypair identity, Pubkey voteAccount, long lamports) {}
 
-  /// @param electors by the number of their node
-  /// @param genesis the block that all builds on
-  /// @param pace how long a slot may take
+  /// @param electors the validators by node index
+  /// @param genesis the initial root
+  /// @param pace provides the slot timeout
   public Electorate(List<Elector> electors, int shredVersion, BlockRef genesis, Pace pace) {
     this.electors = List.copyOf(electors);
     this.shredVersion = shredVersion;
@@ -55,18 +55,18 @@ public final class Electorate {
                 .toList());
   }
 
-  /// By the number of their node.
+  /// Returns the validators by node index.
   public List<Elector> electors() {
     return electors;
   }
 
-  /// In what order certificates name them.
+  /// Returns the validators' ranks, which index certificate bitmaps.
   public RankMap ranks() {
     return ranks;
   }
 
-  /// What the voter of a node is to know. It forgets its votes with the process, as the cluster
-  /// does.
+  /// Returns a node's Votor configuration. The vote history is in memory, since the cluster ends
+  /// with the process.
   VotorSetup setup(int node) {
     return VotorSetup.listener(
             electors.get(node).identity().publicKey(),

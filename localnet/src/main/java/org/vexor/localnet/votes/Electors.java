@@ -8,24 +8,25 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.certificate.Certificate;
 
-/// The voters of all nodes. [#complete] is for any thread.
+/// The Alpenglow voters of all nodes. [#complete] is thread-safe.
 public interface Electors extends Agent {
-  /// How nodes reach each other at a moment. Nodes have numbers from 0.
+  /// The current connectivity between nodes, by node index.
   interface Links {
-    /// Whether what one node sends reaches another; of a node itself, whether it runs.
+    /// Returns whether packets from one node reach another. For the same node, returns whether it
+    /// is running.
     boolean hears(int to, int from);
 
-    /// Where a node believes another one to take votes.
+    /// Returns the vote address of node `of`, according to the gossip of node `by`.
     Optional<InetSocketAddress> address(int of, int by);
 
-    /// Who else wants to hear what a node votes, and where: nodes that are no voters.
+    /// Returns the external, non-voting nodes to which node `by` also sends its votes.
     Map<Pubkey, InetSocketAddress> listeners(int by);
   }
 
-  /// Where a node takes votes; empty where they need no port.
+  /// Returns a node's vote address; empty if votes are exchanged in memory.
   Optional<InetSocketAddress> address(int node);
 
-  /// Follows what has changed between the nodes.
+  /// Applies a change in connectivity.
   void follow(Links links);
 
   /// Whether every voter has a connection to every other.
@@ -36,6 +37,6 @@ public interface Electors extends Agent {
   /// Gives a node a certificate from a block footer. Thread-safe.
   default void certificate(int node, Certificate certificate) {}
 
-  /// A node has a block, and its parent's name.
+  /// Reports that a node has received a complete block.
   void complete(int node, BlockRef block, BlockRef parent);
 }

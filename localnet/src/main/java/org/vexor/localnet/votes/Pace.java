@@ -2,11 +2,10 @@ package org.vexor.localnet.votes;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/// How much time voters give a block. All nodes share one machine: when it is too busy for blocks
-/// to come in time, more patience gets them through, where more skipped slots would only add to its
-/// work. Any thread.
+/// The voters' adaptive slot timeout. All nodes share one machine, so when it is overloaded, a
+/// longer timeout lets blocks through where skipping them would only add work. Thread-safe.
 public final class Pace {
-  /// The JVM compiles while the first blocks are made.
+  /// The initial timeout in slots, which allows for JIT compilation.
   private static final int FIRST_SLOTS = 4;
 
   private static final int MOST_SLOTS = 32;
@@ -14,23 +13,23 @@ public final class Pace {
   private final long slotNs;
   private final AtomicLong nowNs;
 
-  /// @param slotNs what leaders take for a block
+  /// @param slotNs the leaders' slot duration, which is the minimum timeout
   public Pace(long slotNs) {
     this.slotNs = slotNs;
     nowNs = new AtomicLong(FIRST_SLOTS * slotNs);
   }
 
-  /// What a block is given at present.
+  /// Returns the current timeout.
   public long slotNs() {
     return nowNs.get();
   }
 
-  /// A block became final.
+  /// Shortens the timeout after a block was finalized.
   public void inTime() {
     long _ = nowNs.updateAndGet(now -> Math.max(slotNs, now - now / 16));
   }
 
-  /// A slot was skipped whose leader was there.
+  /// Lengthens the timeout after the slot of a reachable leader was skipped.
   public void late() {
     long _ = nowNs.updateAndGet(now -> Math.min(MOST_SLOTS * slotNs, now + now / 4));
   }

@@ -15,18 +15,17 @@ import org.vexor.solana.certificate.Certificate;
 import org.vexor.votor.VotorListener;
 import org.vexor.votor.VotorNode;
 
-/// Voters with a port each, who send each other their votes by QUIC. Each has a thread of its own;
-/// [#follow] and [#onClose] belong to one caller.
+/// Alpenglow voters that exchange votes over QUIC, each with its own port and thread. Thread-safe.
 public final class QuicElectors implements Electors {
   private final Electorate electorate;
   private final PortLoops loops;
   private final List<Optional<VotorNode>> voters = new CopyOnWriteArrayList<>();
 
-  /// Opens a port for each node.
+  /// Opens the ports of each node.
   ///
-  /// @param loops closed with this
-  /// @param bind port 0 of the address for all of them
-  /// @param listeners of each node, called by its voter's thread
+  /// @param loops closed with this object
+  /// @param bind the address for all nodes, with port 0
+  /// @param listeners the listener by node, called on that voter's thread
   public QuicElectors(
       Electorate electorate,
       PortLoops loops,
@@ -108,7 +107,7 @@ public final class QuicElectors implements Electors {
     voters.get(node).ifPresent(voter -> voter.certificate(certificate));
   }
 
-  /// The voters run by themselves.
+  /// Does nothing, since the voters have their own threads.
   @Override
   public int doWork() {
     return 0;

@@ -16,10 +16,11 @@ import org.vexor.solana.entry.SkipReward;
 import org.vexor.solana.transaction.Octets;
 import org.vexor.votor.VotorListener;
 
-/// What one node learned by votes: all that it puts into the footers of its blocks. Its voter's
-/// thread writes, any thread reads.
+/// Collects one node's finality proof and reward certificates for its block footers. Written by the
+/// voter's thread, and readable from any thread.
 public final class Verdicts implements VotorListener {
-  /// Votes are paid so many slots later (agave votor-messages, reward_certificate).
+  /// A footer rewards the votes of the slot this far back (agave votor-messages,
+  /// reward_certificate).
   private static final long REWARD_SLOTS = 8;
 
   private static final int REMEMBERED_SLOTS = 64;
@@ -29,18 +30,18 @@ public final class Verdicts implements VotorListener {
   private final ConcurrentSkipListMap<Long, Certificate> skipped = new ConcurrentSkipListMap<>();
   private volatile Optional<Finality> last = Optional.empty();
 
-  /// Is told at once, on the voter's thread; must not block.
+  /// A listener for consensus events. Called on the voter's thread, so it must not block.
   public interface Hearer {
-    /// A block is final, and with it its ancestors.
+    /// Called when a block is finalized, which also finalizes its ancestors.
     void finalized(Finality finality);
 
-    /// The window that begins with this slot can be built on a block.
+    /// Called when the window starting at `slot` may be built on `parent`.
     void parentReady(long slot, BlockRef parent);
 
-    /// Enough nodes voted to go on without a block of this slot.
+    /// Called for a skip certificate.
     void skipped(long slot);
 
-    /// Enough nodes voted for a block.
+    /// Called for a notarize certificate.
     void notarized(Certificate certificate);
   }
 
@@ -80,9 +81,9 @@ public final class Verdicts implements VotorListener {
     shelf.headMap(certificate.slot() - REMEMBERED_SLOTS).clear();
   }
 
-  /// The footer of a block that this node makes now.
+  /// Returns the footer for a block that this node is producing.
   ///
-  /// @param producerTimeNs Unix time
+  /// @param producerTimeNs Unix time in nanoseconds
   public Footer footer(long slot, Hash bankHash, long producerTimeNs, String agent) {
     long rewarded = slot - REWARD_SLOTS;
     return new Footer(

@@ -1,14 +1,9 @@
-/// How the nodes of a localnet agree by Alpenglow's votes.
+/// Alpenglow voting in a localnet. [Electorate] is the validator set, and [Electors] runs one voter
+/// per node: [QuicElectors] over QUIC on their own threads, or [DirectElectors] in memory on the
+/// caller's thread. [Verdicts] collects each node's certificates for its block footers.
 ///
-/// ```
-/// complete blocks -> Electors: one voter for each node -> votes to all others -> certificates
-///    QuicElectors: by QUIC, as on a real cluster          |
-///    DirectElectors: by memory, in the caller's time      v
-///                                        Verdicts of each node -> who may lead, what is final, footers
-/// ```
-///
-/// Invariants: a node votes by what it has and hears itself, never by what another knows; who is
-/// cut off hears nobody beyond. Entry types: [Electorate], [Electors]. Makes no blocks.
+/// A node votes only on the blocks and messages that it has received itself, so partitions affect
+/// it as on a real cluster.
 @NullMarked
 package org.vexor.localnet.votes;
 

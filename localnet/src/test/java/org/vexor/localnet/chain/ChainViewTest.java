@@ -115,10 +115,10 @@ final class ChainViewTest {
   void followsTheForkOfTheNewestBlock() {
     see(1, 0);
     see(2, 1);
-    see(4, 1); // leaves slot 2 out
+    see(4, 1); // skips slot 2
     assertEquals(OptionalLong.empty(), view.slotOf(signature(2)));
     assertEquals(2, view.blocks().latest().height());
-    see(5, 2); // and this one comes back to it
+    see(5, 2); // returns to the fork of slot 2
     assertEquals(OptionalLong.of(2), view.slotOf(signature(2)));
     assertEquals(OptionalLong.empty(), view.slotOf(signature(4)));
     assertEquals(3, view.blocks().latest().height());

@@ -31,7 +31,7 @@ final class TowerTest {
     vote(1);
     vote(2);
     vote(3);
-    // 3 binds until 5 and 2 until 6, 1 until 9.
+    // Slot 3 is locked out until 5, slot 2 until 6, and slot 1 until 9.
     assertEquals(List.of(new Lockout(1, 3), new Lockout(7, 1)), vote(7).lockouts());
   }
 

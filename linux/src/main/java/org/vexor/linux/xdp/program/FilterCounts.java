@@ -3,13 +3,13 @@ package org.vexor.linux.xdp.program;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/// What the program did with datagrams to what is open.
+/// The XDP program's counters for datagrams to open endpoints.
 ///
-/// @param taken given to AF_XDP sockets, or to the kernel where there was none
-/// @param unfinished left to the kernel since their checksum was unfinished
-/// @param refused dropped since their sender is not allowed
+/// @param taken redirected to an AF_XDP socket, or passed to the kernel if the queue had none
+/// @param unfinished passed to the kernel because of a partial checksum (CHECKSUM_PARTIAL)
+/// @param refused dropped because the sender is not on the allowlist
 public record FilterCounts(long taken, long unfinished, long refused) {
-  /// A cache line for each queue, as each is served by a processor of its own.
+  /// One cache line per queue, since each is served by its own CPU.
   static final int BYTES = 64;
 
   static final int TAKEN = 0;
@@ -23,7 +23,7 @@ public record FilterCounts(long taken, long unfinished, long refused) {
   /// means unlimited.
   static final int LIMIT = 48;
 
-  /// Of a program that saw nothing.
+  /// All counters zero.
   public static final FilterCounts NONE = new FilterCounts(0, 0, 0);
 
   static FilterCounts of(byte[] value) {
@@ -32,7 +32,7 @@ public record FilterCounts(long taken, long unfinished, long refused) {
         counts.getLong(TAKEN), counts.getLong(UNFINISHED), counts.getLong(REFUSED));
   }
 
-  /// The sum of both.
+  /// Returns the sum of these counters and `other`.
   public FilterCounts plus(FilterCounts other) {
     return new FilterCounts(
         taken + other.taken, unfinished + other.unfinished, refused + other.refused);

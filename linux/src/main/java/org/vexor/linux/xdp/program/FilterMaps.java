@@ -4,16 +4,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.vexor.linux.bpf.BpfMap;
 
-/// What the program of [XdpFilter] looks things up in.
+/// The BPF maps of an [XdpFilter]. Ports in keys are in network order.
 ///
-/// @param ports ARRAY of 65536 values by port as loaded (network order): 0 for closed, else [#OPEN]
-///   or [#RESTRICTED] (u8); whether only shreds pass (u8); their shred version (u16)
-/// @param near ARRAY of one value: how many are open (u64), a mask for port and queue (u64), and
-///   the keys of the first of them
-/// @param open HASH of one-byte values by address of 16 bytes, port as loaded, receive queue
-/// @param sockets XSKMAP by receive queue
-/// @param allowed LPM_TRIE by port as loaded and source address, for restricted ports
-/// @param counts ARRAY of [FilterCounts] by receive queue
+/// @param ports array indexed by port. A value is a u8 that is 0, [#OPEN] or [#RESTRICTED], a u8
+///   flag for the shred check, and the u16 shred version
+/// @param inlineKeys array of one value: the u64 number of open endpoints, a u64 mask for port and
+///   queue, and the first few endpoint keys
+/// @param open hash set of all open endpoints, keyed by 16-byte address, port and receive queue
+/// @param sockets XSKMAP indexed by receive queue
+/// @param allowed LPM trie keyed by port and source address, for restricted ports
+/// @param counts array of [FilterCounts] indexed by receive queue
 record FilterMaps(
     BpfMap ports, BpfMap near, BpfMap open, BpfMap sockets, BpfMap allowed, BpfMap counts)
     implements AutoCloseable {
@@ -21,15 +21,15 @@ record FilterMaps(
   static final byte RESTRICTED = 2;
   static final int PORTS = 65536;
 
-  /// A hundred ports on ten addresses on sixteen queues.
+  /// Enough for a hundred ports on ten addresses and sixteen queues.
   private static final int MAX_OPEN = 16384;
 
   private static final int MAX_ALLOWED = 16384;
 
-  /// Length of the prefix, port, address.
+  /// Prefix length, port and address.
   static final int ALLOWED_KEY_BYTES = 24;
 
-  /// @throws org.vexor.linux.KernelException EPERM without CAP_BPF; nothing is left then
+  /// @throws org.vexor.linux.KernelException EPERM without CAP_BPF; no map is leaked
   static FilterMaps create(int queues) {
     List<BpfMap> maps = new ArrayList<>();
     try {

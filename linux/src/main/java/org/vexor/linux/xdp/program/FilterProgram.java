@@ -15,20 +15,19 @@ import static org.vexor.linux.bpf.Register.R9;
 import org.vexor.linux.bpf.Assembler;
 import org.vexor.linux.bpf.BpfMap;
 
-/// The instructions of [XdpFilter].
+/// Generates the eBPF code of [XdpFilter]. It parses the headers and matches the destination;
+/// anything that does not match gets XDP_PASS.
 ///
 /// ```
-/// no longer than a frame, Ethernet, one 802.1Q tag
-///    |- IPv4: UDP, no fragment, version 4, header of at least 20 bytes -+
-///    |- IPv6: UDP right behind the header                              -+- port open anywhere?
-///    '- anything else: PASS                                              |  address, port, queue open?
-///                                                        FilterVerdict <--'
+/// Ethernet, at most one 802.1Q tag, fits in a UMEM frame
+///   IPv4, unfragmented, or IPv6 without extension headers
+///     UDP -> port is open -> (address, port, queue) is open -> FilterVerdict
 /// ```
 ///
-/// r6 keeps the context, r2 the start of the Ethernet header less what was skipped, r3 the end of
-/// the data, r5 the value under test; r7, r8 and r9 the key: upper and lower half of the address,
-/// port and queue; r0 the sum of both addresses where it is wanted. The stack holds keys for
-/// lookups: the whole one from r10-24 on.
+/// Registers: r6 is the context, r2 the packet cursor (advanced past optional headers, so that
+/// offsets stay constant), r3 the end of the data and r5 scratch. r7 and r8 hold the destination
+/// address, r9 the port and queue, and r0 the address sum for the checksum test. The lookup key is
+/// on the stack at r10-24.
 final class FilterProgram {
   static final int XDP_PASS = 2;
 
@@ -39,14 +38,14 @@ final class FilterProgram {
   private static final int MD_DATA_END = 4;
   static final int MD_RX_QUEUE_INDEX = 16;
 
-  // Network order as a little-endian load sees it.
+  // Network-order constants, as read by a little-endian load.
   private static final int ETH_P_IP = 0x0008;
   private static final int ETH_P_IPV6 = 0xdd86;
   private static final int ETH_P_8021Q = 0x0081;
   private static final int MORE_FRAGMENTS_OR_OFFSET = 0xff3f;
-  private static final int V4_MAPPED = 0xffff; // after two bytes of zero, before the address
+  private static final int V4_MAPPED = 0xffff; // between two zero bytes and the IPv4 address
 
-  /// Length of an IPv4 header in words of 4 bytes.
+  /// The range of the IPv4 header length, in 32-bit words.
   private static final int LEAST_WORDS = 5;
 
   private static final int MOST_WORDS = 15;
@@ -55,12 +54,12 @@ final class FilterProgram {
   private static final int ETHERNET = 14;
   private static final int TAG = 4;
 
-  /// What is open, compared without a lookup, up to so many.
+  /// The number of endpoint keys that are compared inline, without a hash lookup.
   static final int NEAR = 8;
 
   static final int KEY_BYTES = 24;
 
-  /// In `near`: how many are open, and which bits of port and queue count.
+  /// Offsets in the [FilterMaps#near] value, which starts with the number of open endpoints.
   private static final int NEAR_MASK = 8;
 
   private static final int NEAR_KEYS = 16;
@@ -74,8 +73,8 @@ final class FilterProgram {
 
   private FilterProgram() {}
 
-  /// @param maxFrameBytes longer frames pass
-  /// @param unfinished whether datagrams with an unfinished checksum pass
+  /// @param maxFrameBytes longer frames are passed to the kernel
+  /// @param passPartialChecksums whether datagrams with a partial checksum are passed to the kernel
   static byte[] assemble(FilterMaps maps, int maxFrameBytes, boolean unfinished) {
     Assembler a = new Assembler();
     ethernet(a, maxFrameBytes);
@@ -105,7 +104,7 @@ final class FilterProgram {
         .jumpIfNotEqual(R5, ETH_P_IPV6, "pass");
   }
 
-  /// Extension headers go to the kernel.
+  /// Parses IPv6. Packets with extension headers are passed to the kernel.
   private static void ipv6(Assembler a, boolean unfinished) {
     a.label("ipv6");
     bound(a, ETHERNET + 40 + 8)
@@ -126,8 +125,8 @@ final class FilterProgram {
     a.jump("match");
   }
 
-  /// Sums words of 4 bytes, as the machine reads them: of ones' complement sums only the order of
-  /// the bytes differs then (RFC 1071).
+  /// Sums 32-bit words in host order. A ones' complement sum is independent of byte order (RFC
+  /// 1071).
   private static void sum(Assembler a, int from, int words) {
     a.load32(R0, R2, from);
     for (int i = 1; i < words; i++) {
@@ -164,7 +163,7 @@ final class FilterProgram {
         .and(R5, 0x0f)
         .jumpIfLess(R5, LEAST_WORDS, "pass")
         .plus(R2, 4 * LEAST_WORDS);
-    // Not r2 += 4 * r5: without CAP_PERFMON the verifier takes only constants, against Spectre.
+    // Not r2 += 4 * r5: without CAP_PERFMON, Spectre mitigation allows only constant offsets.
     for (int words = LEAST_WORDS; words < MOST_WORDS; words++) {
       a.jumpIfEqual(R5, words, "udp").plus(R2, 4);
     }
@@ -176,7 +175,7 @@ final class FilterProgram {
     }
   }
 
-  /// Port first: its lookup is inlined, and most packets of a host end there.
+  /// Checks the port first: the array lookup is inlined, and rejects most of a host's packets.
   private static void matchPort(Assembler a, BpfMap ports) {
     a.label("match")
         .load32(R9, R6, MD_RX_QUEUE_INDEX)
@@ -193,8 +192,8 @@ final class FilterProgram {
         .store64(R10, FilterVerdict.OPENNESS, R0);
   }
 
-  /// A lookup in a hash took 25 of the 63 ns that a test run of the program took with it; few
-  /// programs have more open than is compared here.
+  /// Compares the first endpoint keys inline. A hash lookup took 25 of the program's 63 ns in a
+  /// test run, and few applications open more endpoints than this.
   private static void matchNear(Assembler a, BpfMap near) {
     a.loadFirstValue(R1, near).load64(R3, R1, 0).load64(R4, R1, NEAR_MASK).and(R9, R4);
     for (int i = 0; i < NEAR; i++) {
@@ -223,7 +222,7 @@ final class FilterProgram {
         .jumpIfEqual(R0, 0, "pass");
   }
 
-  /// Proves to the verifier that `bytes` from r2 on may be read.
+  /// Emits the bounds check that lets the verifier accept reading `bytes` from r2.
   private static Assembler bound(Assembler a, int bytes) {
     return a.move(R4, R2).plus(R4, bytes).jumpIfGreater(R4, R3, "pass");
   }

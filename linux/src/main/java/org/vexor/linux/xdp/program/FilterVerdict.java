@@ -12,24 +12,25 @@ import static org.vexor.linux.bpf.Register.R9;
 import org.vexor.linux.bpf.Assembler;
 import org.vexor.linux.bpf.BpfMap;
 
-/// The end of [FilterProgram]: what becomes of a datagram to something open.
+/// Generates the last part of [FilterProgram], which decides the action for a datagram to an open
+/// endpoint.
 ///
 /// ```
-/// checksum unfinished? -- yes, if wanted --> PASS
-/// port restricted, and the sender not allowed? -- yes --> DROP
-/// only shreds wanted, and too short or of another version? -- yes --> DROP
-/// credit of the queue used up? -- yes --> DROP
-/// XSKMAP[rx queue], PASS when empty
+/// partial checksum, in generic mode        -> PASS
+/// sender not on the port's allowlist       -> DROP
+/// shred check: too short or wrong version  -> DROP
+/// queue has no redirect credit             -> DROP
+/// otherwise                                -> XSKMAP[rx queue], or PASS if empty
 /// ```
 ///
-/// An unfinished checksum (CHECKSUM_PARTIAL) is what a program of the same host sent, or a virtual
-/// machine of it. Such a datagram may be several: the kernel cuts them apart (UDP_SEGMENT) after it
-/// has run programs in generic mode, and nothing in the packet tells.
+/// A partial checksum (CHECKSUM_PARTIAL) marks a packet from this host or one of its virtual
+/// machines. It may be a GSO batch, which the kernel segments only after generic XDP has run, and
+/// nothing else in the packet reveals that.
 final class FilterVerdict {
   private static final int XDP_DROP = 1;
   private static final int REDIRECT_MAP = 51;
 
-  /// The whole key in `allowed`: 32 bits of port, 128 of address.
+  /// The full length of an `allowed` key: 32 bits of port and 128 of address.
   private static final int ALLOWED_BITS = 160;
 
   // On the stack, below the keys of FilterProgram. Write whole slots: without CAP_PERFMON, Linux
@@ -38,10 +39,10 @@ final class FilterVerdict {
   private static final int CHECKSUM = -48;
   private static final int ALLOWED_KEY = CHECKSUM - FilterMaps.ALLOWED_KEY_BYTES;
 
-  /// Where the sender's address is put.
+  /// The stack offset of the source address.
   static final int SOURCE = ALLOWED_KEY + 8;
 
-  /// Where the value of the port is put.
+  /// The stack offset of the port's value from the `ports` map.
   static final int OPENNESS = ALLOWED_KEY - 8;
 
   /// The payload's shred version, [#SHORT] or [#UNREADABLE].
@@ -55,15 +56,16 @@ final class FilterVerdict {
   private static final int MIN_SHRED_LENGTH = 8 + 1203;
   private static final int VERSION_OFFSET = 8 + 77;
 
-  /// The protocol's number, and a length, as words that a little-endian load has read.
+  /// IPPROTO_UDP as a pseudo-header word, as read by a little-endian load.
   private static final int PROTOCOL = 17 << 8;
 
   private FilterVerdict() {}
 
-  /// Notes whether the checksum of a datagram is the sum of its pseudo header alone, as the kernel
-  /// leaves it for a device to finish. Of finished ones so is one in 65536, which loses nothing.
+  /// Saves whether the UDP checksum is just the pseudo-header sum, as the kernel leaves it for
+  /// offloading. One in 65536 complete checksums also matches; such a datagram merely takes the
+  /// kernel path.
   ///
-  /// @param udp where its header is, from r2 on; r0 holds the sum of its addresses
+  /// @param udp the offset of the UDP header from r2; r0 holds the sum of the addresses
   static void noteChecksum(Assembler a, int udp, String label) {
     a.load16(R4, R2, udp + 4).plus(R0, R4).plus(R0, PROTOCOL);
     for (int fold = 0; fold < 3; fold++) {
@@ -101,7 +103,7 @@ final class FilterVerdict {
     takeCredit(a, maps.counts());
     a.load32(R2, R6, FilterProgram.MD_RX_QUEUE_INDEX)
         .loadMap(R1, maps.sockets())
-        .move(R3, FilterProgram.XDP_PASS) // the answer for an empty slot; 0 would be ABORTED
+        .move(R3, FilterProgram.XDP_PASS) // the action for an empty XSKMAP entry; 0 would be XDP_ABORTED
         .call(REDIRECT_MAP)
         .exit();
     drop(a, maps, "refused", FilterCounts.REFUSED);

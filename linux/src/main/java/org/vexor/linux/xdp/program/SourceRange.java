@@ -2,14 +2,14 @@ package org.vexor.linux.xdp.program;
 
 import java.net.InetAddress;
 
-/// Senders whose addresses begin alike.
+/// A CIDR range of source addresses.
 ///
-/// @param bits how many bits of the address count: 0 to 32 or 128
+/// @param bits the prefix length, up to 32 for IPv4 or 128 for IPv6
 public record SourceRange(InetAddress address, int bits) {
   private static final int KEY_ADDRESS = 8;
   private static final int MAPPED_BITS = 96;
 
-  /// The key in the program's map, where IPv4 is mapped.
+  /// Returns the LPM trie key for this range and a port, with IPv4 mapped.
   byte[] key(byte[] portKey) {
     byte[] bytes = address.getAddress();
     boolean ipv4 = bytes.length == 4;

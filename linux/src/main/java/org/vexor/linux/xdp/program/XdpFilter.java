@@ -17,19 +17,17 @@ import org.vexor.linux.bpf.XdpLink;
 import org.vexor.linux.bpf.XdpMode;
 import org.vexor.linux.xdp.XdpSocket;
 
-/// The XDP program of one interface: UDP datagrams to what is open on the queue they came in by go
-/// to the AF_XDP socket of that queue; everything else, and what finds no socket, goes to the
-/// kernel.
+/// The XDP program of one interface. It redirects UDP datagrams for open endpoints to the AF_XDP
+/// socket of their receive queue, and passes everything else to the kernel.
 ///
-/// Open is an address with a port on a queue, so a socket of another program on the same port and
-/// another address, or an engine without this port on another queue, loses nothing. Ours is a whole
-/// IPv4 or IPv6 datagram that fits a frame, untagged or with one 802.1Q tag, without IPv6 extension
-/// headers. What is open and which sockets there are changes while it is attached. At first nothing
-/// is open: everything passes.
+/// An endpoint is an address, port and queue, so other sockets on the same port number are
+/// unaffected. Only unfragmented datagrams that fit in a frame are redirected, with at most one
+/// 802.1Q tag and no IPv6 extension headers. Initially no endpoint is open; endpoints and sockets
+/// can change while the program is attached.
 ///
-/// Threading: any thread. Closing leaves an attached link to its owner, who closes that first.
+/// Thread-safe. Close its [XdpLink] before closing the filter.
 public final class XdpFilter implements AutoCloseable {
-  /// The queue is in the upper half.
+  /// Masks out the queue, which is in the upper half.
   private static final long PORT_MASK = 0xffff_ffffL;
 
   private static final byte[] YES = {FilterMaps.OPEN};
@@ -39,10 +37,10 @@ public final class XdpFilter implements AutoCloseable {
   private final BpfProgram program;
   private final int queues;
 
-  /// How many addresses and queues each port is open on.
+  /// The number of open endpoints per port.
   private final int[] openings = new int[FilterMaps.PORTS];
 
-  /// The keys in `open`, in order.
+  /// The keys of the open endpoints, in insertion order.
   private final Set<ByteBuffer> keys = new LinkedHashSet<>();
 
   private final Map<Integer, List<SourceRange>> allowed = new HashMap<>();
@@ -55,21 +53,21 @@ public final class XdpFilter implements AutoCloseable {
     this.queues = queues;
   }
 
-  /// Makes the maps and loads the program.
+  /// Creates the maps and loads the program.
   ///
-  /// @param queues receive queues of the interface
-  /// @param maxFrameBytes longer frames pass to the kernel: the sockets' frames have no room for
-  ///   them
-  /// @param fragments whether frames of several buffers come (jumbo MTU on drivers that split)
+  /// @param queues the interface's number of receive queues
+  /// @param maxFrameBytes longer frames are passed to the kernel, since they do not fit in a UMEM
+  ///   frame
+  /// @param fragments whether to accept multi-buffer frames (jumbo MTU on some drivers)
   /// @throws org.vexor.linux.KernelException EPERM without CAP_BPF and CAP_NET_ADMIN
   public static XdpFilter load(int queues, int maxFrameBytes, boolean fragments) {
     return load(queues, maxFrameBytes, fragments, false);
   }
 
-  /// As [#load(int, int, boolean)].
+  /// Like [#load(int, int, boolean)].
   ///
-  /// @param generic whether it will be attached in generic mode, where neighbours on the same host
-  ///   may hand over several datagrams as one: those pass to the kernel, which cuts them apart
+  /// @param generic whether it will be attached in generic mode, where a sender on the same host
+  ///   can deliver unsegmented GSO batches; these are passed to the kernel
   public static XdpFilter load(int queues, int maxFrameBytes, boolean fragments, boolean generic) {
     FilterMaps maps = FilterMaps.create(queues);
     try {
@@ -81,10 +79,10 @@ public final class XdpFilter implements AutoCloseable {
     }
   }
 
-  /// Drops what comes to a port from others than these senders; empty for no such limit. To be
-  /// called before the port is opened.
+  /// Sets a port's source allowlist; an empty list allows all senders. Call it before opening the
+  /// port.
   ///
-  /// @throws org.vexor.linux.KernelException ENOSPC when there are over 16384 ranges
+  /// @throws org.vexor.linux.KernelException ENOSPC above 16384 ranges
   public synchronized void allow(int port, List<SourceRange> senders) {
     List<SourceRange> before = allowed.getOrDefault(port, List.of());
     if (before.equals(senders)) {
@@ -134,7 +132,7 @@ public final class XdpFilter implements AutoCloseable {
     return counters(queue).map(FilterDrops::of).orElse(FilterDrops.NONE);
   }
 
-  /// What the program did since it was loaded.
+  /// Returns the counters of all queues since the program was loaded.
   public FilterCounts counts() {
     FilterCounts sum = FilterCounts.NONE;
     for (int queue = 0; queue < queues; queue++) {
@@ -143,7 +141,7 @@ public final class XdpFilter implements AutoCloseable {
     return sum;
   }
 
-  /// What it did with packets of one queue.
+  /// Returns the counters of one queue.
   public FilterCounts counts(int queue) {
     return counters(queue).map(FilterCounts::of).orElse(FilterCounts.NONE);
   }
@@ -153,10 +151,10 @@ public final class XdpFilter implements AutoCloseable {
     return maps.counts().get(key);
   }
 
-  /// Says whether it matters by which queue a datagram came in: not where one engine has all
-  /// sockets. Then everything is opened on queue 0 alone, for all. At first it does.
+  /// Sets whether endpoints are matched by receive queue, which is the default. If one engine owns
+  /// all sockets, turn this off and open each endpoint only on queue 0.
   ///
-  /// @throws IllegalStateException when something is open
+  /// @throws IllegalStateException if an endpoint is open
   public synchronized void countQueues(boolean matter) {
     if (!keys.isEmpty()) {
       throw new IllegalStateException(
@@ -166,10 +164,10 @@ public final class XdpFilter implements AutoCloseable {
     showNear();
   }
 
-  /// Takes datagrams to this address and port that come in by `queue` from now on. Whether a port
-  /// may be taken at all (22, another's) is for the caller to know. Harmless when it is open.
+  /// Starts redirecting datagrams for this address and port on `queue`. Idempotent. The caller must
+  /// make sure that the port does not belong to another service, such as SSH.
   ///
-  /// @throws org.vexor.linux.KernelException E2BIG when 16384 are open
+  /// @throws org.vexor.linux.KernelException E2BIG if 16384 endpoints are open
   public synchronized void open(InetAddress address, int port, int queue) {
     byte[] key = key(address, port, queue);
     if (keys.contains(ByteBuffer.wrap(key))) {
@@ -183,7 +181,7 @@ public final class XdpFilter implements AutoCloseable {
     }
   }
 
-  /// Leaves them to the kernel from now on; whether they were open.
+  /// Stops redirecting an endpoint, and returns whether it was open.
   public synchronized boolean close(InetAddress address, int port, int queue) {
     byte[] key = key(address, port, queue);
     if (!keys.remove(ByteBuffer.wrap(key))) {
@@ -196,7 +194,7 @@ public final class XdpFilter implements AutoCloseable {
     return maps.open().remove(key);
   }
 
-  /// The first ones are compared one by one, before the hash is asked, which has them all.
+  /// Updates the keys that the program compares inline before it consults the hash map of all keys.
   private void showNear() {
     ByteBuffer value = ByteBuffer.allocate(FilterProgram.NEAR_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     value.putLong(keys.size());
@@ -205,14 +203,14 @@ public final class XdpFilter implements AutoCloseable {
     maps.near().put(new byte[4], value.array());
   }
 
-  /// Gives the datagrams of a queue to a socket, which is bound to that queue: one that is not
-  /// would swallow them.
+  /// Sets the socket of a queue. It must be bound to that queue, or the datagrams are silently
+  /// dropped.
   public void setSocket(int queue, XdpSocket socket) {
     maps.sockets().put(queue, socket.file().number());
   }
 
-  /// Leaves the datagrams of a queue to the kernel; before the socket is closed. Harmless when the
-  /// queue has no socket.
+  /// Removes the socket of a queue, so that its datagrams go to the kernel. Call it before closing
+  /// the socket. Idempotent.
   public void clearSocket(int queue) {
     maps.sockets().remove(queue);
   }
@@ -227,7 +225,7 @@ public final class XdpFilter implements AutoCloseable {
     return program;
   }
 
-  /// A port in network order, as the program loads it, widened to 32 bits.
+  /// Returns a port in network order, zero-extended to 32 bits, as the program loads it.
   private static byte[] portKey(int port) {
     if (port < 0 || port >= FilterMaps.PORTS) {
       throw new IllegalArgumentException("invalid UDP port: " + port);

@@ -1,13 +1,9 @@
-/// The XDP program that shares an interface between Vexor and the kernel.
+/// The XDP program that redirects Vexor's datagrams to AF_XDP sockets and leaves all other traffic
+/// to the kernel. Start with [XdpFilter], which is thread-safe.
 ///
-/// ```
-/// frame -> ours? (port map, address map) -- yes -> XSKMAP[queue] -> XdpSocket
-///             '-- no, or no socket there ------------------------> kernel
-/// ```
-///
-/// Invariants: never aborts; whatever it does not fully understand passes; it drops only what comes
-/// to an open port and is counted in [FilterDrops]. The tests hold it against a model in Java for
-/// every port and for mutated frames. Entry type: [XdpFilter].
+/// The program never aborts, and passes whatever it cannot fully parse. It drops only datagrams to
+/// open ports, and counts them in [FilterDrops]. Tests compare it with a Java model for every port
+/// and for mutated frames.
 @NullMarked
 package org.vexor.linux.xdp.program;
 

@@ -15,7 +15,7 @@ import org.vexor.linux.xdp.XdpSocket;
 import org.vexor.linux.xdp.XdpSocketOptions;
 import org.vexor.testkit.net.RequiresRoot;
 
-/// What becomes of datagrams to something open.
+/// Tests the XDP actions for datagrams to open endpoints.
 @RequiresRoot
 final class FilterVerdictTest {
   private static final int XDP_DROP = 1;
@@ -46,7 +46,7 @@ final class FilterVerdictTest {
     socket.close();
   }
 
-  /// To an address, and from the same.
+  /// Builds a frame whose source and destination are both `local`.
   private static byte[] frame(String local, int port) throws UnknownHostException {
     byte[] to = InetAddress.getByName(local).getAddress();
     byte[] addresses = Arrays.copyOf(to, 2 * to.length);
@@ -62,7 +62,7 @@ final class FilterVerdictTest {
 
   @Test
   void whoIsNotAllowedIsDroppedAndCounted() throws UnknownHostException {
-    // Frames of these tests come from the address that they go to.
+    // Each frame's source address equals its destination.
     byte[] v4 = frame(LOCAL_V4, PORT);
     byte[] v6 = frame(LOCAL_V6, PORT);
     var near = new SourceRange(InetAddress.getByName("10.1.0.0"), 16);
@@ -144,7 +144,7 @@ final class FilterVerdictTest {
     return runner.run(frame, frame.length);
   }
 
-  /// As the kernel leaves it for a device to finish: the sum of the pseudo header alone.
+  /// Replaces the UDP checksum with the pseudo-header sum, as the kernel leaves it for offloading.
   private static byte[] unfinished(byte[] frame, int udp, int addressBytes) {
     long sum = 17L + ((frame[udp + 4] & 0xff) << 8 | (frame[udp + 5] & 0xff));
     for (int at = udp - addressBytes; at < udp; at += 2) {

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 
-/// What [XdpFilter] should say to a frame, written from its contract and not from its instructions.
+/// A reference model of [XdpFilter], written from its specification rather than its bytecode.
 final class XdpFilterModel {
   private static final BitSet NONE = new BitSet();
 
@@ -18,14 +18,14 @@ final class XdpFilterModel {
     this.maxFrameBytes = maxFrameBytes;
   }
 
-  /// Opens or closes on the queue that frames are tested on.
+  /// Opens or closes an endpoint on the queue that the tests use.
   void set(InetAddress address, int port, boolean open) {
     ports
         .computeIfAbsent(HexFormat.of().formatHex(address.getAddress()), _ -> new BitSet())
         .set(port, open);
   }
 
-  /// Whether the frame is ours.
+  /// Returns whether the filter should redirect the frame.
   boolean takes(byte[] frame, int length) {
     int network = 14;
     if (length < network || length > maxFrameBytes) {

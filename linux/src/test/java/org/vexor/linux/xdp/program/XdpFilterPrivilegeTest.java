@@ -15,7 +15,7 @@ import org.vexor.linux.KernelException;
 import org.vexor.linux.Syscall;
 import org.vexor.testkit.net.RequiresRoot;
 
-/// Which capabilities the program takes. Without CAP_PERFMON and CAP_SYS_ADMIN the verifier is
+/// Tests which capabilities loading needs. Without CAP_PERFMON and CAP_SYS_ADMIN, the verifier is
 /// stricter than for root.
 @RequiresRoot
 final class XdpFilterPrivilegeTest {
@@ -38,7 +38,7 @@ final class XdpFilterPrivilegeTest {
     }
   }
 
-  /// Loads it on a thread that has only these capabilities in force; they are a thread's own.
+  /// Loads the filter on a new thread that has only these effective capabilities.
   private static Optional<KernelException> loadWith(List<Integer> capabilities) {
     CompletableFuture<Optional<KernelException>> outcome = new CompletableFuture<>();
     Thread.ofPlatform()

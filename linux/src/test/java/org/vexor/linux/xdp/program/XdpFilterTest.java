@@ -21,14 +21,15 @@ import org.vexor.linux.xdp.XdpSocketOptions;
 import org.vexor.testkit.Fixtures;
 import org.vexor.testkit.net.RequiresRoot;
 
-/// The loaded program, run by the kernel on frames of ours, against the model.
+/// Runs the loaded program in the kernel on synthetic frames, and compares it with
+/// [XdpFilterModel].
 @RequiresRoot
 final class XdpFilterTest {
   private static final int XDP_PASS = 2;
   private static final int XDP_REDIRECT = 4;
   private static final int PORT = 8001;
 
-  /// How many mutated frames, some 2 seconds; `-Dvexor.xdp.frames=N` for more or fewer.
+  /// The number of mutated frames, which take about 2 s. Override it with `-Dvexor.xdp.frames=N`.
   private static final int FRAMES = Integer.getInteger("vexor.xdp.frames", 1_000_000);
 
   private static final String LOCAL_V4 = "10.1.2.3";
@@ -44,8 +45,7 @@ final class XdpFilterTest {
   @BeforeEach
   void load() {
     filter = XdpFilter.load(1, MAX_FRAME_BYTES, false);
-    // A test run comes in by queue 0 of the loopback device; it asks only whether there is a
-    // socket.
+    // A test run uses queue 0, and only checks that the XSKMAP entry exists.
     socket = XdpSocket.open(XdpSocketOptions.symmetric(64));
     filter.setSocket(0, socket);
     runner = new TestRunner(filter.program());
@@ -106,7 +106,7 @@ final class XdpFilterTest {
     return changed;
   }
 
-  /// Every header form with what should become of it.
+  /// Returns every header variant that must be redirected while [#PORT] is open.
   private static Map<String, byte[]> ours() throws UnknownHostException {
     byte[] v4 = frame(LOCAL_V4, PORT);
     byte[] v6 = frame(LOCAL_V6, PORT);
@@ -223,7 +223,7 @@ final class XdpFilterTest {
       System.arraycopy(seed, 0, frame, 0, seed.length);
       int length = seed.length;
       for (int change = random.nextInt(4); change > 0; change--) {
-        // Most of what is decided lies in the first 64 bytes behind the MAC addresses.
+        // Mutate the headers, which end within the first 64 bytes.
         int at = 12 + random.nextInt(52);
         switch (random.nextInt(4)) {
           case 0 -> frame[at] = (byte) random.nextInt(256);
@@ -289,7 +289,7 @@ final class XdpFilterTest {
     }
   }
 
-  /// Few are compared one by one, more are looked up.
+  /// Covers both the inline comparisons and the hash lookup.
   @Test
   void everyOpenAddressIsTakenHoweverManyThereAre() throws UnknownHostException {
     String[] hosts = new String[20];

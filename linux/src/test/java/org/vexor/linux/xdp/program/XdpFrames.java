@@ -3,16 +3,17 @@ package org.vexor.linux.xdp.program;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/// Frames made and read by hand for the tests of AF_XDP, written apart from the code under test.
+/// Builds and parses frames for the AF_XDP tests, independently of the code under test. Parsing
+/// assumes no VLAN tag or IP options.
 public final class XdpFrames {
   private static final int ETHERNET = 14;
   private static final int UDP = 8;
 
   private XdpFrames() {}
 
-  /// A UDP datagram in an Ethernet frame.
+  /// Builds an Ethernet frame with a UDP datagram.
   ///
-  /// @param addresses source and destination, 8 bytes for IPv4 or 32 for IPv6
+  /// @param addresses the source and destination: 8 bytes for IPv4, 32 for IPv6
   public static byte[] udp(
       byte[] macs, byte[] addresses, int sourcePort, int destinationPort, byte[] payload) {
     boolean v4 = addresses.length == 8;
@@ -37,7 +38,7 @@ public final class XdpFrames {
     return frame;
   }
 
-  /// An answer to the sender of an untagged frame without options.
+  /// Builds a reply to the sender of `frame`.
   public static byte[] answer(byte[] frame, byte[] payload) {
     int header = isV4(frame) ? 20 : 40;
     int size = isV4(frame) ? 4 : 16;
@@ -51,14 +52,14 @@ public final class XdpFrames {
     return udp(macs, addresses, in.getShort(end + 2), in.getShort(end), payload);
   }
 
-  /// The payload of such a frame.
+  /// Returns the UDP payload.
   public static byte[] payload(byte[] frame) {
     int at = ETHERNET + (isV4(frame) ? 20 : 40);
     int length = Short.toUnsignedInt(ByteBuffer.wrap(frame).getShort(at + 4));
     return Arrays.copyOfRange(frame, at + UDP, at + length);
   }
 
-  /// Whether the checksums of such a frame are right.
+  /// Returns whether the IP and UDP checksums are valid.
   public static boolean checksumsAreRight(byte[] frame) {
     int header = isV4(frame) ? 20 : 40;
     int at = ETHERNET + header;
@@ -71,7 +72,7 @@ public final class XdpFrames {
     return frame[12] == 8;
   }
 
-  /// Pseudo header (addresses lie right before the UDP header) and datagram.
+  /// Sums the pseudo-header and the datagram. The addresses directly precede the UDP header.
   private static int udpSum(byte[] frame, int at, int addressBytes, int length) {
     return sum(frame, at - addressBytes, addressBytes + length, 17 + length);
   }
