@@ -11,21 +11,21 @@ public final class FileDescriptor implements AutoCloseable {
   private static final int CLOSED = -1;
 
   private final AtomicInteger number;
-  private final String what;
+  private final String description;
 
-  private FileDescriptor(int number, String what) {
+  private FileDescriptor(int number, String description) {
     this.number = new AtomicInteger(number);
-    this.what = what;
+    this.description = description;
   }
 
   /// Takes ownership of a descriptor returned by a system call.
   ///
   /// @param description for error messages, such as "AF_XDP socket of eth0 queue 0"
-  public static FileDescriptor own(long number, String what) {
+  public static FileDescriptor own(long number, String description) {
     if (number < 0) {
-      throw new IllegalArgumentException(what + ": invalid file descriptor " + number);
+      throw new IllegalArgumentException(description + ": invalid file descriptor " + number);
     }
-    return new FileDescriptor(Math.toIntExact(number), what);
+    return new FileDescriptor(Math.toIntExact(number), description);
   }
 
   /// Returns the descriptor number.
@@ -34,7 +34,7 @@ public final class FileDescriptor implements AutoCloseable {
   public int number() {
     int current = number.getPlain();
     if (current == CLOSED) {
-      throw new IllegalStateException(what + " is closed");
+      throw new IllegalStateException(description + " is closed");
     }
     return current;
   }
@@ -55,6 +55,6 @@ public final class FileDescriptor implements AutoCloseable {
 
   @Override
   public String toString() {
-    return what + " (fd " + number.get() + ")";
+    return description + " (fd " + number.get() + ")";
   }
 }

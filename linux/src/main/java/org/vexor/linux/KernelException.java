@@ -15,23 +15,23 @@ public final class KernelException extends RuntimeException {
   /// @param errno the positive error number
   /// @param operation what was being attempted, with its arguments
   /// @param remedy the fix for an operator, or empty to use [Errno#generalRemedy]
-  public KernelException(String call, int errno, String what, String remedy) {
-    super(message(failure(call, errno, what), mend(errno, remedy)));
+  public KernelException(String call, int errno, String operation, String remedy) {
+    super(message(failure(call, errno, operation), remedyOrDefault(errno, remedy)));
     this.call = call;
     this.errno = errno;
-    this.failure = failure(call, errno, what);
-    this.remedy = mend(errno, remedy);
+    this.failure = failure(call, errno, operation);
+    this.remedy = remedyOrDefault(errno, remedy);
   }
 
   private static String message(String failure, String remedy) {
     return remedy.isEmpty() ? failure : failure + "; fix: " + remedy;
   }
 
-  private static String failure(String call, int errno, String what) {
-    return what + ": " + call + "() failed: " + Errno.name(errno);
+  private static String failure(String call, int errno, String operation) {
+    return operation + ": " + call + "() failed: " + Errno.name(errno);
   }
 
-  private static String mend(int errno, String remedy) {
+  private static String remedyOrDefault(int errno, String remedy) {
     return remedy.isEmpty() ? Errno.generalRemedy(errno) : remedy;
   }
 

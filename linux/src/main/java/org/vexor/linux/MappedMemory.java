@@ -70,7 +70,7 @@ public final class MappedMemory {
     String what = bytes + " bytes in huge pages";
     int flags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE | MAP_HUGETLB | MAP_HUGE_2MB;
     long address = address(bytes, flags, -1, 0, what);
-    if (!isThere(address, bytes)) {
+    if (!isResident(address, bytes)) {
       // mmap succeeded without populating the pages, so touching one would raise SIGBUS.
       long _ = Syscall.MUNMAP.call(address, bytes);
       throw new KernelException(
@@ -82,15 +82,17 @@ public final class MappedMemory {
     return segment(arena, address, bytes);
   }
 
-  private static boolean isThere(long address, long bytes) {
-    try (Arena call = Arena.ofConfined()) {
-      MemorySegment pages = call.allocate(bytes / PAGE_BYTES);
-      boolean there = Syscall.MINCORE.call(address, bytes, pages.address()) == 0;
+  private static boolean isResident(long address, long bytes) {
+    try (Arena scratch = Arena.ofConfined()) {
+      MemorySegment pages = scratch.allocate(bytes / PAGE_BYTES);
+      boolean resident = Syscall.MINCORE.call(address, bytes, pages.address()) == 0;
       // One sample per huge page is enough.
-      for (long page = 0; there && page < pages.byteSize(); page += HUGE_PAGE_BYTES / PAGE_BYTES) {
-        there = (pages.get(ValueLayout.JAVA_BYTE, page) & 1) != 0;
+      for (long page = 0;
+          resident && page < pages.byteSize();
+          page += HUGE_PAGE_BYTES / PAGE_BYTES) {
+        resident = (pages.get(ValueLayout.JAVA_BYTE, page) & 1) != 0;
       }
-      return there;
+      return resident;
     }
   }
 
@@ -108,6 +110,6 @@ public final class MappedMemory {
 
   private static MemorySegment segment(Arena arena, long address, long bytes) {
     return MemorySegment.ofAddress(address)
-        .reinterpret(bytes, arena, gone -> Syscall.MUNMAP.call(gone.address(), bytes));
+        .reinterpret(bytes, arena, mapping -> Syscall.MUNMAP.call(mapping.address(), bytes));
   }
 }

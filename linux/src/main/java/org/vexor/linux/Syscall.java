@@ -143,17 +143,17 @@ public enum Syscall {
   /// @param result the return value of a `call` method
   /// @param operation what was being attempted, such as "UDP socket on port 8001"
   /// @throws KernelException if `result` is `-errno`, with the usual fix for that error
-  public long check(long result, String what) {
-    return check(result, what, "");
+  public long check(long result, String operation) {
+    return check(result, operation, "");
   }
 
   /// Returns `result` unless it is an error.
   ///
   /// @param remedy the fix for an operator, or empty to use [Errno#generalRemedy]
   /// @throws KernelException if `result` is `-errno`
-  public long check(long result, String what, String remedy) {
+  public long check(long result, String operation, String remedy) {
     if (isError(result)) {
-      throw new KernelException(kernelName(), (int) -result, what, remedy);
+      throw new KernelException(kernelName(), (int) -result, operation, remedy);
     }
     return result;
   }

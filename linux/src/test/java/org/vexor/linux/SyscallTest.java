@@ -78,7 +78,7 @@ final class SyscallTest {
       """;
 
   @Test
-  void numbersAreThoseOfBothMachines() {
+  void numbersMatchKernelHeaders() {
     Set<Syscall> seen = EnumSet.noneOf(Syscall.class);
     for (String row : NUMBERS.lines().toList()) {
       String[] fields = row.split(" +", -1);
@@ -94,7 +94,7 @@ final class SyscallTest {
   }
 
   @Test
-  void answersOfTheKernelComeBack() {
+  void returnsKernelResult() {
     assertEquals(ProcessHandle.current().pid(), Syscall.GETPID.call());
   }
 
@@ -133,7 +133,7 @@ final class SyscallTest {
   }
 
   @Test
-  void mappingEndsWithItsArena() {
+  void closingArenaUnmapsMemory() {
     MemorySegment memory;
     try (Arena arena = Arena.ofConfined()) {
       memory = MappedMemory.mapAnonymous(arena, 1 << 16);
@@ -141,9 +141,9 @@ final class SyscallTest {
       assertEquals(42, memory.get(ValueLayout.JAVA_LONG, 4096));
       assertEquals(0, memory.address() % 4096);
     }
-    MemorySegment gone = memory;
-    assertThrows(IllegalStateException.class, () -> gone.get(ValueLayout.JAVA_LONG, 0));
+    MemorySegment unmapped = memory;
+    assertThrows(IllegalStateException.class, () -> unmapped.get(ValueLayout.JAVA_LONG, 0));
     // madvise fails on an unmapped range, whereas munmap would succeed.
-    assertTrue(Syscall.isError(Syscall.MADVISE.call(gone.address(), 4096, 0)));
+    assertTrue(Syscall.isError(Syscall.MADVISE.call(unmapped.address(), 4096, 0)));
   }
 }

@@ -39,15 +39,15 @@ final class AlpenglowDriver implements ConsensusDriver {
   private final Electorate electorate;
   private final List<Verdicts> verdicts;
   private final Electors electors;
-  private final FinalityWatch watch;
+  private final StandstillDetector standstillDetector;
   private final Pace pace;
   private final Queue<WindowLeaders.Ready> ready = new ConcurrentLinkedQueue<>();
   private volatile Optional<Validators> validators = Optional.empty();
-  private Optional<Followed> followed = Optional.empty();
+  private Optional<Topology> topology = Optional.empty();
   private volatile Optional<WindowLeaders> leaders = Optional.empty();
 
   /// The inputs that determine the vote connections, kept to detect changes.
-  private record Followed(long down, List<List<KnownContact>> contacts) {}
+  private record Topology(long down, List<List<KnownContact>> contacts) {}
 
   AlpenglowDriver(LocalnetContext context) {
     this.context = context;
@@ -55,7 +55,7 @@ final class AlpenglowDriver implements ConsensusDriver {
     genesis = WindowLeaders.genesis(cluster);
     pace = new Pace(context.options().slotNs());
     electorate = cluster.electorate(genesis.block(), pace);
-    watch = new FinalityWatch(cluster, context.faults(), context.clockNs());
+    standstillDetector = new StandstillDetector(cluster, context.faults(), context.clockNs());
     verdicts =
         IntStream.range(0, context.options().nodes())
             .mapToObj(node -> new Verdicts(new VoteEvents(node)))
@@ -92,7 +92,7 @@ final class AlpenglowDriver implements ConsensusDriver {
     public void finalized(Finality finality) {
       long slot = finality.block().slot();
       long nowNs = context.clockNs().getAsLong();
-      watch.finalized(slot, nowNs);
+      standstillDetector.finalized(slot, nowNs);
       context.events().accept(new SlotEvent.Finalized(slot, node, nowNs, finality.isFast()));
       validators.ifPresent(all -> all.get(node).node().context().finality().finalized(finality));
       if (node == 0) {
@@ -108,7 +108,7 @@ final class AlpenglowDriver implements ConsensusDriver {
 
     @Override
     public void skipped(long slot) {
-      if (node == 0 && context.faults().hears(node, context.cluster().leaderOf(slot))) {
+      if (node == 0 && context.faults().canReceive(node, context.cluster().leaderOf(slot))) {
         pace.late();
       }
     }
@@ -172,36 +172,37 @@ final class AlpenglowDriver implements ConsensusDriver {
   }
 
   @Override
-  public void complete(int node, BlockSummary block) {
+  public void onBlockComplete(int node, BlockSummary block) {
     if (block.blockId().isEmpty()
         || block.parentBlockId().isEmpty()
         || block.content().poh() == PohResult.INVALID) {
       return;
     }
-    watch.begin(context.clockNs().getAsLong());
+    standstillDetector.begin(context.clockNs().getAsLong());
     BlockRef made = new BlockRef(block.slot(), block.blockId().get());
-    leaders.ifPresent(all -> all.complete(node, made));
+    leaders.ifPresent(all -> all.onBlockComplete(node, made));
     electors.complete(
         node, made, new BlockRef(block.parentSlot().orElseThrow(), block.parentBlockId().get()));
   }
 
   @Override
-  public void follow() {
+  public void updateConnections() {
     Validators all = validators.orElseThrow();
     var now =
-        new Followed(
-            context.faults().state().gone(),
+        new Topology(
+            context.faults().state().down(),
             all.stream().map(each -> each.gossip().contacts()).toList());
-    if (followed.equals(Optional.of(now))) {
+    if (topology.equals(Optional.of(now))) {
       return;
     }
-    followed = Optional.of(now);
+    topology = Optional.of(now);
     electors.follow(
         new Electors.Links() {
           @Override
           public boolean hears(int to, int from) {
             // Over QUIC the network drops the packets, and voters keep trying to connect.
-            return (context.options().byQuic() && to != from) || context.faults().hears(to, from);
+            return (context.options().byQuic() && to != from)
+                || context.faults().canReceive(to, from);
           }
 
           @Override
@@ -225,6 +226,6 @@ final class AlpenglowDriver implements ConsensusDriver {
 
   @Override
   public Optional<Standstill> standstill() {
-    return watch.standstill();
+    return standstillDetector.standstill();
   }
 }

@@ -24,9 +24,9 @@ import org.vexor.turbine.shredder.ShredOutput;
 /// tick. Not thread-safe.
 final class BlockBuilder {
   /// The maximum number of transactions per entry, as in Agave.
-  private static final int MOST_OF_ENTRY = 64;
+  private static final int MAX_TRANSACTIONS_PER_ENTRY = 64;
 
-  private final Supply supply;
+  private final TransactionSource supply;
   private final Intake intake;
   private final Optional<Banks> banks;
   private final RecentBlocks recent;
@@ -40,7 +40,7 @@ final class BlockBuilder {
   private int shreds;
 
   /// A completed block.
-  record Finished(Tip tip, MadeBlock block) {}
+  record Finished(Tip tip, ProducedBlock block) {}
 
   /// @param genesis the parent of the first block
   /// @param banks the account state; empty if transactions are not executed
@@ -57,7 +57,7 @@ final class BlockBuilder {
     this.recent = recent;
 
     parent = genesis;
-    supply = new Supply(cluster, options, intake);
+    supply = new TransactionSource(cluster, options, intake);
     shredders =
         cluster.members().stream()
             .map(
@@ -68,10 +68,10 @@ final class BlockBuilder {
   }
 
   /// Starts the block of a slot.
-  void begin(long ofSlot, int byLeader, Tip onTop, Consumer<byte[]> output) {
-    slot = ofSlot;
-    leader = byLeader;
-    parent = onTop;
+  void begin(long newSlot, int newLeader, Tip newParent, Consumer<byte[]> output) {
+    slot = newSlot;
+    leader = newLeader;
+    parent = newParent;
     shreds = 0;
     intake.begin(slot, parent.block().slot());
     content = new BlockContent(banks.map(all -> all.at(parent.block().slot())));
@@ -83,11 +83,13 @@ final class BlockBuilder {
   /// Appends the pending transactions as one batch of entries.
   ///
   /// @param batches the number of calls per block
-  void addEntries(int pieces, Consumer<byte[]> output) {
-    List<Transaction> due = supply.next(leader, pieces, parent.blockhash(), content);
+  void addEntries(int batches, Consumer<byte[]> output) {
+    List<Transaction> due = supply.next(leader, batches, parent.blockhash(), content);
     List<Entry> entries = new ArrayList<>();
-    for (int from = 0; from < due.size(); from += MOST_OF_ENTRY) {
-      entries.add(chain.record(1, due.subList(from, Math.min(due.size(), from + MOST_OF_ENTRY))));
+    for (int from = 0; from < due.size(); from += MAX_TRANSACTIONS_PER_ENTRY) {
+      entries.add(
+          chain.record(
+              1, due.subList(from, Math.min(due.size(), from + MAX_TRANSACTIONS_PER_ENTRY))));
     }
     if (!entries.isEmpty()) {
       content.addEntries(entries.size());
@@ -112,7 +114,7 @@ final class BlockBuilder {
             Hash.of(shredder.lastRoot()),
             footer.producerTimeNs(),
             new AtomicLong(1L << leader));
-    return new Finished(tip, content.made(shreds, blockhash));
+    return new Finished(tip, content.summarize(shreds, blockhash));
   }
 
   private ShredOutput shredsTo(Consumer<byte[]> output) {

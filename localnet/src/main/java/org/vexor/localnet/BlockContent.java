@@ -64,8 +64,8 @@ final class BlockContent {
 
   /// Returns the summary against which receivers are checked. Call it once, when the block is
   /// complete.
-  MadeBlock made(int shreds, Hash blockhash) {
-    return new MadeBlock(
+  ProducedBlock summarize(int shreds, Hash blockhash) {
+    return new ProducedBlock(
         shreds,
         entries,
         transactions,

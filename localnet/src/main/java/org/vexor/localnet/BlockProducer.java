@@ -19,18 +19,18 @@ import org.vexor.turbine.shredder.Shredder;
 /// Produces a chain of Tower-era blocks: it records transactions into entries between ticks, and
 /// shreds them with the slot leader's key. Not thread-safe.
 ///
-/// Each block is produced in [#PIECES] entry batches, so that it can be broadcast during its slot.
+/// Each block is produced in [#BATCHES] entry batches, so that it can be broadcast during its slot.
 final class BlockProducer {
   /// Entry batches per block. Each fills at least one FEC set of 64 shreds, and a burst stays well
   /// below the roughly 180 shreds that a default socket buffer holds.
-  static final int PIECES = 8;
+  static final int BATCHES = 8;
 
   /// Ticks per slot, as on the public clusters.
   static final int TICKS = 64;
 
-  private static final int TICKS_OF_PIECE = TICKS / PIECES;
+  private static final int TICKS_PER_BATCH = TICKS / BATCHES;
 
-  private final Supply supply;
+  private final TransactionSource supply;
   private final Intake intake;
   private final Optional<Banks> banks;
   private final RecentBlocks recent;
@@ -61,7 +61,7 @@ final class BlockProducer {
     this.banks = banks;
     this.recent = recent;
 
-    supply = new Supply(cluster, options, intake);
+    supply = new TransactionSource(cluster, options, intake);
     hashesPerTick = options.hashesPerTick();
     shredders =
         cluster.members().stream()
@@ -76,9 +76,9 @@ final class BlockProducer {
   }
 
   /// Starts the block of a slot, with the last finished block as its parent.
-  void begin(long ofSlot, int byLeader) {
-    slot = ofSlot;
-    leader = byLeader;
+  void begin(long newSlot, int newLeader) {
+    slot = newSlot;
+    leader = newLeader;
     ticks = 0;
     shreds = 0;
     content = new BlockContent(banks.map(all -> all.at(parentSlot)));
@@ -91,12 +91,12 @@ final class BlockProducer {
   }
 
   /// Produces and shreds the next entry batch. The last one ends the slot.
-  void nextPiece(Consumer<byte[]> output) {
-    List<Transaction> due = supply.next(leader, PIECES, recentBlockhash, content);
+  void nextBatch(Consumer<byte[]> output) {
+    List<Transaction> due = supply.next(leader, BATCHES, recentBlockhash, content);
     List<Entry> batch = new ArrayList<>();
     int taken = 0;
-    for (int i = 1; i <= TICKS_OF_PIECE; i++) {
-      int until = due.size() * i / TICKS_OF_PIECE;
+    for (int i = 1; i <= TICKS_PER_BATCH; i++) {
+      int until = due.size() * i / TICKS_PER_BATCH;
       long used = 0;
       if (until > taken) {
         used = hashesPerTick / 2;
@@ -105,7 +105,7 @@ final class BlockProducer {
       }
       batch.add(chain.tick(hashesPerTick - used));
     }
-    ticks += TICKS_OF_PIECE;
+    ticks += TICKS_PER_BATCH;
     content.addEntries(batch.size());
     byte[] bytes = EntryBatches.serialize(batch);
     shredders
@@ -123,7 +123,7 @@ final class BlockProducer {
   }
 
   /// Completes the block, and returns the summary against which receivers are checked.
-  MadeBlock finish() {
+  ProducedBlock finish() {
     recentBlockhash = chain.current();
     recent.add(slot, parentSlot, recentBlockhash);
     intake.made();
@@ -131,6 +131,6 @@ final class BlockProducer {
 
     parentSlot = slot;
     parentRoot = shredders.get(leader).lastRoot();
-    return content.made(shreds, recentBlockhash);
+    return content.summarize(shreds, recentBlockhash);
   }
 }

@@ -28,12 +28,12 @@ final class BlockTap implements TransactionVisitor {
   /// Returns the collected block and resets.
   SeenBlock take(long slot, long parent, Hash blockhash) {
     SeenBlock block = new SeenBlock(slot, parent, blockhash, signatures, votes);
-    forget();
+    reset();
     return block;
   }
 
   /// Discards what has been collected.
-  void forget() {
+  void reset() {
     signatures = new ArrayList<>();
     votes = new ArrayList<>();
   }

@@ -33,16 +33,16 @@ import org.vexor.tpu.send.Submission;
 /// A TPU client on the first node. From the first block on, it sends transfers at a fixed rate, and
 /// any submitted transactions, over QUIC to the leaders. Not thread-safe, except where noted.
 final class ClientAgent implements Agent {
-  private static final long TEND_NS = 100_000_000;
+  private static final long MAINTENANCE_INTERVAL_NS = 100_000_000;
 
   /// Limits the burst after a pause.
-  private static final int MOST_AT_ONCE = 64;
+  private static final int MAX_BATCH = 64;
 
   private final ChainView view;
   private final LongSupplier clockNs;
-  private final BooleanSupplier isLast;
+  private final BooleanSupplier isEnding;
   private final Transfers transfers;
-  private final double perNs;
+  private final double transfersPerNs;
   private final SlotClock clock;
   private final TransactionHistory history;
   private final LeaderPaths paths;
@@ -51,7 +51,7 @@ final class ClientAgent implements Agent {
   private final UnfinalizedBlocks unfinalized;
   private final boolean canFork;
   private long startNs;
-  private long nextTendNs;
+  private long nextMaintenanceNs;
   private boolean isStarted;
   private volatile boolean isClosed;
 
@@ -63,12 +63,12 @@ final class ClientAgent implements Agent {
       Validator first,
       ChainView view,
       LongSupplier clockNs,
-      BooleanSupplier isLast) {
+      BooleanSupplier isEnding) {
     this.view = view;
     this.clockNs = clockNs;
-    this.isLast = isLast;
+    this.isEnding = isEnding;
     transfers = new Transfers(cluster.payers());
-    perNs = options.transactionsPerSecond() / 1e9;
+    transfersPerNs = options.transactionsPerSecond() / 1e9;
     clock = new SlotClock(options.slotNs());
     ScheduleBook schedule = new ScheduleBook(Epochs.PUBLIC_CLUSTERS);
     schedule.add(cluster.schedule());
@@ -146,8 +146,8 @@ final class ClientAgent implements Agent {
     if (isClosed) {
       return false;
     }
-    long last = view.blocks().latest().slot() + RecentBlocks.BLOCKHASH_LIFE;
-    Submission submission = client.submit(signature, transaction, last);
+    long lastValidSlot = view.blocks().latest().slot() + RecentBlocks.BLOCKHASH_LIFE;
+    Submission submission = client.submit(signature, transaction, lastValidSlot);
     return submission == Submission.ACCEPTED || submission == Submission.DUPLICATE;
   }
 
@@ -160,19 +160,19 @@ final class ClientAgent implements Agent {
     if (!isStarted) {
       isStarted = true;
       startNs = nowNs;
-      nextTendNs = nowNs;
+      nextMaintenanceNs = nowNs;
     }
     int work = 0;
-    if (nowNs - nextTendNs >= 0) {
-      nextTendNs = nowNs + TEND_NS;
+    if (nowNs - nextMaintenanceNs >= 0) {
+      nextMaintenanceNs = nowNs + MAINTENANCE_INTERVAL_NS;
       client.doWork();
       work++;
     }
-    return isLast.getAsBoolean() ? work : work + sendDue(nowNs);
+    return isEnding.getAsBoolean() ? work : work + sendDue(nowNs);
   }
 
   private int sendDue(long nowNs) {
-    long due = Math.min(MOST_AT_ONCE, (long) ((nowNs - startNs) * perNs) - transfers.made());
+    long due = Math.min(MAX_BATCH, (long) ((nowNs - startNs) * transfersPerNs) - transfers.count());
     for (long i = 0; i < due; i++) {
       Transaction transfer = transfers.next(view.blocks().at(view.confirmedSlot()).blockhash());
       submit(transfer.signatures().getFirst(), transfer.toByteArray());
@@ -191,7 +191,7 @@ final class ClientAgent implements Agent {
   }
 
   /// The totals at the end of the run. Only transactions on the finalized chain have landed.
-  synchronized ClientAccount account() {
+  synchronized ClientAccount totals() {
     unfinalized.dropAfter(view.rootedSlot());
     return ClientAccount.of(history);
   }

@@ -25,10 +25,10 @@ public final class Cluster {
   private static final long LAMPORTS_PER_SOL = 1_000_000_000L;
 
   /// Stakes range from one to this many million SOL, so that leaders get different shares of slots.
-  private static final int MOST_STAKE = 10;
+  private static final int MAX_STAKE_MILLION_SOL = 10;
 
   /// Gives vote accounts their own random stream, so that a seed's identities stay the same.
-  private static final long VOTE_ACCOUNTS = 0x766f7465;
+  private static final long VOTE_ACCOUNT_SEED_SALT = 0x766f7465;
 
   private final List<Member> members;
   private final Map<Pubkey, Integer> numbers = new HashMap<>();
@@ -50,17 +50,17 @@ public final class Cluster {
   Cluster(int nodes, long seed) {
     this.seed = seed;
     SplittableRandom random = new SplittableRandom(seed);
-    SplittableRandom voteAccounts = new SplittableRandom(seed ^ VOTE_ACCOUNTS);
-    List<Member> drawn = new ArrayList<>();
+    SplittableRandom voteAccounts = new SplittableRandom(seed ^ VOTE_ACCOUNT_SEED_SALT);
+    List<Member> generated = new ArrayList<>();
     List<StakedLeader> stakes = new ArrayList<>();
     for (int number = 0; number < nodes; number++) {
       Keypair identity = keypair(random);
-      long lamports = random.nextInt(1, MOST_STAKE + 1) * 1_000_000L * LAMPORTS_PER_SOL;
-      drawn.add(new Member(number, identity, lamports, keypair(voteAccounts).publicKey()));
+      long lamports = random.nextInt(1, MAX_STAKE_MILLION_SOL + 1) * 1_000_000L * LAMPORTS_PER_SOL;
+      generated.add(new Member(number, identity, lamports, keypair(voteAccounts).publicKey()));
       numbers.put(identity.publicKey(), number);
       stakes.add(new StakedLeader(identity.publicKey(), identity.publicKey(), lamports));
     }
-    members = List.copyOf(drawn);
+    members = List.copyOf(generated);
     Epochs epochs = Epochs.PUBLIC_CLUSTERS;
     schedule = LeaderSchedule.compute(0, stakes, 0, Math.toIntExact(epochs.slots(0)));
     byte[] name = "vexor localnet".getBytes(StandardCharsets.US_ASCII);
@@ -111,7 +111,7 @@ public final class Cluster {
   /// Returns the members as an Alpenglow validator set.
   ///
   /// @param genesisBlock the initial root
-  Electorate electorate(BlockRef first, Pace pace) {
+  Electorate electorate(BlockRef genesisBlock, Pace pace) {
     return new Electorate(
         members.stream()
             .map(
@@ -120,7 +120,7 @@ public final class Cluster {
                         member.identity(), member.voteAccount(), member.lamports()))
             .toList(),
         shredVersion,
-        first,
+        genesisBlock,
         pace);
   }
 

@@ -34,10 +34,10 @@ interface ConsensusDriver {
   void close();
 
   /// Reports that a node has received a complete block. Thread-safe.
-  void complete(int node, BlockSummary block);
+  void onBlockComplete(int node, BlockSummary block);
 
   /// Applies changes in faults and gossip to the vote connections. Not thread-safe.
-  void follow();
+  void updateConnections();
 
   /// Returns the ranked validator set; empty with Tower.
   Optional<RankMap> ranks();

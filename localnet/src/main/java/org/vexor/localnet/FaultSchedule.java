@@ -7,13 +7,13 @@ import java.util.stream.IntStream;
 /// Applies the configured faults over time, and tracks which nodes are down or partitioned. The
 /// leader thread updates it; reads are thread-safe.
 final class FaultSchedule {
-  private static final long LONGEST_FORK_NS = 10_000_000_000L;
+  private static final long MAX_FORK_NS = 10_000_000_000L;
 
   private final int nodes;
   private final List<Fault> faults;
   private final List<Fault.LeaderKilled> pending = new ArrayList<>();
   private final List<Fault.Forked> forks = new ArrayList<>();
-  private int leaderBefore = -1;
+  private int previousLeader = -1;
 
   /// The node that is isolated on a fork, or -1.
   private int forking = -1;
@@ -25,7 +25,7 @@ final class FaultSchedule {
   ///
   /// @param down the stopped nodes
   /// @param partitioned the nodes that are cut off from the rest
-  record State(long gone, long apart) {}
+  record State(long down, long partitioned) {}
 
   FaultSchedule(int nodes, List<Fault> faults) {
     this.nodes = nodes;
@@ -47,22 +47,22 @@ final class FaultSchedule {
     if (faults.isEmpty()) {
       return;
     }
-    long gone = state.gone();
+    long down = state.down();
     if (leader >= 0 && pending.removeIf(killed -> killed.atNs() <= sinceStartNs)) {
-      gone |= 1L << leader;
+      down |= 1L << leader;
     }
     fork(sinceStartNs, leader);
-    long apart = forking < 0 ? 0 : 1L << forking;
+    long partitioned = forking < 0 ? 0 : 1L << forking;
     for (Fault fault : faults) {
       if (fault instanceof Fault.CutOff cut
           && cut.fromNs() <= sinceStartNs
           && sinceStartNs < cut.untilNs()) {
         for (int node : cut.nodes()) {
-          apart |= 1L << node;
+          partitioned |= 1L << node;
         }
       }
     }
-    State now = new State(gone, apart);
+    State now = new State(down, partitioned);
     if (!now.equals(state)) {
       state = now;
     }
@@ -72,42 +72,42 @@ final class FaultSchedule {
   /// when another node leads, or after a timeout.
   private void fork(long sinceStartNs, int leader) {
     boolean othersLead = leader >= 0 && leader != forking;
-    if (forking >= 0 && (othersLead || sinceStartNs - forkingSinceNs > LONGEST_FORK_NS)) {
+    if (forking >= 0 && (othersLead || sinceStartNs - forkingSinceNs > MAX_FORK_NS)) {
       forking = -1;
     }
     if (leader < 0) {
       return;
     }
-    if (leader != leaderBefore
-        && leaderBefore >= 0
+    if (leader != previousLeader
+        && previousLeader >= 0
         && forks.removeIf(fork -> fork.node() == leader && fork.atNs() <= sinceStartNs)) {
       forking = leader;
       forkingSinceNs = sinceStartNs;
     }
-    leaderBefore = leader;
+    previousLeader = leader;
   }
 
   State state() {
     return state;
   }
 
-  boolean isGone(int node) {
-    return (state.gone() >> node & 1) != 0;
+  boolean isDown(int node) {
+    return (state.down() >> node & 1) != 0;
   }
 
   /// Returns whether packets from one node reach another. For the same node, returns whether it is
   /// running.
-  boolean hears(int to, int from) {
+  boolean canReceive(int to, int from) {
     State now = state;
-    return (now.gone() >> to & 1) == 0
-        && (now.gone() >> from & 1) == 0
-        && (now.apart() >> to & 1) == (now.apart() >> from & 1);
+    return (now.down() >> to & 1) == 0
+        && (now.down() >> from & 1) == 0
+        && (now.partitioned() >> to & 1) == (now.partitioned() >> from & 1);
   }
 
   /// Returns the bit set of nodes that `sender` reaches, including itself.
-  long audience(int of) {
+  long reachableFrom(int sender) {
     return IntStream.range(0, nodes)
-        .filter(node -> hears(node, of))
+        .filter(node -> canReceive(node, sender))
         .mapToLong(node -> 1L << node)
         .reduce(0, (a, b) -> a | b);
   }

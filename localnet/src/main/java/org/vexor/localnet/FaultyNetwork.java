@@ -90,7 +90,7 @@ final class FaultyNetwork {
   }
 
   private boolean reaches(int from, @Nullable Owner to) {
-    return to == null ? !faults.isGone(from) : faults.hears(to.node(), from);
+    return to == null ? !faults.isDown(from) : faults.canReceive(to.node(), from);
   }
 
   private boolean passesShred(int from, @Nullable Owner to, SplittableRandom random) {
@@ -98,7 +98,8 @@ final class FaultyNetwork {
     if (to == null) {
       return passes;
     }
-    sent.incrementAndGet(); // count first, so that stopTurbine never leaves an uncounted shred in flight
+    sent.incrementAndGet(); // count first, so that stopTurbine never leaves an uncounted shred in
+    // flight
     if (isTurbineStopped) {
       sent.decrementAndGet();
       return false;
@@ -115,7 +116,7 @@ final class FaultyNetwork {
   }
 
   /// The counters so far. They reconcile when no shred is in flight.
-  ShredAccount account(List<TvuReceiver> receivers) {
+  ShredAccount shredTotals(List<TvuReceiver> receivers) {
     Map<String, Long> lost = new TreeMap<>();
     Map<String, Long> refused = new TreeMap<>();
     long byTurbine = 0;

@@ -18,24 +18,24 @@ final class LeaderAgent implements Leaders {
   private final LocalnetOptions options;
   private final LongSupplier clockNs;
   private final Consumer<SlotEvent> events;
-  private final long pieceNs;
-  private final long everybody;
+  private final long batchIntervalNs;
+  private final long allNodes;
   private long startNs;
 
   private long slot = 1;
   private boolean isStarted;
-  private boolean isMaking;
+  private boolean isProducing;
 
-  private int piece;
+  private int batch;
   private long firstSentNs;
-  private long lastPieceNs;
+  private long lastBatchNs;
 
   /// Written last, so that a reader that sees it also sees all events.
   private volatile boolean finished;
 
   private volatile boolean starting;
 
-  private volatile long slotNow = 1;
+  private volatile long currentSlot = 1;
 
   private volatile boolean stopping;
 
@@ -52,8 +52,8 @@ final class LeaderAgent implements Leaders {
     this.options = options;
     this.clockNs = clockNs;
     this.events = events;
-    everybody = (1L << cluster.members().size()) - 1;
-    pieceNs = options.slotNs() / BlockProducer.PIECES;
+    allNodes = (1L << cluster.members().size()) - 1;
+    batchIntervalNs = options.slotNs() / BlockProducer.BATCHES;
   }
 
   @Override
@@ -68,14 +68,14 @@ final class LeaderAgent implements Leaders {
     if (starting) {
       isStarted = true;
       startNs = clockNs.getAsLong();
-      lastPieceNs = startNs - pieceNs;
+      lastBatchNs = startNs - batchIntervalNs;
     }
     return work;
   }
 
   private int lead(long nowNs) {
-    if (isMaking) {
-      return makePiece(nowNs);
+    if (isProducing) {
+      return produceBatch(nowNs);
     }
     while (slot <= options.slots() && !stopping && nowNs - slotStartNs(slot + 1) >= 0) {
       events.accept(new SlotEvent.Skipped(slot, cluster.leaderOf(slot), nowNs - slotStartNs(slot)));
@@ -88,31 +88,31 @@ final class LeaderAgent implements Leaders {
     if (nowNs - slotStartNs(slot) < 0) {
       return 0;
     }
-    slotNow = slot;
+    currentSlot = slot;
     producer.begin(slot, cluster.leaderOf(slot));
-    isMaking = true;
-    piece = 0;
+    isProducing = true;
+    batch = 0;
     return 1;
   }
 
-  private int makePiece(long nowNs) {
-    long dueNs = slotStartNs(slot) + (piece + 1) * pieceNs;
-    if (nowNs - dueNs < 0 || nowNs - lastPieceNs < pieceNs / 2) {
+  private int produceBatch(long nowNs) {
+    long dueNs = slotStartNs(slot) + (batch + 1) * batchIntervalNs;
+    if (nowNs - dueNs < 0 || nowNs - lastBatchNs < batchIntervalNs / 2) {
       return 0;
     }
-    lastPieceNs = nowNs;
-    if (piece == 0) {
+    lastBatchNs = nowNs;
+    if (batch == 0) {
       firstSentNs = nowNs;
     }
     int leader = cluster.leaderOf(slot);
-    producer.nextPiece(shred -> routes.add(leader, shred));
-    piece++;
-    if (piece == BlockProducer.PIECES) {
-      isMaking = false;
+    producer.nextBatch(shred -> routes.add(leader, shred));
+    batch++;
+    if (batch == BlockProducer.BATCHES) {
+      isProducing = false;
       long parent = producer.parentSlot();
       events.accept(
           new SlotEvent.Produced(
-              slot, leader, firstSentNs, nowNs, producer.finish(), parent, everybody));
+              slot, leader, firstSentNs, nowNs, producer.finish(), parent, allNodes));
       slot++;
     }
     return 1;
@@ -134,7 +134,7 @@ final class LeaderAgent implements Leaders {
 
   @Override
   public boolean isEnding() {
-    return stopping || slotNow > options.slots() - LAST_SLOTS;
+    return stopping || currentSlot > options.slots() - LAST_SLOTS;
   }
 
   @Override

@@ -226,7 +226,7 @@ public final class Localnet {
 
   /// An airdrop transaction, to be sent with [#submit].
   public Transaction gift(Pubkey to, long lamports) {
-    return treasury.gift(to, lamports, chain.latest().blockhash());
+    return treasury.airdrop(to, lamports, chain.latest().blockhash());
   }
 
   /// Sends a transaction to the upcoming leaders: over QUIC with [LocalnetOptions#byQuic],
@@ -294,7 +294,7 @@ public final class Localnet {
       await(() -> tracker.doWork() == 0 && tracker.isSettled(), DRAIN_TIMEOUT);
       network.stopTurbine();
       await(() -> shreds().closes(), DRAIN_TIMEOUT);
-      sent = client.map(ClientAgent::account);
+      sent = client.map(ClientAgent::totals);
     } finally {
       close();
     }
@@ -326,7 +326,7 @@ public final class Localnet {
   /// Reports slots and finality stalls, and updates the voters' peers.
   void poll() {
     tracker.doWork();
-    consensus.follow();
+    consensus.updateConnections();
     Optional<ConsensusDriver.Standstill> now = consensus.standstill();
     if (now.isPresent() != isStalled) {
       isStalled = now.isPresent();
@@ -342,7 +342,7 @@ public final class Localnet {
   }
 
   private ShredAccount shreds() {
-    return network.account(validators.stream().map(Validator::receiver).toList());
+    return network.shredTotals(validators.stream().map(Validator::receiver).toList());
   }
 
   void close() {

@@ -72,10 +72,10 @@ public record LocalnetOptions(
     }
   }
 
-  private static void require(String name, long value, long least, long most) {
-    if (value < least || value > most) {
+  private static void require(String name, long value, long min, long max) {
+    if (value < min || value > max) {
       throw new IllegalArgumentException(
-          name + " must be " + least + " to " + most + ", got " + value);
+          name + " must be " + min + " to " + max + ", got " + value);
     }
   }
 
@@ -122,8 +122,8 @@ public record LocalnetOptions(
         nodes, slots, slotNs, transactionsPerSecond, loss, seed, hashesPerTick, true, rules);
   }
 
-  public LocalnetOptions withRules(LocalnetRules others) {
+  public LocalnetOptions withRules(LocalnetRules newRules) {
     return new LocalnetOptions(
-        nodes, slots, slotNs, transactionsPerSecond, loss, seed, hashesPerTick, byQuic, others);
+        nodes, slots, slotNs, transactionsPerSecond, loss, seed, hashesPerTick, byQuic, newRules);
   }
 }

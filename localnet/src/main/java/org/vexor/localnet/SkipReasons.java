@@ -1,18 +1,20 @@
 package org.vexor.localnet;
 
 /// Explains skipped slots in reports.
-record SkipReasons(Cluster cluster, FaultSchedule faults) implements SlotTracker.PassedOver {
+record SkipReasons(Cluster cluster, FaultSchedule faults) implements SlotTracker.SkipExplainer {
   @Override
   public long unavailable() {
     FaultSchedule.State state = faults.state();
     long balance = 0;
     for (Cluster.Member member : cluster.members()) {
-      if (!faults.isGone(member.number())) {
+      if (!faults.isDown(member.number())) {
         balance +=
-            (state.apart() >> member.number() & 1) != 0 ? member.lamports() : -member.lamports();
+            (state.partitioned() >> member.number() & 1) != 0
+                ? member.lamports()
+                : -member.lamports();
       }
     }
-    return state.gone() | (balance > 0 ? ~state.apart() : state.apart());
+    return state.down() | (balance > 0 ? ~state.partitioned() : state.partitioned());
   }
 
   @Override
@@ -21,14 +23,14 @@ record SkipReasons(Cluster cluster, FaultSchedule faults) implements SlotTracker
   }
 
   @Override
-  public String why(long slot, boolean isMade) {
+  public String reason(long slot, boolean isProduced) {
     int leader = cluster.leaderOf(slot);
-    if (faults.isGone(leader)) {
+    if (faults.isDown(leader)) {
       return "its leader is down";
     }
-    if ((faults.state().apart() >> leader & 1) != 0) {
+    if ((faults.state().partitioned() >> leader & 1) != 0) {
       return "its leader is partitioned";
     }
-    return isMade ? "its block arrived too late" : "its leader was not ready in time";
+    return isProduced ? "its block arrived too late" : "its leader was not ready in time";
   }
 }

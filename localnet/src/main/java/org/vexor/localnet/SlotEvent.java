@@ -16,9 +16,9 @@ sealed interface SlotEvent {
       int leader,
       long firstSentNs,
       long lastSentNs,
-      MadeBlock block,
+      ProducedBlock block,
       long parent,
-      long audience)
+      long recipients)
       implements SlotEvent {}
 
   /// A node has finalized the slot's block, and so its ancestors.

@@ -11,7 +11,7 @@ import org.vexor.turbine.block.BlockSummary;
 /// Accumulates the events of one slot, which may arrive in any order. Not thread-safe.
 final class SlotRecord {
   private final long slot;
-  private final boolean getsFinal;
+  private final boolean tracksFinality;
   private final List<Optional<BlockSummary>> blocks = new ArrayList<>();
 
   /// The finalization time by node, or 0.
@@ -21,34 +21,34 @@ final class SlotRecord {
   private Optional<SlotEvent.Skipped> skipped = Optional.empty();
   private boolean isPassedOver;
   private boolean isFast = true;
-  private long excused;
+  private long excluded;
   private int recovered;
   private long lastNs = Long.MIN_VALUE;
 
   /// @param tracksFinality whether slots are finalized individually, as with Alpenglow
-  SlotRecord(long slot, int nodes, boolean getsFinal) {
+  SlotRecord(long slot, int nodes, boolean tracksFinality) {
     this.slot = slot;
-    this.getsFinal = getsFinal;
+    this.tracksFinality = tracksFinality;
     finalNs = new long[nodes];
     for (int node = 0; node < nodes; node++) {
       blocks.add(Optional.empty());
     }
   }
 
-  void take(SlotEvent event) {
+  void apply(SlotEvent event) {
     switch (event) {
-      case SlotEvent.Produced made -> produced = Optional.of(made);
-      case SlotEvent.Skipped passed -> skipped = Optional.of(passed);
-      case SlotEvent.Completed there -> {
-        blocks.set(there.node(), Optional.of(there.block()));
-        recovered += there.block().recovered();
-        lastNs = Math.max(lastNs, there.atNs());
+      case SlotEvent.Produced production -> produced = Optional.of(production);
+      case SlotEvent.Skipped skippedEvent -> skipped = Optional.of(skippedEvent);
+      case SlotEvent.Completed completed -> {
+        blocks.set(completed.node(), Optional.of(completed.block()));
+        recovered += completed.block().recovered();
+        lastNs = Math.max(lastNs, completed.atNs());
       }
-      case SlotEvent.Abandoned gone -> recovered += gone.partial().recovered();
-      case SlotEvent.Finalized known -> {
-        if (finalNs[known.node()] == 0) {
-          finalNs[known.node()] = known.atNs();
-          isFast &= known.isFast();
+      case SlotEvent.Abandoned abandoned -> recovered += abandoned.partial().recovered();
+      case SlotEvent.Finalized finalized -> {
+        if (finalNs[finalized.node()] == 0) {
+          finalNs[finalized.node()] = finalized.atNs();
+          isFast &= finalized.isFast();
         }
       }
     }
@@ -84,13 +84,13 @@ final class SlotRecord {
     return produced.isPresent() || skipped.isPresent() || isPassedOver;
   }
 
-  boolean isMade() {
+  boolean isProduced() {
     return produced.isPresent();
   }
 
   /// Returns the parent slot.
   long parent() {
-    return made().parent();
+    return production().parent();
   }
 
   boolean isFinalOn(int node) {
@@ -99,17 +99,17 @@ final class SlotRecord {
 
   /// Returns whether the slot can be reported: it was skipped, has reached all expected nodes, or
   /// has timed out.
-  boolean isDecided(long nowNs, long patienceNs) {
+  boolean isDecided(long nowNs, long timeoutNs) {
     return skipped.isPresent()
         || isPassedOver
         || (produced.isPresent()
-            && (isEverywhere() || nowNs - produced.get().lastSentNs() > patienceNs));
+            && (isCompleteEverywhere() || nowNs - produced.get().lastSentNs() > timeoutNs));
   }
 
-  private boolean isEverywhere() {
+  private boolean isCompleteEverywhere() {
     for (int node = 0; node < blocks.size(); node++) {
-      boolean isThere = blocks.get(node).isPresent();
-      if (isMeant(node) && !(isThere && (!getsFinal || isFinalOn(node)))) {
+      boolean isReceived = blocks.get(node).isPresent();
+      if (isExpected(node) && !(isReceived && (!tracksFinality || isFinalOn(node)))) {
         return false;
       }
     }
@@ -117,73 +117,76 @@ final class SlotRecord {
   }
 
   /// Stops waiting for a bit set of nodes, unless the block reached no others.
-  void excuse(long nodes) {
-    if (isMade() && (audience() & ~nodes) != 0) {
-      excused |= nodes;
+  void exclude(long nodes) {
+    if (isProduced() && (expectedNodes() & ~nodes) != 0) {
+      excluded |= nodes;
     }
   }
 
-  private long audience() {
-    return made().audience() & ~excused;
+  private long expectedNodes() {
+    return production().recipients() & ~excluded;
   }
 
   /// Whether a node is expected to receive and finalize the block.
-  private boolean isMeant(int node) {
-    return (audience() >> node & 1) != 0;
+  private boolean isExpected(int node) {
+    return (expectedNodes() >> node & 1) != 0;
   }
 
   int transactions() {
-    return made().block().transactions();
+    return production().block().transactions();
   }
 
   int votes() {
-    return made().block().votes();
+    return production().block().votes();
   }
 
   /// Returns whether a node has received exactly the produced block.
   boolean hasOn(int node) {
-    return blocks.get(node).filter(made().block()::isSameAs).isPresent();
+    return blocks.get(node).filter(production().block()::isSameAs).isPresent();
   }
 
-  private SlotEvent.Produced made() {
+  private SlotEvent.Produced production() {
     return produced.orElseThrow(
         () -> new IllegalStateException("no block has been produced in slot " + slot));
   }
 
   SlotReport report() {
-    SlotEvent.Produced made = made();
+    SlotEvent.Produced production = production();
     List<Integer> missing = new ArrayList<>();
     List<Integer> different = new ArrayList<>();
     for (int node = 0; node < blocks.size(); node++) {
-      if (isMeant(node) && !hasOn(node)) {
+      if (isExpected(node) && !hasOn(node)) {
         (blocks.get(node).isPresent() ? different : missing).add(node);
       }
     }
-    int nodes = Long.bitCount(audience());
+    int nodes = Long.bitCount(expectedNodes());
     return new SlotReport(
         slot,
-        made.leader(),
-        made.block().shreds(),
+        production.leader(),
+        production.block().shreds(),
         recovered,
-        made.block().transactions(),
+        production.block().transactions(),
         nodes - missing.size(),
         nodes,
-        lastNs == Long.MIN_VALUE ? 0 : lastNs - made.firstSentNs(),
+        lastNs == Long.MIN_VALUE ? 0 : lastNs - production.firstSentNs(),
         List.copyOf(missing),
         List.copyOf(different),
-        getsFinal ? Optional.of(finality(made)) : Optional.empty());
+        tracksFinality ? Optional.of(finality(production)) : Optional.empty());
   }
 
-  private SlotFinality finality(SlotEvent.Produced made) {
-    long[] after =
+  private SlotFinality finality(SlotEvent.Produced production) {
+    long[] latenciesNs =
         LongStream.range(0, finalNs.length)
-            .filter(node -> isMeant((int) node) && isFinalOn((int) node))
-            .map(node -> finalNs[(int) node] - made.firstSentNs())
+            .filter(node -> isExpected((int) node) && isFinalOn((int) node))
+            .map(node -> finalNs[(int) node] - production.firstSentNs())
             .toArray();
-    Arrays.sort(after);
-    return after.length == 0
+    Arrays.sort(latenciesNs);
+    return latenciesNs.length == 0
         ? new SlotFinality(0, 0, 0, false)
         : new SlotFinality(
-            after.length, after[(after.length - 1) / 2], after[after.length - 1], isFast);
+            latenciesNs.length,
+            latenciesNs[(latenciesNs.length - 1) / 2],
+            latenciesNs[latenciesNs.length - 1],
+            isFast);
   }
 }

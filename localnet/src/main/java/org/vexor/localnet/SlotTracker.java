@@ -18,31 +18,31 @@ import org.vexor.solana.Epochs;
 /// thread-safe.
 final class SlotTracker {
   /// How long an incomplete slot may delay the reports of later ones.
-  private static final long PATIENCE_NS = 2_000_000_000L;
+  private static final long SLOT_TIMEOUT_NS = 2_000_000_000L;
 
   /// How many slots of history are kept.
-  private static final long REMEMBERED_SLOTS = 4_096;
+  private static final long RETAINED_SLOTS = 4_096;
 
   private final int nodes;
-  private final boolean getsFinal;
+  private final boolean tracksFinality;
   private final LongSupplier clockNs;
   private final LocalnetListener listener;
   private final Queue<SlotEvent> inbox = new ConcurrentLinkedQueue<>();
   private final TreeMap<Long, SlotRecord> open = new TreeMap<>();
   private final Map<Long, SlotRecord> incomplete = new TreeMap<>();
-  private final long[] found;
+  private final long[] transactionsByNode;
   private final LongArrayList completeNs = new LongArrayList();
   private final LongArrayList finalNs = new LongArrayList();
-  private final List<SlotEvent.Finalized> early = new ArrayList<>();
-  private final PassedOver passedOver;
-  private final TreeSet<Long> passed = new TreeSet<>();
+  private final List<SlotEvent.Finalized> deferredFinalizations = new ArrayList<>();
+  private final SkipExplainer passedOver;
+  private final TreeSet<Long> skippedByVote = new TreeSet<>();
 
   /// Slots that have been reported for good. A late event must not reopen one: it would never be
   /// decided, and would block all later reports.
-  private final TreeSet<Long> over = new TreeSet<>();
+  private final TreeSet<Long> reported = new TreeSet<>();
 
-  private long newestFinal;
-  private long made;
+  private long highestFinalized;
+  private long produced;
   private long skipped;
   private long good;
   private long recovered;
@@ -50,10 +50,10 @@ final class SlotTracker {
   private long votes;
 
   /// Explains why a slot was skipped by consensus.
-  interface PassedOver {
+  interface SkipExplainer {
     int leaderOf(long slot);
 
-    String why(long slot, boolean isMade);
+    String reason(long slot, boolean isProduced);
 
     /// Returns the bit set of nodes that are down or in the minority of a partition.
     default long unavailable() {
@@ -64,16 +64,16 @@ final class SlotTracker {
   /// @param tracksFinality whether slots are finalized individually, as with Alpenglow
   SlotTracker(
       int nodes,
-      boolean getsFinal,
+      boolean tracksFinality,
       LongSupplier clockNs,
       LocalnetListener listener,
-      PassedOver passedOver) {
+      SkipExplainer passedOver) {
     this.nodes = nodes;
-    this.getsFinal = getsFinal;
+    this.tracksFinality = tracksFinality;
     this.passedOver = passedOver;
     this.clockNs = clockNs;
     this.listener = listener;
-    found = new long[nodes];
+    transactionsByNode = new long[nodes];
   }
 
   /// Queues an event. Thread-safe.
@@ -87,28 +87,28 @@ final class SlotTracker {
   int doWork() {
     int work = 0;
     for (SlotEvent event = inbox.poll(); event != null; event = inbox.poll()) {
-      take(event);
+      apply(event);
       work++;
     }
-    if (!early.isEmpty()) {
-      List<SlotEvent.Finalized> again = List.copyOf(early);
-      early.clear();
-      again.forEach(this::becameFinal);
+    if (!deferredFinalizations.isEmpty()) {
+      List<SlotEvent.Finalized> retries = List.copyOf(deferredFinalizations);
+      deferredFinalizations.clear();
+      retries.forEach(this::onFinalized);
     }
     long unavailable = passedOver.unavailable();
-    open.values().forEach(slot -> slot.excuse(unavailable));
+    open.values().forEach(slot -> slot.exclude(unavailable));
     long nowNs = clockNs.getAsLong();
-    while (!open.isEmpty() && open.firstEntry().getValue().isDecided(nowNs, PATIENCE_NS)) {
+    while (!open.isEmpty() && open.firstEntry().getValue().isDecided(nowNs, SLOT_TIMEOUT_NS)) {
       report(open.pollFirstEntry().getValue());
     }
     return work;
   }
 
-  private void take(SlotEvent event) {
-    if (event instanceof SlotEvent.Finalized known) {
-      becameFinal(known);
-    } else if (open.containsKey(event.slot()) || !over.contains(event.slot())) {
-      record(event.slot()).take(event);
+  private void apply(SlotEvent event) {
+    if (event instanceof SlotEvent.Finalized finalized) {
+      onFinalized(finalized);
+    } else if (open.containsKey(event.slot()) || !reported.contains(event.slot())) {
+      record(event.slot()).apply(event);
     }
   }
 
@@ -116,38 +116,39 @@ final class SlotTracker {
     SlotRecord late = incomplete.get(slot);
     return late != null
         ? late
-        : open.computeIfAbsent(slot, s -> new SlotRecord(s, nodes, getsFinal));
+        : open.computeIfAbsent(slot, s -> new SlotRecord(s, nodes, tracksFinality));
   }
 
   /// Finalizes a block and its ancestors on one node, and marks the slots between them as skipped.
-  private void becameFinal(SlotEvent.Finalized known) {
-    long slot = known.slot();
-    newestFinal = Math.max(newestFinal, slot);
+  private void onFinalized(SlotEvent.Finalized finalized) {
+    long slot = finalized.slot();
+    highestFinalized = Math.max(highestFinalized, slot);
     while (slot > 0 && (open.containsKey(slot) || incomplete.containsKey(slot))) {
       SlotRecord record = record(slot);
-      if (!record.isMade()) {
+      if (!record.isProduced()) {
         // The Produced event has not arrived yet; retry later.
-        early.add(new SlotEvent.Finalized(slot, known.node(), known.atNs(), known.isFast()));
+        deferredFinalizations.add(
+            new SlotEvent.Finalized(slot, finalized.node(), finalized.atNs(), finalized.isFast()));
         return;
       }
-      if (record.isFinalOn(known.node())) {
+      if (record.isFinalOn(finalized.node())) {
         return;
       }
-      record.take(known);
+      record.apply(finalized);
       for (long between = record.parent() + 1; between < slot; between++) {
-        if (passed.add(between)) {
+        if (skippedByVote.add(between)) {
           record(between).passOver();
           Optional.ofNullable(incomplete.remove(between)).ifPresent(this::report);
         }
       }
       slot = record.parent();
     }
-    passed.headSet(known.slot() - REMEMBERED_SLOTS).clear();
+    skippedByVote.headSet(finalized.slot() - RETAINED_SLOTS).clear();
   }
 
   private void report(SlotRecord slot) {
-    over.add(slot.slot());
-    over.headSet(slot.slot() - REMEMBERED_SLOTS).clear();
+    reported.add(slot.slot());
+    reported.headSet(slot.slot() - RETAINED_SLOTS).clear();
     OptionalLong lateNs = slot.skippedByNs();
     if (lateNs.isPresent()) {
       skipped++;
@@ -159,28 +160,28 @@ final class SlotTracker {
       listener.passedOver(
           slot.slot(),
           passedOver.leaderOf(slot.slot()),
-          passedOver.why(slot.slot(), slot.isMade()));
+          passedOver.reason(slot.slot(), slot.isProduced()));
       return;
     }
 
     SlotReport report = slot.report();
     if (report.isGood()) {
-      settle(slot, report);
+      addToTotals(slot, report);
     } else {
-      over.remove(slot.slot());
+      reported.remove(slot.slot());
       incomplete.put(slot.slot(), slot);
     }
     listener.slot(report);
   }
 
-  private void settle(SlotRecord slot, SlotReport report) {
-    made++;
+  private void addToTotals(SlotRecord slot, SlotReport report) {
+    produced++;
     transactions += slot.transactions();
     votes += slot.votes();
     recovered += report.recovered();
     for (int node = 0; node < nodes; node++) {
       if (slot.hasOn(node)) {
-        found[node] += slot.transactions();
+        transactionsByNode[node] += slot.transactions();
       }
     }
     if (report.isGood()) {
@@ -193,12 +194,12 @@ final class SlotTracker {
   /// Returns whether a block within the last window is complete everywhere but finalized nowhere.
   /// Votes have skipped it, and the run ended before a later block could show that. More than a
   /// window of such slots is a standstill.
-  private boolean isOpenAtTheEnd(SlotRecord slot) {
+  private boolean isSkippedAtEndOfRun(SlotRecord slot) {
     SlotReport report = slot.report();
-    return getsFinal
-        && newestFinal > 0
-        && slot.slot() > newestFinal
-        && slot.slot() - newestFinal <= Epochs.LEADER_WINDOW_SLOTS
+    return tracksFinality
+        && highestFinalized > 0
+        && slot.slot() > highestFinalized
+        && slot.slot() - highestFinalized <= Epochs.LEADER_WINDOW_SLOTS
         && report.completeOn() == report.nodes()
         && report.finality().map(SlotFinality::finalOn).orElse(0) == 0;
   }
@@ -221,20 +222,20 @@ final class SlotTracker {
     }
     List<SlotReport> bad = new ArrayList<>();
     for (SlotRecord slot : incomplete.values()) {
-      if (isOpenAtTheEnd(slot)) {
+      if (isSkippedAtEndOfRun(slot)) {
         slot.passOver();
         report(slot);
         continue;
       }
       SlotReport report = slot.report();
-      settle(slot, report);
+      addToTotals(slot, report);
       if (!report.isGood()) {
         bad.add(report);
       }
     }
     incomplete.clear();
     List<Long> onNodes = new ArrayList<>();
-    for (long count : found) {
+    for (long count : transactionsByNode) {
       onNodes.add(count);
     }
     long[] sorted = completeNs.toLongArray();
@@ -243,7 +244,7 @@ final class SlotTracker {
     Arrays.sort(finals);
     return new LocalnetSummary(
         nodes,
-        made,
+        produced,
         skipped,
         good,
         bad,

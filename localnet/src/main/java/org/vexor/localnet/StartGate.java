@@ -34,7 +34,7 @@ final class StartGate implements Agent {
     if (discoveredNs.isEmpty() && validators.undiscovered().isEmpty()) {
       discoveredNs = OptionalLong.of(nowNs);
     }
-    consensus.follow();
+    consensus.updateConnections();
     if (discoveredNs.isPresent()
         && (consensus.isConnected() || nowNs - discoveredNs.getAsLong() > CONNECT_TIMEOUT_NS)) {
       leaders.start();
@@ -43,7 +43,8 @@ final class StartGate implements Agent {
     return 0;
   }
 
-  /// When the first slot began; from then on the caller runs [ConsensusDriver#follow]. Thread-safe.
+  /// When the first slot began; from then on the caller runs [ConsensusDriver#updateConnections].
+  /// Thread-safe.
   OptionalLong atNs() {
     return atNs;
   }

@@ -15,7 +15,7 @@ record Tip(BlockRef block, Hash blockhash, Hash lastRoot, long producerTimeNs, A
     return (holders.get() >> node & 1) != 0;
   }
 
-  void heldBy(int node) {
+  void addHolder(int node) {
     long _ = holders.accumulateAndGet(1L << node, (before, bit) -> before | bit);
   }
 }

@@ -55,12 +55,12 @@ final class TowerDriver implements ConsensusDriver {
   }
 
   @Override
-  public void complete(int node, BlockSummary block) {
+  public void onBlockComplete(int node, BlockSummary block) {
     // Voters get their blocks from the BlockFeed instead.
   }
 
   @Override
-  public void follow() {
+  public void updateConnections() {
     // Voters look up their destinations in gossip for each vote.
   }
 

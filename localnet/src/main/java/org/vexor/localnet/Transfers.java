@@ -19,7 +19,7 @@ final class Transfers {
   private static final int ACCOUNTS = 16;
 
   private final List<Account> accounts;
-  private long made;
+  private long count;
 
   /// @param accounts the result of [#accounts(long)]
   Transfers(List<Account> accounts) {
@@ -51,17 +51,17 @@ final class Transfers {
   }
 
   Transaction next(Hash recentBlockhash) {
-    Account from = accounts.get((int) (made % ACCOUNTS));
-    Account to = accounts.get((int) ((made + 1) % ACCOUNTS));
-    made++;
+    Account from = accounts.get((int) (count % ACCOUNTS));
+    Account to = accounts.get((int) ((count + 1) % ACCOUNTS));
+    count++;
     Message message =
         new MessageBuilder(from.pubkey())
-            .add(SystemProgram.transfer(from.pubkey(), to.pubkey(), made))
+            .add(SystemProgram.transfer(from.pubkey(), to.pubkey(), count))
             .buildLegacy(recentBlockhash);
     return Transaction.sign(message, List.of(from));
   }
 
-  long made() {
-    return made;
+  long count() {
+    return count;
   }
 }

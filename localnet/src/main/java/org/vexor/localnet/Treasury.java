@@ -18,26 +18,30 @@ final class Treasury {
   private static final long LAMPORTS_PER_SOL = 1_000_000_000L;
 
   /// The balance of each validator and transfer account, enough for years of fees.
-  private static final long PURSE = 1_000_000 * LAMPORTS_PER_SOL;
+  private static final long INITIAL_LAMPORTS = 1_000_000 * LAMPORTS_PER_SOL;
 
   /// The faucet's balance, as in solana-test-validator.
-  private static final long TREASURE = 500_000_000 * LAMPORTS_PER_SOL;
+  private static final long FAUCET_LAMPORTS = 500_000_000 * LAMPORTS_PER_SOL;
 
   /// Gives the faucet's key its own random stream.
-  private static final long GIVER = 0x67697665;
+  private static final long FAUCET_SEED_SALT = 0x67697665;
 
-  private final TransactionSigner giver;
+  private final TransactionSigner faucet;
   private final SplittableRandom references = new SplittableRandom();
   private final Bank genesis;
 
   Treasury(Cluster cluster, long seed) {
-    giver = TransactionSigner.of(Cluster.keypair(new SplittableRandom(seed ^ GIVER)));
+    faucet = TransactionSigner.of(Cluster.keypair(new SplittableRandom(seed ^ FAUCET_SEED_SALT)));
     Map<Pubkey, Account> accounts = new HashMap<>();
     cluster
         .members()
-        .forEach(member -> accounts.put(member.identity().publicKey(), Account.wallet(PURSE)));
-    cluster.payers().forEach(payer -> accounts.put(payer.pubkey(), Account.wallet(PURSE)));
-    accounts.put(giver.pubkey(), Account.wallet(TREASURE));
+        .forEach(
+            member ->
+                accounts.put(member.identity().publicKey(), Account.wallet(INITIAL_LAMPORTS)));
+    cluster
+        .payers()
+        .forEach(payer -> accounts.put(payer.pubkey(), Account.wallet(INITIAL_LAMPORTS)));
+    accounts.put(faucet.pubkey(), Account.wallet(FAUCET_LAMPORTS));
     genesis = Bank.genesis(accounts);
   }
 
@@ -47,13 +51,13 @@ final class Treasury {
   }
 
   /// Returns an airdrop transaction. A random reference account makes repeated requests distinct.
-  Transaction gift(Pubkey to, long lamports, Hash recentBlockhash) {
+  Transaction airdrop(Pubkey to, long lamports, Hash recentBlockhash) {
     Pubkey reference = reference();
     return Transaction.sign(
-        new MessageBuilder(giver.pubkey())
-            .add(SystemProgram.transfer(giver.pubkey(), to, lamports, reference))
+        new MessageBuilder(faucet.pubkey())
+            .add(SystemProgram.transfer(faucet.pubkey(), to, lamports, reference))
             .buildLegacy(recentBlockhash),
-        List.of(giver));
+        List.of(faucet));
   }
 
   private synchronized Pubkey reference() {

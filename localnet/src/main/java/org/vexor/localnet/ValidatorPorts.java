@@ -11,11 +11,11 @@ record ValidatorPorts(ConsensusDriver consensus, Optional<TpuPorts> tpu) {
   static CompletableFuture<ValidatorPorts> open(LocalnetContext context) {
     return context.options().byQuic()
         ? CompletableFuture.supplyAsync(
-            () -> all(context), Thread.ofPlatform().name("localnet-ports")::start)
-        : CompletableFuture.completedFuture(all(context));
+            () -> openAll(context), Thread.ofPlatform().name("localnet-ports")::start)
+        : CompletableFuture.completedFuture(openAll(context));
   }
 
-  private static ValidatorPorts all(LocalnetContext context) {
+  private static ValidatorPorts openAll(LocalnetContext context) {
     return new ValidatorPorts(
         ConsensusDriver.of(context),
         context.options().byQuic()

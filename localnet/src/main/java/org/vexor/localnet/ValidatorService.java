@@ -39,7 +39,7 @@ final class ValidatorService implements Service, BlockListener {
 
   @Override
   public void finished(BlockSummary block) {
-    ports.consensus().complete(number, block);
+    ports.consensus().onBlockComplete(number, block);
     if (block.parentSlot().isPresent() && block.content().lastEntryHash().isPresent()) {
       context
           .feed()
@@ -50,7 +50,7 @@ final class ValidatorService implements Service, BlockListener {
                   block.parentSlot().getAsLong(),
                   block.content().lastEntryHash().get()));
     } else {
-      tap.forget();
+      tap.reset();
     }
     context
         .events()
@@ -60,7 +60,7 @@ final class ValidatorService implements Service, BlockListener {
 
   @Override
   public void abandoned(BlockSummary partial, AbandonReason reason) {
-    tap.forget();
+    tap.reset();
     context.events().accept(new SlotEvent.Abandoned(partial.slot(), number, reason, partial));
   }
 }

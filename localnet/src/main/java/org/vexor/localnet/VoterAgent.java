@@ -38,7 +38,7 @@ import org.vexor.tpu.vote.VoteWays;
 final class VoterAgent implements Agent {
   /// The capacity of the queue of blocks awaiting a vote. With a longer backlog, votes would be
   /// stale.
-  private static final int MOST_WAITING = 4_096;
+  private static final int QUEUE_CAPACITY = 4_096;
 
   /// The number of vote indexes per owner in gossip (MAX_VOTES in Agave).
   private static final int GOSSIP_VOTES = 12;
@@ -47,7 +47,7 @@ final class VoterAgent implements Agent {
   private final LongSupplier clockNs;
   private final LongSupplier clockMs;
   private final List<Voter> voters = new ArrayList<>();
-  private final MpscAtomicArrayQueue<Seen> waiting = new MpscAtomicArrayQueue<>(MOST_WAITING);
+  private final MpscAtomicArrayQueue<Seen> waiting = new MpscAtomicArrayQueue<>(QUEUE_CAPACITY);
   private final LongAdder sent = new LongAdder();
   private final LongAdder unsent = new LongAdder();
 
@@ -57,7 +57,7 @@ final class VoterAgent implements Agent {
     private final Tower tower = new Tower();
     private final SlotClock clock;
     private final VoteSender sender;
-    private long highest;
+    private long lastVotedSlot;
 
     Voter(SlotClock clock, VoteSender sender) {
       this.clock = clock;
@@ -154,10 +154,10 @@ final class VoterAgent implements Agent {
   private void vote(Voter voter, SeenBlock block) {
     long nowNs = clockNs.getAsLong();
     voter.clock.observe(SlotSource.SHREDS, block.slot(), nowNs);
-    if (block.slot() <= voter.highest) {
+    if (block.slot() <= voter.lastVotedSlot) {
       return; // completed after a later block
     }
-    voter.highest = block.slot();
+    voter.lastVotedSlot = block.slot();
     long nowSeconds = TimeUnit.MILLISECONDS.toSeconds(clockMs.getAsLong());
     TowerSync tower =
         voter.tower.vote(block.slot(), block.blockhash(), nowSeconds, block.blockhash());

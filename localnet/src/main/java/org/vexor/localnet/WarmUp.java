@@ -12,21 +12,22 @@ final class WarmUp {
   static void run(LocalnetContext context) {
     Cluster cluster = context.cluster();
     LocalnetOptions options = context.options();
-    RecentBlocks nowhere = new RecentBlocks(cluster.genesis());
-    Intake nothing = new Intake(1, nowhere);
+    RecentBlocks scratchChain = new RecentBlocks(cluster.genesis());
+    Intake emptyIntake = new Intake(1, scratchChain);
     switch (options.rules().consensus()) {
       case TOWER -> {
         BlockProducer producer =
-            new BlockProducer(cluster, options, nothing, Optional.empty(), nowhere);
+            new BlockProducer(cluster, options, emptyIntake, Optional.empty(), scratchChain);
         producer.begin(1, 0);
-        for (int piece = 0; piece < BlockProducer.PIECES; piece++) {
-          producer.nextPiece(shred -> {});
+        for (int batch = 0; batch < BlockProducer.BATCHES; batch++) {
+          producer.nextBatch(shred -> {});
         }
       }
       case ALPENGLOW -> {
         Tip genesis = WindowLeaders.genesis(cluster);
         BlockBuilder builder =
-            new BlockBuilder(cluster, options, genesis, nothing, Optional.empty(), nowhere);
+            new BlockBuilder(
+                cluster, options, genesis, emptyIntake, Optional.empty(), scratchChain);
         builder.begin(1, 0, genesis, shred -> {});
         builder.addEntries(1, shred -> {});
         BlockBuilder.Finished _ =

@@ -18,13 +18,13 @@ import org.vexor.solana.certificate.BlockRef;
 /// the leader is down, too late or lacks the parent, its slots are left to be skipped.
 ///
 /// A later window replaces one in progress, since the cluster has then skipped the rest of it.
-final class WindowLeaders implements Leaders, Window.Hearer {
+final class WindowLeaders implements Leaders, LeaderWindow.Listener {
   /// Transactions sent in this many final slots may arrive too late.
   private static final int LAST_SLOTS = 2;
 
-  private static final int REMEMBERED_SLOTS = 256;
+  private static final int RETAINED_SLOTS = 256;
 
-  private final Window.Surroundings surroundings;
+  private final LeaderWindow.Context windowContext;
   private final ShredRoutes routes;
   private final Cluster cluster;
   private final LocalnetOptions options;
@@ -35,11 +35,11 @@ final class WindowLeaders implements Leaders, Window.Hearer {
   private final Queue<Ready> ready;
   private final List<Ready> waiting = new ArrayList<>();
   private final Map<BlockRef, Tip> tips = new ConcurrentHashMap<>();
-  private Optional<Window> window = Optional.empty();
+  private Optional<LeaderWindow> window = Optional.empty();
   private long newestWindow;
   private boolean isStarted;
   private long startNs;
-  private volatile long slotNow = 1;
+  private volatile long currentSlot = 1;
   private volatile boolean starting;
   private volatile boolean stopping;
   private volatile boolean finished;
@@ -65,17 +65,17 @@ final class WindowLeaders implements Leaders, Window.Hearer {
     faults = context.faults();
     clockNs = context.clockNs();
     events = context.events();
-    surroundings =
-        new Window.Surroundings(
+    windowContext =
+        new LeaderWindow.Context(
             builder, routes, verdicts, options.slotNs(), context.clockMs(), faults, pace, this);
     tips.put(genesis.block(), genesis);
   }
 
   /// Records that a node has a complete block. Thread-safe.
-  void complete(int node, BlockRef block) {
+  void onBlockComplete(int node, BlockRef block) {
     Tip tip = tips.get(block);
     if (tip != null) {
-      tip.heldBy(node);
+      tip.addHolder(node);
     }
   }
 
@@ -94,26 +94,26 @@ final class WindowLeaders implements Leaders, Window.Hearer {
       finished = stopping;
       return work;
     }
-    faults.tick(nowNs - startNs, window.map(Window::leader).orElse(-1));
+    faults.tick(nowNs - startNs, window.map(LeaderWindow::leader).orElse(-1));
     return work + lead(nowNs);
   }
 
   private int lead(long nowNs) {
     boolean isEnd = stopping || nowNs - startNs >= options.slots() * options.slotNs();
     if (window.isPresent()) {
-      Window current = window.get();
+      LeaderWindow current = window.get();
       if (isEnd) {
         current.finish();
       }
-      if (faults.isGone(current.leader()) || current.isOver()) {
+      if (faults.isDown(current.leader()) || current.isOver()) {
         window = Optional.empty();
       }
     }
-    if (window.isEmpty() && (isEnd || slotNow > options.slots())) {
+    if (window.isEmpty() && (isEnd || currentSlot > options.slots())) {
       finished = true;
       return 1;
     }
-    Optional<Window> next = nextWindow(nowNs);
+    Optional<LeaderWindow> next = nextWindow(nowNs);
     if (next.isPresent()) {
       window = next;
       // Forks start and end with a window, so update the faults before it sends anything.
@@ -123,43 +123,43 @@ final class WindowLeaders implements Leaders, Window.Hearer {
       return 0;
     }
     int work = window.get().doWork(nowNs);
-    slotNow = Math.max(slotNow, window.get().slot());
+    currentSlot = Math.max(currentSlot, window.get().slot());
     return work;
   }
 
   /// The newest window that can begin. Votor reports a window once for each certified parent, even
   /// after it has ended; leading it again would be equivocation.
-  private Optional<Window> nextWindow(long nowNs) {
+  private Optional<LeaderWindow> nextWindow(long nowNs) {
     for (Ready next = ready.poll(); next != null; next = ready.poll()) {
       if (next.slot() <= options.slots() && cluster.leaderOf(next.slot()) == next.node()) {
         waiting.add(next);
       }
     }
-    Optional<Window> found = Optional.empty();
+    Optional<LeaderWindow> found = Optional.empty();
     for (Ready next : List.copyOf(waiting)) {
       if (next.slot() <= newestWindow) {
         waiting.remove(next);
         continue;
       }
       Tip parent = tips.get(next.parent());
-      if (parent != null && parent.isHeldBy(next.node()) && !faults.isGone(next.node())) {
+      if (parent != null && parent.isHeldBy(next.node()) && !faults.isDown(next.node())) {
         waiting.remove(next);
         newestWindow = next.slot();
-        long end = next.slot() - next.slot() % Epochs.LEADER_WINDOW_SLOTS;
-        long lastSlot = Math.min(options.slots(), end + Epochs.LEADER_WINDOW_SLOTS - 1);
+        long windowStart = next.slot() - next.slot() % Epochs.LEADER_WINDOW_SLOTS;
+        long lastSlot = Math.min(options.slots(), windowStart + Epochs.LEADER_WINDOW_SLOTS - 1);
         found =
             Optional.of(
-                new Window(surroundings, next.node(), next.slot(), lastSlot, parent, nowNs));
+                new LeaderWindow(windowContext, next.node(), next.slot(), lastSlot, parent, nowNs));
       }
     }
     return found;
   }
 
   @Override
-  public void made(
-      int leader, BlockBuilder.Finished block, Tip parent, long firstSentNs, long audience) {
+  public void onProduced(
+      int leader, BlockBuilder.Finished block, Tip parent, long firstSentNs, long recipients) {
     tips.put(block.tip().block(), block.tip());
-    tips.keySet().removeIf(old -> old.slot() < block.tip().block().slot() - REMEMBERED_SLOTS);
+    tips.keySet().removeIf(old -> old.slot() < block.tip().block().slot() - RETAINED_SLOTS);
 
     events.accept(
         new SlotEvent.Produced(
@@ -169,7 +169,7 @@ final class WindowLeaders implements Leaders, Window.Hearer {
             clockNs.getAsLong(),
             block.block(),
             parent.block().slot(),
-            audience));
+            recipients));
   }
 
   @Override
@@ -184,7 +184,7 @@ final class WindowLeaders implements Leaders, Window.Hearer {
 
   @Override
   public boolean isEnding() {
-    return stopping || slotNow > options.slots() - LAST_SLOTS;
+    return stopping || currentSlot > options.slots() - LAST_SLOTS;
   }
 
   @Override

@@ -24,7 +24,7 @@ final class AlpenglowTest {
   }
 
   @Test
-  void shredsThatGoFromNodeToNodeReachAllDespiteLoss() throws Exception {
+  void turbineTreeDeliversAllBlocksDespiteLoss() throws Exception {
     LocalnetOptions options = alpenglow(5, 12).withLoss(0.3);
     Simulation.Outcome outcome = Simulation.run(options.withRules(options.rules().withTree()), 0);
     LocalnetSummary summary = outcome.summary();
@@ -68,7 +68,7 @@ final class AlpenglowTest {
 
   /// The loss rate exceeds what erasure coding can recover.
   @Test
-  void whatTheTreeLosesIsRepaired() throws Exception {
+  void repairRecoversFromHeavyLoss() throws Exception {
     LocalnetOptions options = alpenglow(6, 8).withLoss(0.7);
     LocalnetSummary without =
         Simulation.run(options.withRules(options.rules().withTree()), 0).summary();
@@ -93,7 +93,7 @@ final class AlpenglowTest {
     assertTrue(summary.isGood(), outcome.toString());
     assertEquals(12, summary.completeSlots());
     assertEquals(12, summary.finality().orElseThrow().slots());
-    assertEquals(List.of(), outcome.why());
+    assertEquals(List.of(), outcome.reasons());
     assertTrue(summary.transactionsSent() > 0, summary.toString());
     assertTrue(
         outcome.reports().stream()
@@ -102,31 +102,32 @@ final class AlpenglowTest {
   }
 
   @Test
-  void votesSkipTheSlotsOfALeaderThatIsGone() throws Exception {
+  void skipsSlotsOfKilledLeader() throws Exception {
     Simulation.Outcome outcome =
         Simulation.run(alpenglow(5, 32, new Fault.LeaderKilled(1_500_000_000L)), 0);
     assertTrue(outcome.summary().isGood(), outcome.toString());
     assertFalse(outcome.skipped().isEmpty());
     assertTrue(
-        outcome.why().stream().allMatch(why -> why.isEmpty() || why.endsWith("leader is down")),
-        outcome.why().toString());
+        outcome.reasons().stream().allMatch(why -> why.isEmpty() || why.endsWith("leader is down")),
+        outcome.reasons().toString());
     assertEquals(4, outcome.reports().getLast().nodes());
   }
 
   @Test
-  void nothingBecomesFinalWhileTooLittleStakeHearsEachOtherAndItIsSaid() throws Exception {
+  void reportsStandstillDuringPartitionAndRecovers() throws Exception {
     Fault halves = new Fault.CutOff(Set.of(1), 1_000_000_000L, 4_000_000_000L);
     Simulation.Outcome outcome = Simulation.run(alpenglow(4, 64, halves), 0);
-    List<String> said =
-        outcome.why().stream().filter(why -> !why.startsWith("its")).limit(2).toList();
+    List<String> standstillReports =
+        outcome.reasons().stream().filter(why -> !why.startsWith("its")).limit(2).toList();
     assertEquals(
-        List.of("the largest partition has 54 % of the stake, finality needs 60 %", ""), said);
+        List.of("the largest partition has 54 % of the stake, finality needs 60 %", ""),
+        standstillReports);
     SlotReport last = outcome.reports().getLast();
     assertEquals(4, last.finality().orElseThrow().finalOn(), outcome.toString());
   }
 
   @Test
-  void theBlocksOfAForkAreDroppedAndTheClusterGoesOn() throws Exception {
+  void abandonsForkAndContinues() throws Exception {
     Simulation.Outcome outcome =
         Simulation.run(alpenglow(4, 48, new Fault.Forked(0, 1_000_000_000L)).withSeed(3), 0);
     assertTrue(outcome.summary().isGood(), outcome.toString());

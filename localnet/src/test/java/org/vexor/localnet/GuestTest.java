@@ -31,17 +31,17 @@ final class GuestTest {
           }
         };
     try (var simulation = new Simulation(OPTIONS.withSlots(4))) {
-      VexorNode guest = simulation.join(NodeConfig.builder().service(listensToVotes));
+      VexorNode external = simulation.join(NodeConfig.builder().service(listensToVotes));
       simulation.produce(0);
       assertEquals(
-          Map.of(guest.context().identity().publicKey(), votor),
+          Map.of(external.context().identity().publicKey(), votor),
           simulation.localnet.validators().get(1).externalSockets(SocketKey.ALPENGLOW));
       Simulation.Outcome outcome = simulation.finish();
       assertTrue(outcome.summary().isGood(), outcome.toString());
-      assertEquals(4, guest.context().receiver().finishedBlocks());
+      assertEquals(4, external.context().receiver().finishedBlocks());
       assertEquals(
           outcome.reports().stream().mapToLong(SlotReport::shreds).sum(),
-          guest.context().receiver().port().counters().received());
+          external.context().receiver().port().counters().received());
     }
   }
 
@@ -49,16 +49,16 @@ final class GuestTest {
   void isHealthyAndFindsRepairPeersByDefault() throws Exception {
     LocalnetRules rules = LocalnetRules.DEFAULT.withConsensus(Consensus.ALPENGLOW).withTree();
     try (var simulation = new Simulation(OPTIONS.withSlots(12).withLoss(0.2).withRules(rules))) {
-      VexorNode guest = simulation.join(NodeConfig.builder());
+      VexorNode external = simulation.join(NodeConfig.builder());
       simulation.produce(0);
-      assertEquals(Optional.empty(), guest.obstacle());
+      assertEquals(Optional.empty(), external.obstacle());
       assertEquals(
           List.of(),
-          guest.status().stream()
+          external.status().stream()
               .filter(row -> row.state() == ComponentStatus.State.DEGRADED)
               .toList());
-      assertEquals(3, guest.context().membership().orElseThrow().repairPeers().size());
-      assertEquals(12, guest.context().receiver().finishedBlocks());
+      assertEquals(3, external.context().membership().orElseThrow().repairPeers().size());
+      assertEquals(12, external.context().receiver().finishedBlocks());
     }
   }
 }

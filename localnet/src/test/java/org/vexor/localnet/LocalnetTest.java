@@ -14,7 +14,7 @@ final class LocalnetTest {
   private static final LocalnetOptions OPTIONS = LocalnetOptions.DEFAULT.withNodes(4).withSlots(6);
 
   @Test
-  void everySlotIsCompleteEverywhereDespiteLossAndTheAccountsClose() throws Exception {
+  void completesAllSlotsDespiteLossAndCountersReconcile() throws Exception {
     LocalnetSummary summary = Simulation.run(OPTIONS.withLoss(0.2), 0).summary();
     assertTrue(summary.isGood(), summary.toString());
     assertEquals(6, summary.completeSlots());
@@ -35,7 +35,7 @@ final class LocalnetTest {
   }
 
   @Test
-  void slotsLostBeyondRecoveryAreNamedAndTheAccountsStillClose() throws Exception {
+  void reportsUnrecoverableSlotsAndCountersReconcile() throws Exception {
     LocalnetSummary summary = Simulation.run(OPTIONS.withLoss(0.7), 0).summary();
     assertFalse(summary.isGood());
     assertEquals(6, summary.incomplete().size());
@@ -45,7 +45,7 @@ final class LocalnetTest {
   }
 
   @Test
-  void aLateLeaderSkipsSlotsAndSaysSo() throws Exception {
+  void lateLeaderReportsSkippedSlots() throws Exception {
     Simulation.Outcome outcome = Simulation.run(OPTIONS, 3 * OPTIONS.slotNs());
     assertTrue(outcome.summary().isGood(), outcome.toString());
     assertEquals(outcome.skipped().size(), outcome.summary().skipped());
@@ -54,7 +54,7 @@ final class LocalnetTest {
   }
 
   @Test
-  void runsOnUdpOfThisSystem() {
+  void runsOnRealUdpSockets() {
     var reports = new Simulation.Reports();
     var options = OPTIONS.withSlots(4).withLoss(0.1);
     var localnet =
@@ -67,7 +67,7 @@ final class LocalnetTest {
   }
 
   @Test
-  void transfersReachTheLeadersByQuicAndEachIsAccountedFor() {
+  void transfersLandOverQuicAndCountersReconcile() {
     List<Localnet> running = new CopyOnWriteArrayList<>();
     var untilSomeLanded =
         new Simulation.Reports() {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class ShredAccountTest {
   @Test
-  void closesWhenEveryShredHasAName() {
+  void reconcilesWhenEveryShredIsCounted() {
     var account =
         new ShredAccount(
             100, 20, Map.of("receive_buffer_full", 5L), 75, 60, 4, 10, Map.of("bad_signature", 1L));
@@ -17,7 +17,7 @@ final class ShredAccountTest {
   }
 
   @Test
-  void saysHowManyShredsAreUnexplained() {
+  void reportsUnexplainedShreds() {
     var vanished = new ShredAccount(100, 20, Map.of(), 79, 79, 0, 0, Map.of());
     assertFalse(vanished.closes());
     assertEquals(1, vanished.unexplainedOnTheWay());

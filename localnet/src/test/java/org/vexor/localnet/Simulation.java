@@ -26,12 +26,15 @@ final class Simulation implements AutoCloseable {
   private static final long DISCOVERY_NS = 60_000_000_000L;
 
   record Outcome(
-      LocalnetSummary summary, List<SlotReport> reports, List<Long> skipped, List<String> why) {}
+      LocalnetSummary summary,
+      List<SlotReport> reports,
+      List<Long> skipped,
+      List<String> reasons) {}
 
   static class Reports implements LocalnetListener {
     final List<SlotReport> slots = new ArrayList<>();
     final List<Long> skipped = new ArrayList<>();
-    final List<String> why = new ArrayList<>();
+    final List<String> reasons = new ArrayList<>();
     final List<Long> discoveredNs = new ArrayList<>();
 
     @Override
@@ -52,12 +55,12 @@ final class Simulation implements AutoCloseable {
     @Override
     public void passedOver(long slot, int leader, String reason) {
       skipped.add(slot);
-      why.add(reason);
+      reasons.add(reason);
     }
 
     @Override
     public void standstill(long forNs, String reason) {
-      why.add(reason);
+      reasons.add(reason);
     }
   }
 
@@ -175,7 +178,7 @@ final class Simulation implements AutoCloseable {
   Outcome finish() {
     close();
     return new Outcome(
-        localnet.finish(Optional.empty()), reports.slots, reports.skipped, reports.why);
+        localnet.finish(Optional.empty()), reports.slots, reports.skipped, reports.reasons);
   }
 
   @Override

@@ -16,9 +16,10 @@ import org.vexor.turbine.block.PohResult;
 
 /// Tests with two nodes, of which the first produces every block.
 final class SlotTrackerTest {
-  private final List<String> told = new ArrayList<>();
+  private final List<String> reports = new ArrayList<>();
   private long nowNs;
-  private final SlotTracker tracker = new SlotTracker(2, true, () -> nowNs, listener(), absence());
+  private final SlotTracker tracker =
+      new SlotTracker(2, true, () -> nowNs, listener(), skipExplainer());
 
   private LocalnetListener listener() {
     return new LocalnetListener() {
@@ -27,7 +28,7 @@ final class SlotTrackerTest {
 
       @Override
       public void slot(SlotReport report) {
-        told.add(report.slot() + " made");
+        reports.add(report.slot() + " made");
       }
 
       @Override
@@ -35,27 +36,27 @@ final class SlotTrackerTest {
 
       @Override
       public void passedOver(long slot, int leader, String why) {
-        told.add(slot + " " + why);
+        reports.add(slot + " " + why);
       }
     };
   }
 
-  private static SlotTracker.PassedOver absence() {
-    return new SlotTracker.PassedOver() {
+  private static SlotTracker.SkipExplainer skipExplainer() {
+    return new SlotTracker.SkipExplainer() {
       @Override
       public int leaderOf(long slot) {
         return 1;
       }
 
       @Override
-      public String why(long slot, boolean isMade) {
+      public String reason(long slot, boolean isMade) {
         return "passed over";
       }
     };
   }
 
-  private void made(long slot, long parent) {
-    var block = new MadeBlock(64, 1, 0, 0, Hash.ZERO, Hash.ZERO, Hash.ZERO);
+  private void produceAndFinalize(long slot, long parent) {
+    var block = new ProducedBlock(64, 1, 0, 0, Hash.ZERO, Hash.ZERO, Hash.ZERO);
     tracker.accept(new SlotEvent.Produced(slot, 0, 0, 0, block, parent, 0b11));
     tracker.accept(new SlotEvent.Completed(slot, 0, 0, summary(slot)));
     tracker.accept(new SlotEvent.Completed(slot, 1, 0, summary(slot)));
@@ -100,7 +101,7 @@ final class SlotTrackerTest {
   }
 
   private void overdue(long slot, int transactions) {
-    var block = new MadeBlock(64, 1, transactions, 0, Hash.ZERO, Hash.ZERO, Hash.ZERO);
+    var block = new ProducedBlock(64, 1, transactions, 0, Hash.ZERO, Hash.ZERO, Hash.ZERO);
     tracker.accept(new SlotEvent.Produced(slot, 0, 0, 0, block, slot - 1, 0b11));
     nowNs += 10_000_000_000L;
     int _ = tracker.doWork();
@@ -108,26 +109,26 @@ final class SlotTrackerTest {
 
   @Test
   void aBlockSkippedAfterItsReportIsReportedAgainAndNotCounted() {
-    made(1, 0);
+    produceAndFinalize(1, 0);
     overdue(2, 5);
     overdue(2, 77); // a second block for the slot must not distort the totals
-    made(3, 1);
+    produceAndFinalize(3, 1);
     LocalnetSummary summary =
         tracker.finish(new ShredAccount(0, 0, Map.of(), 0, 0, 0, 0, Map.of()), Optional.empty());
     assertEquals(0, summary.transactionsSent());
     assertEquals(List.of(0L, 0L), summary.transactionsFound());
     assertEquals(1, summary.skipped());
-    assertEquals(List.of("1 made", "2 made", "2 passed over", "3 made"), told);
+    assertEquals(List.of("1 made", "2 made", "2 passed over", "3 made"), reports);
   }
 
   @Test
-  void whatComesOfAPassedSlotHoldsUpNobody() {
-    made(1, 0);
-    made(3, 1);
-    assertEquals(List.of("1 made", "2 passed over", "3 made"), told);
+  void lateEventOfSkippedSlotDoesNotBlockReports() {
+    produceAndFinalize(1, 0);
+    produceAndFinalize(3, 1);
+    assertEquals(List.of("1 made", "2 passed over", "3 made"), reports);
     // A receiver abandons the partial block of a dead leader.
     tracker.accept(new SlotEvent.Abandoned(2, 1, AbandonReason.TOO_OLD, summary(2)));
-    made(4, 3);
-    assertEquals("4 made", told.getLast());
+    produceAndFinalize(4, 3);
+    assertEquals("4 made", reports.getLast());
   }
 }

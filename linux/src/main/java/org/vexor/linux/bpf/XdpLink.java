@@ -34,17 +34,17 @@ public final class XdpLink implements AutoCloseable {
       long result = Bpf.call(Bpf.BPF_LINK_CREATE, attribute);
       String what = "XDP program on interface " + interfaceIndex + " (" + mode + ")";
       if (Syscall.isError(result)) {
-        throw refusal((int) -result, interfaceIndex, "attaching " + what);
+        throw attachFailure((int) -result, interfaceIndex, "attaching " + what);
       }
       return new XdpLink(FileDescriptor.own(result, what));
     }
   }
 
-  private static KernelException refusal(int errno, int interfaceIndex, String what) {
+  private static KernelException attachFailure(int errno, int interfaceIndex, String what) {
     return switch (errno) {
       case Errno.EBUSY, Errno.EEXIST -> {
         Optional<AttachedXdp> foreign = AttachedXdp.query(interfaceIndex);
-        String who =
+        String conflict =
             foreign
                 .map(
                     xdp ->
@@ -59,7 +59,7 @@ public final class XdpLink implements AutoCloseable {
         yield new KernelException(
             "bpf",
             errno,
-            what + ": " + who,
+            what + ": " + conflict,
             "bpftool prog show id "
                 + foreign.map(AttachedXdp::programId).orElse(0)
                 + " shows its owner; stop that program, or use another interface");

@@ -22,7 +22,7 @@ import org.vexor.linux.KernelException;
 /// @param decode converts the structure to a value
 /// @param encode writes a value's settable fields into the structure
 record DriverSetting<T>(
-    String what,
+    String description,
     StructLayout layout,
     int read,
     int set,
@@ -37,18 +37,19 @@ record DriverSetting<T>(
         layout,
         EthtoolLayouts.ETHTOOL_GCHANNELS,
         EthtoolLayouts.ETHTOOL_SCHANNELS,
-        words ->
+        structure ->
             new Channels(
-                word(words, layout, "max_rx"),
-                word(words, layout, "max_tx"),
-                word(words, layout, "max_combined"),
-                word(words, layout, "rx_count"),
-                word(words, layout, "tx_count"),
-                word(words, layout, "combined_count")),
-        (words, wanted) -> {
-          words.set(JAVA_INT, EthtoolLayouts.offset(layout, "rx_count"), wanted.receive());
-          words.set(JAVA_INT, EthtoolLayouts.offset(layout, "tx_count"), wanted.transmit());
-          words.set(JAVA_INT, EthtoolLayouts.offset(layout, "combined_count"), wanted.combined());
+                word(structure, layout, "max_rx"),
+                word(structure, layout, "max_tx"),
+                word(structure, layout, "max_combined"),
+                word(structure, layout, "rx_count"),
+                word(structure, layout, "tx_count"),
+                word(structure, layout, "combined_count")),
+        (structure, wanted) -> {
+          structure.set(JAVA_INT, EthtoolLayouts.offset(layout, "rx_count"), wanted.receive());
+          structure.set(JAVA_INT, EthtoolLayouts.offset(layout, "tx_count"), wanted.transmit());
+          structure.set(
+              JAVA_INT, EthtoolLayouts.offset(layout, "combined_count"), wanted.combined());
         });
   }
 
@@ -58,53 +59,54 @@ record DriverSetting<T>(
         layout,
         EthtoolLayouts.ETHTOOL_GRINGPARAM,
         EthtoolLayouts.ETHTOOL_SRINGPARAM,
-        words ->
+        structure ->
             new Rings(
-                word(words, layout, "rx_max_pending"),
-                word(words, layout, "tx_max_pending"),
-                word(words, layout, "rx_pending"),
-                word(words, layout, "tx_pending")),
-        (words, wanted) -> {
-          words.set(JAVA_INT, EthtoolLayouts.offset(layout, "rx_pending"), wanted.receive());
-          words.set(JAVA_INT, EthtoolLayouts.offset(layout, "tx_pending"), wanted.transmit());
+                word(structure, layout, "rx_max_pending"),
+                word(structure, layout, "tx_max_pending"),
+                word(structure, layout, "rx_pending"),
+                word(structure, layout, "tx_pending")),
+        (structure, wanted) -> {
+          structure.set(JAVA_INT, EthtoolLayouts.offset(layout, "rx_pending"), wanted.receive());
+          structure.set(JAVA_INT, EthtoolLayouts.offset(layout, "tx_pending"), wanted.transmit());
         });
   }
 
   /// Returns the current value, or empty if the driver does not support it.
-  Optional<T> of(EthtoolSocket socket, String name) {
+  Optional<T> get(EthtoolSocket socket, String name) {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment words = command(arena, layout.byteSize(), read);
-      return socket.ask(arena, name, words, what)
-          ? Optional.of(decode.apply(words))
+      MemorySegment structure = command(arena, layout.byteSize(), read);
+      return socket.query(arena, name, structure, description)
+          ? Optional.of(decode.apply(structure))
           : Optional.empty();
     }
   }
 
   /// Applies a value until the returned handle is closed.
   SettingChange<T> change(EthtoolSocket socket, String name, T wanted) {
-    T before = of(socket, name).orElseThrow(() -> fixed(name));
+    T before = get(socket, name).orElseThrow(() -> unsupported(name));
     set(socket, name, wanted);
     return new SettingChange<>(before, former -> set(socket, name, former));
   }
 
   private void set(EthtoolSocket socket, String name, T wanted) {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment words = command(arena, layout.byteSize(), read);
+      MemorySegment structure = command(arena, layout.byteSize(), read);
       // Read first, so that the other fields are written back unchanged.
-      if (!socket.ask(arena, name, words, what)) {
-        throw fixed(name);
+      if (!socket.query(arena, name, structure, description)) {
+        throw unsupported(name);
       }
-      words.set(JAVA_INT, 0, set);
-      encode.accept(words, wanted);
-      socket.change(arena, name, words, "setting the " + what + " of " + name + " to " + wanted);
+      structure.set(JAVA_INT, 0, set);
+      encode.accept(structure, wanted);
+      socket.change(
+          arena, name, structure, "setting the " + description + " of " + name + " to " + wanted);
     }
   }
 
-  private KernelException fixed(String name) {
+  private KernelException unsupported(String name) {
     return new KernelException(
         "ioctl",
         Errno.EOPNOTSUPP,
-        "changing the " + what + " of " + name,
+        "changing the " + description + " of " + name,
         "the driver does not support this setting");
   }
 }

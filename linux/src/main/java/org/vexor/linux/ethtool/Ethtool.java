@@ -36,7 +36,7 @@ public final class Ethtool implements AutoCloseable {
     try (Arena arena = Arena.ofConfined()) {
       StructLayout layout = EthtoolLayouts.DRVINFO;
       MemorySegment info = command(arena, layout.byteSize(), EthtoolLayouts.ETHTOOL_GDRVINFO);
-      return socket.ask(arena, name, info, "driver")
+      return socket.query(arena, name, info, "driver")
           ? Optional.of(
               new DriverInfo(
                   info.getString(EthtoolLayouts.offset(layout, "driver")),
@@ -49,7 +49,7 @@ public final class Ethtool implements AutoCloseable {
 
   /// Returns the interface's queue counts.
   public Optional<Channels> channels(String name) {
-    return DriverSetting.QUEUES.of(socket, name);
+    return DriverSetting.QUEUES.get(socket, name);
   }
 
   /// Sets the queue counts until the result is closed.
@@ -63,7 +63,7 @@ public final class Ethtool implements AutoCloseable {
 
   /// Returns the interface's ring sizes.
   public Optional<Rings> rings(String name) {
-    return DriverSetting.RING_SIZES.of(socket, name);
+    return DriverSetting.RING_SIZES.get(socket, name);
   }
 
   /// Sets the ring sizes until the result is closed.
@@ -86,14 +86,14 @@ public final class Ethtool implements AutoCloseable {
     try (Arena arena = Arena.ofConfined()) {
       StructLayout layout = EthtoolLayouts.RXFH_INDIR;
       MemorySegment head = command(arena, layout.byteSize(), EthtoolLayouts.ETHTOOL_GRXFHINDIR);
-      if (!socket.ask(arena, name, head, "size of the RSS table")) {
+      if (!socket.query(arena, name, head, "size of the RSS table")) {
         return new int[0];
       }
       int slots = word(head, layout, "size");
       MemorySegment table =
           command(arena, layout.byteSize() + 4L * slots, EthtoolLayouts.ETHTOOL_GRXFHINDIR);
       table.set(JAVA_INT, EthtoolLayouts.offset(layout, "size"), slots);
-      return slots != 0 && socket.ask(arena, name, table, "RSS table")
+      return slots != 0 && socket.query(arena, name, table, "RSS table")
           ? table.asSlice(layout.byteSize()).toArray(JAVA_INT)
           : new int[0];
     }

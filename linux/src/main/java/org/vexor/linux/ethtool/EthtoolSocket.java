@@ -38,7 +38,7 @@ final class EthtoolSocket implements AutoCloseable {
   }
 
   /// Runs a get command, and returns false if the driver does not support it.
-  boolean ask(Arena arena, String name, MemorySegment structure, String what) {
+  boolean query(Arena arena, String name, MemorySegment structure, String what) {
     long result = call(arena, name, structure);
     if (result == -Errno.EOPNOTSUPP || result == -Errno.EINVAL) {
       return false;

@@ -24,16 +24,16 @@ final class OffloadTable {
       int blocks = (names.size() + BITS - 1) / BITS;
       long head = EthtoolLayouts.GFEATURES.byteSize();
       long blockBytes = EthtoolLayouts.FEATURES_BLOCK.byteSize();
-      MemorySegment answer =
+      MemorySegment response =
           command(arena, head + blocks * blockBytes, EthtoolLayouts.ETHTOOL_GFEATURES);
-      answer.set(JAVA_INT, EthtoolLayouts.offset(EthtoolLayouts.GFEATURES, "size"), blocks);
-      if (names.isEmpty() || !socket.ask(arena, name, answer, "offloads")) {
+      response.set(JAVA_INT, EthtoolLayouts.offset(EthtoolLayouts.GFEATURES, "size"), blocks);
+      if (names.isEmpty() || !socket.query(arena, name, response, "offloads")) {
         return List.of();
       }
       List<Offload> found = new ArrayList<>(names.size());
       for (int i = 0; i < names.size(); i++) {
         if (!names.get(i).isEmpty()) {
-          MemorySegment block = answer.asSlice(head + i / BITS * blockBytes, blockBytes);
+          MemorySegment block = response.asSlice(head + i / BITS * blockBytes, blockBytes);
           found.add(
               new Offload(
                   names.get(i),
@@ -50,7 +50,7 @@ final class OffloadTable {
     MemorySegment counts = command(arena, set.byteSize(), EthtoolLayouts.ETHTOOL_GSSET_INFO);
     counts.set(
         JAVA_LONG, EthtoolLayouts.offset(set, "sset_mask"), 1L << EthtoolLayouts.ETH_SS_FEATURES);
-    if (!socket.ask(arena, name, counts, "number of offloads")
+    if (!socket.query(arena, name, counts, "number of offloads")
         || counts.get(JAVA_LONG, EthtoolLayouts.offset(set, "sset_mask")) == 0) {
       return List.of();
     }
@@ -62,7 +62,7 @@ final class OffloadTable {
     strings.set(
         JAVA_INT, EthtoolLayouts.offset(layout, "string_set"), EthtoolLayouts.ETH_SS_FEATURES);
     strings.set(JAVA_INT, EthtoolLayouts.offset(layout, "len"), count);
-    if (!socket.ask(arena, name, strings, "names of offloads")) {
+    if (!socket.query(arena, name, strings, "names of offloads")) {
       return List.of();
     }
     List<String> names = new ArrayList<>(count);

@@ -16,7 +16,7 @@ public record ContainerSigns(List<String> signs, Optional<Boolean> ownUserNamesp
       Pattern.compile(".*[:/](docker|kubepods|lxc|libpod|containerd|machine\\.slice).*");
 
   /// The `uid_map` of the initial user namespace: the identity mapping of all ids.
-  private static final Pattern WHOLE = Pattern.compile("\\s*0\\s+0\\s+4294967295\\s*");
+  private static final Pattern IDENTITY_UID_MAP = Pattern.compile("\\s*0\\s+0\\s+4294967295\\s*");
 
   public ContainerSigns {
     signs = List.copyOf(signs);
@@ -42,15 +42,23 @@ public record ContainerSigns(List<String> signs, Optional<Boolean> ownUserNamesp
         break;
       }
     }
-    if (files.read("proc/self/mounts").value().orElse("").lines().anyMatch(ContainerSigns::root)) {
+    if (files
+        .read("proc/self/mounts")
+        .value()
+        .orElse("")
+        .lines()
+        .anyMatch(ContainerSigns::isOverlayRoot)) {
       signs.add("/ is an overlay file system");
     }
     Optional<Boolean> mapped =
-        files.read("proc/self/uid_map").value().map(map -> !WHOLE.matcher(map).matches());
+        files
+            .read("proc/self/uid_map")
+            .value()
+            .map(map -> !IDENTITY_UID_MAP.matcher(map).matches());
     return new ContainerSigns(signs, mapped);
   }
 
-  private static boolean root(String mount) {
+  private static boolean isOverlayRoot(String mount) {
     String[] fields = mount.split(" ", -1);
     return fields.length > 2 && fields[1].equals("/") && fields[2].equals("overlay");
   }

@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 
 /// The online CPUs with their sockets, cores and NUMA nodes.
 public record CpuTopology(List<Cpu> cpus) {
-  private static final String FOLDER = "sys/devices/system/cpu/";
-  private static final String NODES = "sys/devices/system/node/";
+  private static final String CPU_DIRECTORY = "sys/devices/system/cpu/";
+  private static final String NODE_DIRECTORY = "sys/devices/system/node/";
   private static final Pattern RANGE = Pattern.compile("(\\d{1,5})(?:-(\\d{1,5}))?");
   private static final int UNKNOWN = -1;
 
@@ -27,10 +27,10 @@ public record CpuTopology(List<Cpu> cpus) {
 
   /// Reads the topology from sysfs; it has no CPUs if that is unavailable.
   public static CpuTopology read(HostFiles files) {
-    BitSet online = list(files.read(FOLDER + "online").value().orElse(""));
+    BitSet online = list(files.read(CPU_DIRECTORY + "online").value().orElse(""));
     List<BitSet> nodes = new ArrayList<>();
-    for (int node = 0; files.has(NODES + "node" + node); node++) {
-      nodes.add(list(files.read(NODES + "node" + node + "/cpulist").value().orElse("")));
+    for (int node = 0; files.has(NODE_DIRECTORY + "node" + node); node++) {
+      nodes.add(list(files.read(NODE_DIRECTORY + "node" + node + "/cpulist").value().orElse("")));
     }
     return new CpuTopology(
         online.stream()
@@ -55,7 +55,7 @@ public record CpuTopology(List<Cpu> cpus) {
 
   private static int number(HostFiles files, int cpu, String name) {
     return files
-        .read(FOLDER + "cpu" + cpu + "/topology/" + name)
+        .read(CPU_DIRECTORY + "cpu" + cpu + "/topology/" + name)
         .value()
         .filter(text -> text.matches("\\d{1,9}"))
         .map(Integer::parseInt)

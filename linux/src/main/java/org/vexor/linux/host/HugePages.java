@@ -11,19 +11,19 @@ import java.util.regex.Pattern;
 /// @param transparent the transparent huge page mode: `always`, `madvise`, `never`, or empty if
 ///   unknown
 public record HugePages(long total, long free, String transparent) {
-  private static final String FOLDER = "sys/kernel/mm/hugepages/hugepages-2048kB/";
-  private static final Pattern CHOSEN = Pattern.compile(".*\\[(\\w+)].*");
+  private static final String DIRECTORY = "sys/kernel/mm/hugepages/hugepages-2048kB/";
+  private static final Pattern SELECTED_MODE = Pattern.compile(".*\\[(\\w+)].*");
 
   /// Reads the state; empty if the kernel does not report pages of that size.
   public static Optional<HugePages> read(HostFiles files) {
-    Optional<Long> total = number(files, FOLDER + "nr_hugepages");
-    Optional<Long> free = number(files, FOLDER + "free_hugepages");
+    Optional<Long> total = number(files, DIRECTORY + "nr_hugepages");
+    Optional<Long> free = number(files, DIRECTORY + "free_hugepages");
     if (total.isEmpty() || free.isEmpty()) {
       return Optional.empty();
     }
     String transparent =
         files.read("sys/kernel/mm/transparent_hugepage/enabled").value().orElse("");
-    Matcher matcher = CHOSEN.matcher(transparent);
+    Matcher matcher = SELECTED_MODE.matcher(transparent);
     return Optional.of(
         new HugePages(total.get(), free.get(), matcher.matches() ? matcher.group(1) : ""));
   }

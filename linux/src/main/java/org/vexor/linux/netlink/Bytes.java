@@ -117,13 +117,13 @@ final class Bytes {
   }
 
   /// Returns a sub-range, or an empty view if it is out of bounds.
-  Bytes window(int at, int size) {
+  Bytes slice(int at, int size) {
     return has(at, size) ? new Bytes(array, from + at, size) : NONE;
   }
 
   /// Returns the bytes from `at` on, or an empty view if that is out of bounds.
   Bytes after(int at) {
-    return window(at, length - at);
+    return slice(at, length - at);
   }
 
   /// Returns the size of the attribute at `at`, including its header, or 0 if it is malformed.
@@ -144,7 +144,7 @@ final class Bytes {
     int size;
     for (int at = 0; (size = attributeSize(at)) > 0; at += align(size)) {
       if ((u16(at + 2) & NLA_TYPE_MASK) == type) {
-        found.add(window(at + ATTRIBUTE_HEADER_BYTES, size - ATTRIBUTE_HEADER_BYTES));
+        found.add(slice(at + ATTRIBUTE_HEADER_BYTES, size - ATTRIBUTE_HEADER_BYTES));
       }
     }
     return found;
@@ -160,8 +160,8 @@ final class Bytes {
     return types;
   }
 
-  int s32Attribute(int type, int otherwise) {
-    return attribute(type).filter(b -> b.length >= 4).map(b -> b.s32(0)).orElse(otherwise);
+  int s32Attribute(int type, int defaultValue) {
+    return attribute(type).filter(b -> b.length >= 4).map(b -> b.s32(0)).orElse(defaultValue);
   }
 
   /// Netlink aligns messages and attributes to 4 bytes.

@@ -117,7 +117,7 @@ public final class InterfaceSetup implements AutoCloseable {
   /// @throws KernelException if the request fails
   public void up(int mtu) {
     byte[] header = bytes(16).putInt(4, index).putInt(8, IFF_UP).putInt(12, IFF_UP).array();
-    ask(
+    send(
         new Request("MTU " + mtu + " of " + name, NetworkReader.RTM_NEWLINK, ACKNOWLEDGED)
             .header(header)
             .attribute(IFLA_MTU, mtu));
@@ -128,17 +128,17 @@ public final class InterfaceSetup implements AutoCloseable {
   /// @param prefixBits the prefix length out of 128, also for IPv4
   /// @throws KernelException if the request fails
   public void addAddress(long high, long low, int prefixBits) {
-    ask(address(high, low, prefixBits, 0, NetlinkSocket.NLM_F_CREATE | NLM_F_REPLACE));
+    send(address(high, low, prefixBits, 0, NetlinkSocket.NLM_F_CREATE | NLM_F_REPLACE));
   }
 
   /// Removes an address; the kernel also removes the routes that depend on it.
   ///
   /// @throws KernelException if the request fails
   public void removeAddress(long high, long low, int prefixBits) {
-    ask(address(high, low, prefixBits, DELETE, 0));
+    send(address(high, low, prefixBits, DELETE, 0));
   }
 
-  private Request address(long high, long low, int prefixBits, int change, int flags) {
+  private Request address(long high, long low, int prefixBits, int typeOffset, int flags) {
     boolean ipv4 = SocketAddress.isIpv4(high, low);
     byte[] header =
         bytes(8)
@@ -148,7 +148,7 @@ public final class InterfaceSetup implements AutoCloseable {
             .putInt(4, index)
             .array();
     return new Request(
-            "an address of " + name, NetworkReader.RTM_NEWADDR + change, ACKNOWLEDGED | flags)
+            "an address of " + name, NetworkReader.RTM_NEWADDR + typeOffset, ACKNOWLEDGED | flags)
         .header(header)
         .address(IFA_LOCAL, high, low)
         .address(IFA_ADDRESS, high, low);
@@ -163,7 +163,7 @@ public final class InterfaceSetup implements AutoCloseable {
   public boolean addRoute(long high, long low, int prefixBits, long sourceHigh, long sourceLow) {
     Request request = route(high, low, prefixBits, 0, NetlinkSocket.NLM_F_CREATE | NLM_F_EXCL);
     try {
-      ask(
+      send(
           sourceHigh == 0 && sourceLow == 0
               ? request
               : request.address(RTA_PREFSRC, sourceHigh, sourceLow));
@@ -188,7 +188,7 @@ public final class InterfaceSetup implements AutoCloseable {
   ///
   /// @param metric the lowest wins; 0 for the kernel's default, which is 1024 for IPv6
   public void replaceRoute(int table, IpPrefix destination, IpPrefix source, int mtu, int metric) {
-    ask(
+    send(
         route(
                 destination.high(),
                 destination.low(),
@@ -206,10 +206,10 @@ public final class InterfaceSetup implements AutoCloseable {
   ///
   /// @throws KernelException if the request fails
   public void removeRoute(long high, long low, int prefixBits) {
-    ask(route(high, low, prefixBits, DELETE, 0));
+    send(route(high, low, prefixBits, DELETE, 0));
   }
 
-  private Request route(long high, long low, int prefixBits, int change, int flags) {
+  private Request route(long high, long low, int prefixBits, int typeOffset, int flags) {
     boolean ipv4 = SocketAddress.isIpv4(high, low);
     byte[] header =
         bytes(12)
@@ -221,13 +221,13 @@ public final class InterfaceSetup implements AutoCloseable {
             .put(7, (byte) RTN_UNICAST)
             .array();
     return new Request(
-            "a route via " + name, NetworkReader.RTM_NEWROUTE + change, ACKNOWLEDGED | flags)
+            "a route via " + name, NetworkReader.RTM_NEWROUTE + typeOffset, ACKNOWLEDGED | flags)
         .header(header)
         .address(RTA_DST, high, low)
         .attribute(RTA_OIF, index);
   }
 
-  private void ask(Request request) {
+  private void send(Request request) {
     var _ = socket.request(request);
   }
 

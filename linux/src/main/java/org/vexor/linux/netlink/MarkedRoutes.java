@@ -93,7 +93,7 @@ public final class MarkedRoutes implements AutoCloseable {
 
   private boolean addIfAbsent(Request request) {
     try {
-      ask(request);
+      send(request);
       return true;
     } catch (KernelException e) {
       if (e.errno() == Errno.EEXIST) {
@@ -105,16 +105,16 @@ public final class MarkedRoutes implements AutoCloseable {
 
   private void remove() {
     for (int family : new int[] {AF_INET, AF_INET6}) {
-      removed(rule(family, DELETE, 0, number, RT_TABLE_MAIN));
-      removed(rule(family, DELETE, 0, number + 1, number));
-      removed(route(family, DELETE, 0));
+      deleteIfPresent(rule(family, DELETE, 0, number, RT_TABLE_MAIN));
+      deleteIfPresent(rule(family, DELETE, 0, number + 1, number));
+      deleteIfPresent(route(family, DELETE, 0));
     }
   }
 
   /// Sends a delete request, ignoring an entry that does not exist.
-  private void removed(Request request) {
+  private void deleteIfPresent(Request request) {
     try {
-      ask(request);
+      send(request);
     } catch (KernelException e) {
       if (!ABSENT.contains(e.errno())) {
         throw e;
@@ -123,10 +123,10 @@ public final class MarkedRoutes implements AutoCloseable {
   }
 
   /// fib_rule_hdr: family 0, dst_len 1, src_len 2, tos 3, table 4, action 7, flags 8:4.
-  private Request rule(int family, int change, int flags, int priority, int table) {
+  private Request rule(int family, int typeOffset, int flags, int priority, int table) {
     return new Request(
             "a rule for mark 0x" + Integer.toHexString(mark),
-            NetworkReader.RTM_NEWRULE + change,
+            NetworkReader.RTM_NEWRULE + typeOffset,
             NetlinkSocket.NLM_F_ACK | flags)
         .header(bytes().put(0, (byte) family).put(7, (byte) FR_ACT_TO_TBL).array())
         .attribute(FRA_PRIORITY, priority)
@@ -135,7 +135,7 @@ public final class MarkedRoutes implements AutoCloseable {
   }
 
   /// rtmsg: family 0, dst_len 1, src_len 2, tos 3, table 4, protocol 5, scope 6, type 7, flags 8:4.
-  private Request route(int family, int change, int flags) {
+  private Request route(int family, int typeOffset, int flags) {
     byte[] header =
         bytes()
             .put(0, (byte) family)
@@ -145,14 +145,14 @@ public final class MarkedRoutes implements AutoCloseable {
             .array();
     return new Request(
             "a route in table " + number,
-            NetworkReader.RTM_NEWROUTE + change,
+            NetworkReader.RTM_NEWROUTE + typeOffset,
             NetlinkSocket.NLM_F_ACK | flags)
         .header(header)
         .attribute(RTA_TABLE, number)
         .attribute(RTA_OIF, LOOPBACK);
   }
 
-  private void ask(Request request) {
+  private void send(Request request) {
     var _ = socket.request(request);
   }
 

@@ -17,7 +17,7 @@ record Message(int type, int flags, int sequence, Bytes body) {
       if (length < HEADER_BYTES || length > datagram.length() - at) {
         break;
       }
-      Bytes body = datagram.window(at + HEADER_BYTES, length - HEADER_BYTES);
+      Bytes body = datagram.slice(at + HEADER_BYTES, length - HEADER_BYTES);
       messages.add(
           new Message(datagram.u16(at + 4), datagram.u16(at + 6), datagram.s32(at + 8), body));
       at += Bytes.align(length);

@@ -44,7 +44,7 @@ final class NetlinkSocket implements AutoCloseable {
   private static final int BUFFER_BYTES = 1 << 16;
 
   /// The receive timeout for a response.
-  private static final long ANSWER_LIMIT_SECONDS = 5;
+  private static final long RESPONSE_TIMEOUT_SECONDS = 5;
 
   private final FileDescriptor descriptor;
   private final Arena arena = Arena.ofShared();
@@ -81,7 +81,7 @@ final class NetlinkSocket implements AutoCloseable {
     sender.set(JAVA_INT, NAME_GROUPS, groups);
     int number = descriptor.number();
     long _ = Syscall.BIND.check(Syscall.BIND.call(number, sender.address(), NAME_BYTES), what);
-    buffer.set(JAVA_LONG, 0, ANSWER_LIMIT_SECONDS);
+    buffer.set(JAVA_LONG, 0, RESPONSE_TIMEOUT_SECONDS);
     buffer.set(JAVA_LONG, 8, 0);
     long _ =
         Syscall.SETSOCKOPT.check(
@@ -94,7 +94,7 @@ final class NetlinkSocket implements AutoCloseable {
 
   /// Returns all messages of a dump, retrying while the kernel reports it as interrupted.
   List<Message> dump(Request request) {
-    return untilWhole(request, () -> exchange(request));
+    return retryUntilConsistent(request, () -> exchange(request));
   }
 
   /// Sends a request and returns the messages that precede its acknowledgement.
@@ -102,11 +102,11 @@ final class NetlinkSocket implements AutoCloseable {
     return exchange(request).messages();
   }
 
-  static List<Message> untilWhole(Request request, Supplier<Answers> dump) {
+  static List<Message> retryUntilConsistent(Request request, Supplier<Response> dump) {
     for (int attempt = 0; attempt < DUMP_ATTEMPTS; attempt++) {
-      Answers answers = dump.get();
-      if (!answers.isInterrupted()) {
-        return answers.messages();
+      Response response = dump.get();
+      if (!response.isInterrupted()) {
+        return response.messages();
       }
     }
     // libmnl also reports NLM_F_DUMP_INTR as EINTR.
@@ -117,7 +117,7 @@ final class NetlinkSocket implements AutoCloseable {
         "retry later; `ip monitor` shows the changes");
   }
 
-  private Answers exchange(Request request) {
+  private Response exchange(Request request) {
     String what = request.toString();
     byte[] bytes = request.encode(++sequence);
     MemorySegment.copy(MemorySegment.ofArray(bytes), 0, buffer, 0, bytes.length);
@@ -125,17 +125,17 @@ final class NetlinkSocket implements AutoCloseable {
         Syscall.SENDTO.check(
             Syscall.SENDTO.call(descriptor.number(), buffer.address(), bytes.length, 0, 0, 0),
             what);
-    Answers answers = new Answers(what, sequence);
+    Response response = new Response(what, sequence);
     boolean last = false;
     while (!last) {
       long length = receive(0);
       // An expired SO_RCVTIMEO shows as EAGAIN; report it as a timeout.
       long _ = Syscall.RECVFROM.check(length == -Errno.EAGAIN ? -Errno.ETIMEDOUT : length, what);
       for (Message message : messages((int) length)) {
-        last |= answers.accept(message);
+        last |= response.accept(message);
       }
     }
-    return answers;
+    return response;
   }
 
   /// Receives one datagram into the buffer, for [#messages]. Blocks unless `flags` has

@@ -49,12 +49,12 @@ public final class NetworkSnapshot {
       List<Rule> rules,
       List<RouteEntry> routes,
       List<Neighbour> neighbours) {
-    Completion completion = new Completion(links, addresses);
-    List<RouteEntry> whole = new ArrayList<>(routes.size());
+    RouteCompleter completer = new RouteCompleter(links, addresses);
+    List<RouteEntry> completed = new ArrayList<>(routes.size());
     for (RouteEntry entry : routes) {
-      whole.add(completion.complete(entry));
+      completed.add(completer.complete(entry));
     }
-    return new NetworkSnapshot(links, addresses, new RoutingTables(rules, whole), neighbours);
+    return new NetworkSnapshot(links, addresses, new RoutingTables(rules, completed), neighbours);
   }
 
   /// Returns a snapshot with other neighbours, or this one if no lookup would change, as when an

@@ -21,8 +21,8 @@ public record OwnAddress(
   /// Returns whether it may be used as a source: it has passed duplicate address detection and is
   /// not deprecated.
   public boolean isPreferred() {
-    int unfit = IFA_F_DADFAILED | IFA_F_DEPRECATED | IFA_F_TENTATIVE | IFA_F_OPTIMISTIC;
-    return (flags & unfit) == 0;
+    int unusable = IFA_F_DADFAILED | IFA_F_DEPRECATED | IFA_F_TENTATIVE | IFA_F_OPTIMISTIC;
+    return (flags & unusable) == 0;
   }
 
   /// Parses an ifaddrmsg (prefix at 1, flags at 2, scope at 3, index at 4) and its attributes;

@@ -12,20 +12,20 @@ final class Request {
 
   private final ByteBuffer buffer =
       ByteBuffer.allocate(CAPACITY).order(ByteOrder.LITTLE_ENDIAN).position(Message.HEADER_BYTES);
-  private final String what;
+  private final String description;
   private final int type;
   private final int flags;
 
   /// @param description for error messages, such as "dump of routes"
-  Request(String what, int type, int flags) {
-    this.what = what;
+  Request(String description, int type, int flags) {
+    this.description = description;
     this.type = type;
     this.flags = NetlinkSocket.NLM_F_REQUEST | flags;
   }
 
   @Override
   public String toString() {
-    return what;
+    return description;
   }
 
   /// Appends the family header, padded to 4 bytes.

@@ -18,7 +18,7 @@ public record Route(
     long sourceLow,
     int mtuBytes) {
   /// Returns a route that has only a kind, and no next hop.
-  static Route without(RouteKind kind) {
+  static Route ofKind(RouteKind kind) {
     return new Route(kind, 0, 0, 0, 0, 0, 0);
   }
 

@@ -33,8 +33,8 @@ record RouteEntry(
   static Optional<RouteEntry> parse(Bytes body) {
     int family = body.u8(0);
     boolean ipv4 = family == AF_INET;
-    boolean other = body.length() < HEADER_BYTES || (!ipv4 && family != AF_INET6);
-    if (other
+    boolean unsupported = body.length() < HEADER_BYTES || (!ipv4 && family != AF_INET6);
+    if (unsupported
         || (body.s32(8) & (RTNH_F_DEAD | RTM_F_CLONED)) != 0
         || (ipv4 && body.u8(3) != 0)
         || body.u8(1) > (ipv4 ? 32 : 128)) {
@@ -89,7 +89,7 @@ record RouteEntry(
     if (attributes.attribute(RTA_ENCAP_TYPE).isPresent()) {
       return RouteKind.ENCAPSULATED;
     }
-    boolean several = attributes.attribute(RTA_MULTIPATH).isPresent();
-    return several || oif == 0 ? RouteKind.MULTIPATH : kind;
+    boolean multipath = attributes.attribute(RTA_MULTIPATH).isPresent();
+    return multipath || oif == 0 ? RouteKind.MULTIPATH : kind;
   }
 }

@@ -21,7 +21,7 @@ final class RouteTable {
       long low = entry.low() & lowMask(entry.prefix());
       int at = (int) byPrefix.get(entry.prefix(), high, low);
       if (at >= 0) {
-        best.set(at, better(best.get(at), entry));
+        best.set(at, preferred(best.get(at), entry));
       } else {
         byPrefix.put(entry.prefix(), high, low, best.size());
         best.add(entry);
@@ -37,17 +37,17 @@ final class RouteTable {
   }
 
   /// Returns the route that the kernel would prefer of two with the same prefix.
-  private static RouteEntry better(RouteEntry first, RouteEntry second) {
+  private static RouteEntry preferred(RouteEntry first, RouteEntry second) {
     if (first.route().kind() == RouteKind.POLICY || second.route().kind() == RouteKind.POLICY) {
       return first.route().kind() == RouteKind.POLICY ? first : second;
     }
     int order = Integer.compareUnsigned(first.metric(), second.metric());
-    boolean choice =
+    boolean kernelChooses =
         order == 0
             && !first.ipv4()
             && first.route().kind() == RouteKind.UNICAST
             && second.route().kind() == RouteKind.UNICAST;
-    if (choice) {
+    if (kernelChooses) {
       // Among equal metrics, IPv6 chooses by router preference and reachability.
       return new RouteEntry(
           first.ipv4(),
@@ -56,20 +56,20 @@ final class RouteTable {
           first.low(),
           first.prefix(),
           first.metric(),
-          Route.without(RouteKind.MULTIPATH));
+          Route.ofKind(RouteKind.MULTIPATH));
     }
     return order <= 0 ? first : second;
   }
 
   /// Returns the longest prefix match, or `fallback` if there is none.
-  Route lookup(long high, long low, Route otherwise) {
+  Route lookup(long high, long low, Route fallback) {
     for (int length : lengths) {
       long at = byPrefix.get(length, high & highMask(length), low & lowMask(length));
       if (at != AddressTable.ABSENT) {
         return routes[(int) at];
       }
     }
-    return otherwise;
+    return fallback;
   }
 
   static long highMask(int prefix) {

@@ -11,12 +11,12 @@ import org.vexor.linux.socket.SocketAddress;
 /// Evaluates policy rules and their routing tables in the kernel's order, for both address
 /// families.
 final class RoutingTables {
-  private static final Route UNREACHABLE = Route.without(RouteKind.UNREACHABLE);
-  private static final Route LOCAL = Route.without(RouteKind.LOCAL);
-  private static final Route MULTICAST = Route.without(RouteKind.MULTICAST);
-  private static final Route BROADCAST = Route.without(RouteKind.BROADCAST);
-  private static final Route POLICY = Route.without(RouteKind.POLICY);
-  private static final Route THROW = Route.without(RouteKind.THROW);
+  private static final Route UNREACHABLE = Route.ofKind(RouteKind.UNREACHABLE);
+  private static final Route LOCAL = Route.ofKind(RouteKind.LOCAL);
+  private static final Route MULTICAST = Route.ofKind(RouteKind.MULTICAST);
+  private static final Route BROADCAST = Route.ofKind(RouteKind.BROADCAST);
+  private static final Route POLICY = Route.ofKind(RouteKind.POLICY);
+  private static final Route THROW = Route.ofKind(RouteKind.THROW);
 
   /// A rule that can match our packets, with its table.
   private record Step(Rule rule, RouteTable table) {}
@@ -37,10 +37,12 @@ final class RoutingTables {
     Map<Integer, RouteTable> tables = new HashMap<>();
     List<Step> steps = new ArrayList<>();
     for (Rule rule : rules) {
-      List<RouteEntry> its = byTable.getOrDefault(rule.table(), List.of());
-      boolean empty = rule.effect() == Rule.Effect.ALWAYS && its.isEmpty();
+      List<RouteEntry> tableEntries = byTable.getOrDefault(rule.table(), List.of());
+      boolean empty = rule.effect() == Rule.Effect.ALWAYS && tableEntries.isEmpty();
       if (rule.ipv4() == ipv4 && rule.effect() != Rule.Effect.NEVER && !empty) {
-        steps.add(new Step(rule, tables.computeIfAbsent(rule.table(), _ -> new RouteTable(its))));
+        steps.add(
+            new Step(
+                rule, tables.computeIfAbsent(rule.table(), _ -> new RouteTable(tableEntries))));
       }
     }
     return steps.toArray(Step[]::new);
@@ -74,7 +76,7 @@ final class RoutingTables {
 
   private static Route lookup(Step[] steps, long high, long low, long sourceHigh, long sourceLow) {
     for (Step step : steps) {
-      if (step.rule.concerns(high, low, sourceHigh, sourceLow)) {
+      if (step.rule.matches(high, low, sourceHigh, sourceLow)) {
         Route route =
             step.rule.effect() == Rule.Effect.DEPENDS
                 ? POLICY

@@ -26,7 +26,7 @@ record Rule(boolean ipv4, int table, Effect effect, Prefix from, Prefix to) {
   record Prefix(long high, long low, int bits) {
     static final Prefix ALL = new Prefix(0, 0, 0);
 
-    boolean holds(long otherHigh, long otherLow) {
+    boolean contains(long otherHigh, long otherLow) {
       return ((otherHigh ^ high) & RouteTable.highMask(bits)) == 0
           && ((otherLow ^ low) & RouteTable.lowMask(bits)) == 0;
     }
@@ -38,8 +38,8 @@ record Rule(boolean ipv4, int table, Effect effect, Prefix from, Prefix to) {
   }
 
   /// Returns whether the rule may apply to a packet with these addresses.
-  boolean concerns(long high, long low, long sourceHigh, long sourceLow) {
-    return effect != Effect.NEVER && from.holds(sourceHigh, sourceLow) && to.holds(high, low);
+  boolean matches(long high, long low, long sourceHigh, long sourceLow) {
+    return effect != Effect.NEVER && from.contains(sourceHigh, sourceLow) && to.contains(high, low);
   }
 
   private static final int AF_INET = 2;
@@ -60,7 +60,7 @@ record Rule(boolean ipv4, int table, Effect effect, Prefix from, Prefix to) {
   private static final int FRA_PROTOCOL = 21;
 
   /// The attributes that are not selectors.
-  private static final long NEUTRAL =
+  private static final long NON_SELECTORS =
       1L << FRA_PRIORITY
           | 1L << FRA_FLOW
           | 1L << FRA_SUPPRESS_PREFIXLEN
@@ -97,11 +97,15 @@ record Rule(boolean ipv4, int table, Effect effect, Prefix from, Prefix to) {
   private static Effect effect(Bytes body, Bytes attributes) {
     boolean inverted = (body.s32(8) & FIB_RULE_INVERT) != 0;
     if (!inverted
-        && (asksForMark(attributes) || asksForArrival(attributes) || asksForDevice(attributes))) {
+        && (requiresMark(attributes)
+            || requiresInputInterface(attributes)
+            || requiresBoundDevice(attributes))) {
       return Effect.NEVER;
     }
     long known =
-        NEUTRAL | (body.u8(1) == 0 ? 0 : 1L << FRA_DST) | (body.u8(2) == 0 ? 0 : 1L << FRA_SRC);
+        NON_SELECTORS
+            | (body.u8(1) == 0 ? 0 : 1L << FRA_DST)
+            | (body.u8(2) == 0 ? 0 : 1L << FRA_SRC);
     boolean onlyAddresses =
         !inverted
             && body.u8(3) == 0
@@ -111,17 +115,17 @@ record Rule(boolean ipv4, int table, Effect effect, Prefix from, Prefix to) {
   }
 
   /// Our sockets are not bound to a device, and so not to a VRF either.
-  private static boolean asksForDevice(Bytes attributes) {
+  private static boolean requiresBoundDevice(Bytes attributes) {
     return attributes.attribute(FRA_OIFNAME).isPresent()
         || attributes.attribute(FRA_L3MDEV).isPresent();
   }
 
-  private static boolean asksForMark(Bytes attributes) {
+  private static boolean requiresMark(Bytes attributes) {
     return attributes.s32Attribute(FRA_FWMARK, 0) != 0;
   }
 
   /// Locally generated packets have the loopback as their input interface.
-  private static boolean asksForArrival(Bytes attributes) {
+  private static boolean requiresInputInterface(Bytes attributes) {
     return attributes.attribute(FRA_IIFNAME).filter(name -> !name.text().equals("lo")).isPresent();
   }
 }

@@ -20,10 +20,10 @@ public record FileCapabilities(long permitted, long inheritable, boolean effecti
   private static final String ATTRIBUTE = "security.capability";
 
   /// struct vfs_ns_cap_data: magic_etc, two pairs of permitted and inheritable, rootid.
-  private static final int BYTES = 24;
+  private static final int MAX_BYTES = 24;
 
   private static final int FLAG_EFFECTIVE = 1;
-  private static final int LEAST_BYTES = 20;
+  private static final int MIN_BYTES = 20;
 
   /// Reads a file's capabilities; empty if it has none. Needs no privileges.
   ///
@@ -31,13 +31,13 @@ public record FileCapabilities(long permitted, long inheritable, boolean effecti
   ///   directory is not searchable
   public static Optional<FileCapabilities> of(Path file) {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment data = arena.allocate(BYTES, Integer.BYTES);
+      MemorySegment data = arena.allocate(MAX_BYTES, Integer.BYTES);
       long result =
           Syscall.GETXATTR.call(
               arena.allocateFrom(file.toString()).address(),
               arena.allocateFrom(ATTRIBUTE).address(),
               data.address(),
-              BYTES);
+              MAX_BYTES);
       if (result == -Errno.ENODATA || result == -Errno.EOPNOTSUPP) {
         return Optional.empty();
       }
@@ -48,7 +48,7 @@ public record FileCapabilities(long permitted, long inheritable, boolean effecti
 
   /// Parses the attribute; empty if it is too short, as is the format before Linux 2.6.25.
   static Optional<FileCapabilities> parse(byte[] value) {
-    if (value.length < LEAST_BYTES) {
+    if (value.length < MIN_BYTES) {
       return Optional.empty();
     }
     MemorySegment data = MemorySegment.ofArray(value);

@@ -18,14 +18,14 @@ public final class NetworkNamespace implements AutoCloseable {
   private static final int CLONE_NEWNET = 0x40000000;
   private static final int O_CLOEXEC = 0x80000;
   private static final int AT_FDCWD = -100;
-  private static final Path OWN = Path.of("/proc/thread-self/ns/net");
+  private static final Path CURRENT = Path.of("/proc/thread-self/ns/net");
 
-  private final Thread visitor;
-  private final FileDescriptor home;
+  private final Thread thread;
+  private final FileDescriptor original;
 
-  private NetworkNamespace(Thread visitor, FileDescriptor home) {
-    this.visitor = visitor;
-    this.home = home;
+  private NetworkNamespace(Thread thread, FileDescriptor original) {
+    this.thread = thread;
+    this.original = original;
   }
 
   /// Enters a namespace.
@@ -36,17 +36,17 @@ public final class NetworkNamespace implements AutoCloseable {
     if (Thread.currentThread().isVirtual()) {
       throw new IllegalStateException("a virtual thread cannot enter a network namespace");
     }
-    FileDescriptor home = open(OWN);
+    FileDescriptor original = open(CURRENT);
     try (FileDescriptor target = open(path)) {
-      move(target);
+      setNamespace(target);
     } catch (KernelException e) {
-      home.close();
+      original.close();
       throw e;
     }
-    return new NetworkNamespace(Thread.currentThread(), home);
+    return new NetworkNamespace(Thread.currentThread(), original);
   }
 
-  private static void move(FileDescriptor namespace) {
+  private static void setNamespace(FileDescriptor namespace) {
     Syscall.SETNS.check(
         Syscall.SETNS.call(namespace.number(), CLONE_NEWNET), "entering " + namespace);
   }
@@ -66,14 +66,14 @@ public final class NetworkNamespace implements AutoCloseable {
   /// @throws IllegalStateException if called on another thread
   @Override
   public void close() {
-    if (!home.isOpen()) {
+    if (!original.isOpen()) {
       return;
     }
-    if (Thread.currentThread() != visitor) {
+    if (Thread.currentThread() != thread) {
       throw new IllegalStateException(
-          "only " + visitor + ", which entered the network namespace, can leave it");
+          "only " + thread + ", which entered the network namespace, can leave it");
     }
-    move(home);
-    home.close();
+    setNamespace(original);
+    original.close();
   }
 }

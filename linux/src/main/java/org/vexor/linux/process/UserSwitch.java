@@ -72,8 +72,8 @@ public record UserSwitch(String name, long uid, long gid, String home) {
                 "--ambient-caps=" + capabilities,
                 "--bounding-set=" + capabilities,
                 Path.of("/proc/self/exe").toRealPath().toString()));
-    String[] own = Files.readString(Path.of("/proc/self/cmdline")).split("\0", -1);
-    command.addAll(List.of(own).subList(1, own.length - 1));
+    String[] arguments = Files.readString(Path.of("/proc/self/cmdline")).split("\0", -1);
+    command.addAll(List.of(arguments).subList(1, arguments.length - 1));
 
     Map<String, String> environment = new HashMap<>(System.getenv());
     environment.keySet().removeIf(key -> key.startsWith("XDG_"));

@@ -80,8 +80,8 @@ final class MessageTable {
   /// -1.
   long findControl(int i, int level, int type, int dataBytes) {
     long at = control(i);
-    long given = headers.get(JAVA_LONG, header(i) + CONTROL_LENGTH);
-    long end = at + Math.clamp(given, 0, controlBytes);
+    long controlLength = headers.get(JAVA_LONG, header(i) + CONTROL_LENGTH);
+    long end = at + Math.clamp(controlLength, 0, controlBytes);
     while (end - at >= CMSG_HEADER_BYTES) {
       long length = controls.get(JAVA_LONG, at);
       if (length < CMSG_HEADER_BYTES || length > end - at) {

@@ -36,10 +36,10 @@ public final class PacketInfo {
       }
       int level = controls.get(JAVA_INT_UNALIGNED, at + 8);
       int type = controls.get(JAVA_INT_UNALIGNED, at + 12);
-      if (is(SocketOption.IP_PKTINFO, level, type) && length >= HEADER_BYTES + INFO4_BYTES) {
+      if (matches(SocketOption.IP_PKTINFO, level, type) && length >= HEADER_BYTES + INFO4_BYTES) {
         return read4(controls, at + HEADER_BYTES);
       }
-      if (is(SocketOption.IPV6_PKTINFO, level, type) && length >= HEADER_BYTES + INFO6_BYTES) {
+      if (matches(SocketOption.IPV6_PKTINFO, level, type) && length >= HEADER_BYTES + INFO6_BYTES) {
         return read6(controls, at + HEADER_BYTES);
       }
       at += (length + 7) & ~7L;
@@ -47,7 +47,7 @@ public final class PacketInfo {
     return false;
   }
 
-  private static boolean is(SocketOption option, int level, int type) {
+  private static boolean matches(SocketOption option, int level, int type) {
     return type == option.number() && level == option.level();
   }
 

@@ -42,7 +42,7 @@ public final class ReceiveBatch {
   private final MemorySegment payload;
   private final int messageBytes;
   private final long[] offsets;
-  private int used;
+  private int dirtyHeaders;
 
   /// Creates a batch with its own contiguous buffers.
   ///
@@ -70,7 +70,7 @@ public final class ReceiveBatch {
     for (int i = 0; i < capacity; i++) {
       table.vectors.set(JAVA_LONG, MessageTable.vector(i) + 8, messageBytes);
     }
-    used = capacity;
+    dirtyHeaders = capacity;
   }
 
   /// Sets the offset in [#payload()] of the buffer for message `i`.
@@ -105,7 +105,7 @@ public final class ReceiveBatch {
 
   private int receive(int socket, int count, int messageFlags) {
     Objects.checkFromIndexSize(0, count, table.capacity);
-    for (int i = 0; i < used; i++) {
+    for (int i = 0; i < dirtyHeaders; i++) {
       long header = MessageTable.header(i);
       table.headers.set(JAVA_INT, header + MessageTable.NAME_LENGTH, SocketAddress.MAX_BYTES);
       table.headers.set(JAVA_LONG, header + MessageTable.CONTROL_LENGTH, CONTROL_BYTES);
@@ -113,7 +113,7 @@ public final class ReceiveBatch {
     int result =
         (int) Syscall.RECVMMSG.call(socket, table.headers.address(), count, messageFlags, 0);
     // The kernel modifies only the returned headers and the one at which it stopped.
-    used = result < 0 ? 1 : Math.min(result + 1, table.capacity);
+    dirtyHeaders = result < 0 ? 1 : Math.min(result + 1, table.capacity);
     return result;
   }
 
@@ -133,8 +133,8 @@ public final class ReceiveBatch {
 
   /// Returns the length of message `i`, at most the buffer size.
   public int length(int i) {
-    int given = table.headers.get(JAVA_INT, MessageTable.header(i) + MessageTable.LENGTH);
-    return Math.clamp(given, 0, messageBytes);
+    int reported = table.headers.get(JAVA_INT, MessageTable.header(i) + MessageTable.LENGTH);
+    return Math.clamp(reported, 0, messageBytes);
   }
 
   /// Returns whether message `i` was longer than its buffer.
@@ -162,9 +162,9 @@ public final class ReceiveBatch {
   ///
   /// @return false if the message has no packet info
   public boolean readTarget(int i, PacketInfo info) {
-    long given =
+    long reported =
         table.headers.get(JAVA_LONG, MessageTable.header(checked(i)) + MessageTable.CONTROL_LENGTH);
-    return info.read(table.controls, table.control(i), Math.clamp(given, 0, CONTROL_BYTES));
+    return info.read(table.controls, table.control(i), Math.clamp(reported, 0, CONTROL_BYTES));
   }
 
   /// Returns the original destination of a message redirected by TPROXY. Empty unless the socket

@@ -141,9 +141,9 @@ public final class SendBatch {
       table.controls.set(LONG, info + 8, low);
       table.controls.set(JAVA_INT, info + 16, 0);
     }
-    long others =
+    long existingBytes =
         table.headers.get(JAVA_LONG, MessageTable.header(i) + MessageTable.CONTROL_LENGTH);
-    control(i, at, space + others);
+    control(i, at, space + existingBytes);
   }
 
   private void control(int i, long at, long bytes) {

@@ -32,7 +32,7 @@ public final class UdpSocket implements AutoCloseable {
   private static final int IPV6_DROP_MEMBERSHIP = 21;
 
   /// The SO_MEMINFO result, followed by its length.
-  private final MemorySegment memory = Arena.ofAuto().allocate(JAVA_INT, MEMINFO_COUNTS + 1);
+  private final MemorySegment memInfo = Arena.ofAuto().allocate(JAVA_INT, MEMINFO_COUNTS + 1);
 
   private final FileDescriptor descriptor;
   private final AddressFamily family;
@@ -163,11 +163,13 @@ public final class UdpSocket implements AutoCloseable {
   ///
   /// @return an unsigned 32-bit counter, or `-errno`
   public long dropped() {
-    memory.setAtIndex(JAVA_INT, MEMINFO_COUNTS, Integer.BYTES * MEMINFO_COUNTS);
-    long length = memory.address() + Integer.BYTES * MEMINFO_COUNTS;
+    memInfo.setAtIndex(JAVA_INT, MEMINFO_COUNTS, Integer.BYTES * MEMINFO_COUNTS);
+    long length = memInfo.address() + Integer.BYTES * MEMINFO_COUNTS;
     long result =
-        Syscall.GETSOCKOPT.call(number(), SOL_SOCKET, SO_MEMINFO, memory.address(), length);
-    return result < 0 ? result : Integer.toUnsignedLong(memory.getAtIndex(JAVA_INT, MEMINFO_DROPS));
+        Syscall.GETSOCKOPT.call(number(), SOL_SOCKET, SO_MEMINFO, memInfo.address(), length);
+    return result < 0
+        ? result
+        : Integer.toUnsignedLong(memInfo.getAtIndex(JAVA_INT, MEMINFO_DROPS));
   }
 
   /// Joins a multicast group on an interface.

@@ -44,23 +44,27 @@ public final class TunDevice implements AutoCloseable {
   ///
   /// @param namePattern the interface name; the kernel replaces `%d` with a free number
   /// @throws KernelException if TUN is unavailable, the name is in use or CAP_NET_ADMIN is missing
-  public static TunDevice open(String wanted) {
-    return open(wanted, 0);
+  public static TunDevice open(String namePattern) {
+    return open(namePattern, 0);
   }
 
   /// Like [#open(String)], but never attaches to an existing persistent interface, whose
   /// configuration belongs to another program and would outlive this one.
-  public static TunDevice create(String wanted) {
-    return open(wanted, IFF_TUN_EXCL);
+  public static TunDevice create(String namePattern) {
+    return open(namePattern, IFF_TUN_EXCL);
   }
 
-  private static TunDevice open(String wanted, int flags) {
-    byte[] bytes = wanted.getBytes(StandardCharsets.US_ASCII);
+  private static TunDevice open(String namePattern, int flags) {
+    byte[] bytes = namePattern.getBytes(StandardCharsets.US_ASCII);
     if (bytes.length == 0 || bytes.length >= NAME_BYTES) {
       throw new IllegalArgumentException(
-          "interface name '" + wanted + "' must have 1 to " + (NAME_BYTES - 1) + " characters");
+          "interface name '"
+              + namePattern
+              + "' must have 1 to "
+              + (NAME_BYTES - 1)
+              + " characters");
     }
-    String what = "TUN interface " + wanted;
+    String what = "TUN interface " + namePattern;
     try (Arena arena = Arena.ofConfined()) {
       long number =
           Syscall.OPENAT.check(
@@ -73,8 +77,8 @@ public final class TunDevice implements AutoCloseable {
       MemorySegment.copy(bytes, 0, request, JAVA_BYTE, 0, bytes.length);
       request.set(JAVA_SHORT, NAME_BYTES, (short) (IFF_TUN | IFF_NO_PI | flags));
       try {
-        long made = Syscall.IOCTL.call(file.number(), TUNSETIFF, request.address());
-        long _ = Syscall.IOCTL.check(made, what, remedy(made));
+        long attached = Syscall.IOCTL.call(file.number(), TUNSETIFF, request.address());
+        long _ = Syscall.IOCTL.check(attached, what, remedy(attached));
       } catch (KernelException e) {
         file.close();
         throw e;

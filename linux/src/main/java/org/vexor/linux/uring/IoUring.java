@@ -171,8 +171,8 @@ public final class IoUring implements AutoCloseable {
   ///
   /// @param events the poll mask, as for [org.vexor.linux.process.PollSet]
   /// @return false if the submission queue is full
-  public boolean poll(FileDescriptor of, int events, long userData) {
-    long at = prepare(UringLayout.OP_POLL_ADD, of.number(), userData);
+  public boolean poll(FileDescriptor descriptor, int events, long userData) {
+    long at = prepare(UringLayout.OP_POLL_ADD, descriptor.number(), userData);
     if (at >= 0) {
       // poll32_events is in a union with msg_flags.
       sqes.set(JAVA_INT, at + UringLayout.SQE_MSG_FLAGS, events);
@@ -223,7 +223,7 @@ public final class IoUring implements AutoCloseable {
   ///   thread owns the ring
   public int enter() {
     int count = publish();
-    return entered(
+    return afterEnter(
         Syscall.IO_URING_ENTER.call(file.number(), count, 0, UringLayout.ENTER_GETEVENTS, 0, 0));
   }
 
@@ -232,7 +232,7 @@ public final class IoUring implements AutoCloseable {
     int count = publish();
     waitTime.setAtIndex(JAVA_LONG, 0, timeoutNs / NANOS_PER_SECOND);
     waitTime.setAtIndex(JAVA_LONG, 1, timeoutNs % NANOS_PER_SECOND);
-    return entered(
+    return afterEnter(
         Syscall.IO_URING_ENTER.call(
             file.number(),
             count,
@@ -248,7 +248,7 @@ public final class IoUring implements AutoCloseable {
     return sqTail - sqPublished;
   }
 
-  private int entered(long result) {
+  private int afterEnter(long result) {
     // The kernel's head shows what was submitted, even if the wait failed.
     sqPublished = (int) WORD.getAcquire(ring, (long) setup.sqHead());
     return (int) result;

@@ -88,21 +88,21 @@ public final class MultishotReceive {
   ///
   /// @return false if the message has no packet info
   public static boolean readTarget(MemorySegment memory, long buffer, PacketInfo info) {
-    int given = memory.get(JAVA_INT_UNALIGNED, buffer + OUT_CONTROL_LENGTH);
-    return info.read(memory, buffer + CONTROL, Math.clamp(given, 0, CONTROL_BYTES));
+    int controlLength = memory.get(JAVA_INT_UNALIGNED, buffer + OUT_CONTROL_LENGTH);
+    return info.read(memory, buffer + CONTROL, Math.clamp(controlLength, 0, CONTROL_BYTES));
   }
 
   /// The socket's count of dropped datagrams (SO_RXQ_OVFL), or -1 when the message does not carry
   /// it.
   public static long dropped(MemorySegment memory, long buffer) {
-    int given = memory.get(JAVA_INT_UNALIGNED, buffer + OUT_CONTROL_LENGTH);
+    int controlLength = memory.get(JAVA_INT_UNALIGNED, buffer + OUT_CONTROL_LENGTH);
     long at = buffer + CONTROL;
-    boolean there =
-        given >= CMSG_HEADER_BYTES + 4
+    boolean present =
+        controlLength >= CMSG_HEADER_BYTES + 4
             && memory.get(JAVA_LONG_UNALIGNED, at) >= CMSG_HEADER_BYTES + 4
             && memory.get(JAVA_INT_UNALIGNED, at + 8) == SocketOption.SO_RXQ_OVFL.level()
             && memory.get(JAVA_INT_UNALIGNED, at + 12) == SocketOption.SO_RXQ_OVFL.number();
-    return there
+    return present
         ? Integer.toUnsignedLong(memory.get(JAVA_INT_UNALIGNED, at + CMSG_HEADER_BYTES))
         : -1;
   }

@@ -50,16 +50,16 @@ public sealed interface UringProbe {
       boolean armed = new MultishotReceive(arena).arm(ring, socket.number(), buffers, 1);
       int entered = ring.enter();
       if (!armed || entered != 1) {
-        return refused("io_uring_enter returned " + describe(entered));
+        return unsupported("io_uring_enter returned " + describe(entered));
       }
       var batch = new SendBatch(arena, 1, AddressFamily.INET);
-      boolean named = batch.set(0, memory, 0, 8, 0, socket.localLow(), socket.localPort());
+      boolean addressed = batch.set(0, memory, 0, 8, 0, socket.localLow(), socket.localPort());
       int sent = batch.send(socket.number(), 0, 1);
-      if (!named || sent != 1) {
+      if (!addressed || sent != 1) {
         return new Unknown("sending over the loopback interface returned " + describe(sent));
       }
-      int waited = ring.enter(1, second);
-      UringProbe found = judge(ring, waited);
+      int enterResult = ring.enter(1, second);
+      UringProbe found = evaluate(ring, enterResult);
       int _ = ring.cancel(1);
       return found;
     } catch (KernelException e) {
@@ -67,20 +67,21 @@ public sealed interface UringProbe {
     }
   }
 
-  private static UringProbe judge(IoUring ring, int waited) {
+  private static UringProbe evaluate(IoUring ring, int enterResult) {
     if (ring.available() == 0) {
-      return new Unknown("no completion within 1 s; io_uring_enter returned " + describe(waited));
+      return new Unknown(
+          "no completion within 1 s; io_uring_enter returned " + describe(enterResult));
     }
     int result = ring.result(0);
     if (result != MultishotReceive.PAYLOAD + 8) {
-      return refused("multishot recvmsg returned " + describe(result));
+      return unsupported("multishot recvmsg returned " + describe(result));
     }
     return (ring.flags(0) & IoUring.CQE_F_MORE) == 0
-        ? refused("multishot recvmsg stopped after one datagram")
+        ? unsupported("multishot recvmsg stopped after one datagram")
         : new Supported(ring.mode());
   }
 
-  private static UringProbe refused(String reason) {
+  private static UringProbe unsupported(String reason) {
     return new Unsupported(reason, "run Linux 6.0 or newer");
   }
 

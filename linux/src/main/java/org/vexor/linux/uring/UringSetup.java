@@ -33,7 +33,7 @@ record UringSetup(
           | UringLayout.SETUP_R_DISABLED;
 
   /// The setup flags to try, in order: for Linux 6.6, 6.1, 5.19 and older.
-  private static final int[] LADDER = {
+  private static final int[] FLAG_CANDIDATES = {
     DEFERRED | UringLayout.SETUP_NO_SQARRAY,
     DEFERRED,
     UringLayout.SETUP_SUBMIT_ALL
@@ -43,7 +43,7 @@ record UringSetup(
     UringLayout.SETUP_R_DISABLED
   };
 
-  private static final int FEATURES =
+  private static final int REQUIRED_FEATURES =
       UringLayout.FEAT_SINGLE_MMAP | UringLayout.FEAT_NODROP | UringLayout.FEAT_EXT_ARG;
 
   static UringSetup create(int submissions, int completions) {
@@ -52,16 +52,21 @@ record UringSetup(
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment params = arena.allocate(UringLayout.PARAMS_BYTES, 8);
       long result = -Errno.EINVAL;
-      for (int rung = 0; rung < LADDER.length && result == -Errno.EINVAL; rung++) {
+      for (int attempt = 0;
+          attempt < FLAG_CANDIDATES.length && result == -Errno.EINVAL;
+          attempt++) {
         params.fill((byte) 0);
-        params.set(JAVA_INT, UringLayout.PARAMS_FLAGS, LADDER[rung] | UringLayout.SETUP_CQSIZE);
+        params.set(
+            JAVA_INT,
+            UringLayout.PARAMS_FLAGS,
+            FLAG_CANDIDATES[attempt] | UringLayout.SETUP_CQSIZE);
         params.set(JAVA_INT, UringLayout.PARAMS_CQ_ENTRIES, completions);
         result = Syscall.IO_URING_SETUP.call(submissions, params.address());
       }
       long fd = Syscall.IO_URING_SETUP.check(result, what, remedy(result));
       FileDescriptor file = FileDescriptor.own(fd, "io_uring");
       int features = params.get(JAVA_INT, UringLayout.PARAMS_FEATURES);
-      if ((features & FEATURES) != FEATURES) {
+      if ((features & REQUIRED_FEATURES) != REQUIRED_FEATURES) {
         file.close();
         throw new KernelException(
             "io_uring_setup",

@@ -11,7 +11,7 @@ public abstract sealed class ConsumerRing permits CompletionRing, ReceiveRing {
   private final int size;
   private final int mask;
   private int consumer;
-  private int seenProducer;
+  private int cachedProducer;
 
   ConsumerRing(MemorySegment memory, RingOffsets offsets, int size) {
     this.memory = memory;
@@ -20,16 +20,16 @@ public abstract sealed class ConsumerRing permits CompletionRing, ReceiveRing {
     this.size = size;
     this.mask = size - 1;
     this.consumer = (int) ProducerRing.INDEX.getAcquire(memory, offsets.consumer());
-    this.seenProducer = producerAcquire();
+    this.cachedProducer = producerAcquire();
   }
 
   /// Returns the number of readable entries, up to `limit`. The producer index is reread only when
   /// the cached entries are used up, so more may be waiting.
   public final int available(int limit) {
-    int count = seenProducer - consumer;
+    int count = cachedProducer - consumer;
     if (count == 0) {
-      seenProducer = producerAcquire();
-      count = seenProducer - consumer;
+      cachedProducer = producerAcquire();
+      count = cachedProducer - consumer;
     }
     return Math.min(count, limit);
   }

@@ -21,7 +21,7 @@ public abstract sealed class ProducerRing permits FillRing, TransmitRing {
   private final int size;
   private final int mask;
   private int producer;
-  private int seenConsumer;
+  private int cachedConsumer;
 
   ProducerRing(MemorySegment memory, RingOffsets offsets, int size) {
     this.memory = memory;
@@ -30,15 +30,15 @@ public abstract sealed class ProducerRing permits FillRing, TransmitRing {
     this.size = size;
     this.mask = size - 1;
     this.producer = (int) INDEX.getAcquire(memory, offsets.producer());
-    this.seenConsumer = consumerAcquire();
+    this.cachedConsumer = consumerAcquire();
   }
 
   /// Returns the number of entries that may be written now, up to `wanted`.
   public final int reserve(int wanted) {
-    int free = size - (producer - seenConsumer);
+    int free = size - (producer - cachedConsumer);
     if (free < wanted) {
-      seenConsumer = consumerAcquire();
-      free = size - (producer - seenConsumer);
+      cachedConsumer = consumerAcquire();
+      free = size - (producer - cachedConsumer);
     }
     return Math.min(free, wanted);
   }
@@ -51,8 +51,8 @@ public abstract sealed class ProducerRing permits FillRing, TransmitRing {
 
   /// Returns the number of submitted entries that the kernel has not consumed.
   public final int pending() {
-    seenConsumer = consumerAcquire();
-    return producer - seenConsumer;
+    cachedConsumer = consumerAcquire();
+    return producer - cachedConsumer;
   }
 
   /// Returns the ring's capacity, a power of two.

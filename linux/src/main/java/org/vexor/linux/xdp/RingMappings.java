@@ -19,17 +19,20 @@ final class RingMappings implements AutoCloseable {
   RingMappings(FileDescriptor file, XdpSocketOptions options) {
     this.file = file;
     try {
-      size(XdpLayouts.XDP_UMEM_FILL_RING, options.fillEntries(), "XDP_UMEM_FILL_RING");
-      size(
+      setSize(XdpLayouts.XDP_UMEM_FILL_RING, options.fillEntries(), "XDP_UMEM_FILL_RING");
+      setSize(
           XdpLayouts.XDP_UMEM_COMPLETION_RING,
           options.completionEntries(),
           "XDP_UMEM_COMPLETION_RING");
-      size(XdpLayouts.XDP_RX_RING, options.receiveEntries(), "XDP_RX_RING");
-      size(XdpLayouts.XDP_TX_RING, options.transmitEntries(), "XDP_TX_RING");
-      int known = SocketCalls.get(file, XdpLayouts.XDP_MMAP_OFFSETS, offsets, "XDP_MMAP_OFFSETS");
-      if (known != offsets.byteSize()) {
+      setSize(XdpLayouts.XDP_RX_RING, options.receiveEntries(), "XDP_RX_RING");
+      setSize(XdpLayouts.XDP_TX_RING, options.transmitEntries(), "XDP_TX_RING");
+      int returnedBytes =
+          SocketCalls.get(file, XdpLayouts.XDP_MMAP_OFFSETS, offsets, "XDP_MMAP_OFFSETS");
+      if (returnedBytes != offsets.byteSize()) {
         throw new UnsupportedOperationException(
-            "AF_XDP needs Linux 5.4: XDP_MMAP_OFFSETS has " + known + " bytes, so no ring flags");
+            "AF_XDP needs Linux 5.4: XDP_MMAP_OFFSETS has "
+                + returnedBytes
+                + " bytes, so no ring flags");
       }
     } catch (RuntimeException e) {
       arena.close();
@@ -61,20 +64,20 @@ final class RingMappings implements AutoCloseable {
         map(at, entries, XdpLayouts.DESCRIPTOR_BYTES, XdpLayouts.XDP_PGOFF_TX_RING), at, entries);
   }
 
-  private void size(int option, int entries, String what) {
+  private void setSize(int option, int entries, String what) {
     if (entries > 0) {
       SocketCalls.setInt(file, XdpLayouts.SOL_XDP, option, entries, what);
     }
   }
 
   private RingOffsets offsets(String ring) {
-    StructLayout one = XdpLayouts.XDP_RING_OFFSET;
+    StructLayout ringLayout = XdpLayouts.XDP_RING_OFFSET;
     long base = XdpLayouts.offset(XdpLayouts.XDP_MMAP_OFFSETS_LAYOUT, ring);
     return new RingOffsets(
-        offsets.get(JAVA_LONG, base + XdpLayouts.offset(one, "producer")),
-        offsets.get(JAVA_LONG, base + XdpLayouts.offset(one, "consumer")),
-        offsets.get(JAVA_LONG, base + XdpLayouts.offset(one, "desc")),
-        offsets.get(JAVA_LONG, base + XdpLayouts.offset(one, "flags")));
+        offsets.get(JAVA_LONG, base + XdpLayouts.offset(ringLayout, "producer")),
+        offsets.get(JAVA_LONG, base + XdpLayouts.offset(ringLayout, "consumer")),
+        offsets.get(JAVA_LONG, base + XdpLayouts.offset(ringLayout, "desc")),
+        offsets.get(JAVA_LONG, base + XdpLayouts.offset(ringLayout, "flags")));
   }
 
   private MemorySegment map(RingOffsets at, int entries, int entryBytes, long pageOffset) {

@@ -38,8 +38,8 @@ public final class Umem {
     long huge = MappedMemory.HUGE_PAGE_BYTES;
     if (bytes >= huge) {
       try {
-        MemorySegment whole = MappedMemory.mapHuge(arena, (bytes + huge - 1) / huge * huge);
-        return new Mapping(whole.asSlice(0, bytes), true);
+        MemorySegment rounded = MappedMemory.mapHuge(arena, (bytes + huge - 1) / huge * huge);
+        return new Mapping(rounded.asSlice(0, bytes), true);
       } catch (KernelException e) {
         // Fall back to normal pages if none are free (ENOMEM) or supported (EINVAL).
         if (e.errno() != Errno.ENOMEM && e.errno() != Errno.EINVAL) {

@@ -30,7 +30,7 @@ public final class XdpSocket implements AutoCloseable {
 
   /// A just-released queue stays busy until a kernel work item has run, about 17 ms on an idle
   /// machine. After a hundred times that, another program must own it.
-  private static final long BIND_PATIENCE_NS = 2_000_000_000;
+  private static final long BIND_TIMEOUT_NS = 2_000_000_000;
 
   private static final long BIND_RETRY_NS = 5_000_000;
 
@@ -122,16 +122,17 @@ public final class XdpSocket implements AutoCloseable {
         "sharing the UMEM of " + first.file);
   }
 
-  private void bind(int interfaceIndex, int queue, int flags, int sharedFile, String how) {
+  private void bind(
+      int interfaceIndex, int queue, int flags, int sharedFile, String modeDescription) {
     StructLayout layout = XdpLayouts.SOCKADDR_XDP;
-    try (Arena call = Arena.ofConfined()) {
-      MemorySegment address = call.allocate(layout);
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment address = arena.allocate(layout);
       address.set(JAVA_SHORT, XdpLayouts.offset(layout, "sxdp_family"), (short) XdpLayouts.AF_XDP);
       address.set(JAVA_SHORT, XdpLayouts.offset(layout, "sxdp_flags"), (short) flags);
       address.set(JAVA_INT, XdpLayouts.offset(layout, "sxdp_ifindex"), interfaceIndex);
       address.set(JAVA_INT, XdpLayouts.offset(layout, "sxdp_queue_id"), queue);
       address.set(JAVA_INT, XdpLayouts.offset(layout, "sxdp_shared_umem_fd"), sharedFile);
-      long deadline = System.nanoTime() + BIND_PATIENCE_NS;
+      long deadline = System.nanoTime() + BIND_TIMEOUT_NS;
       long result;
       do {
         result = Syscall.BIND.call(file.number(), address.address(), layout.byteSize());
@@ -141,9 +142,14 @@ public final class XdpSocket implements AutoCloseable {
       } while (result == -Errno.EBUSY && System.nanoTime() - deadline < 0);
       Syscall.BIND.check(
           result,
-          "AF_XDP socket on interface " + interfaceIndex + " queue " + queue + " " + how,
+          "AF_XDP socket on interface "
+              + interfaceIndex
+              + " queue "
+              + queue
+              + " "
+              + modeDescription,
           SocketCalls.bindRemedy((int) -result));
-      MemorySegment options = call.allocate(JAVA_INT);
+      MemorySegment options = arena.allocate(JAVA_INT);
       SocketCalls.get(file, XdpLayouts.XDP_OPTIONS, options, "XDP_OPTIONS");
       zeroCopy = (options.get(JAVA_INT, 0) & XdpLayouts.XDP_OPTIONS_ZEROCOPY) != 0;
     }
@@ -219,8 +225,8 @@ public final class XdpSocket implements AutoCloseable {
   /// @param packets from 32 to the size of the TX ring
   /// @return whether the kernel supports this (about Linux 6.17)
   public boolean transmitBudget(int packets) {
-    try (Arena call = Arena.ofConfined()) {
-      MemorySegment word = call.allocateFrom(JAVA_INT, packets);
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment word = arena.allocateFrom(JAVA_INT, packets);
       return SocketCalls.set(file, XdpLayouts.SOL_XDP, XdpLayouts.XDP_MAX_TX_SKB_BUDGET, word) == 0;
     }
   }
@@ -228,8 +234,8 @@ public final class XdpSocket implements AutoCloseable {
   /// Sets the send buffer size, which in copy mode limits the bytes that the NIC has yet to send.
   /// Without CAP_NET_ADMIN it is capped at net.core.wmem_max.
   public void sendBuffer(int bytes) {
-    try (Arena call = Arena.ofConfined()) {
-      MemorySegment word = call.allocateFrom(JAVA_INT, bytes);
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment word = arena.allocateFrom(JAVA_INT, bytes);
       if (SocketCalls.set(file, SOL_SOCKET, SO_SNDBUFFORCE, word) < 0) {
         long _ =
             Syscall.SETSOCKOPT.check(
@@ -241,8 +247,8 @@ public final class XdpSocket implements AutoCloseable {
   /// Returns the kernel's counters. Those that an old kernel lacks are 0.
   public XdpStatistics statistics() {
     StructLayout layout = XdpLayouts.XDP_STATISTICS_LAYOUT;
-    try (Arena call = Arena.ofConfined()) {
-      MemorySegment s = call.allocate(layout);
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment s = arena.allocate(layout);
       SocketCalls.get(file, XdpLayouts.XDP_STATISTICS, s, "XDP_STATISTICS");
       return new XdpStatistics(
           s.get(JAVA_LONG, XdpLayouts.offset(layout, "rx_dropped")),

@@ -19,14 +19,14 @@ public record XdpSocketOptions(
 
   /// Validates the sizes, for which the kernel would give only EINVAL.
   public XdpSocketOptions {
-    power("fillEntries", fillEntries);
-    power("completionEntries", completionEntries);
-    power("frameBytes", frameBytes);
+    requirePowerOfTwo("fillEntries", fillEntries);
+    requirePowerOfTwo("completionEntries", completionEntries);
+    requirePowerOfTwo("frameBytes", frameBytes);
     if (receiveEntries != 0) {
-      power("receiveEntries", receiveEntries);
+      requirePowerOfTwo("receiveEntries", receiveEntries);
     }
     if (transmitEntries != 0) {
-      power("transmitEntries", transmitEntries);
+      requirePowerOfTwo("transmitEntries", transmitEntries);
     }
     if (receiveEntries == 0 && transmitEntries == 0) {
       throw new IllegalArgumentException(
@@ -62,7 +62,7 @@ public record XdpSocketOptions(
     return new XdpSocketOptions(4 * entries, 2048, 2 * entries, entries, entries, entries);
   }
 
-  private static void power(String name, int value) {
+  private static void requirePowerOfTwo(String name, int value) {
     if (Integer.bitCount(value) != 1 || value < 0) {
       throw new IllegalArgumentException(name + " must be a power of two, not " + value);
     }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 final class AssemblerTest {
   @Test
-  void slotsAreLaidOutAsTheKernelReadsThem() {
+  void encodesInstructions() {
     byte[] code =
         new Assembler()
             .load16(Register.R5, Register.R2, 12)
@@ -28,9 +28,9 @@ final class AssemblerTest {
   }
 
   @Test
-  void jumpsNeedTheirLabelOnce() {
-    Assembler lost = new Assembler().jump("nowhere");
-    assertThrows(IllegalStateException.class, lost::assemble);
+  void rejectsUndefinedAndDuplicateLabels() {
+    Assembler undefined = new Assembler().jump("nowhere");
+    assertThrows(IllegalStateException.class, undefined::assemble);
     Assembler twice = new Assembler().label("here");
     assertThrows(IllegalStateException.class, () -> twice.label("here"));
   }

@@ -11,7 +11,7 @@ final class BpfLayoutsTest {
   private record Row(String field, long offset, long ours) {}
 
   @Test
-  void offsetsAreThoseOfTheKernel() {
+  void offsetsMatchKernelHeaders() {
     for (Row row :
         List.of(
             new Row("map_type", 0, Bpf.MapCreate.TYPE),

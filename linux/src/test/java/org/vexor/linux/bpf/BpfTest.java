@@ -19,7 +19,7 @@ final class BpfTest {
   private static final byte[] PASS = new Assembler().move(Register.R0, 2).exit().assemble();
 
   @Test
-  void mapKeepsWhatIsPut() {
+  void hashMapStoresAndRemovesEntries() {
     try (BpfMap map = BpfMap.create(BpfMap.Type.HASH, 2, 3, 2, "test_hash")) {
       byte[] key = {1, 2};
       assertTrue(map.get(key).isEmpty());
@@ -58,10 +58,12 @@ final class BpfTest {
   }
 
   @Test
-  void refusalCarriesTheVerifiersLog() {
-    byte[] reading = new Assembler().load32(Register.R0, Register.R0, 0).exit().assemble();
+  void loadFailureIncludesVerifierLog() {
+    byte[] readsUninitialized =
+        new Assembler().load32(Register.R0, Register.R0, 0).exit().assemble();
     KernelException e =
-        assertThrows(KernelException.class, () -> BpfProgram.loadXdp("test_bad", reading, false));
+        assertThrows(
+            KernelException.class, () -> BpfProgram.loadXdp("test_bad", readsUninitialized, false));
     assertTrue(e.toString().contains("R0 !read_ok"), e.toString());
   }
 
@@ -86,14 +88,14 @@ final class BpfTest {
         }
       }
       assertEquals(Optional.empty(), AttachedXdp.query(index));
-      KernelException gone =
+      KernelException missing =
           assertThrows(KernelException.class, () -> AttachedXdp.query(0x7fff_0000));
-      assertEquals(Errno.ENODEV, gone.errno());
+      assertEquals(Errno.ENODEV, missing.errno());
     }
   }
 
   @Test
-  void nativeModeIsRefusedWithTheRemedyWhereItCannotBe() {
+  void nativeModeFailsOnJumboMtuAndLoopback() {
     var jumbo = VirtualHosts.Options.standard().withMtu(9000);
     try (VirtualHosts hosts = VirtualHosts.create("linux-xdp", jumbo);
         BpfProgram program = BpfProgram.loadXdp("test_pass", PASS, false);

@@ -12,7 +12,7 @@ final class EthtoolLayoutsTest {
   private record Row(StructLayout layout, String field, long offset) {}
 
   @Test
-  void structuresAreThoseOfTheKernel() {
+  void layoutsMatchKernelHeaders() {
     assertEquals(40, EthtoolLayouts.IFREQ.byteSize());
     assertEquals(196, EthtoolLayouts.DRVINFO.byteSize());
     assertEquals(36, EthtoolLayouts.CHANNELS.byteSize());

@@ -31,7 +31,7 @@ final class EthtoolTest {
   }
 
   @Test
-  void interfaceThatIsNotThereIsNamed() {
+  void missingInterfaceFailsWithItsName() {
     try (Ethtool ethtool = Ethtool.open()) {
       for (String name : new String[] {"nosuch0", "", "a-name-longer-than-15-characters"}) {
         KernelException e = assertThrows(KernelException.class, () -> ethtool.driver(name));
@@ -43,7 +43,7 @@ final class EthtoolTest {
 
   @Test
   @RequiresRoot
-  void driverAndQueuesAreTold() {
+  void reportsDriverAndQueues() {
     try (VirtualHosts hosts = VirtualHosts.create("linux-ethtool", TWO_QUEUES);
         var _ = NetworkNamespace.enter(hosts.left().path());
         Ethtool ethtool = Ethtool.open()) {
@@ -59,7 +59,7 @@ final class EthtoolTest {
 
   @Test
   @RequiresRoot
-  void offloadsAreThoseOfTheTool() {
+  void offloadsMatchEthtoolCommand() {
     try (VirtualHosts hosts = VirtualHosts.create("linux-ethtool");
         var _ = NetworkNamespace.enter(hosts.left().path());
         Ethtool ethtool = Ethtool.open()) {
@@ -84,7 +84,7 @@ final class EthtoolTest {
 
   @Test
   @RequiresRoot
-  void changedQueuesComeBack() {
+  void closeRestoresQueueCounts() {
     try (VirtualHosts hosts = VirtualHosts.create("linux-ethtool", TWO_QUEUES);
         var _ = NetworkNamespace.enter(hosts.left().path());
         Ethtool ethtool = Ethtool.open()) {
@@ -106,7 +106,7 @@ final class EthtoolTest {
   }
 
   @Test
-  void changeThatIsNotPossibleSaysWhy() {
+  void unsupportedChangeFailsWithReason() {
     try (Ethtool ethtool = Ethtool.open()) {
       KernelException queues =
           assertThrows(
@@ -121,7 +121,7 @@ final class EthtoolTest {
   }
 
   @Test
-  void ringSizesAndSpreadOfARealDeviceAreWithinItsLimits() {
+  void ringSizesAndRssTableOfRealNicAreWithinLimits() {
     try (Ethtool ethtool = Ethtool.open()) {
       // Virtual devices have neither rings nor RSS, but the host's NIC may.
       Optional<Rings> found =

@@ -39,7 +39,7 @@ final class HostTest {
   }
 
   @Test
-  void aNumberOfTheKernelIsReadWhole() {
+  void readsNumericSysctlCompletely() {
     // A sysctl returns data only to the first read, and Files.readString starts with one byte.
     String pids = HostFiles.here().sysctl("kernel.pid_max").value().orElseThrow();
     assertTrue(pids.length() >= 3, pids);
@@ -57,7 +57,7 @@ final class HostTest {
   }
 
   @Test
-  void hugePagesAreCountedAndTheTransparentKindNamed() throws IOException {
+  void readsHugePageCountsAndTransparentMode() throws IOException {
     assertEquals(Optional.empty(), HugePages.read(files()));
     write("sys/kernel/mm/hugepages/hugepages-2048kB/nr_hugepages", "64\n");
     write("sys/kernel/mm/hugepages/hugepages-2048kB/free_hugepages", "3\n");
@@ -72,9 +72,9 @@ final class HostTest {
     write("sys/devices/system/cpu/online", "0-2,5\n");
     String[][] cpus = {{"0", "0", "0"}, {"1", "0", "0"}, {"2", "0", "1"}, {"5", "1", "0"}};
     for (String[] cpu : cpus) {
-      String folder = "sys/devices/system/cpu/cpu" + cpu[0] + "/topology/";
-      write(folder + "physical_package_id", cpu[1]);
-      write(folder + "core_id", cpu[2]);
+      String directory = "sys/devices/system/cpu/cpu" + cpu[0] + "/topology/";
+      write(directory + "physical_package_id", cpu[1]);
+      write(directory + "core_id", cpu[2]);
     }
     write("sys/devices/system/node/node0/cpulist", "0-4");
     write("sys/devices/system/node/node1/cpulist", "5-7");
@@ -88,7 +88,7 @@ final class HostTest {
   }
 
   @Test
-  void setsOfProcessorsAreReadWhateverTheyLookLike() {
+  void parsesCpuListsLeniently() {
     BitSet expected = new BitSet();
     expected.set(0, 4);
     expected.set(8);
@@ -99,7 +99,7 @@ final class HostTest {
   }
 
   @Test
-  void containersAreKnownByTheirTraces() throws IOException {
+  void detectsContainers() throws IOException {
     write("proc/self/cgroup", "0::/user.slice\n");
     write("proc/self/mounts", "/dev/vda / ext4 rw 0 0\noverlay /mnt overlay rw 0 0\n");
     write("proc/self/uid_map", "         0          0 4294967295\n");

@@ -55,7 +55,7 @@ final class LiveNetlinkTest {
   }
 
   @Test
-  void loopbackIsThere() {
+  void findsLoopback() {
     try (NetworkReader reader = NetworkReader.open()) {
       NetworkSnapshot net = reader.read();
       Link lo = net.link("lo").orElseThrow();
@@ -77,7 +77,7 @@ final class LiveNetlinkTest {
 
   @Test
   @RequiresRoot
-  void routesOfAHostAreThoseOfItsKernel() {
+  void routeLookupsMatchKernelConfiguration() {
     try (VirtualHosts hosts = VirtualHosts.create("netlink");
         var _ = NetworkNamespace.enter(hosts.left().path());
         NetworkReader reader = NetworkReader.open()) {
@@ -108,10 +108,10 @@ final class LiveNetlinkTest {
       left.ip("route", "add", "203.0.113.0/24", "via", "inet6", "fd77::2");
       left.ip("rule", "add", "fwmark", "7", "lookup", "100");
       net = reader.read(Change.ROUTES.bit());
-      Route far = route(net, "8.8.8.8");
-      assertEquals(at("10.77.0.2").low(), far.gatewayLow());
-      assertEquals(at("10.77.0.1").low(), far.sourceLow());
-      assertEquals(1400, far.mtuBytes());
+      Route viaGateway = route(net, "8.8.8.8");
+      assertEquals(at("10.77.0.2").low(), viaGateway.gatewayLow());
+      assertEquals(at("10.77.0.1").low(), viaGateway.sourceLow());
+      assertEquals(1400, viaGateway.mtuBytes());
       assertFalse(route(net, "192.0.2.1").hasGateway());
       assertEquals(RouteKind.UNREACHABLE, route(net, "198.51.100.1").kind());
       assertEquals(at("fd77::2").high(), route(net, "203.0.113.1").gatewayHigh());
@@ -146,7 +146,7 @@ final class LiveNetlinkTest {
 
   @Test
   @RequiresRoot
-  void eventsSayWhatChanged() {
+  void eventsIdentifyChangedTable() {
     try (VirtualHosts hosts = VirtualHosts.create("netlink");
         var _ = NetworkNamespace.enter(hosts.left().path());
         ChangeEvents events = ChangeEvents.open()) {
@@ -217,7 +217,7 @@ final class LiveNetlinkTest {
 
   @Test
   @RequiresRoot
-  void driverTellsItsFeatures() {
+  void readsDriverXdpFeatures() {
     try (VirtualHosts hosts = VirtualHosts.create("netlink");
         var _ = NetworkNamespace.enter(hosts.left().path())) {
       var found = NetdevFeatures.of(hosts.left().interfaceIndex());
@@ -232,7 +232,7 @@ final class LiveNetlinkTest {
 
   @Test
   @RequiresRoot
-  void attachedProgramIsNamed() {
+  void reportsAttachedProgramId() {
     try (VirtualHosts hosts = VirtualHosts.create("netlink");
         var _ = NetworkNamespace.enter(hosts.left().path());
         NetworkReader reader = NetworkReader.open();

@@ -33,7 +33,7 @@ final class NetworkSnapshotTest {
     return new RouteEntry(true, table, 0, low, 96 + prefix, metric, route);
   }
 
-  private static Route by(int oif, long gateway) {
+  private static Route via(int oif, long gateway) {
     return new Route(RouteKind.UNICAST, oif, 0, gateway, 0, 0, 0);
   }
 
@@ -54,7 +54,7 @@ final class NetworkSnapshotTest {
   }
 
   @Test
-  void neighboursThatAnswerTheSameMakeNoOtherSnapshot() {
+  void equivalentNeighboursKeepTheSnapshot() {
     NetworkSnapshot net = snapshot(RULES).withNeighbours(neighbours(2, 0xAAL, 2));
     assertSame(net, net.withNeighbours(neighbours(2, 0xAAL, 4)), "stale, still usable");
     assertNotSame(net, net.withNeighbours(neighbours(2, 0xAAL, 0x20)), "failed");
@@ -72,8 +72,8 @@ final class NetworkSnapshotTest {
     NetworkSnapshot net =
         snapshot(
             RULES,
-            entry(254, v4(10, 0, 0, 5), 32, 0, by(2, 0)),
-            entry(255, v4(10, 0, 0, 0), 24, 0, Route.without(RouteKind.LOCAL)));
+            entry(254, v4(10, 0, 0, 5), 32, 0, via(2, 0)),
+            entry(255, v4(10, 0, 0, 0), 24, 0, Route.ofKind(RouteKind.LOCAL)));
     assertEquals(RouteKind.LOCAL, net.route(0, v4(10, 0, 0, 5)).kind());
   }
 
@@ -82,10 +82,10 @@ final class NetworkSnapshotTest {
     NetworkSnapshot net =
         snapshot(
             RULES,
-            entry(254, v4(0, 0, 0, 0), 0, -1, by(4, 0)),
-            entry(254, v4(0, 0, 0, 0), 0, 100, by(2, v4(10, 0, 0, 1))),
-            entry(52, v4(8, 0, 0, 0), 8, 0, by(5, 0)),
-            entry(254, v4(9, 0, 0, 0), 8, 0, Route.without(RouteKind.THROW)));
+            entry(254, v4(0, 0, 0, 0), 0, -1, via(4, 0)),
+            entry(254, v4(0, 0, 0, 0), 0, 100, via(2, v4(10, 0, 0, 1))),
+            entry(52, v4(8, 0, 0, 0), 8, 0, via(5, 0)),
+            entry(254, v4(9, 0, 0, 0), 8, 0, Route.ofKind(RouteKind.THROW)));
     Route route = net.route(0, v4(8, 8, 8, 8));
     assertEquals(2, route.interfaceIndex());
     assertEquals(1500, route.mtuBytes());
@@ -98,7 +98,7 @@ final class NetworkSnapshotTest {
 
   @Test
   void firstPrimaryAddressIsTheSourceOnTheLink() {
-    NetworkSnapshot net = snapshot(RULES, entry(254, v4(10, 0, 0, 0), 24, 0, by(2, 0)));
+    NetworkSnapshot net = snapshot(RULES, entry(254, v4(10, 0, 0, 0), 24, 0, via(2, 0)));
     Route route = net.route(0, v4(10, 0, 0, 2));
     assertEquals(v4(172, 16, 0, 5), route.sourceLow());
     assertEquals(0xBB, net.nextHopMac(route, 0, v4(10, 0, 0, 2)));
@@ -114,7 +114,7 @@ final class NetworkSnapshotTest {
 
   @Test
   void severalIpv6SourcesAreLeftToTheKernel() {
-    Route onEth = by(2, 0);
+    Route onEth = via(2, 0);
     RouteEntry global = new RouteEntry(false, 254, 0x2001L << 48, 0, 32, 0, onEth);
     RouteEntry linkLocal = new RouteEntry(false, 254, 0xFE80L << 48, 0, 64, 0, onEth);
     OwnAddress first = new OwnAddress(0x2001L << 48, 5, 64, 2, 0, 0);
@@ -137,22 +137,22 @@ final class NetworkSnapshotTest {
     NetworkSnapshot net =
         snapshot(
             RULES,
-            new RouteEntry(false, 254, 0, 0, 0, 1024, by(2, 1)),
-            new RouteEntry(false, 254, 0, 0, 0, 1024, by(3, 1)));
+            new RouteEntry(false, 254, 0, 0, 0, 1024, via(2, 1)),
+            new RouteEntry(false, 254, 0, 0, 0, 1024, via(3, 1)));
     assertEquals(RouteKind.MULTIPATH, net.route(0x2001L << 48, 1).kind());
     // mapped addresses are no IPv6 destinations
     assertEquals(RouteKind.UNREACHABLE, net.route(0, v4(1, 1, 1, 1)).kind());
   }
 
   @Test
-  void ruleThatMayConcernUsLeavesItsFamilyToTheKernel() {
+  void undecidableRuleDefersItsFamilyToKernel() {
     List<Rule> rules = new ArrayList<>(RULES);
     rules.addFirst(new Rule(true, 100, Rule.Effect.DEPENDS));
     NetworkSnapshot net =
         snapshot(
             rules,
-            entry(254, v4(0, 0, 0, 0), 0, 0, by(2, 0)),
-            new RouteEntry(false, 254, 0, 0, 0, 1024, by(2, 1)));
+            entry(254, v4(0, 0, 0, 0), 0, 0, via(2, 0)),
+            new RouteEntry(false, 254, 0, 0, 0, 1024, via(2, 1)));
     assertTrue(net.hasPolicyRules(true));
     assertFalse(net.hasPolicyRules(false));
     assertEquals(RouteKind.POLICY, net.route(0, v4(1, 1, 1, 1)).kind());
@@ -160,7 +160,7 @@ final class NetworkSnapshotTest {
   }
 
   @Test
-  void aRuleForASourceCountsForThatSourceOnly() {
+  void sourceRuleAppliesOnlyToThatSource() {
     // Amazon Linux installs such a rule for a second NIC.
     var second = new Rule.Prefix(0, v4(10, 78, 0, 2), 128);
     List<Rule> rules = new ArrayList<>(RULES);
@@ -168,8 +168,8 @@ final class NetworkSnapshotTest {
     NetworkSnapshot net =
         snapshot(
             rules,
-            entry(254, v4(0, 0, 0, 0), 0, 0, by(2, 0)),
-            entry(100, v4(0, 0, 0, 0), 0, 0, by(3, 0)));
+            entry(254, v4(0, 0, 0, 0), 0, 0, via(2, 0)),
+            entry(100, v4(0, 0, 0, 0), 0, 0, via(3, 0)));
     long to = v4(1, 1, 1, 1);
     assertEquals(2, net.route(0, to).interfaceIndex());
     assertEquals(2, net.route(0, to, 0, v4(10, 77, 0, 2)).interfaceIndex());
@@ -178,8 +178,8 @@ final class NetworkSnapshotTest {
   }
 
   @Test
-  void groupsAndSpecialAddressesNeedNoRoute() {
-    NetworkSnapshot net = snapshot(RULES, entry(254, v4(0, 0, 0, 0), 0, 0, by(2, 0)));
+  void multicastAndSpecialAddressesNeedNoRoute() {
+    NetworkSnapshot net = snapshot(RULES, entry(254, v4(0, 0, 0, 0), 0, 0, via(2, 0)));
     assertEquals(RouteKind.MULTICAST, net.route(0, v4(224, 0, 0, 1)).kind());
     assertEquals(RouteKind.MULTICAST, net.route(0, v4(239, 255, 255, 255)).kind());
     assertEquals(RouteKind.UNICAST, net.route(0, v4(240, 0, 0, 1)).kind());
@@ -190,7 +190,7 @@ final class NetworkSnapshotTest {
   }
 
   @Property(tries = 100)
-  void longestPrefixIsFoundAsByTryingAll(@ForAll long seed, @ForAll boolean ipv4) {
+  void longestPrefixMatchAgreesWithLinearScan(@ForAll long seed, @ForAll boolean ipv4) {
     Random random = new Random(seed);
     List<RouteEntry> entries = new ArrayList<>();
     for (int i = 0; i < random.nextInt(60); i++) {
@@ -198,20 +198,20 @@ final class NetworkSnapshotTest {
       long high = ipv4 ? 0 : 0x2000L << 48 | random.nextInt(4);
       long low = ipv4 ? MAPPED | 0x0A000000L | random.nextInt(16) << 8 : random.nextInt(16) << 8;
       int prefix = ipv4 ? 96 + random.nextInt(33) : random.nextInt(129);
-      entries.add(new RouteEntry(ipv4, 254, high, low, prefix, i, by(i + 1, 0)));
+      entries.add(new RouteEntry(ipv4, 254, high, low, prefix, i, via(i + 1, 0)));
     }
     RouteTable table = new RouteTable(entries);
-    Route none = Route.without(RouteKind.UNREACHABLE);
+    Route none = Route.ofKind(RouteKind.UNREACHABLE);
     for (int i = 0; i < 50; i++) {
       long high = ipv4 ? 0 : 0x2000L << 48 | random.nextInt(5);
       long low = ipv4 ? MAPPED | 0x0A000000L | random.nextInt(0x1200) : random.nextInt(0x1200);
       Route best = none;
       int length = -1;
       for (RouteEntry entry : entries) {
-        boolean fits =
+        boolean matches =
             same(entry.high(), high, Math.min(entry.prefix(), 64))
                 && same(entry.low(), low, Math.max(entry.prefix() - 64, 0));
-        if (fits && entry.prefix() > length) {
+        if (matches && entry.prefix() > length) {
           best = entry.route();
           length = entry.prefix();
         }
@@ -229,8 +229,8 @@ final class NetworkSnapshotTest {
     NetworkSnapshot net =
         snapshot(
             RULES,
-            entry(254, v4(0, 0, 0, 0), 0, 0, by(2, v4(10, 0, 0, 1))),
-            entry(254, v4(10, 0, 0, 0), 24, 0, by(2, 0)));
+            entry(254, v4(0, 0, 0, 0), 0, 0, via(2, v4(10, 0, 0, 1))),
+            entry(254, v4(10, 0, 0, 0), 24, 0, via(2, 0)));
     var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
     long sum = lookups(net, 1_000);
     long before = threads.getCurrentThreadAllocatedBytes();

@@ -93,7 +93,7 @@ final class ParserTest {
   }
 
   @Test
-  void addressIsTheLocalEnd() {
+  void prefersLocalAddressOverPeer() {
     // ifaddrmsg: family 0, prefix 1, flags 2, scope 3, index 4:4
     OwnAddress own =
         OwnAddress.parse(
@@ -145,7 +145,7 @@ final class ParserTest {
   }
 
   @Test
-  void routesThatTheKernelAloneCanFollowAreMarked() {
+  void classifiesRoutesThatNeedTheKernel() {
     assertEquals(RouteKind.MULTIPATH, kind(request("02 00 00 00 fe 03 00 01 00000000")));
     assertEquals(
         RouteKind.MULTIPATH,
@@ -172,7 +172,7 @@ final class ParserTest {
   }
 
   @Test
-  void routesThatDoNotConcernUsAreSkipped() {
+  void skipsIrrelevantAndMalformedRoutes() {
     for (String header :
         List.of(
             "02 08 00 10 fe 03 00 01 00000000", // type of service
@@ -186,7 +186,7 @@ final class ParserTest {
   }
 
   @Test
-  void rulesAreSortedByWhetherTheyConcernUs() {
+  void classifiesRulesByEffect() {
     // fib_rule_hdr: family 0, dst_len 1, src_len 2, tos 3, table 4, action 7, flags 8:4
     String all = "02 00 00 00 fe 00 00 01 00000000";
     assertEquals(
@@ -217,24 +217,24 @@ final class ParserTest {
   }
 
   @Test
-  void onlyQueuesWithAnAfXdpSocketAreNamed() {
+  void reportsOnlyQueuesWithAfXdpSocket() {
     Request free = request("0a 01 0000").attribute(1, 3).attribute(2, 9).attribute(3, 0);
     assertEquals(Optional.empty(), NetdevQueues.parse(body(free)));
     Request taken = request("0a 01 0000").attribute(1, 3).attribute(2, 9).attribute(7, bytes(""));
     assertEquals(Optional.of(3), NetdevQueues.parse(body(taken)));
-    Request nameless = request("0a 01 0000").attribute(7, bytes(""));
-    assertEquals(Optional.empty(), NetdevQueues.parse(body(nameless)));
+    Request withoutId = request("0a 01 0000").attribute(7, bytes(""));
+    assertEquals(Optional.empty(), NetdevQueues.parse(body(withoutId)));
   }
 
   @Test
   void featuresAreRead() {
-    Request answer =
+    Request response =
         request("01 01 0000")
             .attribute(1, 3)
             .attribute(3, bytes("2b00000000000000"))
             .attribute(4, 8)
             .attribute(6, bytes("0200000000000000"));
-    NetdevFeatures features = NetdevFeatures.parse(body(answer));
+    NetdevFeatures features = NetdevFeatures.parse(body(response));
     assertEquals(new NetdevFeatures(0x2B, 8, 2), features);
     assertTrue(features.hasNativeXdp() && features.hasRedirect() && features.hasZeroCopy());
     assertTrue(features.hasFragments() && features.hasTransmitChecksum());
@@ -242,7 +242,7 @@ final class ParserTest {
   }
 
   @Test
-  void changesAreToldApart() {
+  void mapsMessageTypesToChanges() {
     int[][] table = {
       {16, 1}, {17, 1}, {20, 2}, {21, 2}, {24, 4}, {25, 4}, {32, 4}, {33, 4}, {104, 4}, {105, 4},
       {28, 8}, {29, 8}, {1, 0}, {68, 0},
@@ -260,39 +260,39 @@ final class ParserTest {
   }
 
   @Test
-  void answersEndWithDoneOrAnError() {
-    Answers answers = new Answers("dump of routes", 7);
-    assertFalse(answers.accept(message(24, 2, 7, "")));
-    assertFalse(answers.accept(message(3, 2, 6, "00000000")));
-    assertFalse(answers.accept(message(24, 2, 6, "")));
-    assertTrue(answers.accept(message(3, 2, 7, "00000000")));
-    assertFalse(answers.isInterrupted());
-    assertEquals(1, answers.messages().size());
-    assertTrue(answers.accept(message(2, 0, 7, "00000000")));
+  void responseEndsWithDoneOrError() {
+    Response response = new Response("dump of routes", 7);
+    assertFalse(response.accept(message(24, 2, 7, "")));
+    assertFalse(response.accept(message(3, 2, 6, "00000000")));
+    assertFalse(response.accept(message(24, 2, 6, "")));
+    assertTrue(response.accept(message(3, 2, 7, "00000000")));
+    assertFalse(response.isInterrupted());
+    assertEquals(1, response.messages().size());
+    assertTrue(response.accept(message(2, 0, 7, "00000000")));
     for (int type : new int[] {2, 3}) {
       KernelException e =
           assertThrows(
-              KernelException.class, () -> answers.accept(message(type, 0, 7, "ffffffff")));
+              KernelException.class, () -> response.accept(message(type, 0, 7, "ffffffff")));
       assertEquals(Errno.EPERM, e.errno());
     }
   }
 
   /// Returns a one-message dump, optionally flagged as interrupted.
-  private static Answers attempt(int type, boolean interrupted) {
-    Answers answers = new Answers("dump of routes", 7);
-    answers.accept(message(type, 2, 7, ""));
-    answers.accept(message(3, interrupted ? 0x12 : 2, 7, "00000000"));
-    return answers;
+  private static Response attempt(int type, boolean interrupted) {
+    Response response = new Response("dump of routes", 7);
+    response.accept(message(type, 2, 7, ""));
+    response.accept(message(3, interrupted ? 0x12 : 2, 7, "00000000"));
+    return response;
   }
 
   @Test
-  void dumpThatNeverRestsIsReported() {
+  void persistentlyInterruptedDumpFails() {
     AtomicInteger attempts = new AtomicInteger();
     KernelException e =
         assertThrows(
             KernelException.class,
             () ->
-                NetlinkSocket.untilWhole(
+                NetlinkSocket.retryUntilConsistent(
                     new Request("dump of routes", 26, 0),
                     () -> attempt(attempts.incrementAndGet(), true)));
     assertEquals(Errno.EINTR, e.errno());
@@ -302,10 +302,10 @@ final class ParserTest {
   }
 
   @Test
-  void interruptedDumpIsTakenAgainFromTheStart() {
+  void interruptedDumpIsRetried() {
     AtomicInteger attempts = new AtomicInteger(20);
     List<Message> whole =
-        NetlinkSocket.untilWhole(
+        NetlinkSocket.retryUntilConsistent(
             new Request("dump of routes", 26, 0),
             () -> attempt(attempts.incrementAndGet(), attempts.get() < 23));
     assertEquals(List.of(23), whole.stream().map(Message::type).toList());

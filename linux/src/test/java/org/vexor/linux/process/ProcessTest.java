@@ -49,7 +49,7 @@ final class ProcessTest {
   }
 
   @Test
-  void capabilitiesOfAFileAreThoseThatSetcapWrote() throws Exception {
+  void parsesFileCapabilities() throws Exception {
     // cap_net_raw,cap_net_admin,cap_bpf+ep in revision 2 of struct vfs_cap_data.
     byte[] value = HexFormat.of().parseHex("0100000200300000000000008000000000000000");
     FileCapabilities parsed = FileCapabilities.parse(value).orElseThrow();
@@ -72,7 +72,7 @@ final class ProcessTest {
 
   @Test
   @RequiresRoot
-  void capabilitiesOfAFileAreReadBackAsTheyWereSet() throws Exception {
+  void readsCapabilitiesSetBySetcap() throws Exception {
     Path file = Files.createTempFile("capabilities", "");
     try {
       Process setcap =
@@ -88,18 +88,18 @@ final class ProcessTest {
   }
 
   @Test
-  void timeSliceIsThatOfThreadsStartedLaterToo() throws Exception {
-    var asked = new FutureTask<>(() -> TimeSlice.set(TimeSlice.SHORTEST_NS));
+  void newThreadsInheritTimeSlice() throws Exception {
+    var requested = new FutureTask<>(() -> TimeSlice.set(TimeSlice.SHORTEST_NS));
     var inherited = new FutureTask<>(TimeSlice::get);
     Thread.ofPlatform()
         .start(
             () -> {
-              asked.run();
+              requested.run();
               Thread.ofPlatform().start(inherited);
             });
     KernelVersion kernel = KernelVersion.read(HostFiles.here()).orElseThrow();
-    assertEquals(kernel.isAtLeast(6, 12), asked.get());
-    assertEquals(asked.get(), inherited.get() == TimeSlice.SHORTEST_NS);
+    assertEquals(kernel.isAtLeast(6, 12), requested.get());
+    assertEquals(requested.get(), inherited.get() == TimeSlice.SHORTEST_NS);
   }
 
   @Test
@@ -114,7 +114,7 @@ final class ProcessTest {
   }
 
   @Test
-  void threadIsBoundToAProcessor() throws InterruptedException {
+  void pinsThreadToCpu() throws InterruptedException {
     BitSet one = new BitSet();
     one.set(Affinity.get().nextSetBit(0));
     BitSet[] seen = new BitSet[1];
@@ -151,14 +151,14 @@ final class ProcessTest {
 
   @Test
   @RequiresRoot
-  void visitOfANamespaceEndsAtHome() throws Exception {
+  void closeRestoresOriginalNamespace() throws Exception {
     Path own = Path.of("/proc/thread-self/ns/net");
-    String home = Files.readSymbolicLink(own).toString();
+    String original = Files.readSymbolicLink(own).toString();
     try (VirtualHosts hosts = VirtualHosts.create("linux-xdp")) {
       try (var _ = NetworkNamespace.enter(hosts.left().path())) {
-        assertNotEquals(home, Files.readSymbolicLink(own).toString());
+        assertNotEquals(original, Files.readSymbolicLink(own).toString());
       }
-      assertEquals(home, Files.readSymbolicLink(own).toString());
+      assertEquals(original, Files.readSymbolicLink(own).toString());
     }
     KernelException e =
         assertThrows(

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /// Layouts of struct mmsghdr, msghdr and iovec (64 bits): the same on x86_64 and aarch64.
 final class MessageTableTest {
   @Test
-  void headersAreWiredUpWhereTheKernelLooks() {
+  void pointersAreAtKernelOffsets() {
     try (Arena arena = Arena.ofConfined()) {
       MessageTable table = new MessageTable(arena, 3, 24);
       assertEquals(3 * 64, table.headers.byteSize());

@@ -13,8 +13,9 @@ import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 
 final class UdpSocketTest {
-  private static final Address ANY_V4 = new Address(0, SocketAddress.MAPPED_PREFIX | 0x7f000001, 0);
-  private static final Address ANY_V6 = new Address(0, 1, 0);
+  private static final Address LOOPBACK_V4 =
+      new Address(0, SocketAddress.MAPPED_PREFIX | 0x7f000001, 0);
+  private static final Address LOOPBACK_V6 = new Address(0, 1, 0);
 
   private record Address(long high, long low, int port) {
     static Address of(UdpSocket socket) {
@@ -23,7 +24,7 @@ final class UdpSocketTest {
   }
 
   @Test
-  void addressesAreLaidOutAsTheKernelHasThem() {
+  void sockaddrLayoutMatchesKernel() {
     MemorySegment name = MemorySegment.ofArray(new byte[28]);
     var v4 = new Address(0, SocketAddress.MAPPED_PREFIX | 0x0a010203, 0x1234);
     assertEquals(
@@ -40,17 +41,17 @@ final class UdpSocketTest {
   }
 
   @Test
-  void batchCarriesDatagramsBothFamilies() {
-    exchange(AddressFamily.INET, ANY_V4);
-    exchange(AddressFamily.INET6, ANY_V6);
+  void sendsAndReceivesBatchesOverIpv4AndIpv6() {
+    exchange(AddressFamily.INET, LOOPBACK_V4);
+    exchange(AddressFamily.INET6, LOOPBACK_V6);
   }
 
-  private static void exchange(AddressFamily family, Address any) {
+  private static void exchange(AddressFamily family, Address local) {
     try (Arena arena = Arena.ofConfined();
         UdpSocket sender = UdpSocket.open(family);
         UdpSocket receiver = UdpSocket.open(family)) {
-      sender.bind(any.high(), any.low(), any.port());
-      receiver.bind(any.high(), any.low(), any.port());
+      sender.bind(local.high(), local.low(), local.port());
+      receiver.bind(local.high(), local.low(), local.port());
       Address to = Address.of(receiver);
       SendBatch out = new SendBatch(arena, 8, family);
       ReceiveBatch in = new ReceiveBatch(arena, 8, 100);
@@ -78,11 +79,11 @@ final class UdpSocketTest {
   }
 
   @Test
-  void segmentsAreCutAndJoinedAgain() {
+  void gsoSegmentsAreCoalescedByGro() {
     try (Arena arena = Arena.ofConfined();
         UdpSocket sender = UdpSocket.open(AddressFamily.INET);
         UdpSocket receiver = UdpSocket.open(AddressFamily.INET)) {
-      receiver.bind(ANY_V4.high(), ANY_V4.low(), 0);
+      receiver.bind(LOOPBACK_V4.high(), LOOPBACK_V4.low(), 0);
       receiver.set(SocketOption.UDP_GRO, 1);
       sender.connect(receiver.localHigh(), receiver.localLow(), receiver.localPort());
       SendBatch out = new SendBatch(arena, 1, AddressFamily.INET);
@@ -97,22 +98,22 @@ final class UdpSocketTest {
   }
 
   @Test
-  void payloadsThatLieApartAreJoinedAndCut() {
+  void gathersPayloadsIntoOneGsoMessage() {
     try (Arena arena = Arena.ofConfined();
         UdpSocket sender = UdpSocket.open(AddressFamily.INET);
         UdpSocket receiver = UdpSocket.open(AddressFamily.INET)) {
-      receiver.bind(ANY_V4.high(), ANY_V4.low(), 0);
+      receiver.bind(LOOPBACK_V4.high(), LOOPBACK_V4.low(), 0);
       SendBatch out = new SendBatch(arena, 4, AddressFamily.INET);
       MemorySegment memory = arena.allocate(1000);
       for (int i = 0; i < 3; i++) {
         memory.set(JAVA_BYTE, 300L * i, (byte) i);
         out.payload(i, memory, 300L * i, i == 2 ? 7 : 100);
       }
-      assertTrue(out.message(0, 0, 3, ANY_V4.high(), ANY_V4.low(), receiver.localPort()));
+      assertTrue(out.message(0, 0, 3, LOOPBACK_V4.high(), LOOPBACK_V4.low(), receiver.localPort()));
       out.segment(0, 100);
       assertEquals(1, out.send(sender.number(), 0, 1));
-      MemorySegment places = arena.allocate(4 * 128);
-      ReceiveBatch in = new ReceiveBatch(arena, 4, places, 128);
+      MemorySegment buffers = arena.allocate(4 * 128);
+      ReceiveBatch in = new ReceiveBatch(arena, 4, buffers, 128);
       for (int i = 0; i < 4; i++) {
         in.point(i, (3 - i) * 128L);
       }
@@ -120,7 +121,7 @@ final class UdpSocketTest {
       for (int i = 0; i < 3; i++) {
         assertEquals(i == 2 ? 7 : 100, in.length(i));
         assertEquals((3 - i) * 128L, in.offset(i));
-        assertEquals((byte) i, places.get(JAVA_BYTE, in.offset(i)));
+        assertEquals((byte) i, buffers.get(JAVA_BYTE, in.offset(i)));
       }
     }
   }
@@ -130,7 +131,7 @@ final class UdpSocketTest {
     try (Arena arena = Arena.ofConfined();
         UdpSocket sender = UdpSocket.open(AddressFamily.INET);
         UdpSocket receiver = UdpSocket.open(AddressFamily.INET)) {
-      receiver.bind(ANY_V4.high(), ANY_V4.low(), 0);
+      receiver.bind(LOOPBACK_V4.high(), LOOPBACK_V4.low(), 0);
       receiver.set(SocketOption.SO_RXQ_OVFL, 1);
       receiver.set(SocketOption.SO_RCVBUF, 4096);
       sender.connect(receiver.localHigh(), receiver.localLow(), receiver.localPort());
@@ -141,13 +142,13 @@ final class UdpSocketTest {
       }
       assertEquals(64, out.send(sender.number(), 0, 64));
       ReceiveBatch in = new ReceiveBatch(arena, 64, 1000);
-      int got = in.receive(receiver.number());
-      assertTrue(got > 0 && got < 64, () -> "received " + got);
+      int received = in.receive(receiver.number());
+      assertTrue(received > 0 && received < 64, () -> "received " + received);
       // Only datagrams queued after the loss carry the drop count.
       out.setConnected(0, bytes, 0, 1000);
       assertEquals(1, out.send(sender.number(), 0, 1));
       assertEquals(1, in.receive(receiver.number()));
-      assertEquals(64 - got, in.dropped(0));
+      assertEquals(64 - received, in.dropped(0));
     }
   }
 
@@ -165,7 +166,8 @@ final class UdpSocketTest {
     }
     try (UdpSocket socket = UdpSocket.open(AddressFamily.INET)) {
       socket.joinMulticast(0, SocketAddress.MAPPED_PREFIX | 0xef010203L, 1);
-      assertThrows(KernelException.class, () -> socket.bind(ANY_V6.high(), ANY_V6.low(), 0));
+      assertThrows(
+          KernelException.class, () -> socket.bind(LOOPBACK_V6.high(), LOOPBACK_V6.low(), 0));
       assertFalse(socket.get(SocketOption.SO_RCVBUF) == 0);
     }
   }

@@ -24,16 +24,16 @@ import org.vexor.linux.socket.UdpSocket;
 final class IoUringTest {
   private static final long LOOPBACK = SocketAddress.MAPPED_PREFIX | 0x7f000001;
   private static final long SECOND = 1_000_000_000L;
-  private static final int PLACE = MultishotReceive.PAYLOAD + 100;
+  private static final int BUFFER_BYTES = MultishotReceive.PAYLOAD + 100;
 
   @BeforeEach
-  void onlyWhereItWorks() {
+  void assumeIoUring() {
     UringProbe probe = UringProbe.run();
     assumeTrue(probe instanceof UringProbe.Supported, probe::toString);
   }
 
   @Test
-  void requestsCompleteInOrderAndFullIsSaid() {
+  void completesInOrderAndReportsFullQueue() {
     try (IoUring ring = IoUring.open(4, 8)) {
       ring.enable();
       for (int round = 0; round < 10; round++) {
@@ -69,12 +69,12 @@ final class IoUringTest {
       assertTrue(ring.needsEnter(), "the kernel holds completions back");
       int seen = 0;
       while (seen < 16) {
-        int there = ring.available();
-        assertTrue(there > 0, "completions were lost");
-        for (int i = 0; i < there; i++) {
+        int available = ring.available();
+        assertTrue(available > 0, "completions were lost");
+        for (int i = 0; i < available; i++) {
           assertEquals(seen++, ring.userData(i));
         }
-        ring.advance(there);
+        ring.advance(available);
         assertTrue(ring.enter() >= 0);
       }
       assertEquals(0, ring.overflowed());
@@ -82,7 +82,7 @@ final class IoUringTest {
   }
 
   @Test
-  void waitsForADescriptorAndSignalsThatThereIsWork() {
+  void pollsDescriptorAndSignalsEventFd() {
     try (IoUring ring = IoUring.open(4, 8);
         EventFd awaited = new EventFd();
         EventFd signalled = new EventFd();
@@ -122,7 +122,7 @@ final class IoUringTest {
   }
 
   @Test
-  void oneRequestReceivesUntilTheBuffersAreUsedUpAndGoesOnAfterwards() {
+  void multishotReceiveStopsWithoutBuffersAndResumes() {
     try (Arena arena = Arena.ofConfined();
         UdpSocket receiver = UdpSocket.open(AddressFamily.INET);
         UdpSocket sender = UdpSocket.open(AddressFamily.INET);
@@ -131,12 +131,12 @@ final class IoUringTest {
       receiver.bind(0, LOOPBACK, 0);
       receiver.set(SocketOption.SO_RXQ_OVFL, 1);
       sender.bind(0, LOOPBACK, 0);
-      MemorySegment memory = arena.allocate(4L * PLACE, 8);
+      MemorySegment memory = arena.allocate(4L * BUFFER_BYTES, 8);
       ring.enable();
       var receive = new MultishotReceive(arena);
       for (int round = 0; round < 3; round++) {
         for (int i = 0; i < 4; i++) {
-          buffers.add(memory.address() + (long) i * PLACE, PLACE, i);
+          buffers.add(memory.address() + (long) i * BUFFER_BYTES, BUFFER_BYTES, i);
         }
         buffers.publish();
         assertTrue(receive.arm(ring, receiver.number(), buffers, 42));
@@ -146,11 +146,11 @@ final class IoUringTest {
         assertTrue(ring.enter(5, SECOND) >= 0);
         assertEquals(5, ring.available());
         for (int i = 0; i < 4; i++) {
-          long buffer = (long) IoUring.bufferId(ring.flags(i)) * PLACE;
+          long buffer = (long) IoUring.bufferId(ring.flags(i)) * BUFFER_BYTES;
           int length = MultishotReceive.length(ring.result(i));
-          boolean cut = MultishotReceive.truncated(memory, buffer);
+          boolean truncated = MultishotReceive.truncated(memory, buffer);
           assertEquals(
-              cut ? 100 : memory.get(JAVA_BYTE, buffer + MultishotReceive.PAYLOAD), length);
+              truncated ? 100 : memory.get(JAVA_BYTE, buffer + MultishotReceive.PAYLOAD), length);
           assertTrue((ring.flags(i) & IoUring.CQE_F_MORE) != 0);
           assertEquals(42, ring.userData(i));
           assertEquals(LOOPBACK, MultishotReceive.sourceLow(memory, buffer));
@@ -179,12 +179,12 @@ final class IoUringTest {
   }
 
   @Test
-  void aCancelledRequestLetsGoOfItsSocket() {
+  void cancelledRequestReleasesSocket() {
     try (Arena arena = Arena.ofConfined();
         IoUring ring = IoUring.open(8, 64);
         BufferRing buffers = new BufferRing(ring, 1, 0)) {
-      MemorySegment memory = arena.allocate(PLACE, 8);
-      buffers.add(memory.address(), PLACE, 0);
+      MemorySegment memory = arena.allocate(BUFFER_BYTES, 8);
+      buffers.add(memory.address(), BUFFER_BYTES, 0);
       buffers.publish();
       ring.enable();
       int port;
@@ -228,7 +228,7 @@ final class IoUringTest {
 
   /// The expected values are from pahole.
   @Test
-  void layoutsAreTheKernels() {
+  void layoutsMatchKernelHeaders() {
     int[][] table = {
       {UringLayout.PARAMS_BYTES, 120},
       {UringLayout.PARAMS_FEATURES, 20},

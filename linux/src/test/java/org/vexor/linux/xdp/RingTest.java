@@ -40,7 +40,7 @@ final class RingTest {
   }
 
   @Test
-  void fullRingHasNoRoomUntilTheKernelTakes() {
+  void fullRingStaysFullUntilKernelConsumes() {
     MemorySegment memory = memory(NEAR_WRAP);
     FillRing ring = new FillRing(memory, OFFSETS, SIZE);
     assertEquals(SIZE, ring.reserve(100));
@@ -85,7 +85,7 @@ final class RingTest {
   }
 
   @Test
-  void wakeupIsWantedWhenTheFlagIsUp() {
+  void needsWakeupFollowsFlag() {
     MemorySegment memory = memory(0);
     TransmitRing ring = new TransmitRing(memory, OFFSETS, SIZE);
     assertFalse(ring.needsWakeup());
@@ -103,24 +103,26 @@ final class RingTest {
     CompletionRing completion = new CompletionRing(back, OFFSETS, SIZE);
     Queue<Long> inFlight = new ArrayDeque<>();
     long next = 0;
-    int kernelTaken = start;
-    int kernelGiven = start;
+    int kernelConsumed = start;
+    int kernelProduced = start;
     for (byte any : sizes) {
       int batch = 1 + (any & 0xf);
-      int room = transmit.reserve(batch);
-      assertEquals(Math.min(batch, SIZE - (producer(out) - consumer(out))), room);
-      for (int i = 0; i < room; i++) {
+      int reserved = transmit.reserve(batch);
+      assertEquals(Math.min(batch, SIZE - (producer(out) - consumer(out))), reserved);
+      for (int i = 0; i < reserved; i++) {
         transmit.put(i, next, 60);
         inFlight.add(next++);
       }
-      transmit.submit(room);
+      transmit.submit(reserved);
       int take = Math.max(1, batch / 2);
-      while (take-- > 0 && kernelTaken != producer(out) && kernelGiven - consumer(back) < SIZE) {
-        long slot = OFFSETS.entries() + (kernelTaken & SIZE - 1) * 16L;
+      while (take-- > 0
+          && kernelConsumed != producer(out)
+          && kernelProduced - consumer(back) < SIZE) {
+        long slot = OFFSETS.entries() + (kernelConsumed & SIZE - 1) * 16L;
         long address = out.get(JAVA_LONG, slot);
-        back.set(JAVA_LONG, OFFSETS.entries() + (kernelGiven & SIZE - 1) * 8L, address);
-        out.set(JAVA_INT, OFFSETS.consumer(), ++kernelTaken);
-        back.set(JAVA_INT, OFFSETS.producer(), ++kernelGiven);
+        back.set(JAVA_LONG, OFFSETS.entries() + (kernelProduced & SIZE - 1) * 8L, address);
+        out.set(JAVA_INT, OFFSETS.consumer(), ++kernelConsumed);
+        back.set(JAVA_INT, OFFSETS.producer(), ++kernelProduced);
       }
       int done = completion.available(batch);
       for (int i = 0; i < done; i++) {
@@ -150,11 +152,11 @@ final class RingTest {
       TransmitRing transmit, ReceiveRing receive, MemorySegment out, MemorySegment in, int rounds) {
     long sum = 0;
     for (int round = 0; round < rounds; round++) {
-      int room = transmit.reserve(4);
-      for (int i = 0; i < room; i++) {
+      int reserved = transmit.reserve(4);
+      for (int i = 0; i < reserved; i++) {
         transmit.put(i, 2048L * i, 60);
       }
-      transmit.submit(room);
+      transmit.submit(reserved);
       out.set(JAVA_INT, OFFSETS.consumer(), out.get(JAVA_INT, OFFSETS.producer()));
       in.set(JAVA_INT, OFFSETS.producer(), in.get(JAVA_INT, OFFSETS.producer()) + 4);
       int count = receive.available(64);

@@ -56,14 +56,14 @@ final class XdpDatagramTest {
           peer.send(ByteBuffer.wrap("ping".getBytes(US_ASCII)), new InetSocketAddress(local, PORT));
           byte[] frame = receive(socket);
           assertArrayEquals("ping".getBytes(US_ASCII), XdpFrames.payload(frame));
-          assertTrue(XdpFrames.checksumsAreRight(frame));
-          send(socket, XdpFrames.answer(frame, "pong".getBytes(US_ASCII)));
-          ByteBuffer answer = ByteBuffer.allocate(64);
+          assertTrue(XdpFrames.hasValidChecksums(frame));
+          send(socket, XdpFrames.reply(frame, "pong".getBytes(US_ASCII)));
+          ByteBuffer reply = ByteBuffer.allocate(64);
           peer.socket().setSoTimeout((int) (TIMEOUT_NS / 1_000_000));
-          var packet = new java.net.DatagramPacket(answer.array(), answer.capacity());
+          var packet = new java.net.DatagramPacket(reply.array(), reply.capacity());
           peer.socket().receive(packet);
           assertEquals(PORT, packet.getPort());
-          assertEquals("pong", new String(answer.array(), 0, packet.getLength(), US_ASCII));
+          assertEquals("pong", new String(reply.array(), 0, packet.getLength(), US_ASCII));
           // Other traffic still reaches the kernel: ICMP echo, ARP and neighbour discovery.
           hosts.right().run("ping", "-c", "1", "-W", "5", local.getHostAddress());
         } finally {

@@ -12,7 +12,7 @@ final class XdpLayoutsTest {
   private record Row(StructLayout layout, String field, long offset) {}
 
   @Test
-  void structuresAreThoseOfTheKernel() {
+  void layoutsMatchKernelHeaders() {
     assertEquals(16, XdpLayouts.SOCKADDR_XDP.byteSize());
     assertEquals(32, XdpLayouts.XDP_UMEM_REG_LAYOUT.byteSize());
     assertEquals(32, XdpLayouts.XDP_RING_OFFSET.byteSize());
@@ -50,7 +50,7 @@ final class XdpLayoutsTest {
   }
 
   @Test
-  void sizesThatTheKernelWouldRefuseAreRefusedWithAReason() {
+  void rejectsInvalidSizes() {
     assertThrows(
         IllegalArgumentException.class, () -> new XdpSocketOptions(4096, 2048, 1000, 64, 64, 64));
     assertThrows(

@@ -43,7 +43,7 @@ final class XdpSocketTest {
   }
 
   @Test
-  void packetMemoryServesSocketsOneAfterAnotherAndAtOnce() {
+  void umemIsSharedSequentiallyAndConcurrently() {
     try (VirtualHosts hosts =
             VirtualHosts.create("linux-xdp", VirtualHosts.Options.standard().withQueues(2));
         var _ = NetworkNamespace.enter(hosts.left().path())) {
@@ -62,7 +62,7 @@ final class XdpSocketTest {
   }
 
   @Test
-  void queueOfASocketIsSeenByOthers() {
+  void boundQueueIsVisibleThroughNetlink() {
     assumeTrue(
         KernelVersion.read(HostFiles.here()).map(version -> version.isAtLeast(6, 14)).orElse(false),
         "the kernel tells since 6.14");
@@ -78,7 +78,7 @@ final class XdpSocketTest {
   }
 
   @Test
-  void refusalsOfBindNameTheRemedy() {
+  void bindFailuresHaveErrnoAndRemedy() {
     try (VirtualHosts hosts = VirtualHosts.create("linux-xdp");
         var _ = NetworkNamespace.enter(hosts.left().path());
         XdpSocket first = XdpSocket.open(SMALL);
@@ -104,18 +104,18 @@ final class XdpSocketTest {
   }
 
   @Test
-  void optionsOfBusyPollAndBudgetAreTaken() {
+  void acceptsBusyPollAndBudgetOptions() {
     try (XdpSocket socket = XdpSocket.open(SMALL)) {
       socket.preferBusyPoll(20, 64);
       // Old kernels do not support this option.
-      boolean known = socket.transmitBudget(64);
-      assertEquals(known, socket.transmitBudget(32));
+      boolean supported = socket.transmitBudget(64);
+      assertEquals(supported, socket.transmitBudget(32));
       assertFalse(socket.transmitBudget(1 << 20));
     }
   }
 
   @Test
-  void closedSocketRefusesInsteadOfCrashing() {
+  void closedSocketThrowsInsteadOfCrashing() {
     XdpSocket socket = XdpSocket.open(SMALL);
     var memory = socket.umem().segment();
     socket.close();
@@ -126,7 +126,7 @@ final class XdpSocketTest {
   }
 
   @Test
-  void deviceThatIsGoneIsToldAtTheNextCall() {
+  void wakeupReportsDownOrRemovedDevice() {
     try (VirtualHosts hosts = VirtualHosts.create("linux-xdp");
         var _ = NetworkNamespace.enter(hosts.left().path());
         XdpSocket socket = XdpSocket.open(SMALL)) {

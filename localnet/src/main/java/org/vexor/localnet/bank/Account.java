@@ -22,8 +22,8 @@ public record Account(long lamports, Pubkey owner, Octets data) {
     return EMPTY.withLamports(lamports);
   }
 
-  Account withLamports(long now) {
-    return new Account(now, owner, data);
+  Account withLamports(long newLamports) {
+    return new Account(newLamports, owner, data);
   }
 
   /// Returns the rent-exempt minimum balance.

@@ -23,18 +23,18 @@ public final class Bank {
   private static final Pubkey MEMO =
       Pubkey.fromBase58("MemoSq4gqABAXKb96qnH8TysNcWxMyWCqXgDLGmfcHr");
 
-  private static final List<Pubkey> WITHOUT_EFFECT =
+  private static final List<Pubkey> NO_OP_PROGRAMS =
       List.of(WellKnownPrograms.VOTE, WellKnownPrograms.COMPUTE_BUDGET, MEMO);
 
   /// The rooted state, shared by all banks.
-  private final Map<Pubkey, Account> settled;
+  private final Map<Pubkey, Account> rootedAccounts;
 
   private final Map<Pubkey, Account> changed = new HashMap<>();
   private final Map<Signature, String> errors = new HashMap<>();
   private volatile @Nullable Bank parent;
 
-  private Bank(Map<Pubkey, Account> settled, @Nullable Bank parent) {
-    this.settled = settled;
+  private Bank(Map<Pubkey, Account> rootedAccounts, @Nullable Bank parent) {
+    this.rootedAccounts = rootedAccounts;
     this.parent = parent;
   }
 
@@ -45,7 +45,7 @@ public final class Bank {
 
   /// Creates a child bank for the next block.
   public Bank next() {
-    return new Bank(settled, this);
+    return new Bank(rootedAccounts, this);
   }
 
   /// Returns an account, or empty if it has no lamports.
@@ -60,7 +60,7 @@ public final class Bank {
         return account;
       }
     }
-    return settled.getOrDefault(key, Account.EMPTY);
+    return rootedAccounts.getOrDefault(key, Account.EMPTY);
   }
 
   /// Returns the error of a failed transaction in this block, as JSON.
@@ -104,57 +104,58 @@ public final class Bank {
     }
     Account charged = payer.withLamports(payer.lamports() - fee);
     if (charged.lamports() != 0 && !charged.isRentExempt()) {
-      return Outcome.refused(poor(0));
+      return Outcome.refused(insufficientFundsForRent(0));
     }
     result.put(payerKey, charged);
     if (!message.lookups().isEmpty()) {
       return Outcome.refused("\"AddressLookupTableNotFound\"");
     }
-    Trial trial = new Trial(message, key -> key.equals(payerKey) ? charged : find(key), log);
-    Outcome outcome = run(message, trial);
+    TransactionContext context =
+        new TransactionContext(message, key -> key.equals(payerKey) ? charged : find(key), log);
+    Outcome outcome = run(message, context);
     if (outcome.error().isEmpty()) {
-      result.putAll(trial.changed());
+      result.putAll(context.changed());
     }
     return outcome;
   }
 
-  private static Outcome run(Message message, Trial trial) {
+  private static Outcome run(Message message, TransactionContext context) {
     List<CompiledInstruction> instructions = message.instructions();
     for (CompiledInstruction instruction : instructions) {
       Pubkey program = message.accounts().get(instruction.programIndex());
-      if (!program.equals(WellKnownPrograms.SYSTEM) && !WITHOUT_EFFECT.contains(program)) {
+      if (!program.equals(WellKnownPrograms.SYSTEM) && !NO_OP_PROGRAMS.contains(program)) {
         return Outcome.failed("\"ProgramAccountNotFound\"");
       }
     }
     for (int i = 0; i < instructions.size(); i++) {
       Pubkey program = message.accounts().get(instructions.get(i).programIndex());
-      trial.log("Program " + program + " invoke [1]");
+      context.log("Program " + program + " invoke [1]");
       try {
         if (program.equals(WellKnownPrograms.SYSTEM)) {
-          SystemCalls.run(instructions.get(i), trial);
+          SystemProgramProcessor.run(instructions.get(i), context);
         }
-        trial.log("Program " + program + " success");
+        context.log("Program " + program + " success");
       } catch (InstructionFailure e) {
-        trial.log("Program " + program + " failed: " + e.getMessage());
+        context.log("Program " + program + " failed: " + e.getMessage());
         return Outcome.failed("{\"InstructionError\":[%d,%s]}".formatted(i, e.json()));
       }
     }
-    int index = trial.poorAccount();
-    return index < 0 ? Outcome.DONE : Outcome.failed(poor(index));
+    int index = context.firstAccountBelowRent();
+    return index < 0 ? Outcome.SUCCESS : Outcome.failed(insufficientFundsForRent(index));
   }
 
-  private static String poor(int index) {
+  private static String insufficientFundsForRent(int index) {
     return "{\"InsufficientFundsForRent\":{\"account_index\":" + index + "}}";
   }
 
   /// Roots this bank: merges it and its ancestors into the shared state, which shortens lookups.
   /// Call it from one thread at a time; concurrent reads are safe.
   public void settle() {
-    Bank below = parent;
-    if (below != null) {
-      below.settle();
+    Bank parentBank = parent;
+    if (parentBank != null) {
+      parentBank.settle();
       parent = null;
     }
-    settled.putAll(changed);
+    rootedAccounts.putAll(changed);
   }
 }

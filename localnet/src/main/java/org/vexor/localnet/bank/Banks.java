@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 /// The banks of recent blocks, by slot. One thread adds them, and any thread may read.
 public final class Banks {
   /// How long a block's errors can be queried: twice the lifetime of a blockhash.
-  private static final int REMEMBERED_SLOTS = 300;
+  private static final int RETAINED_SLOTS = 300;
 
   private final ConcurrentSkipListMap<Long, Bank> bySlot = new ConcurrentSkipListMap<>();
 
@@ -29,6 +29,6 @@ public final class Banks {
   /// Roots the bank of a finalized slot, and discards old banks.
   public void settle(long slot) {
     at(slot).settle();
-    bySlot.headMap(slot - REMEMBERED_SLOTS).clear();
+    bySlot.headMap(slot - RETAINED_SLOTS).clear();
   }
 }

@@ -6,14 +6,14 @@ final class InstructionFailure extends Exception {
 
   private final String json;
 
-  private InstructionFailure(String json, String words) {
-    super(words, null, false, false);
+  private InstructionFailure(String json, String message) {
+    super(message, null, false, false);
     this.json = json;
   }
 
   /// Creates an error with a variant name from solana-instruction-error.
-  static InstructionFailure named(String name, String words) {
-    return new InstructionFailure('"' + name + '"', words);
+  static InstructionFailure named(String name, String message) {
+    return new InstructionFailure('"' + name + '"', message);
   }
 
   /// Creates a program-specific error.

@@ -7,7 +7,7 @@ import java.util.Optional;
 /// @param isCharged whether its fee was paid, so that it can be included in a block
 /// @param error the `err` field of its status, as JSON; empty on success
 public record Outcome(boolean isCharged, Optional<String> error) {
-  static final Outcome DONE = new Outcome(true, Optional.empty());
+  static final Outcome SUCCESS = new Outcome(true, Optional.empty());
 
   /// The transaction cannot be included in a block.
   static Outcome refused(String error) {

@@ -18,22 +18,22 @@ import org.vexor.solana.Signature;
 /// slots. Thread-safe; listeners are called without the lock.
 public final class ChainView {
   /// The number of blocks whose transactions are kept: twice the lifetime of a blockhash.
-  private static final int REMEMBERED_BLOCKS = 2 * RecentBlocks.BLOCKHASH_LIFE;
+  private static final int RETAINED_BLOCKS = 2 * RecentBlocks.BLOCKHASH_LIFE;
 
   /// A missing parent is given up on once more than this many blocks are waiting.
-  private static final int PATIENCE_BLOCKS = 16;
+  private static final int MAX_ORPHANS = 16;
 
   private final RecentBlocks blocks;
-  private final Agreement agreement;
+  private final CommitmentTracker commitment;
   private final Map<Signature, Long> slots = new HashMap<>();
-  private final ArrayDeque<SeenBlock> remembered = new ArrayDeque<>();
-  private final TreeMap<Long, SeenBlock> early = new TreeMap<>();
-  private final TreeMap<Long, SeenBlock> aside = new TreeMap<>();
+  private final ArrayDeque<SeenBlock> retained = new ArrayDeque<>();
+  private final TreeMap<Long, SeenBlock> orphans = new TreeMap<>();
+  private final TreeMap<Long, SeenBlock> abandoned = new TreeMap<>();
   private final List<Consumer<SeenBlock>> listeners = new CopyOnWriteArrayList<>();
   private final List<Runnable> finalListeners = new CopyOnWriteArrayList<>();
 
   /// Finalized slots whose blocks have not arrived yet.
-  private final TreeSet<Long> finalAhead = new TreeSet<>();
+  private final TreeSet<Long> pendingFinalized = new TreeSet<>();
 
   private long confirmed;
   private long rooted;
@@ -41,7 +41,7 @@ public final class ChainView {
   /// @param stakes lamports by vote account
   public ChainView(Hash genesis, Map<Pubkey, Long> stakes) {
     blocks = new RecentBlocks(genesis);
-    agreement = new Agreement(stakes);
+    commitment = new CommitmentTracker(stakes);
   }
 
   /// Adds a listener for each block in chain order. It runs on the thread that calls [#seen].
@@ -60,18 +60,18 @@ public final class ChainView {
 
   private synchronized List<SeenBlock> connect(SeenBlock block) {
     if (block.slot() > blocks.latest().slot()) {
-      early.put(block.slot(), block);
+      orphans.put(block.slot(), block);
     }
     List<SeenBlock> connected = new ArrayList<>();
-    while (!early.isEmpty()) {
-      List<SeenBlock> path = pathTo(early.firstEntry().getValue());
-      if (path.isEmpty() && early.size() <= PATIENCE_BLOCKS) {
+    while (!orphans.isEmpty()) {
+      List<SeenBlock> path = pathTo(orphans.firstEntry().getValue());
+      if (path.isEmpty() && orphans.size() <= MAX_ORPHANS) {
         break;
       }
-      SeenBlock next = early.pollFirstEntry().getValue();
+      SeenBlock next = orphans.pollFirstEntry().getValue();
       leaveFork(path.isEmpty() ? next.parent() : path.getFirst().parent());
       for (SeenBlock each : path.isEmpty() ? List.of(next) : path) {
-        take(each);
+        append(each);
         connected.add(each);
       }
     }
@@ -84,7 +84,7 @@ public final class ChainView {
     SeenBlock first = block;
     path.push(first);
     while (blocks.at(first.parent()).slot() != first.parent()) {
-      first = aside.get(first.parent());
+      first = abandoned.get(first.parent());
       if (first == null) {
         return List.of();
       }
@@ -95,26 +95,26 @@ public final class ChainView {
 
   /// Moves the blocks above `slot` off the chain, keeping them in case their fork is extended.
   private void leaveFork(long slot) {
-    while (!remembered.isEmpty() && remembered.getLast().slot() > slot) {
-      SeenBlock left = remembered.removeLast();
-      left.transactions().forEach(slots::remove);
-      aside.put(left.slot(), left);
+    while (!retained.isEmpty() && retained.getLast().slot() > slot) {
+      SeenBlock removed = retained.removeLast();
+      removed.transactions().forEach(slots::remove);
+      abandoned.put(removed.slot(), removed);
     }
-    aside.headMap(rooted).clear();
+    abandoned.headMap(rooted).clear();
   }
 
-  private void take(SeenBlock block) {
+  private void append(SeenBlock block) {
     blocks.add(block.slot(), block.parent(), block.blockhash());
     block.transactions().forEach(signature -> slots.put(signature, block.slot()));
-    remembered.addLast(block);
-    if (remembered.size() > REMEMBERED_BLOCKS) {
-      remembered.removeFirst().transactions().forEach(slots::remove);
+    retained.addLast(block);
+    if (retained.size() > RETAINED_BLOCKS) {
+      retained.removeFirst().transactions().forEach(slots::remove);
     }
-    block.votes().forEach(vote -> agreement.voted(vote.voteAccount(), vote.tower()));
-    confirmed = Math.max(confirmed, agreement.confirmed());
-    rooted = Math.max(rooted, agreement.rooted());
-    if (finalAhead.contains(block.slot())) {
-      settle(block.slot());
+    block.votes().forEach(vote -> commitment.voted(vote.voteAccount(), vote.tower()));
+    confirmed = Math.max(confirmed, commitment.confirmed());
+    rooted = Math.max(rooted, commitment.rooted());
+    if (pendingFinalized.contains(block.slot())) {
+      root(block.slot());
     }
   }
 
@@ -127,23 +127,23 @@ public final class ChainView {
   public void finalized(long slot) {
     synchronized (this) {
       if (blocks.at(slot).slot() == slot) {
-        settle(slot);
+        root(slot);
       } else if (slot > rooted) {
-        finalAhead.add(slot); // the current chain may be a different fork
+        pendingFinalized.add(slot); // the current chain may be a different fork
       }
     }
     finalListeners.forEach(Runnable::run);
   }
 
-  private void settle(long slot) {
+  private void root(long slot) {
     confirmed = Math.max(confirmed, slot);
     rooted = Math.max(rooted, slot);
-    finalAhead.headSet(slot, true).clear();
+    pendingFinalized.headSet(slot, true).clear();
   }
 
   /// Records an Alpenglow vote.
   public synchronized void voted(Pubkey voteAccount, long slot) {
-    agreement.voted(voteAccount, slot, rooted);
+    commitment.voted(voteAccount, slot, rooted);
   }
 
   /// Returns the chain's recent blocks.
@@ -169,11 +169,11 @@ public final class ChainView {
 
   /// Returns a vote account's last voted slot, or 0.
   public synchronized long votedBy(Pubkey voteAccount) {
-    return agreement.votedBy(voteAccount);
+    return commitment.votedBy(voteAccount);
   }
 
   /// Returns a vote account's root slot, or 0.
   public synchronized long rootOf(Pubkey voteAccount) {
-    return agreement.rootOf(voteAccount);
+    return commitment.rootOf(voteAccount);
   }
 }

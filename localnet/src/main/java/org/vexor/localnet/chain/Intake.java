@@ -22,10 +22,10 @@ import org.vexor.solana.transaction.TransactionView;
 /// to the block producer's thread.
 public final class Intake {
   /// About four slots at 10,000 transactions per second.
-  private static final int POOL = 1 << 14;
+  private static final int POOL_CAPACITY = 1 << 14;
 
   /// Covers the lifetime of a blockhash even if every other block is abandoned.
-  private static final int REMEMBERED_BLOCKS = 2 * RecentBlocks.BLOCKHASH_LIFE;
+  private static final int RETAINED_BLOCKS = 2 * RecentBlocks.BLOCKHASH_LIFE;
 
   private final List<MpscAtomicArrayQueue<byte[]>> pools = new ArrayList<>();
   private final RecentBlocks chain;
@@ -34,12 +34,12 @@ public final class Intake {
   private final Set<Signature> included = new HashSet<>();
 
   /// Blocks by slot, including abandoned forks, which may still be extended.
-  private final TreeMap<Long, Taken> blocks = new TreeMap<>();
+  private final TreeMap<Long, BlockSignatures> blocks = new TreeMap<>();
 
   private final AtomicLongArray counts = new AtomicLongArray(IntakeCount.values().length);
   private final TransactionView view = new TransactionView();
   private final Ed25519Verifier verifier = new Ed25519Verifier();
-  private Taken ofThisBlock = new Taken(0, 0);
+  private BlockSignatures currentBlock = new BlockSignatures(0, 0);
 
   /// The slot of the current block's parent.
   private long latest;
@@ -47,8 +47,8 @@ public final class Intake {
   private long parent = Long.MAX_VALUE;
 
   /// The signatures included in one block.
-  private record Taken(long slot, long parent, List<Signature> signatures) {
-    Taken(long slot, long parent) {
+  private record BlockSignatures(long slot, long parent, List<Signature> signatures) {
+    BlockSignatures(long slot, long parent) {
       this(slot, parent, new ArrayList<>());
     }
   }
@@ -57,7 +57,7 @@ public final class Intake {
   /// @param chain provides the valid blockhashes
   public Intake(int leaders, RecentBlocks chain) {
     for (int leader = 0; leader < leaders; leader++) {
-      pools.add(new MpscAtomicArrayQueue<>(POOL));
+      pools.add(new MpscAtomicArrayQueue<>(POOL_CAPACITY));
     }
     this.chain = chain;
   }
@@ -76,23 +76,23 @@ public final class Intake {
 
   /// Starts the block of a slot. Transactions from other forks, or from an unfinished block, become
   /// eligible again.
-  public void begin(long slot, long onTopOf) {
-    parent = onTopOf;
-    forget(ofThisBlock);
-    if (onTopOf != latest) {
+  public void begin(long slot, long parentSlot) {
+    parent = parentSlot;
+    forget(currentBlock);
+    if (parentSlot != latest) {
       included.clear();
-      Taken below = blocks.get(onTopOf);
-      while (below != null) {
-        included.addAll(below.signatures());
+      BlockSignatures ancestor = blocks.get(parentSlot);
+      while (ancestor != null) {
+        included.addAll(ancestor.signatures());
         // Slot 0 is its own parent.
-        below = below.parent() < below.slot() ? blocks.get(below.parent()) : null;
+        ancestor = ancestor.parent() < ancestor.slot() ? blocks.get(ancestor.parent()) : null;
       }
-      latest = onTopOf;
+      latest = parentSlot;
     }
-    ofThisBlock = new Taken(slot, onTopOf);
+    currentBlock = new BlockSignatures(slot, parentSlot);
   }
 
-  private void forget(Taken block) {
+  private void forget(BlockSignatures block) {
     block.signatures().forEach(included::remove);
   }
 
@@ -111,12 +111,12 @@ public final class Intake {
       if (bytes == null) {
         break;
       }
-      IntakeCount outcome = judge(bytes);
+      IntakeCount outcome = validate(bytes);
       if (outcome == IntakeCount.INCLUDED) {
         Transaction transaction = Transaction.of(view);
         if (block.test(transaction)) {
           included.add(transaction.signatures().getFirst());
-          ofThisBlock.signatures().add(transaction.signatures().getFirst());
+          currentBlock.signatures().add(transaction.signatures().getFirst());
           taken.add(transaction);
         } else {
           outcome = IntakeCount.UNPAID;
@@ -127,7 +127,7 @@ public final class Intake {
     return taken;
   }
 
-  private IntakeCount judge(byte[] bytes) {
+  private IntakeCount validate(byte[] bytes) {
     if (view.parseExact(bytes, 0, bytes.length) != TransactionRefusal.NONE
         || view.sanitize() != TransactionRefusal.NONE) {
       return IntakeCount.MALFORMED;
@@ -148,10 +148,10 @@ public final class Intake {
 
   /// Completes the current block, and forgets signatures whose blockhash has expired.
   public void made() {
-    latest = ofThisBlock.slot();
-    blocks.put(latest, ofThisBlock);
-    ofThisBlock = new Taken(0, 0);
-    if (blocks.size() > REMEMBERED_BLOCKS) {
+    latest = currentBlock.slot();
+    blocks.put(latest, currentBlock);
+    currentBlock = new BlockSignatures(0, 0);
+    if (blocks.size() > RETAINED_BLOCKS) {
       forget(blocks.pollFirstEntry().getValue());
     }
   }

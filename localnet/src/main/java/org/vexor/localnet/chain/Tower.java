@@ -18,7 +18,7 @@ public final class Tower {
   /// @param bankHash a stand-in, since the localnet computes no bank hash
   /// @param blockId the id of the block in that slot
   public TowerSync vote(long slot, Hash bankHash, long timestampSeconds, Hash blockId) {
-    while (!lockouts.isEmpty() && bindsUntil(lockouts.getLast()) < slot) {
+    while (!lockouts.isEmpty() && lastLockedOutSlot(lockouts.getLast()) < slot) {
       lockouts.removeLast();
     }
     if (lockouts.size() == TowerSync.MAXIMUM_LOCKOUTS) {
@@ -35,7 +35,7 @@ public final class Tower {
     return new TowerSync(root, lockouts, bankHash, OptionalLong.of(timestampSeconds), blockId);
   }
 
-  private static long bindsUntil(Lockout lockout) {
+  private static long lastLockedOutSlot(Lockout lockout) {
     return lockout.slot() + (1L << lockout.confirmationCount());
   }
 }

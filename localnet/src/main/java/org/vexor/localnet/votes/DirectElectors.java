@@ -20,11 +20,11 @@ public final class DirectElectors implements Electors {
   private final Electorate electorate;
   private final LongSupplier clockNs;
   private final List<VotorAgent> voters = new ArrayList<>();
-  private final Queue<Letter> letters = new ConcurrentLinkedQueue<>();
+  private final Queue<Envelope> inFlight = new ConcurrentLinkedQueue<>();
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private volatile Optional<Links> links = Optional.empty();
 
-  private record Letter(int from, int to, ByteBuffer datagram) {}
+  private record Envelope(int from, int to, ByteBuffer datagram) {}
 
   /// @param listeners the listener by node, called from this constructor and from [#doWork]
   public DirectElectors(
@@ -45,7 +45,7 @@ public final class DirectElectors implements Electors {
   private void send(int from, byte[] datagram) {
     for (int to = 0; to < electorate.electors().size(); to++) {
       if (to != from) {
-        letters.add(new Letter(from, to, ByteBuffer.wrap(datagram)));
+        inFlight.add(new Envelope(from, to, ByteBuffer.wrap(datagram)));
       }
     }
   }
@@ -56,11 +56,11 @@ public final class DirectElectors implements Electors {
   }
 
   @Override
-  public void follow(Links now) {
-    links = Optional.of(now);
+  public void follow(Links current) {
+    links = Optional.of(current);
   }
 
-  private boolean hears(int to, int from) {
+  private boolean canReceive(int to, int from) {
     return links.isEmpty() || links.get().hears(to, from);
   }
 
@@ -85,8 +85,8 @@ public final class DirectElectors implements Electors {
       next.run();
       work++;
     }
-    for (Letter next = letters.poll(); next != null; next = letters.poll()) {
-      if (hears(next.to(), next.from())) {
+    for (Envelope next = inFlight.poll(); next != null; next = inFlight.poll()) {
+      if (canReceive(next.to(), next.from())) {
         boolean _ =
             voters
                 .get(next.to())
@@ -98,7 +98,7 @@ public final class DirectElectors implements Electors {
       work++;
     }
     for (int node = 0; node < voters.size(); node++) {
-      if (hears(node, node)) {
+      if (canReceive(node, node)) {
         work += voters.get(node).doWork(nowNs);
       }
     }

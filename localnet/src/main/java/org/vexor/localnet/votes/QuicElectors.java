@@ -79,12 +79,12 @@ public final class QuicElectors implements Electors {
     }
   }
 
-  private Map<Pubkey, InetSocketAddress> peers(int of, Links links) {
-    Map<Pubkey, InetSocketAddress> peers = new HashMap<>(links.listeners(of));
+  private Map<Pubkey, InetSocketAddress> peers(int sender, Links links) {
+    Map<Pubkey, InetSocketAddress> peers = new HashMap<>(links.listeners(sender));
     for (int node = 0; node < voters.size(); node++) {
       Pubkey identity = electorate.electors().get(node).identity().publicKey();
-      if (node != of && links.hears(node, of)) {
-        links.address(node, of).ifPresent(address -> peers.put(identity, address));
+      if (node != sender && links.hears(node, sender)) {
+        links.address(node, sender).ifPresent(address -> peers.put(identity, address));
       }
     }
     return peers;

@@ -23,9 +23,9 @@ public final class Verdicts implements VotorListener {
   /// reward_certificate).
   private static final long REWARD_SLOTS = 8;
 
-  private static final int REMEMBERED_SLOTS = 64;
+  private static final int RETAINED_SLOTS = 64;
 
-  private final Hearer hearer;
+  private final Hearer listener;
   private final ConcurrentSkipListMap<Long, Certificate> notarized = new ConcurrentSkipListMap<>();
   private final ConcurrentSkipListMap<Long, Certificate> skipped = new ConcurrentSkipListMap<>();
   private volatile Optional<Finality> last = Optional.empty();
@@ -45,40 +45,40 @@ public final class Verdicts implements VotorListener {
     void notarized(Certificate certificate);
   }
 
-  public Verdicts(Hearer hearer) {
-    this.hearer = hearer;
+  public Verdicts(Hearer listener) {
+    this.listener = listener;
   }
 
   @Override
   public void finalized(Finality finality) {
     last = Optional.of(finality);
-    hearer.finalized(finality);
+    listener.finalized(finality);
   }
 
   @Override
   public void parentReady(long slot, BlockRef parent) {
-    hearer.parentReady(slot, parent);
+    listener.parentReady(slot, parent);
   }
 
   @Override
   public void certified(Certificate certificate) {
     switch (certificate.kind()) {
       case NOTARIZE -> {
-        remember(notarized, certificate);
-        hearer.notarized(certificate);
+        store(notarized, certificate);
+        listener.notarized(certificate);
       }
       case SKIP -> {
-        remember(skipped, certificate);
-        hearer.skipped(certificate.slot());
+        store(skipped, certificate);
+        listener.skipped(certificate.slot());
       }
       default -> {}
     }
   }
 
-  private static void remember(
-      ConcurrentSkipListMap<Long, Certificate> shelf, Certificate certificate) {
-    shelf.put(certificate.slot(), certificate);
-    shelf.headMap(certificate.slot() - REMEMBERED_SLOTS).clear();
+  private static void store(
+      ConcurrentSkipListMap<Long, Certificate> bySlot, Certificate certificate) {
+    bySlot.put(certificate.slot(), certificate);
+    bySlot.headMap(certificate.slot() - RETAINED_SLOTS).clear();
   }
 
   /// Returns the footer for a block that this node is producing.

@@ -48,14 +48,14 @@ final class BankTest {
   @Test
   void movesLamportsAndTakesTheFee() {
     Bank bank = genesis.next();
-    assertEquals(Outcome.DONE, bank.execute(transfer(rich, other, 3 * SOL)));
+    assertEquals(Outcome.SUCCESS, bank.execute(transfer(rich, other, 3 * SOL)));
     assertEquals(7 * SOL - FEE, balance(bank, rich.pubkey()));
     assertEquals(3 * SOL, balance(bank, other));
     assertEquals(10 * SOL, balance(genesis, rich.pubkey()), "the block before stays as it was");
   }
 
   @Test
-  void saysAsAgaveDoesWhyTransfersFail() {
+  void transferErrorsMatchAgave() {
     Bank bank = genesis.next();
     assertEquals(Outcome.refused("\"AccountNotFound\""), bank.execute(transfer(poor, other, SOL)));
     Transaction tooMuch = transfer(rich, other, 11 * SOL);
@@ -76,14 +76,14 @@ final class BankTest {
   }
 
   @Test
-  void keepsAccountsFromHoldingLessThanTheirRent() {
+  void rejectsBalanceBelowRentExemption() {
     Outcome outcome = genesis.next().execute(transfer(rich, other, 5));
     assertEquals(
         Optional.of("{\"InsufficientFundsForRent\":{\"account_index\":1}}"), outcome.error());
   }
 
   @Test
-  void makesAccountsWithDataForAProgram() {
+  void createsProgramOwnedAccount() {
     Pubkey owner = Keypair.generate().publicKey();
     byte[] data =
         new WireWriter(new byte[52]).u32(0).u64(SOL).u64(165).bytes(owner.bytes()).toByteArray();
@@ -95,9 +95,9 @@ final class BankTest {
                 AccountMeta.writableSigner(poor.pubkey())),
             Octets.of(data));
     Bank bank = genesis.next();
-    assertEquals(Outcome.DONE, bank.execute(transaction(create, rich, poor)));
-    Account made = bank.account(poor.pubkey()).orElseThrow();
-    assertEquals(new Account(SOL, owner, Octets.of(new byte[165])), made);
+    assertEquals(Outcome.SUCCESS, bank.execute(transaction(create, rich, poor)));
+    Account created = bank.account(poor.pubkey()).orElseThrow();
+    assertEquals(new Account(SOL, owner, Octets.of(new byte[165])), created);
     assertFalse(
         bank.execute(transfer(poor, other, 1)).isCharged(), "a program's account pays none");
     assertEquals(
@@ -106,18 +106,18 @@ final class BankTest {
   }
 
   @Test
-  void refusesDamagedCallsAndProgramsThatAreNotThere() {
+  void rejectsTruncatedInstructionsAndUnknownPrograms() {
     Bank bank = genesis.next();
     for (int length = 0; length < 12; length++) {
-      byte[] cut = new byte[length];
+      byte[] truncated = new byte[length];
       if (length > 0) {
-        cut[0] = 2;
+        truncated[0] = 2;
       }
       Instruction damaged =
           new Instruction(
               WellKnownPrograms.SYSTEM,
               List.of(AccountMeta.writableSigner(rich.pubkey()), AccountMeta.writable(other)),
-              Octets.of(cut));
+              Octets.of(truncated));
       assertEquals(
           Optional.of("{\"InstructionError\":[0,\"InvalidInstructionData\"]}"),
           bank.execute(transaction(damaged, rich)).error());

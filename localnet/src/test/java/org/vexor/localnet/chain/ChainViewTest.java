@@ -19,7 +19,7 @@ final class ChainViewTest {
   private static final Pubkey SMALL = key(2);
 
   private final ChainView view = new ChainView(HASH, Map.of(BIG, 60L, SMALL, 40L));
-  private final List<Long> told = new ArrayList<>();
+  private final List<Long> notifiedSlots = new ArrayList<>();
 
   private static Pubkey key(int number) {
     byte[] bytes = new byte[Pubkey.LENGTH];
@@ -43,7 +43,7 @@ final class ChainViewTest {
   }
 
   @Test
-  void tellsInWhichBlockATransactionIs() {
+  void findsSlotOfTransaction() {
     see(1, 0);
     assertEquals(OptionalLong.of(1), view.slotOf(signature(1)));
     assertEquals(OptionalLong.empty(), view.slotOf(signature(2)));
@@ -51,16 +51,16 @@ final class ChainViewTest {
 
   @Test
   void aBlockWaitsForItsParent() {
-    view.onBlock(block -> told.add(block.slot()));
+    view.onBlock(block -> notifiedSlots.add(block.slot()));
     see(2, 1);
-    assertEquals(List.of(), told);
+    assertEquals(List.of(), notifiedSlots);
     see(1, 0);
-    assertEquals(List.of(1L, 2L), told);
+    assertEquals(List.of(1L, 2L), notifiedSlots);
     assertEquals(2, view.blocks().latest().height());
   }
 
   @Test
-  void aBlockThatNeverComesIsNotWaitedForForEver() {
+  void givesUpOnMissingParent() {
     see(1, 0);
     for (long slot = 3; slot < 30; slot++) {
       see(slot, slot - 1);
@@ -101,7 +101,7 @@ final class ChainViewTest {
   }
 
   @Test
-  void aFinalBlockThatIsNotHereYetMakesNoOtherForkFinal() {
+  void finalizingUnseenBlockDoesNotRootAnotherFork() {
     see(1, 0);
     see(2, 1);
     view.finalized(4);

@@ -37,7 +37,7 @@ final class IntakeTest {
   }
 
   @Test
-  void givesEachLeaderWhatReachedIt() {
+  void keepsSeparatePoolPerLeader() {
     Transaction transfer = transfer(1, hash(0));
     assertTrue(intake.offer(1, transfer.toByteArray()));
     assertEquals(List.of(), intake.take(0, 10));
@@ -46,7 +46,7 @@ final class IntakeTest {
   }
 
   @Test
-  void whatReachesTwoLeadersIsInOneBlock() {
+  void deduplicatesAcrossLeaders() {
     byte[] transfer = transfer(1, hash(0)).toByteArray();
     intake.offer(0, transfer.clone());
     intake.offer(1, transfer.clone());
@@ -57,7 +57,7 @@ final class IntakeTest {
   }
 
   @Test
-  void refusesUnderAReason() {
+  void countsRejectionsByReason() {
     byte[] forged = transfer(1, hash(0)).toByteArray();
     forged[5] ^= 1;
     intake.offer(0, forged);
@@ -70,7 +70,7 @@ final class IntakeTest {
   }
 
   @Test
-  void aBlockhashIsGoodForItsTimeAndNoTransactionLandsTwiceInIt() {
+  void deduplicatesForLifetimeOfBlockhash() {
     Transaction transfer = transfer(1, hash(0));
     intake.offer(0, transfer.toByteArray());
     assertEquals(1, intake.take(0, 10).size());
@@ -88,7 +88,7 @@ final class IntakeTest {
   }
 
   @Test
-  void whatADroppedBlockHeldMayComeAgainButNotByItsBlockhash() {
+  void abandonedForkFreesTransactionsAndInvalidatesBlockhash() {
     byte[] transfer = transfer(1, hash(0)).toByteArray();
     intake.begin(1, 0);
     intake.offer(0, transfer.clone());
@@ -107,7 +107,7 @@ final class IntakeTest {
   }
 
   @Test
-  void aBlockThatWasLeftOutStillHoldsWhatItDidWhenOthersBuildOnIt() {
+  void deduplicatesAgainstRevivedFork() {
     byte[] transfer = transfer(1, hash(0)).toByteArray();
     intake.begin(1, 0);
     intake.offer(0, transfer.clone());
@@ -122,7 +122,7 @@ final class IntakeTest {
   }
 
   @Test
-  void whatAnUnfinishedBlockTookMayComeAgain() {
+  void unfinishedBlockFreesTransactions() {
     byte[] transfer = transfer(1, hash(0)).toByteArray();
     intake.begin(1, 0);
     intake.offer(0, transfer.clone());
@@ -133,7 +133,7 @@ final class IntakeTest {
   }
 
   @Test
-  void aFullPoolSaysSo() {
+  void fullPoolRejectsAndCounts() {
     byte[] transfer = transfer(1, hash(0)).toByteArray();
     int taken = 0;
     while (intake.offer(0, transfer)) {

@@ -27,7 +27,7 @@ final class TowerTest {
   }
 
   @Test
-  void votesWhoseLockoutIsOverGo() {
+  void popsVotesWithExpiredLockouts() {
     vote(1);
     vote(2);
     vote(3);

@@ -31,41 +31,41 @@ final class QuicElectorsTest {
   private static final BlockRef GENESIS = new BlockRef(0, Hash.ZERO);
 
   @Test
-  void whoListensWithoutAVoteLearnsWhatIsFinal() throws Exception {
+  void nonVotingListenerLearnsFinality() throws Exception {
     List<Electorate.Elector> electors =
         List.of(elector(3_000_000), elector(2_000_000), elector(1_000_000));
     var electorate = new Electorate(electors, SHRED_VERSION, GENESIS, new Pace(250_000_000));
-    Keypair guest = Keypair.generate();
-    BlockingQueue<Finality> heard = new LinkedBlockingQueue<>();
-    VotorListener ear =
+    Keypair external = Keypair.generate();
+    BlockingQueue<Finality> finalizations = new LinkedBlockingQueue<>();
+    VotorListener listener =
         new VotorListener() {
           @Override
           public void finalized(Finality finality) {
-            heard.add(finality);
+            finalizations.add(finality);
           }
         };
-    try (PortLoops guestLoops = loops("guest");
+    try (PortLoops externalLoops = loops("guest");
         VotorNode node =
             VotorNode.start(
-                guestLoops,
+                externalLoops,
                 ANY,
-                guest,
+                external,
                 VotorSetup.listener(
-                    guest.publicKey(),
+                    external.publicKey(),
                     SHRED_VERSION,
                     slot -> Optional.of(electorate.ranks()),
                     VotorSetup.NOTHING_KNOWN),
-                ear)) {
+                listener)) {
       var voters = new QuicElectors(electorate, loops("voters"), ANY, _ -> VotorListener.NONE);
       try {
-        voters.follow(links(voters, Map.of(guest.publicKey(), node.server().localAddress())));
+        voters.follow(links(voters, Map.of(external.publicKey(), node.server().localAddress())));
         byte[] id = new byte[Hash.LENGTH];
         id[0] = 1;
         BlockRef block = new BlockRef(1, Hash.of(id));
         for (int each = 0; each < electors.size(); each++) {
           voters.complete(each, block, GENESIS);
         }
-        Finality last = heard.poll(2, TimeUnit.MINUTES);
+        Finality last = finalizations.poll(2, TimeUnit.MINUTES);
         assertNotNull(last, "the guest heard of no final block");
         assertEquals(block, last.block());
       } finally {
@@ -82,7 +82,8 @@ final class QuicElectorsTest {
     return PortLoops.start(name, 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
   }
 
-  private static Electors.Links links(Electors voters, Map<Pubkey, InetSocketAddress> audience) {
+  private static Electors.Links links(
+      Electors voters, Map<Pubkey, InetSocketAddress> externalNodes) {
     return new Electors.Links() {
       @Override
       public boolean hears(int to, int from) {
@@ -96,7 +97,7 @@ final class QuicElectorsTest {
 
       @Override
       public Map<Pubkey, InetSocketAddress> listeners(int by) {
-        return audience;
+        return externalNodes;
       }
     };
   }

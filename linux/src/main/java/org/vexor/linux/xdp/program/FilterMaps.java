@@ -15,7 +15,7 @@ import org.vexor.linux.bpf.BpfMap;
 /// @param allowed LPM trie keyed by port and source address, for restricted ports
 /// @param counts array of [FilterCounts] indexed by receive queue
 record FilterMaps(
-    BpfMap ports, BpfMap near, BpfMap open, BpfMap sockets, BpfMap allowed, BpfMap counts)
+    BpfMap ports, BpfMap inlineKeys, BpfMap open, BpfMap sockets, BpfMap allowed, BpfMap counts)
     implements AutoCloseable {
   static final byte OPEN = 1;
   static final byte RESTRICTED = 2;
@@ -34,7 +34,8 @@ record FilterMaps(
     List<BpfMap> maps = new ArrayList<>();
     try {
       maps.add(BpfMap.create(BpfMap.Type.ARRAY, 4, 4, PORTS, "vexor_ports"));
-      maps.add(BpfMap.create(BpfMap.Type.ARRAY, 4, FilterProgram.NEAR_BYTES, 1, "vexor_near"));
+      maps.add(
+          BpfMap.create(BpfMap.Type.ARRAY, 4, FilterProgram.INLINE_VALUE_BYTES, 1, "vexor_near"));
       maps.add(BpfMap.create(BpfMap.Type.HASH, FilterProgram.KEY_BYTES, 1, MAX_OPEN, "vexor_open"));
       maps.add(BpfMap.create(BpfMap.Type.XSKMAP, 4, 4, queues, "vexor_sockets"));
       maps.add(
@@ -50,6 +51,6 @@ record FilterMaps(
 
   @Override
   public void close() {
-    List.of(ports, near, open, sockets, allowed, counts).forEach(BpfMap::close);
+    List.of(ports, inlineKeys, open, sockets, allowed, counts).forEach(BpfMap::close);
   }
 }

@@ -46,24 +46,24 @@ final class FilterProgram {
   private static final int V4_MAPPED = 0xffff; // between two zero bytes and the IPv4 address
 
   /// The range of the IPv4 header length, in 32-bit words.
-  private static final int LEAST_WORDS = 5;
+  private static final int MIN_IHL = 5;
 
-  private static final int MOST_WORDS = 15;
+  private static final int MAX_IHL = 15;
 
   private static final int IPPROTO_UDP = 17;
   private static final int ETHERNET = 14;
   private static final int TAG = 4;
 
   /// The number of endpoint keys that are compared inline, without a hash lookup.
-  static final int NEAR = 8;
+  static final int INLINE_KEY_COUNT = 8;
 
   static final int KEY_BYTES = 24;
 
-  /// Offsets in the [FilterMaps#near] value, which starts with the number of open endpoints.
-  private static final int NEAR_MASK = 8;
+  /// Offsets in the [FilterMaps#inlineKeys] value, which starts with the number of open endpoints.
+  private static final int INLINE_MASK_OFFSET = 8;
 
-  private static final int NEAR_KEYS = 16;
-  static final int NEAR_BYTES = NEAR_KEYS + KEY_BYTES * NEAR;
+  private static final int INLINE_KEYS_OFFSET = 16;
+  static final int INLINE_VALUE_BYTES = INLINE_KEYS_OFFSET + KEY_BYTES * INLINE_KEY_COUNT;
 
   private static final int KEY = -KEY_BYTES;
   private static final int PORT_KEY = KEY - 8;
@@ -75,16 +75,16 @@ final class FilterProgram {
 
   /// @param maxFrameBytes longer frames are passed to the kernel
   /// @param passPartialChecksums whether datagrams with a partial checksum are passed to the kernel
-  static byte[] assemble(FilterMaps maps, int maxFrameBytes, boolean unfinished) {
+  static byte[] assemble(FilterMaps maps, int maxFrameBytes, boolean passPartialChecksums) {
     Assembler a = new Assembler();
     ethernet(a, maxFrameBytes);
-    ipv6(a, unfinished);
-    ipv4(a, unfinished);
+    ipv6(a, passPartialChecksums);
+    ipv4(a, passPartialChecksums);
     matchPort(a, maps.ports());
-    matchNear(a, maps.near());
-    matchAll(a, maps.open());
+    matchInline(a, maps.inlineKeys());
+    matchHash(a, maps.open());
     a.label("ours");
-    FilterVerdict.give(a, maps, unfinished);
+    FilterVerdict.emit(a, maps, passPartialChecksums);
     a.label("pass").move(R0, XDP_PASS).exit();
     return a.assemble();
   }
@@ -92,22 +92,22 @@ final class FilterProgram {
   private static void ethernet(Assembler a, int maxFrameBytes) {
     a.move(R6, R1).load32(R2, R1, MD_DATA).load32(R3, R1, MD_DATA_END);
     a.move(R4, R2).plus(R4, maxFrameBytes).jumpIfGreater(R3, R4, "pass");
-    bound(a, ETHERNET)
+    checkBounds(a, ETHERNET)
         .load16(R5, R2, 12)
         .jumpIfEqual(R5, ETH_P_IP, "ipv4")
         .jumpIfEqual(R5, ETH_P_IPV6, "ipv6")
         .jumpIfNotEqual(R5, ETH_P_8021Q, "pass")
         .plus(R2, TAG);
-    bound(a, ETHERNET)
+    checkBounds(a, ETHERNET)
         .load16(R5, R2, 12)
         .jumpIfEqual(R5, ETH_P_IP, "ipv4")
         .jumpIfNotEqual(R5, ETH_P_IPV6, "pass");
   }
 
   /// Parses IPv6. Packets with extension headers are passed to the kernel.
-  private static void ipv6(Assembler a, boolean unfinished) {
+  private static void ipv6(Assembler a, boolean passPartialChecksums) {
     a.label("ipv6");
-    bound(a, ETHERNET + 40 + 8)
+    checkBounds(a, ETHERNET + 40 + 8)
         .load8(R5, R2, ETHERNET + 6)
         .jumpIfNotEqual(R5, IPPROTO_UDP, "pass")
         .load64(R7, R2, ETHERNET + 24)
@@ -117,10 +117,10 @@ final class FilterProgram {
         .load64(R0, R2, ADDRESSES_V6 + 8)
         .store64(R10, FilterVerdict.SOURCE + 8, R0)
         .load16(R5, R2, ETHERNET + 40 + 2);
-    FilterVerdict.noteShredVersion(a, ETHERNET + 40, "noted 6");
-    if (unfinished) {
+    FilterVerdict.saveShredVersion(a, ETHERNET + 40, "noted 6");
+    if (passPartialChecksums) {
       sum(a, ADDRESSES_V6, 8);
-      FilterVerdict.noteChecksum(a, ETHERNET + 40, "whole 6");
+      FilterVerdict.saveChecksumState(a, ETHERNET + 40, "whole 6");
     }
     a.jump("match");
   }
@@ -134,9 +134,9 @@ final class FilterProgram {
     }
   }
 
-  private static void ipv4(Assembler a, boolean unfinished) {
+  private static void ipv4(Assembler a, boolean passPartialChecksums) {
     a.label("ipv4");
-    bound(a, ETHERNET + 20)
+    checkBounds(a, ETHERNET + 20)
         .load8(R5, R2, ETHERNET + 9)
         .jumpIfNotEqual(R5, IPPROTO_UDP, "pass")
         .load16(R5, R2, ETHERNET + 6)
@@ -153,7 +153,7 @@ final class FilterProgram {
         .shiftLeft(R0, 32)
         .plus(R0, R4)
         .store64(R10, FilterVerdict.SOURCE + 8, R0);
-    if (unfinished) {
+    if (passPartialChecksums) {
       sum(a, ADDRESSES_V4, 2);
     }
     a.load8(R5, R2, ETHERNET)
@@ -161,17 +161,17 @@ final class FilterProgram {
         .and(R4, 0xf0)
         .jumpIfNotEqual(R4, 0x40, "pass")
         .and(R5, 0x0f)
-        .jumpIfLess(R5, LEAST_WORDS, "pass")
-        .plus(R2, 4 * LEAST_WORDS);
+        .jumpIfLess(R5, MIN_IHL, "pass")
+        .plus(R2, 4 * MIN_IHL);
     // Not r2 += 4 * r5: without CAP_PERFMON, Spectre mitigation allows only constant offsets.
-    for (int words = LEAST_WORDS; words < MOST_WORDS; words++) {
+    for (int words = MIN_IHL; words < MAX_IHL; words++) {
       a.jumpIfEqual(R5, words, "udp").plus(R2, 4);
     }
     a.label("udp");
-    bound(a, ETHERNET + 8).load16(R5, R2, ETHERNET + 2);
-    FilterVerdict.noteShredVersion(a, ETHERNET, "noted 4");
-    if (unfinished) {
-      FilterVerdict.noteChecksum(a, ETHERNET, "whole 4");
+    checkBounds(a, ETHERNET + 8).load16(R5, R2, ETHERNET + 2);
+    FilterVerdict.saveShredVersion(a, ETHERNET, "noted 4");
+    if (passPartialChecksums) {
+      FilterVerdict.saveChecksumState(a, ETHERNET, "whole 4");
     }
   }
 
@@ -189,15 +189,18 @@ final class FilterProgram {
         .jumpIfEqual(R0, 0, "pass")
         .load32(R0, R0, 0)
         .jumpIfEqual(R0, 0, "pass")
-        .store64(R10, FilterVerdict.OPENNESS, R0);
+        .store64(R10, FilterVerdict.PORT_CONFIG, R0);
   }
 
   /// Compares the first endpoint keys inline. A hash lookup took 25 of the program's 63 ns in a
   /// test run, and few applications open more endpoints than this.
-  private static void matchNear(Assembler a, BpfMap near) {
-    a.loadFirstValue(R1, near).load64(R3, R1, 0).load64(R4, R1, NEAR_MASK).and(R9, R4);
-    for (int i = 0; i < NEAR; i++) {
-      int key = NEAR_KEYS + KEY_BYTES * i;
+  private static void matchInline(Assembler a, BpfMap inlineKeys) {
+    a.loadFirstValue(R1, inlineKeys)
+        .load64(R3, R1, 0)
+        .load64(R4, R1, INLINE_MASK_OFFSET)
+        .and(R9, R4);
+    for (int i = 0; i < INLINE_KEY_COUNT; i++) {
+      int key = INLINE_KEYS_OFFSET + KEY_BYTES * i;
       String other = "other than " + i;
       a.jumpIfLess(R3, i + 1, "pass")
           .load64(R4, R1, key + 16)
@@ -208,10 +211,10 @@ final class FilterProgram {
           .jumpIfEqual(R4, R7, "ours")
           .label(other);
     }
-    a.jumpIfLess(R3, NEAR + 1, "pass");
+    a.jumpIfLess(R3, INLINE_KEY_COUNT + 1, "pass");
   }
 
-  private static void matchAll(Assembler a, BpfMap open) {
+  private static void matchHash(Assembler a, BpfMap open) {
     a.store64(R10, KEY, R7)
         .store64(R10, KEY + 8, R8)
         .store64(R10, KEY + 16, R9)
@@ -223,7 +226,7 @@ final class FilterProgram {
   }
 
   /// Emits the bounds check that lets the verifier accept reading `bytes` from r2.
-  private static Assembler bound(Assembler a, int bytes) {
+  private static Assembler checkBounds(Assembler a, int bytes) {
     return a.move(R4, R2).plus(R4, bytes).jumpIfGreater(R4, R3, "pass");
   }
 }

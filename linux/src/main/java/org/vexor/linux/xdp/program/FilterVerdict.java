@@ -43,10 +43,10 @@ final class FilterVerdict {
   static final int SOURCE = ALLOWED_KEY + 8;
 
   /// The stack offset of the port's value from the `ports` map.
-  static final int OPENNESS = ALLOWED_KEY - 8;
+  static final int PORT_CONFIG = ALLOWED_KEY - 8;
 
   /// The payload's shred version, [#SHORT] or [#UNREADABLE].
-  private static final int VERSION = OPENNESS - 8;
+  private static final int VERSION = PORT_CONFIG - 8;
 
   private static final int SHORT = 1 << 16;
   private static final int UNREADABLE = 2 << 16;
@@ -66,7 +66,7 @@ final class FilterVerdict {
   /// kernel path.
   ///
   /// @param udp the offset of the UDP header from r2; r0 holds the sum of the addresses
-  static void noteChecksum(Assembler a, int udp, String label) {
+  static void saveChecksumState(Assembler a, int udp, String label) {
     a.load16(R4, R2, udp + 4).plus(R0, R4).plus(R0, PROTOCOL);
     for (int fold = 0; fold < 3; fold++) {
       a.move(R4, R0).shiftRight(R4, 16).and(R0, 0xffff).plus(R0, R4);
@@ -80,18 +80,18 @@ final class FilterVerdict {
   }
 
   /// Saves the shred version while the packet pointer is at hand. Overwrites r4 and r9.
-  static void noteShredVersion(Assembler a, int udp, String label) {
+  static void saveShredVersion(Assembler a, int udp, String label) {
     a.load8(R4, R2, udp + 4).shiftLeft(R4, 8).load8(R9, R2, udp + 5).plus(R4, R9);
     a.move(R9, SHORT).jumpIfLess(R4, MIN_SHRED_LENGTH, label).move(R9, UNREADABLE);
     a.move(R4, R2).plus(R4, udp + VERSION_OFFSET + 2).jumpIfGreater(R4, R3, label);
     a.load16(R9, R2, udp + VERSION_OFFSET).label(label).store64(R10, VERSION, R9);
   }
 
-  static void give(Assembler a, FilterMaps maps, boolean unfinished) {
-    if (unfinished) {
+  static void emit(Assembler a, FilterMaps maps, boolean passPartialChecksums) {
+    if (passPartialChecksums) {
       a.load64(R0, R10, CHECKSUM).jumpIfNotEqual(R0, 0, "unfinished");
     }
-    a.load64(R0, R10, OPENNESS)
+    a.load64(R0, R10, PORT_CONFIG)
         .and(R0, 0xff)
         .jumpIfEqual(R0, FilterMaps.OPEN, "allowed")
         .shiftLeft(R9, 32) // keeps the port, drops the queue
@@ -103,21 +103,23 @@ final class FilterVerdict {
     takeCredit(a, maps.counts());
     a.load32(R2, R6, FilterProgram.MD_RX_QUEUE_INDEX)
         .loadMap(R1, maps.sockets())
-        .move(R3, FilterProgram.XDP_PASS) // the action for an empty XSKMAP entry; 0 would be XDP_ABORTED
+        .move(
+            R3,
+            FilterProgram.XDP_PASS) // the action for an empty XSKMAP entry; 0 would be XDP_ABORTED
         .call(REDIRECT_MAP)
         .exit();
     drop(a, maps, "refused", FilterCounts.REFUSED);
     drop(a, maps, "too short", FilterCounts.TOO_SHORT);
     drop(a, maps, "wrong version", FilterCounts.WRONG_VERSION);
     drop(a, maps, "no credit", FilterCounts.NO_CREDIT);
-    if (unfinished) {
+    if (passPartialChecksums) {
       a.label("unfinished");
       count(a, maps.counts(), FilterCounts.UNFINISHED);
     }
   }
 
   private static void checkShred(Assembler a) {
-    a.load64(R0, R10, OPENNESS)
+    a.load64(R0, R10, PORT_CONFIG)
         .shiftRight(R0, 8)
         .jumpIfEqual(R0, 0, "wanted")
         .shiftRight(R0, 8)

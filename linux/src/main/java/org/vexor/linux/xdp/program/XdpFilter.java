@@ -30,22 +30,22 @@ public final class XdpFilter implements AutoCloseable {
   /// Masks out the queue, which is in the upper half.
   private static final long PORT_MASK = 0xffff_ffffL;
 
-  private static final byte[] YES = {FilterMaps.OPEN};
-  private static final byte[] NO = new byte[4];
+  private static final byte[] PRESENT = {FilterMaps.OPEN};
+  private static final byte[] CLOSED_PORT = new byte[4];
 
   private final FilterMaps maps;
   private final BpfProgram program;
   private final int queues;
 
   /// The number of open endpoints per port.
-  private final int[] openings = new int[FilterMaps.PORTS];
+  private final int[] endpointCounts = new int[FilterMaps.PORTS];
 
   /// The keys of the open endpoints, in insertion order.
   private final Set<ByteBuffer> keys = new LinkedHashSet<>();
 
   private final Map<Integer, List<SourceRange>> allowed = new HashMap<>();
   private final Map<Integer, Integer> shredVersions = new HashMap<>();
-  private boolean queuesCount = true;
+  private boolean matchQueues = true;
 
   private XdpFilter(FilterMaps maps, BpfProgram program, int queues) {
     this.maps = maps;
@@ -88,19 +88,19 @@ public final class XdpFilter implements AutoCloseable {
     if (before.equals(senders)) {
       return;
     }
-    senders.forEach(range -> maps.allowed().put(range.key(portKey(port)), YES));
-    for (SourceRange gone : before) {
-      if (!senders.contains(gone)) {
-        boolean _ = maps.allowed().remove(gone.key(portKey(port)));
+    senders.forEach(range -> maps.allowed().put(range.key(portKey(port)), PRESENT));
+    for (SourceRange previous : before) {
+      if (!senders.contains(previous)) {
+        boolean _ = maps.allowed().remove(previous.key(portKey(port)));
       }
     }
     allowed.put(port, List.copyOf(senders));
-    if (openings[port] > 0) {
-      maps.ports().put(portKey(port), openness(port));
+    if (endpointCounts[port] > 0) {
+      maps.ports().put(portKey(port), portConfig(port));
     }
   }
 
-  private byte[] openness(int port) {
+  private byte[] portConfig(int port) {
     byte access =
         allowed.getOrDefault(port, List.of()).isEmpty() ? FilterMaps.OPEN : FilterMaps.RESTRICTED;
     int version = shredVersions.getOrDefault(port, -1);
@@ -114,8 +114,8 @@ public final class XdpFilter implements AutoCloseable {
   /// @param shredVersion 0 to 65535; negative turns the check off
   public synchronized void requireShreds(int port, int shredVersion) {
     shredVersions.put(port, shredVersion);
-    if (openings[port] > 0) {
-      maps.ports().put(portKey(port), openness(port));
+    if (endpointCounts[port] > 0) {
+      maps.ports().put(portKey(port), portConfig(port));
     }
   }
 
@@ -155,13 +155,13 @@ public final class XdpFilter implements AutoCloseable {
   /// all sockets, turn this off and open each endpoint only on queue 0.
   ///
   /// @throws IllegalStateException if an endpoint is open
-  public synchronized void countQueues(boolean matter) {
+  public synchronized void countQueues(boolean enabled) {
     if (!keys.isEmpty()) {
       throw new IllegalStateException(
           "the XDP filter has " + keys.size() + " open ports; close them first");
     }
-    queuesCount = matter;
-    showNear();
+    matchQueues = enabled;
+    syncInlineKeys();
   }
 
   /// Starts redirecting datagrams for this address and port on `queue`. Idempotent. The caller must
@@ -173,11 +173,11 @@ public final class XdpFilter implements AutoCloseable {
     if (keys.contains(ByteBuffer.wrap(key))) {
       return;
     }
-    maps.open().put(key, YES);
+    maps.open().put(key, PRESENT);
     keys.add(ByteBuffer.wrap(key));
-    showNear();
-    if (openings[port]++ == 0) {
-      maps.ports().put(portKey(port), openness(port));
+    syncInlineKeys();
+    if (endpointCounts[port]++ == 0) {
+      maps.ports().put(portKey(port), portConfig(port));
     }
   }
 
@@ -187,20 +187,21 @@ public final class XdpFilter implements AutoCloseable {
     if (!keys.remove(ByteBuffer.wrap(key))) {
       return false;
     }
-    if (--openings[port] == 0) {
-      maps.ports().put(portKey(port), NO);
+    if (--endpointCounts[port] == 0) {
+      maps.ports().put(portKey(port), CLOSED_PORT);
     }
-    showNear();
+    syncInlineKeys();
     return maps.open().remove(key);
   }
 
   /// Updates the keys that the program compares inline before it consults the hash map of all keys.
-  private void showNear() {
-    ByteBuffer value = ByteBuffer.allocate(FilterProgram.NEAR_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+  private void syncInlineKeys() {
+    ByteBuffer value =
+        ByteBuffer.allocate(FilterProgram.INLINE_VALUE_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     value.putLong(keys.size());
-    value.putLong(queuesCount ? -1L : PORT_MASK);
-    keys.stream().limit(FilterProgram.NEAR).forEach(key -> value.put(key.duplicate()));
-    maps.near().put(new byte[4], value.array());
+    value.putLong(matchQueues ? -1L : PORT_MASK);
+    keys.stream().limit(FilterProgram.INLINE_KEY_COUNT).forEach(key -> value.put(key.duplicate()));
+    maps.inlineKeys().put(new byte[4], value.array());
   }
 
   /// Sets the socket of a queue. It must be bound to that queue, or the datagrams are silently

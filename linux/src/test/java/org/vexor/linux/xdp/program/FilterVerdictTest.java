@@ -61,13 +61,13 @@ final class FilterVerdictTest {
   }
 
   @Test
-  void whoIsNotAllowedIsDroppedAndCounted() throws UnknownHostException {
+  void dropsAndCountsSendersOutsideAllowlist() throws UnknownHostException {
     // Each frame's source address equals its destination.
     byte[] v4 = frame(LOCAL_V4, PORT);
     byte[] v6 = frame(LOCAL_V6, PORT);
-    var near = new SourceRange(InetAddress.getByName("10.1.0.0"), 16);
-    var far = new SourceRange(InetAddress.getByName("2001:db8::"), 32);
-    filter.allow(PORT, List.of(near, far));
+    var matchingRange = new SourceRange(InetAddress.getByName("10.1.0.0"), 16);
+    var otherRange = new SourceRange(InetAddress.getByName("2001:db8::"), 32);
+    filter.allow(PORT, List.of(matchingRange, otherRange));
     for (int port : new int[] {PORT, PORT + 1}) {
       filter.open(InetAddress.getByName(LOCAL_V4), port, 0);
       filter.open(InetAddress.getByName(LOCAL_V6), port, 0);
@@ -77,14 +77,14 @@ final class FilterVerdictTest {
     byte[] other = frame(LOCAL_V6, PORT + 1);
     assertEquals(XDP_REDIRECT, runner.run(other, other.length), "each port has its own");
     assertEquals(new FilterCounts(2, 0, 1), filter.counts());
-    filter.allow(PORT, List.of(far));
+    filter.allow(PORT, List.of(otherRange));
     assertEquals(XDP_DROP, runner.run(v4, v4.length));
     filter.allow(PORT, List.of());
     assertEquals(XDP_REDIRECT, runner.run(v6, v6.length));
   }
 
   @Test
-  void inGenericModeAnUnfinishedChecksumIsTheKernels() throws UnknownHostException {
+  void genericModePassesPartialChecksums() throws UnknownHostException {
     try (XdpFilter generic = XdpFilter.load(1, MAX_FRAME_BYTES, false, true);
         TestRunner run = new TestRunner(generic.program())) {
       generic.setSocket(0, socket);
@@ -93,8 +93,8 @@ final class FilterVerdictTest {
         byte[] frame = frame(host, PORT);
         assertEquals(XDP_REDIRECT, run.run(frame, frame.length));
         int udp = host.contains(":") ? 54 : 34;
-        byte[] unfinished = unfinished(frame, udp, host.contains(":") ? 32 : 8);
-        assertEquals(XDP_PASS, run.run(unfinished, unfinished.length), host);
+        byte[] withPartialChecksum = withPartialChecksum(frame, udp, host.contains(":") ? 32 : 8);
+        assertEquals(XDP_PASS, run.run(withPartialChecksum, withPartialChecksum.length), host);
         byte[] none = with(with(frame, udp + 6, 0), udp + 7, 0);
         assertEquals(XDP_REDIRECT, run.run(none, none.length), "without a checksum");
       }
@@ -145,7 +145,7 @@ final class FilterVerdictTest {
   }
 
   /// Replaces the UDP checksum with the pseudo-header sum, as the kernel leaves it for offloading.
-  private static byte[] unfinished(byte[] frame, int udp, int addressBytes) {
+  private static byte[] withPartialChecksum(byte[] frame, int udp, int addressBytes) {
     long sum = 17L + ((frame[udp + 4] & 0xff) << 8 | (frame[udp + 5] & 0xff));
     for (int at = udp - addressBytes; at < udp; at += 2) {
       sum += (frame[at] & 0xff) << 8 | (frame[at + 1] & 0xff);

@@ -45,7 +45,7 @@ final class XdpFilterPrivilegeTest {
         .start(
             () -> {
               try {
-                keepInForce(capabilities);
+                setEffective(capabilities);
                 XdpFilter.load(1, 2000, false).close();
                 outcome.complete(Optional.empty());
               } catch (KernelException e) {
@@ -57,7 +57,7 @@ final class XdpFilterPrivilegeTest {
 
   /// struct __user_cap_header_struct: version, pid; struct __user_cap_data_struct, twice for 64
   /// bits: effective, permitted, inheritable.
-  private static void keepInForce(List<Integer> capabilities) {
+  private static void setEffective(List<Integer> capabilities) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment header = arena.allocateFrom(JAVA_INT, VERSION_3, 0);
       MemorySegment data = arena.allocate(JAVA_INT, 6);

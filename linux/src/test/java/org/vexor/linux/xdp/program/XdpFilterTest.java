@@ -107,83 +107,88 @@ final class XdpFilterTest {
   }
 
   /// Returns every header variant that must be redirected while [#PORT] is open.
-  private static Map<String, byte[]> ours() throws UnknownHostException {
+  private static Map<String, byte[]> matchingFrames() throws UnknownHostException {
     byte[] v4 = frame(LOCAL_V4, PORT);
     byte[] v6 = frame(LOCAL_V6, PORT);
-    Map<String, byte[]> forms = new LinkedHashMap<>();
-    forms.put("IPv4", v4);
-    forms.put("IPv6", v6);
-    forms.put("IPv4 tagged", tagged(v4, 0x8100, 5));
-    forms.put("IPv6 tagged", tagged(v6, 0x8100, 5));
-    forms.put("IPv4 with options", withOptions(v4, 3));
-    forms.put("IPv4 with all options, tagged", tagged(withOptions(v4, 10), 0x8100, 5));
-    forms.put("IPv4 without DF", with(v4, 20, 0));
-    forms.put("IPv4 with the reserved flag", with(v4, 20, 0x80));
-    forms.put("IPv4 cut after the UDP header", Arrays.copyOf(v4, 42));
-    forms.put("IPv6 cut after the UDP header", Arrays.copyOf(v6, 62));
-    return forms;
+    Map<String, byte[]> variants = new LinkedHashMap<>();
+    variants.put("IPv4", v4);
+    variants.put("IPv6", v6);
+    variants.put("IPv4 tagged", tagged(v4, 0x8100, 5));
+    variants.put("IPv6 tagged", tagged(v6, 0x8100, 5));
+    variants.put("IPv4 with options", withOptions(v4, 3));
+    variants.put("IPv4 with all options, tagged", tagged(withOptions(v4, 10), 0x8100, 5));
+    variants.put("IPv4 without DF", with(v4, 20, 0));
+    variants.put("IPv4 with the reserved flag", with(v4, 20, 0x80));
+    variants.put("IPv4 cut after the UDP header", Arrays.copyOf(v4, 42));
+    variants.put("IPv6 cut after the UDP header", Arrays.copyOf(v6, 62));
+    return variants;
   }
 
-  private static Map<String, byte[]> notOurs() throws UnknownHostException {
+  private static Map<String, byte[]> nonMatchingFrames() throws UnknownHostException {
     byte[] v4 = frame(LOCAL_V4, PORT);
     byte[] v6 = frame(LOCAL_V6, PORT);
-    Map<String, byte[]> forms = new LinkedHashMap<>();
-    forms.put("other port", frame(LOCAL_V4, PORT + 1));
-    forms.put("port of the other byte order", frame(LOCAL_V4, 0x411f));
-    forms.put("other IPv4 address", frame("10.1.2.4", PORT));
-    forms.put("other IPv6 address", frame("fd00::a:2", PORT));
-    forms.put("IPv4 broadcast", frame("255.255.255.255", PORT));
-    forms.put("unspecified IPv6 address", frame("::", PORT));
-    forms.put("unspecified IPv4 address", frame("0.0.0.0", PORT));
-    forms.put("two tags", tagged(v4, 0x8100, 5, 0x8100, 6));
-    forms.put("service tag", tagged(v4, 0x88a8, 5));
-    forms.put("first fragment", with(v4, 20, 0x20));
-    forms.put("later fragment", with(v4, 21, 1));
-    forms.put("later fragment, high offset", with(v4, 20, 0x10));
-    forms.put("TCP over IPv4", with(v4, 23, 6));
-    forms.put("TCP over IPv6", with(v6, 20, 6));
-    forms.put("ICMP", with(v4, 23, 1));
-    forms.put("IPv6 fragment header", with(v6, 20, 44));
-    forms.put("IPv6 hop-by-hop header", with(v6, 20, 0));
-    forms.put("IPv4 header length 4", with(v4, 14, 0x44));
-    forms.put("IPv4 header length 0", with(v4, 14, 0x40));
-    forms.put("IPv4 header longer than the frame", with(Arrays.copyOf(v4, 42), 14, 0x4f));
-    forms.put("version 6 in IPv4", with(v4, 14, 0x65));
-    forms.put("ARP", with(with(v4, 12, 8), 13, 6));
-    forms.put("IPv4 cut in the UDP header", Arrays.copyOf(v4, 41));
-    forms.put("IPv6 cut in the UDP header", Arrays.copyOf(v6, 61));
-    forms.put("Ethernet header only", Arrays.copyOf(v4, 14));
-    forms.put("tagged, cut behind the tag", Arrays.copyOf(tagged(v4, 0x8100, 5), 18));
-    forms.put("tagged, cut in the tag", Arrays.copyOf(tagged(v4, 0x8100, 5), 16));
-    return forms;
+    Map<String, byte[]> variants = new LinkedHashMap<>();
+    variants.put("other port", frame(LOCAL_V4, PORT + 1));
+    variants.put("port of the other byte order", frame(LOCAL_V4, 0x411f));
+    variants.put("other IPv4 address", frame("10.1.2.4", PORT));
+    variants.put("other IPv6 address", frame("fd00::a:2", PORT));
+    variants.put("IPv4 broadcast", frame("255.255.255.255", PORT));
+    variants.put("unspecified IPv6 address", frame("::", PORT));
+    variants.put("unspecified IPv4 address", frame("0.0.0.0", PORT));
+    variants.put("two tags", tagged(v4, 0x8100, 5, 0x8100, 6));
+    variants.put("service tag", tagged(v4, 0x88a8, 5));
+    variants.put("first fragment", with(v4, 20, 0x20));
+    variants.put("later fragment", with(v4, 21, 1));
+    variants.put("later fragment, high offset", with(v4, 20, 0x10));
+    variants.put("TCP over IPv4", with(v4, 23, 6));
+    variants.put("TCP over IPv6", with(v6, 20, 6));
+    variants.put("ICMP", with(v4, 23, 1));
+    variants.put("IPv6 fragment header", with(v6, 20, 44));
+    variants.put("IPv6 hop-by-hop header", with(v6, 20, 0));
+    variants.put("IPv4 header length 4", with(v4, 14, 0x44));
+    variants.put("IPv4 header length 0", with(v4, 14, 0x40));
+    variants.put("IPv4 header longer than the frame", with(Arrays.copyOf(v4, 42), 14, 0x4f));
+    variants.put("version 6 in IPv4", with(v4, 14, 0x65));
+    variants.put("ARP", with(with(v4, 12, 8), 13, 6));
+    variants.put("IPv4 cut in the UDP header", Arrays.copyOf(v4, 41));
+    variants.put("IPv6 cut in the UDP header", Arrays.copyOf(v6, 61));
+    variants.put("Ethernet header only", Arrays.copyOf(v4, 14));
+    variants.put("tagged, cut behind the tag", Arrays.copyOf(tagged(v4, 0x8100, 5), 18));
+    variants.put("tagged, cut in the tag", Arrays.copyOf(tagged(v4, 0x8100, 5), 16));
+    return variants;
   }
 
-  private void check(String what, byte[] frame, int length, boolean expected) {
-    assertEquals(expected, model.takes(frame, length), () -> "model: " + what);
-    agree(what, frame, length);
+  private void check(String description, byte[] frame, int length, boolean expected) {
+    assertEquals(expected, model.redirects(frame, length), () -> "model: " + description);
+    assertAgreesWithModel(description, frame, length);
   }
 
-  private void agree(String what, byte[] frame, int length) {
-    int expected = model.takes(frame, length) ? XDP_REDIRECT : XDP_PASS;
-    int got = runner.run(frame, length);
-    if (got != expected) {
+  private void assertAgreesWithModel(String description, byte[] frame, int length) {
+    int expected = model.redirects(frame, length) ? XDP_REDIRECT : XDP_PASS;
+    int actual = runner.run(frame, length);
+    if (actual != expected) {
       assertEquals(
-          expected, got, what + ": " + HexFormat.of().formatHex(Arrays.copyOf(frame, length)));
+          expected,
+          actual,
+          description + ": " + HexFormat.of().formatHex(Arrays.copyOf(frame, length)));
     }
   }
 
   @Test
-  void everyHeaderFormGoesWhereItShould() throws UnknownHostException {
-    ours().forEach((what, frame) -> check(what, frame, frame.length, false));
+  void classifiesEveryHeaderVariant() throws UnknownHostException {
+    matchingFrames()
+        .forEach((description, frame) -> check(description, frame, frame.length, false));
     setPort(PORT, true);
-    ours().forEach((what, frame) -> check(what, frame, frame.length, true));
-    notOurs().forEach((what, frame) -> check(what, frame, frame.length, false));
+    matchingFrames().forEach((description, frame) -> check(description, frame, frame.length, true));
+    nonMatchingFrames()
+        .forEach((description, frame) -> check(description, frame, frame.length, false));
     setPort(PORT, false);
-    ours().forEach((what, frame) -> check(what, frame, frame.length, false));
+    matchingFrames()
+        .forEach((description, frame) -> check(description, frame, frame.length, false));
   }
 
   @Test
-  void exactlyTheOpenPortsAreTaken() throws UnknownHostException {
+  void redirectsExactlyTheOpenPorts() throws UnknownHostException {
     SplittableRandom random = new SplittableRandom(61);
     for (int port = 0; port < 65536; port++) {
       if (random.nextInt(9) == 0) {
@@ -193,17 +198,17 @@ final class XdpFilterTest {
     byte[] v4 = frame(LOCAL_V4, 0);
     byte[] v6 = frame(LOCAL_V6, 0);
     byte[] tagged = tagged(v4, 0x8100, 5);
-    int taken = 0;
+    int redirected = 0;
     for (int port = 0; port < 65536; port++) {
       putPort(v4, 36, port);
       putPort(v6, 56, port);
       putPort(tagged, 40, port);
-      agree("IPv4", v4, v4.length);
-      agree("IPv6", v6, v6.length);
-      agree("tagged", tagged, tagged.length);
-      taken += model.takes(v4, v4.length) ? 1 : 0;
+      assertAgreesWithModel("IPv4", v4, v4.length);
+      assertAgreesWithModel("IPv6", v6, v6.length);
+      assertAgreesWithModel("tagged", tagged, tagged.length);
+      redirected += model.redirects(v4, v4.length) ? 1 : 0;
     }
-    assertTrue(taken > 6_800 && taken < 7_800, "a ninth of the ports, not " + taken);
+    assertTrue(redirected > 6_800 && redirected < 7_800, "a ninth of the ports, not " + redirected);
   }
 
   @Test
@@ -211,12 +216,12 @@ final class XdpFilterTest {
     setPort(PORT, true);
     setPort(0, true);
     setPort(443, true);
-    Map<String, byte[]> all = new LinkedHashMap<>(ours());
-    all.putAll(notOurs());
+    Map<String, byte[]> all = new LinkedHashMap<>(matchingFrames());
+    all.putAll(nonMatchingFrames());
     byte[][] seeds = all.values().toArray(byte[][]::new);
     SplittableRandom random = new SplittableRandom(8001);
     byte[] frame = new byte[256];
-    int taken = 0;
+    int redirected = 0;
     for (int i = 0; i < FRAMES; i++) {
       byte[] seed = seeds[random.nextInt(seeds.length)];
       Arrays.fill(frame, (byte) 0);
@@ -232,10 +237,10 @@ final class XdpFilterTest {
           default -> System.arraycopy(seeds[random.nextInt(seeds.length)], 12, frame, 12, 2);
         }
       }
-      agree("mutation " + i, frame, length);
-      taken += model.takes(frame, length) ? 1 : 0;
+      assertAgreesWithModel("mutation " + i, frame, length);
+      redirected += model.redirects(frame, length) ? 1 : 0;
     }
-    int share = (int) (100L * taken / FRAMES);
+    int share = (int) (100L * redirected / FRAMES);
     assertTrue(share > 10 && share < 60, "both answers are tried: taken " + share + " %");
   }
 
@@ -280,9 +285,9 @@ final class XdpFilterTest {
   }
 
   @Test
-  void whatNoFrameHasRoomForPasses() throws UnknownHostException {
+  void passesOversizedFrames() throws UnknownHostException {
     setPort(PORT, true);
-    for (byte[] frame : ours().values()) {
+    for (byte[] frame : matchingFrames().values()) {
       byte[] longer = Arrays.copyOf(frame, MAX_FRAME_BYTES + 1);
       check("longest", longer, MAX_FRAME_BYTES, true);
       check("too long", longer, MAX_FRAME_BYTES + 1, false);
@@ -291,7 +296,7 @@ final class XdpFilterTest {
 
   /// Covers both the inline comparisons and the hash lookup.
   @Test
-  void everyOpenAddressIsTakenHoweverManyThereAre() throws UnknownHostException {
+  void redirectsAnyNumberOfOpenAddresses() throws UnknownHostException {
     String[] hosts = new String[20];
     byte[][] frames = new byte[hosts.length][];
     for (int i = 0; i < hosts.length; i++) {

@@ -39,7 +39,7 @@ public final class XdpFrames {
   }
 
   /// Builds a reply to the sender of `frame`.
-  public static byte[] answer(byte[] frame, byte[] payload) {
+  public static byte[] reply(byte[] frame, byte[] payload) {
     int header = isV4(frame) ? 20 : 40;
     int size = isV4(frame) ? 4 : 16;
     int end = ETHERNET + header;
@@ -60,7 +60,7 @@ public final class XdpFrames {
   }
 
   /// Returns whether the IP and UDP checksums are valid.
-  public static boolean checksumsAreRight(byte[] frame) {
+  public static boolean hasValidChecksums(byte[] frame) {
     int header = isV4(frame) ? 20 : 40;
     int at = ETHERNET + header;
     int length = Short.toUnsignedInt(ByteBuffer.wrap(frame).getShort(at + 4));

@@ -6,9 +6,9 @@ import java.util.function.LongSupplier;
 import org.vexor.solana.certificate.CertificateKind;
 
 /// Detects that finality has stalled, and diagnoses the likely cause. Thread-safe.
-final class FinalityWatch {
+final class StandstillDetector {
   /// Longer than it takes to skip the window of a leader that is down.
-  private static final long AFTER_NS = 2_000_000_000L;
+  private static final long TIMEOUT_NS = 2_000_000_000L;
 
   private final Cluster cluster;
   private final FaultSchedule faults;
@@ -17,7 +17,7 @@ final class FinalityWatch {
   private volatile long lastNs;
   private volatile boolean isStarted;
 
-  FinalityWatch(Cluster cluster, FaultSchedule faults, LongSupplier clockNs) {
+  StandstillDetector(Cluster cluster, FaultSchedule faults, LongSupplier clockNs) {
     this.cluster = cluster;
     this.faults = faults;
     this.clockNs = clockNs;
@@ -38,32 +38,32 @@ final class FinalityWatch {
 
   Optional<ConsensusDriver.Standstill> standstill() {
     long forNs = clockNs.getAsLong() - lastNs;
-    return isStarted && forNs > AFTER_NS
-        ? Optional.of(new ConsensusDriver.Standstill(forNs, why()))
+    return isStarted && forNs > TIMEOUT_NS
+        ? Optional.of(new ConsensusDriver.Standstill(forNs, diagnose()))
         : Optional.empty();
   }
 
-  private String why() {
+  private String diagnose() {
     long total = 0;
-    long most = 0;
+    long largestPartition = 0;
     for (Cluster.Member member : cluster.members()) {
       total += member.lamports();
-      long heard = 0;
+      long reachableStake = 0;
       for (Cluster.Member other : cluster.members()) {
-        heard += faults.hears(other.number(), member.number()) ? other.lamports() : 0;
+        reachableStake += faults.canReceive(other.number(), member.number()) ? other.lamports() : 0;
       }
-      most = Math.max(most, heard);
+      largestPartition = Math.max(largestPartition, reachableStake);
     }
-    if (faults.isGone(cluster.leaderOf(lastSlot + 1))) {
+    if (faults.isDown(cluster.leaderOf(lastSlot + 1))) {
       return "the next leader is down";
     }
     int needed = CertificateKind.FINALIZE.percent();
-    return CertificateKind.isAtLeast(most, needed, total)
+    return CertificateKind.isAtLeast(largestPartition, needed, total)
         ? "blocks or votes are late or lost; on a busy host, use fewer nodes or longer slots"
         : String.format(
             Locale.ROOT,
             "the largest partition has %.0f %% of the stake, finality needs %d %%",
-            100.0 * most / total,
+            100.0 * largestPartition / total,
             needed);
   }
 }

@@ -5,19 +5,19 @@ import java.util.List;
 import org.vexor.linux.KernelException;
 
 /// Collects the response messages of one netlink request.
-final class Answers {
+final class Response {
   private static final int NLM_F_DUMP_INTR = 0x10;
   private static final int NLMSG_ERROR = 2;
   private static final int NLMSG_DONE = 3;
 
   private final List<Message> messages = new ArrayList<>();
-  private final String what;
+  private final String description;
   private final int sequence;
   private boolean interrupted;
 
   /// @param sequence the request's sequence number; other messages are ignored
-  Answers(String what, int sequence) {
-    this.what = what;
+  Response(String description, int sequence) {
+    this.description = description;
     this.sequence = sequence;
   }
 
@@ -37,7 +37,7 @@ final class Answers {
     }
     int error = -message.body().s32(0);
     if (error > 0) {
-      throw new KernelException("netlink", error, what, "");
+      throw new KernelException("netlink", error, description, "");
     }
     return true;
   }

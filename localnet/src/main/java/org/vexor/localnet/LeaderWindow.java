@@ -8,40 +8,40 @@ import org.vexor.localnet.votes.Verdicts;
 import org.vexor.solana.Hash;
 
 /// Produces the consecutive blocks of one Alpenglow leader window. Not thread-safe.
-final class Window {
+final class LeaderWindow {
   /// Entry batches per block. Agave coalesces entries for about 50 ms per batch (broadcast_utils).
-  private static final int PIECES = 4;
+  private static final int BATCHES = 4;
 
   /// A block is finished this long before its slot ends (Agave's block production offset).
   private static final long MARGIN_NS = 56_000_000;
 
   /// Votor's block timeout. A leader that is later than this abandons its window.
-  private static final long PATIENCE_NS = 400_000_000;
+  private static final long BLOCK_TIMEOUT_NS = 400_000_000;
 
   /// Voters wait longer for the slots up to this one, while the nodes start.
   private static final long FIRST_WINDOW_END = 3;
 
-  private static final String AGENT = "vexor localnet";
+  private static final String USER_AGENT = "vexor localnet";
 
-  private final Surroundings with;
+  private final Context context;
   private final int leader;
   private final long firstSlot;
   private final long startNs;
-  private final long pieceNs;
+  private final long batchIntervalNs;
   private long lastSlot;
   private Tip parent;
   private long slot;
-  private boolean isMaking;
-  private int piece;
+  private boolean isProducing;
+  private int batch;
   private long firstSentNs;
-  private long audience;
-  private long lastPieceNs;
+  private long recipients;
+  private long lastBatchNs;
 
   /// The state shared by all windows of a run.
   ///
   /// @param verdicts the consensus state by node
   /// @param clockMs Unix time in milliseconds
-  record Surroundings(
+  record Context(
       BlockBuilder builder,
       ShredRoutes routes,
       List<Verdicts> verdicts,
@@ -49,26 +49,28 @@ final class Window {
       LongSupplier clockMs,
       FaultSchedule faults,
       Pace pace,
-      Hearer hearer) {}
+      Listener listener) {}
 
   /// Receives produced blocks.
-  interface Hearer {
+  interface Listener {
     /// Called when a block is complete, before its last shreds are sent.
     ///
     /// @param recipients the bit set of nodes that the leader could reach during the whole slot
-    void made(int leader, BlockBuilder.Finished block, Tip parent, long firstSentNs, long audience);
+    void onProduced(
+        int leader, BlockBuilder.Finished block, Tip parent, long firstSentNs, long recipients);
   }
 
   /// @param parent the parent of the first block
-  Window(Surroundings with, int leader, long firstSlot, long lastSlot, Tip parent, long startNs) {
-    this.with = with;
+  LeaderWindow(
+      Context context, int leader, long firstSlot, long lastSlot, Tip parent, long startNs) {
+    this.context = context;
     this.leader = leader;
     this.firstSlot = firstSlot;
     this.lastSlot = lastSlot;
     this.parent = parent;
     this.startNs = startNs;
     slot = firstSlot;
-    pieceNs = (with.slotNs() - Math.min(MARGIN_NS, with.slotNs() / 4)) / PIECES;
+    batchIntervalNs = (context.slotNs() - Math.min(MARGIN_NS, context.slotNs() / 4)) / BATCHES;
   }
 
   int leader() {
@@ -86,25 +88,25 @@ final class Window {
 
   /// Ends the window after the current block.
   void finish() {
-    lastSlot = isMaking ? slot : slot - 1;
+    lastSlot = isProducing ? slot : slot - 1;
   }
 
   /// Produces whatever is due, and returns the work count.
   int doWork(long nowNs) {
 
-    if (!isMaking) {
+    if (!isProducing) {
       return begin(nowNs);
     }
-    long dueNs = slotStartNs() + (piece + 1) * pieceNs;
-    if (nowNs - dueNs < 0 || nowNs - lastPieceNs < pieceNs / 2) {
+    long dueNs = slotStartNs() + (batch + 1) * batchIntervalNs;
+    if (nowNs - dueNs < 0 || nowNs - lastBatchNs < batchIntervalNs / 2) {
       return 0;
     }
-    lastPieceNs = nowNs;
-    audience &= with.faults().audience(leader);
-    with.builder().addEntries(PIECES, this::send);
-    piece++;
-    if (piece == PIECES) {
-      isMaking = false;
+    lastBatchNs = nowNs;
+    recipients &= context.faults().reachableFrom(leader);
+    context.builder().addEntries(BATCHES, this::send);
+    batch++;
+    if (batch == BATCHES) {
+      isProducing = false;
       end();
     }
     return 1;
@@ -115,37 +117,40 @@ final class Window {
       return 0;
     }
     if (parent.block().slot() >= FIRST_WINDOW_END
-        && nowNs - slotStartNs() > with.pace().slotNs() + PATIENCE_NS) {
+        && nowNs - slotStartNs() > context.pace().slotNs() + BLOCK_TIMEOUT_NS) {
       lastSlot = slot - 1;
       return 1;
     }
-    isMaking = true;
-    piece = 0;
+    isProducing = true;
+    batch = 0;
     firstSentNs = nowNs;
-    lastPieceNs = nowNs;
-    audience = with.faults().audience(leader);
-    with.builder().begin(slot, leader, parent, this::send);
+    lastBatchNs = nowNs;
+    recipients = context.faults().reachableFrom(leader);
+    context.builder().begin(slot, leader, parent, this::send);
     return 1;
   }
 
   private void end() {
     // The localnet computes no bank hash, so the parent's blockhash stands in for it.
     Hash bankHash = parent.blockhash();
-    long nowTimeNs = TimeUnit.MILLISECONDS.toNanos(with.clockMs().getAsLong());
+    long nowTimeNs = TimeUnit.MILLISECONDS.toNanos(context.clockMs().getAsLong());
     long timeNs = Math.max(parent.producerTimeNs() + 1, nowTimeNs);
     BlockBuilder.Finished block =
-        with.builder()
-            .end(with.verdicts().get(leader).footer(slot, bankHash, timeNs, AGENT), this::send);
-    with.hearer().made(leader, block, parent, firstSentNs, audience);
+        context
+            .builder()
+            .end(
+                context.verdicts().get(leader).footer(slot, bankHash, timeNs, USER_AGENT),
+                this::send);
+    context.listener().onProduced(leader, block, parent, firstSentNs, recipients);
     parent = block.tip();
     slot++;
   }
 
   private long slotStartNs() {
-    return startNs + (slot - firstSlot) * with.slotNs();
+    return startNs + (slot - firstSlot) * context.slotNs();
   }
 
   private void send(byte[] shred) {
-    with.routes().add(leader, shred);
+    context.routes().add(leader, shred);
   }
 }

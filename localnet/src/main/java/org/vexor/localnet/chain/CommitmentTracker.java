@@ -8,17 +8,17 @@ import org.vexor.solana.vote.TowerSync;
 
 /// Computes the confirmed and rooted slots from the validators' latest votes. Guarded by the lock
 /// of its [ChainView].
-final class Agreement {
+final class CommitmentTracker {
   private final Map<Pubkey, Long> stakes;
   private final long total;
-  private final Map<Pubkey, Standing> standings = new HashMap<>();
+  private final Map<Pubkey, VoteState> voteStates = new HashMap<>();
 
-  private record Standing(long voted, long root) {
-    private static final Standing NONE = new Standing(0, 0);
+  private record VoteState(long voted, long root) {
+    private static final VoteState NONE = new VoteState(0, 0);
   }
 
   /// @param stakes lamports by vote account
-  Agreement(Map<Pubkey, Long> stakes) {
+  CommitmentTracker(Map<Pubkey, Long> stakes) {
     this.stakes = Map.copyOf(stakes);
     total = stakes.values().stream().mapToLong(Long::longValue).sum();
   }
@@ -27,43 +27,43 @@ final class Agreement {
     if (!stakes.containsKey(voteAccount) || tower.lockouts().isEmpty()) {
       return;
     }
-    Standing now = new Standing(tower.lockouts().getLast().slot(), tower.root().orElse(0));
-    standings.merge(
+    VoteState now = new VoteState(tower.lockouts().getLast().slot(), tower.root().orElse(0));
+    voteStates.merge(
         voteAccount, now, (before, after) -> after.voted() > before.voted() ? after : before);
   }
 
   /// Records an Alpenglow vote, which is not in a block.
   void voted(Pubkey voteAccount, long slot, long root) {
-    standings.put(voteAccount, new Standing(slot, root));
+    voteStates.put(voteAccount, new VoteState(slot, root));
   }
 
   /// Returns the highest slot at or above which more than two thirds of the stake has voted. This
   /// assumes a single fork.
   long confirmed() {
-    return supermajority(Standing::voted);
+    return supermajority(VoteState::voted);
   }
 
   /// Returns the highest slot that more than two thirds of the stake has rooted.
   long rooted() {
-    return supermajority(Standing::root);
+    return supermajority(VoteState::root);
   }
 
   /// Returns a vote account's last voted slot, or 0.
   long votedBy(Pubkey voteAccount) {
-    return standings.getOrDefault(voteAccount, Standing.NONE).voted();
+    return voteStates.getOrDefault(voteAccount, VoteState.NONE).voted();
   }
 
   /// Returns a vote account's root slot, or 0.
   long rootOf(Pubkey voteAccount) {
-    return standings.getOrDefault(voteAccount, Standing.NONE).root();
+    return voteStates.getOrDefault(voteAccount, VoteState.NONE).root();
   }
 
-  private long supermajority(ToLongFunction<Standing> slotOf) {
+  private long supermajority(ToLongFunction<VoteState> slotOf) {
     long best = 0;
-    for (Standing candidate : standings.values()) {
+    for (VoteState candidate : voteStates.values()) {
       long slot = slotOf.applyAsLong(candidate);
       long stake = 0;
-      for (Map.Entry<Pubkey, Standing> each : standings.entrySet()) {
+      for (Map.Entry<Pubkey, VoteState> each : voteStates.entrySet()) {
         if (slotOf.applyAsLong(each.getValue()) >= slot) {
           stake += stakes.getOrDefault(each.getKey(), 0L);
         }

@@ -11,7 +11,7 @@ import org.vexor.turbine.block.PohResult;
 /// @param votes the number of vote transactions
 /// @param signaturesSha256 the digest of each transaction's first signature
 /// @param transactionsSha256 the digest of the serialized transactions
-record MadeBlock(
+record ProducedBlock(
     int shreds,
     int entries,
     int transactions,

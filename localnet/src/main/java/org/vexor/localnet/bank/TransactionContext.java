@@ -11,7 +11,7 @@ import org.vexor.solana.transaction.Message;
 
 /// The account changes of one transaction, which are committed together or not at all. Not
 /// thread-safe.
-final class Trial {
+final class TransactionContext {
   private final Message message;
   private final Function<Pubkey, Account> before;
   private final Consumer<String> log;
@@ -19,15 +19,15 @@ final class Trial {
 
   /// @param before looks up the state before the transaction, with [Account#EMPTY] for missing
   ///   accounts
-  Trial(Message message, Function<Pubkey, Account> before, Consumer<String> log) {
+  TransactionContext(Message message, Function<Pubkey, Account> before, Consumer<String> log) {
     this.message = message;
     this.before = before;
     this.log = log;
   }
 
   Account account(Pubkey key) {
-    Account now = changed.get(key);
-    return now == null ? before.apply(key) : now;
+    Account updated = changed.get(key);
+    return updated == null ? before.apply(key) : updated;
   }
 
   void put(Pubkey key, Account account) {
@@ -57,11 +57,11 @@ final class Trial {
   }
 
   /// Returns the index of a changed account that is neither empty nor rent-exempt, or -1.
-  int poorAccount() {
+  int firstAccountBelowRent() {
     List<Pubkey> keys = message.accounts();
     for (int i = 0; i < keys.size(); i++) {
-      Account now = changed.get(keys.get(i));
-      if (now != null && now.lamports() != 0 && !now.isRentExempt()) {
+      Account updated = changed.get(keys.get(i));
+      if (updated != null && updated.lamports() != 0 && !updated.isRentExempt()) {
         return i;
       }
     }

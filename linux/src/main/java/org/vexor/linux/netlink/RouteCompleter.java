@@ -6,7 +6,7 @@ import org.vexor.linux.socket.SocketAddress;
 
 /// Fills in the route attributes that the kernel derives at lookup time: the link's MTU and the
 /// source address.
-record Completion(Collection<Link> links, Collection<OwnAddress> addresses) {
+record RouteCompleter(Collection<Link> links, Collection<OwnAddress> addresses) {
   private static final int IFA_F_SECONDARY = 1;
   private static final int RT_SCOPE_UNIVERSE = 0;
   private static final int RT_SCOPE_LINK = 253;
@@ -25,7 +25,7 @@ record Completion(Collection<Link> links, Collection<OwnAddress> addresses) {
             .findFirst()
             .orElse(0);
     int mtu = route.mtuBytes() == 0 ? linkMtu : Math.min(route.mtuBytes(), linkMtu);
-    Route whole = (entry.ipv4() ? withSource4(entry) : withSource6(entry)).withMtu(mtu);
+    Route withSource = (entry.ipv4() ? withSource4(entry) : withSource6(entry)).withMtu(mtu);
     return new RouteEntry(
         entry.ipv4(),
         entry.table(),
@@ -33,7 +33,7 @@ record Completion(Collection<Link> links, Collection<OwnAddress> addresses) {
         entry.low(),
         entry.prefix(),
         entry.metric(),
-        whole);
+        withSource);
   }
 
   /// Selects the IPv4 source like inet_select_addr: among the device's primary addresses with a
@@ -44,19 +44,19 @@ record Completion(Collection<Link> links, Collection<OwnAddress> addresses) {
       return route;
     }
     boolean gateway4 = SocketAddress.isIpv4(route.gatewayHigh(), route.gatewayLow());
-    int widest = route.hasGateway() ? RT_SCOPE_UNIVERSE : RT_SCOPE_LINK;
+    int maxScope = route.hasGateway() ? RT_SCOPE_UNIVERSE : RT_SCOPE_LINK;
     Optional<OwnAddress> first = Optional.empty();
     for (OwnAddress own : addresses) {
-      boolean fits =
+      boolean eligible =
           own.interfaceIndex() == route.interfaceIndex()
               && SocketAddress.isIpv4(own.high(), own.low())
               && (own.flags() & IFA_F_SECONDARY) == 0
-              && own.scope() <= widest;
-      long different = (own.low() ^ route.gatewayLow()) & RouteTable.lowMask(own.prefix() + 96);
-      if (fits && gateway4 && different == 0) {
+              && own.scope() <= maxScope;
+      long differingBits = (own.low() ^ route.gatewayLow()) & RouteTable.lowMask(own.prefix() + 96);
+      if (eligible && gateway4 && differingBits == 0) {
         return route.withSource(own.high(), own.low());
       }
-      first = fits && first.isEmpty() ? Optional.of(own) : first;
+      first = eligible && first.isEmpty() ? Optional.of(own) : first;
     }
     return first.map(own -> route.withSource(own.high(), own.low())).orElse(route);
   }
@@ -71,15 +71,15 @@ record Completion(Collection<Link> links, Collection<OwnAddress> addresses) {
     boolean onLink = isLinkLocal(entry.high()) && entry.prefix() >= 10;
     Optional<OwnAddress> only = Optional.empty();
     for (OwnAddress own : addresses) {
-      boolean fits =
+      boolean eligible =
           own.interfaceIndex() == route.interfaceIndex()
               && !SocketAddress.isIpv4(own.high(), own.low())
               && isLinkLocal(own.high()) == onLink
               && own.isPreferred();
-      if (fits && only.isPresent()) {
+      if (eligible && only.isPresent()) {
         return route;
       }
-      only = fits ? Optional.of(own) : only;
+      only = eligible ? Optional.of(own) : only;
     }
     return only.map(own -> route.withSource(own.high(), own.low())).orElse(route);
   }

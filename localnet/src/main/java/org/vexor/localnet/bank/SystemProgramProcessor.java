@@ -10,7 +10,7 @@ import org.vexor.solana.transaction.WellKnownPrograms;
 
 /// Executes the system program's CreateAccount, Assign, Transfer and Allocate instructions
 /// (solana-system-interface). Seeded and nonce accounts are not supported.
-final class SystemCalls {
+final class SystemProgramProcessor {
   private static final int CREATE_ACCOUNT = 0;
   private static final int ASSIGN = 1;
   private static final int TRANSFER = 2;
@@ -20,33 +20,34 @@ final class SystemCalls {
   private static final int NEGATIVE_LAMPORTS = 1;
   private static final int INVALID_LENGTH = 3;
 
-  private static final long MOST_DATA_BYTES = 10 * 1024 * 1024;
+  private static final long MAX_DATA_BYTES = 10 * 1024 * 1024;
 
-  private SystemCalls() {}
+  private SystemProgramProcessor() {}
 
-  static void run(CompiledInstruction instruction, Trial trial) throws InstructionFailure {
+  static void run(CompiledInstruction instruction, TransactionContext context)
+      throws InstructionFailure {
     ByteBuffer data = ByteBuffer.wrap(instruction.data().bytes()).order(ByteOrder.LITTLE_ENDIAN);
     try {
-      Pubkey first = trial.key(instruction, 0);
-      int call = data.getInt();
-      switch (call) {
+      Pubkey first = context.key(instruction, 0);
+      int tag = data.getInt();
+      switch (tag) {
         case CREATE_ACCOUNT -> {
-          Pubkey made = trial.key(instruction, 1);
+          Pubkey created = context.key(instruction, 1);
           long lamports = data.getLong();
           long space = data.getLong();
-          if (trial.account(made).lamports() > 0) {
-            trial.log("Create Account: account " + made + " already in use");
+          if (context.account(created).lamports() > 0) {
+            context.log("Create Account: account " + created + " already in use");
             throw InstructionFailure.custom(ALREADY_IN_USE);
           }
-          allocate(trial, made, space);
-          assign(trial, made, key(data));
-          transfer(trial, first, made, lamports);
+          allocate(context, created, space);
+          assign(context, created, key(data));
+          transfer(context, first, created, lamports);
         }
-        case ASSIGN -> assign(trial, first, key(data));
-        case TRANSFER -> transfer(trial, first, trial.key(instruction, 1), data.getLong());
-        case ALLOCATE -> allocate(trial, first, data.getLong());
+        case ASSIGN -> assign(context, first, key(data));
+        case TRANSFER -> transfer(context, first, context.key(instruction, 1), data.getLong());
+        case ALLOCATE -> allocate(context, first, data.getLong());
         default -> {
-          trial.log("the localnet does not support system instruction " + call);
+          context.log("the localnet does not support system instruction " + tag);
           throw invalidData();
         }
       }
@@ -65,47 +66,49 @@ final class SystemCalls {
     return Pubkey.of(key);
   }
 
-  private static void transfer(Trial trial, Pubkey from, Pubkey to, long lamports)
+  private static void transfer(TransactionContext context, Pubkey from, Pubkey to, long lamports)
       throws InstructionFailure {
-    trial.requireSigner(from);
-    Account payer = trial.account(from);
+    context.requireSigner(from);
+    Account payer = context.account(from);
     if (payer.data().length() > 0) {
-      trial.log("Transfer: `from` must not carry data");
+      context.log("Transfer: `from` must not carry data");
       throw InstructionFailure.named("InvalidArgument", "invalid program argument");
     }
     if (Long.compareUnsigned(lamports, payer.lamports()) > 0) {
-      trial.log(
+      context.log(
           "Transfer: insufficient lamports %d, need %s"
               .formatted(payer.lamports(), Long.toUnsignedString(lamports)));
       throw InstructionFailure.custom(NEGATIVE_LAMPORTS);
     }
-    trial.put(from, payer.withLamports(payer.lamports() - lamports));
-    Account payee = trial.account(to);
-    trial.put(to, payee.withLamports(payee.lamports() + lamports));
+    context.put(from, payer.withLamports(payer.lamports() - lamports));
+    Account payee = context.account(to);
+    context.put(to, payee.withLamports(payee.lamports() + lamports));
   }
 
-  private static void allocate(Trial trial, Pubkey key, long space) throws InstructionFailure {
-    trial.requireSigner(key);
-    Account account = trial.account(key);
+  private static void allocate(TransactionContext context, Pubkey key, long space)
+      throws InstructionFailure {
+    context.requireSigner(key);
+    Account account = context.account(key);
     if (account.data().length() > 0 || !account.owner().equals(WellKnownPrograms.SYSTEM)) {
-      trial.log("Allocate: account " + key + " already in use");
+      context.log("Allocate: account " + key + " already in use");
       throw InstructionFailure.custom(ALREADY_IN_USE);
     }
-    if (space < 0 || space > MOST_DATA_BYTES) {
-      trial.log(
+    if (space < 0 || space > MAX_DATA_BYTES) {
+      context.log(
           "Allocate: requested %s, max allowed %d"
-              .formatted(Long.toUnsignedString(space), MOST_DATA_BYTES));
+              .formatted(Long.toUnsignedString(space), MAX_DATA_BYTES));
       throw InstructionFailure.custom(INVALID_LENGTH);
     }
-    trial.put(
+    context.put(
         key, new Account(account.lamports(), account.owner(), Octets.of(new byte[(int) space])));
   }
 
-  private static void assign(Trial trial, Pubkey key, Pubkey owner) throws InstructionFailure {
-    Account account = trial.account(key);
+  private static void assign(TransactionContext context, Pubkey key, Pubkey owner)
+      throws InstructionFailure {
+    Account account = context.account(key);
     if (!account.owner().equals(owner)) {
-      trial.requireSigner(key);
-      trial.put(key, new Account(account.lamports(), owner, account.data()));
+      context.requireSigner(key);
+      context.put(key, new Account(account.lamports(), owner, account.data()));
     }
   }
 }
