@@ -10,6 +10,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.vexor.node.cli.VexorCommand;
+import org.vexor.node.manual.CommandTree;
+import org.vexor.node.settings.OptionTable;
+import picocli.CommandLine.Model.CommandSpec;
 
 class ReleasedInterfaceTest {
   /// The file of a release lists the names that it added.
@@ -25,6 +29,21 @@ class ReleasedInterfaceTest {
       missing.addAll(names);
     }
     missing.removeAll(InterfaceProbe.observe(directory));
+    missing.removeAll(acceptedNames());
     assertEquals(Set.of(), missing, "released names are missing; deprecate them instead");
+  }
+
+  /// Flags and keys including the aliases, which completions and templates omit.
+  private static Set<String> acceptedNames() {
+    var names = new TreeSet<String>();
+    CommandSpec root = VexorCommand.commandLine().getCommandSpec();
+    for (CommandSpec command : CommandTree.all(root)) {
+      String prefix = command.qualifiedName().replaceFirst("^vexor", "flag") + " ";
+      command.optionsMap().keySet().forEach(flag -> names.add(prefix + flag));
+    }
+    for (OptionTable table : OptionTable.all(root)) {
+      table.acceptedKeys().keySet().forEach(key -> names.add("key " + table.name() + "." + key));
+    }
+    return names;
   }
 }

@@ -60,7 +60,7 @@ public final class StakedNodes {
     }
     if (rich.isEmpty()) {
       throw new ConfigException(
-          "--stakes " + redactedSource() + ": no node has the minimum stake; lower --least-stake");
+          "--stakes " + redactedSource() + ": no node has the minimum stake; lower --min-stake");
     }
     return rich;
   }

@@ -98,7 +98,7 @@ public final class BoundEngine implements PacketEngine {
                 + client.options().template().authority()
                 + " did not allocate a bound UDP port: "
                 + why,
-            "start the proxy with --bind-address, and check its log");
+            "start the proxy with --bound-udp, and check its log");
       }
       LockSupport.parkNanos(LOOK_NS);
     }

@@ -8,6 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.vexor.node.run.Progress;
 import org.vexor.turbine.capture.Capture;
 import org.vexor.turbine.capture.CaptureReader;
 import org.vexor.turbine.capture.DatagramSink;
@@ -27,8 +28,13 @@ final class CaptureFiles {
     if (Files.isDirectory(file)) {
       throw new UserException(file + ": is a directory; specify the capture files in it");
     }
-    try {
-      return switch (CaptureReader.read(file, datagrams)) {
+    try (var progress = Progress.of("datagrams read", 0)) {
+      DatagramSink counted =
+          datagram -> {
+            datagrams.datagram(datagram);
+            progress.add(1);
+          };
+      return switch (CaptureReader.read(file, counted)) {
         case Capture.Recognised capture -> capture;
         case Capture.NotRecognised nothing ->
             throw new UserException(file + ": not a shred capture: " + nothing.message());

@@ -110,7 +110,7 @@ final class ConfigCommand implements Runnable {
         Settings settings = Settings.of(table, Optional.of(file), Map.of());
 
         if (table.name().equals("proxy")) {
-          var _ = ProxyConfig.read(file, table.options().keySet());
+          var _ = ProxyConfig.read(file, table.acceptedKeys().keySet());
         }
         if (!settings.byKey().isEmpty()) {
           validate(file, table, settings);
@@ -167,6 +167,9 @@ final class ConfigCommand implements Runnable {
       for (Map.Entry<String, OptionSpec> option : table.options().entrySet()) {
         String key = option.getKey();
         Setting setting = said.get(key);
+        if (setting == null && option.getValue().hidden()) {
+          continue;
+        }
         out.println(
             setting == null
                 ? key

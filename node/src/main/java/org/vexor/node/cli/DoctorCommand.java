@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.vexor.gateway.masque.MasqueConfig;
+import org.vexor.gateway.masque.ProxyAccess;
 import org.vexor.gateway.masque.doctor.ProxyDiagnosis;
 import org.vexor.gateway.masque.doctor.ProxyDoctor;
 import org.vexor.masque.uri.UdpTarget;
@@ -28,6 +30,7 @@ import org.vexor.packet.doctor.State;
 import org.vexor.packet.doctor.Validator;
 import org.vexor.packet.probe.Surroundings;
 import org.vexor.packet.select.Selection;
+import org.vexor.runtime.cluster.ClusterConfig;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.serve.json.DiagnosisJson;
 import org.vexor.turbine.tvu.TvuReceiver;
@@ -47,7 +50,8 @@ import picocli.CommandLine.Spec;
       "Example: vexor doctor --cluster testnet",
       "Example: vexor doctor --proxy proxy.example:443 --auth credentials",
       "By default, checks capabilities, kernel, memory and network interfaces, prints a fix for each problem, and shows which backend 'vexor run' would choose. Changes nothing and needs no privileges.",
-      "With --proxy, checks DNS, reachability, handshake, SETTINGS, tunnel, echo and path MTU over each HTTP version.",
+      "Accepts every option of 'vexor run', and ignores those that it does not check.",
+      "With --proxy, or a node's --enable-masque, checks DNS, reachability, handshake, SETTINGS, tunnel, echo and path MTU over each HTTP version.",
       "With --cluster, or --entrypoint and --rpc, joins the cluster for up to a minute and checks entrypoints, ports, clock, RPC methods, shreds, repair and a certificate. The output contains no secrets."
     },
     exitCodeList = {
@@ -63,12 +67,9 @@ final class DoctorCommand implements Callable<Integer> {
 
   @Mixin private BackendOptions backendOptions = new BackendOptions();
 
-  @Option(
-      names = "--tvu-bind",
-      paramLabel = "ADDR:PORT",
-      defaultValue = "0.0.0.0:9004",
-      description = "TVU address to examine (default ${DEFAULT-VALUE})")
-  private String tvuBind = "";
+  @Mixin private NodePortOptions ports = new NodePortOptions();
+
+  @Mixin private MasqueOptions masque = new MasqueOptions();
 
   /// How it is printed.
   static final class Form {
@@ -137,11 +138,16 @@ final class DoctorCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws UserException, InterruptedException {
+    RunOnlyOptions.reportIgnored(spec);
+    if (proxy == null && masque.isOnCommandLine()) {
+      int status = examineProxyOfNode();
+      return cluster.isGiven() ? Math.max(status, examineCluster()) : status;
+    }
     if (cluster.isGiven()) {
       return examineCluster();
     }
     if (proxy != null) {
-      return examine(proxy);
+      return examine(proxy.access.access(), Optional.ofNullable(proxy.echo));
     }
     String system = System.getProperty("os.name", "unknown");
     if (!system.equals("Linux")) {
@@ -178,13 +184,11 @@ final class DoctorCommand implements Callable<Integer> {
     }
     PrintWriter out = spec.commandLine().getOut();
     ClusterReport report = form.json ? new ClusterReport(_ -> {}) : ClusterReport.printing(out);
+    ClusterConfig config = cluster.config();
+    Endpoint tvu = ports.tvu(config);
     var doctor =
         new ClusterDoctor(
-            cluster.config(),
-            GossipNodeOptions.endpoint("--tvu-bind", tvuBind),
-            InstantSource.system(),
-            System::nanoTime,
-            report);
+            ports.withGossip(config, tvu), tvu, InstantSource.system(), System::nanoTime, report);
     String version;
     try {
       version = BuildVersion.version();
@@ -225,14 +229,23 @@ final class DoctorCommand implements Callable<Integer> {
     return isBest ? 0 : SOMETHING_BETTER;
   }
 
-  private int examine(ProxyQuestion question) throws UserException, InterruptedException {
+  private int examineProxyOfNode() throws UserException, InterruptedException {
+    try {
+      MasqueConfig config = masque.config();
+      return examine(config.access(), config.echo());
+    } catch (ConfigException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private int examine(ProxyAccess access, Optional<String> echo)
+      throws UserException, InterruptedException {
     if (form.fixScript) {
-      throw new UserException("--fix-script cannot be combined with --proxy");
+      throw new UserException("--fix-script cannot be combined with a proxy check");
     }
     ProxyDiagnosis diagnosis;
     try {
-      Optional<UdpTarget> echo = Optional.ofNullable(question.echo).map(UdpTarget::of);
-      diagnosis = ProxyDoctor.examine(question.access.access().options(), echo);
+      diagnosis = ProxyDoctor.examine(access.options(), echo.map(UdpTarget::of));
     } catch (ConfigException | PortException | IllegalArgumentException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
@@ -250,7 +263,7 @@ final class DoctorCommand implements Callable<Integer> {
   private Selection selection() throws UserException {
     try {
       return backendOptions.selection(
-          Endpoint.parse(tvuBind), TvuReceiver.engineOptions(new ThreadOptions().threading()));
+          ports.tvu(cluster.config()), TvuReceiver.engineOptions(new ThreadOptions().threading()));
     } catch (IllegalArgumentException e) {
       throw new UserException("--tvu-bind: " + e.getMessage(), e);
     }

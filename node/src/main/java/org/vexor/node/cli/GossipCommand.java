@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
     name = "gossip",
     description = {
       "Run a gossip-only node.",
-      "Example: vexor gossip serve --bind 127.0.0.1:8001 --shred-version 1"
+      "Example: vexor gossip serve --listen 127.0.0.1:8001 --shred-version 1"
     },
     subcommands = {GossipServeCommand.class},
     synopsisSubcommandLabel = "COMMAND",

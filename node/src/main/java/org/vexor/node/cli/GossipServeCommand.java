@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
     name = "serve",
     description = {
       "Run a gossip entrypoint, with IP echo on the same TCP port.",
-      "Example: vexor gossip serve --bind 127.0.0.1:8001 --shred-version 1",
+      "Example: vexor gossip serve --listen 127.0.0.1:8001 --shred-version 1",
       "Runs until Ctrl-C or SIGTERM, or for --seconds, then prints its counters."
     },
     mixinStandardHelpOptions = true)
@@ -37,7 +37,7 @@ final class GossipServeCommand implements Callable<Integer> {
   private static final long LOOK_NS = 100_000_000;
 
   @Option(
-      names = "--bind",
+      names = {"--listen", "--bind"},
       paramLabel = "ADDR:PORT",
       required = true,
       description = "Gossip address to bind and advertise; must not be 0.0.0.0")
@@ -74,10 +74,12 @@ final class GossipServeCommand implements Callable<Integer> {
     if (shredVersion < 1 || shredVersion > 0xffff) {
       throw new UserException("--shred-version " + shredVersion + " is not between 1 and 65535");
     }
-    Endpoint local = GossipNodeOptions.endpoint("--bind", bind);
+    Endpoint local = GossipNodeOptions.endpoint("--listen", bind);
     if (local.isAnyLocal()) {
       throw new UserException(
-          "--bind " + bind + ": cannot advertise a wildcard address; use one that peers can reach");
+          "--listen "
+              + bind
+              + ": cannot advertise a wildcard address; use one that peers can reach");
     }
     var options =
         GossipOptions.of(

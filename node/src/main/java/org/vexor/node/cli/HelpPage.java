@@ -199,7 +199,7 @@ final class HelpPage extends Help {
   }
 
   private static String signature(OptionSpec option) {
-    String names = String.join(", ", option.names());
+    String names = CommandTree.names(option);
     return option.arity().max() == 0 ? names : names + "=" + option.paramLabel();
   }
 

@@ -9,10 +9,12 @@ import org.vexor.serve.page.Watched;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// The same under the name that says what it is; `tunnel` has another use for that.
+/// Monitoring with reports to an aggregator, and with `--http`, a former name of `--metrics` that
+/// may be given beside it.
 final class HttpOptions extends MetricsOption {
   @Option(
       names = "--http",
+      hidden = true,
       paramLabel = "[ADDR:]PORT",
       description =
           "Serve the dashboard, /metrics, /livez and /readyz without authentication; same as --metrics (default ADDR: 127.0.0.1)")

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.zip.GZIPOutputStream;
+import org.vexor.node.run.Progress;
 import org.vexor.turbine.capture.CaptureWriter;
 import org.vexor.turbine.store.StoreContent;
 import picocli.CommandLine.Command;
@@ -55,9 +56,11 @@ final class LedgerExportCommand implements Callable<Integer> {
     StoreContent content = LedgerCommand.open(folder);
     var slots = content.slots().subMap(span.first(), true, span.last(), true).keySet();
     long shreds = 0;
-    try (CaptureWriter writer = writer()) {
+    try (CaptureWriter writer = writer();
+        var progress = Progress.of("slots exported", slots.size())) {
       for (long slot : slots) {
         shreds += write(content, slot, writer);
+        progress.add(1);
       }
     } catch (IOException e) {
       throw new UserException(file + ": cannot write: " + e.getMessage(), e);

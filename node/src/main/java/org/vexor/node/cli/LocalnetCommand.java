@@ -82,7 +82,7 @@ final class LocalnetCommand implements Callable<Integer> {
   private long seed;
 
   @Option(
-      names = "--rpc",
+      names = {"--rpc-port", "--rpc"},
       paramLabel = "PORT",
       description =
           "JSON-RPC port on loopback, with WebSocket on the next port; 0 disables both (default: 8899, or the next free pair)")

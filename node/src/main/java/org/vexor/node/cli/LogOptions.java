@@ -1,7 +1,6 @@
 package org.vexor.node.cli;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Objects;
@@ -14,6 +13,7 @@ import org.vexor.node.log.LogFormat;
 import org.vexor.node.log.LogLevels;
 import org.vexor.node.log.ProcessLog;
 import org.vexor.node.run.HangupSignal;
+import org.vexor.node.run.Progress;
 import org.vexor.node.run.SystemSignal;
 import org.vexor.runtime.io.FileFailure;
 import picocli.CommandLine;
@@ -143,19 +143,11 @@ final class LogOptions {
       throw new UserException("--log " + file + " cannot be written: " + FileFailure.why(e), e);
     }
     SystemSignal.on("USR1", LineOutput::reopenAll);
-    if (path.isPresent() || (SERVICES.contains(command) && !isOnTerminal())) {
+    if (path.isPresent()
+        || (SERVICES.contains(command)
+            && !Progress
+                .isTerminal())) { // Closing a terminal must still stop the command that runs in it.
       HangupSignal.on(() -> {});
-    }
-  }
-
-  /// Closing a terminal must still stop the command that runs in it.
-  private static boolean isOnTerminal() {
-    try {
-      return Files.readSymbolicLink(Path.of("/proc/self/fd/2"))
-          .toString()
-          .matches("/dev/(pts/|tty).*");
-    } catch (IOException _) {
-      return false;
     }
   }
 }

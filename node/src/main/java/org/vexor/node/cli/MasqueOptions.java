@@ -84,7 +84,7 @@ final class MasqueOptions implements Validated {
   private @Nullable Path file;
 
   /// The file, with the command line laid over it.
-  private MasqueConfig config() throws ConfigException {
+  MasqueConfig config() throws ConfigException {
     MasqueConfig base = file == null ? MasqueConfig.DEFAULT : MasqueConfig.read(file);
     return new MasqueConfig(
         enabled || base.enabled(),
@@ -96,6 +96,11 @@ final class MasqueOptions implements Validated {
         base.http(),
         policy == null ? base.policy() : MasqueConfig.Policy.of(policy),
         over(echo, base.echo()));
+  }
+
+  /// Whether the options, rather than the file, select a proxy.
+  boolean isOnCommandLine() {
+    return enabled || host != null;
   }
 
   private static <T> Optional<T> over(@Nullable T own, Optional<T> base) {

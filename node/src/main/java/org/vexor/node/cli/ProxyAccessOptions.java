@@ -52,7 +52,7 @@ final class ProxyAccessOptions implements Validated {
   private @Nullable Path key;
 
   @Option(
-      names = "--http",
+      names = {"--http-versions", "--http"},
       paramLabel = "V[,V]",
       split = ",",
       description = "Allowed HTTP versions: 3, 2, 1.1 (default: all, newest first)")

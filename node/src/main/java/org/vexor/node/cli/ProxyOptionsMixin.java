@@ -52,7 +52,7 @@ final class ProxyOptionsMixin {
   private @Nullable Path selfSigned;
 
   @Option(
-      names = "--name",
+      names = {"--cert-name", "--name"},
       paramLabel = "HOST",
       description = "Additional host name or address for the --self-signed certificate; repeatable")
   private List<String> certificateNames = List.of();
@@ -74,7 +74,7 @@ final class ProxyOptionsMixin {
   private @Nullable String stakes;
 
   @Option(
-      names = "--least-stake",
+      names = {"--min-stake", "--least-stake"},
       paramLabel = "SOL",
       defaultValue = "1",
       description = "Minimum stake in SOL for --stakes (default: ${DEFAULT-VALUE})")
@@ -107,7 +107,7 @@ final class ProxyOptionsMixin {
   private boolean tcp;
 
   @Option(
-      names = "--bind-address",
+      names = {"--bound-udp", "--bind-address"},
       paramLabel = "ADDR[=PUBLIC]",
       description =
           "Offer public UDP ports on this address for NAT traversal (bound UDP); ADDR=PUBLIC "
@@ -202,7 +202,7 @@ final class ProxyOptionsMixin {
           ? Optional.empty()
           : Optional.of(new BindService(bindAddresses.stream().map(BindAddress::parse).toList()));
     } catch (IllegalArgumentException e) {
-      throw new ConfigException("--bind-address: " + e.getMessage(), e);
+      throw new ConfigException("--bound-udp: " + e.getMessage(), e);
     }
   }
 
@@ -235,7 +235,7 @@ final class ProxyOptionsMixin {
     ProxyConfig base =
         file == null
             ? ProxyConfig.DEFAULT
-            : ProxyConfig.read(file, OptionTable.of(command).options().keySet());
+            : ProxyConfig.read(file, OptionTable.of(command).acceptedKeys().keySet());
     try {
       return new ProxyConfig(
           over(listen, base.listen()),

@@ -29,7 +29,7 @@ final class RpcPort implements AutoCloseable {
       return new RpcPort(Optional.empty());
     }
     if (port < 1 || port > 65_534) {
-      throw new UserException("--rpc " + port + " is out of range: must be 1 to 65534");
+      throw new UserException("--rpc-port " + port + " is out of range: must be 1 to 65534");
     }
     try {
       return new RpcPort(

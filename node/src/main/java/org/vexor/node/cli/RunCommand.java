@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
     name = "run",
     description = {
       "Run a node: receive and verify shreds (TVU), reassemble blocks and report finality.",
-      "Example: vexor run --cluster testnet --identity identity.json --ledger ledger --grpc 9010 --http 8080",
+      "Example: vexor run --cluster testnet --identity identity.json --ledger ledger --grpc 9010 --metrics 8080",
       "Example: vexor run --entrypoint 127.0.0.1:8001 --rpc localhost",
       "Example: vexor run --config vexor.toml",
       "Runs until Ctrl-C or SIGTERM, then prints a summary of all packets."

@@ -62,7 +62,7 @@ final class SpyCommand implements Callable<Integer> {
   private int shredVersion;
 
   @Option(
-      names = "--bind",
+      names = {"--gossip-bind", "--bind"},
       paramLabel = "ADDR:PORT",
       defaultValue = "0.0.0.0:0",
       description = "UDP address for gossip, which peers must reach (default: any free port)")
@@ -132,7 +132,7 @@ final class SpyCommand implements Callable<Integer> {
 
   /// @return the exit code
   private int spy(List<Endpoint> asked, Bootstrap.Outcome.Learned learned) throws UserException {
-    Endpoint local = GossipNodeOptions.endpoint("--bind", bind);
+    Endpoint local = GossipNodeOptions.endpoint("--gossip-bind", bind);
     Endpoint seen = seen(local, learned.address());
     var options =
         GossipOptions.of(

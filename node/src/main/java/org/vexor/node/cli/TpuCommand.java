@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
     name = "tpu",
     description = {
       "Run a TPU QUIC client or server.",
-      "Example: vexor tpu serve --bind 127.0.0.1:8009"
+      "Example: vexor tpu serve --listen 127.0.0.1:8009"
     },
     subcommands = {TpuSendCommand.class, TpuServeCommand.class},
     synopsisSubcommandLabel = "COMMAND",

@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
     name = "serve",
     description = {
       "Run a TPU QUIC server with Agave's stake-weighted QoS.",
-      "Example: vexor tpu serve --bind 127.0.0.1:8009",
+      "Example: vexor tpu serve --listen 127.0.0.1:8009",
       "Counts and discards transactions, and prints a line per second while there is traffic. Runs until Ctrl-C or SIGTERM, or for --seconds."
     },
     mixinStandardHelpOptions = true)
@@ -47,7 +47,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
   @Spec private CommandSpec spec;
 
   @Option(
-      names = "--bind",
+      names = {"--listen", "--bind"},
       required = true,
       paramLabel = "ADDR:PORT",
       description = "UDP listen address; port 0 selects a free port")
@@ -149,7 +149,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
     try {
       return Endpoint.parse(bind);
     } catch (IllegalArgumentException e) {
-      throw new UserException("--bind: " + e.getMessage(), e);
+      throw new UserException("--listen: " + e.getMessage(), e);
     }
   }
 

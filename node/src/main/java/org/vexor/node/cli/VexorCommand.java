@@ -123,6 +123,10 @@ public final class VexorCommand implements Runnable {
     CommandTree.all(line.getCommandSpec()).stream()
         .filter(command -> RUN_ON.contains(command.name()) && command.subcommands().isEmpty())
         .forEach(LogOptions::addTo);
+    CommandLine doctor = line.getSubcommands().get("doctor");
+    if (doctor != null) {
+      RunOnlyOptions.addTo(doctor.getCommandSpec());
+    }
     return line.setUsageHelpAutoWidth(true)
         .setHelpFactory(HelpPage::new)
         .setParameterExceptionHandler(new UsageErrors())

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -38,8 +39,23 @@ public final class CommandTree {
   public static List<OptionSpec> options(CommandSpec of) {
     return of.options().stream()
         .filter(option -> !option.hidden())
-        .sorted(Comparator.comparing(OptionSpec::longestName))
+        .sorted(Comparator.comparing(CommandTree::name))
         .toList();
+  }
+
+  /// An option's documented name: its first long one. Later long names are hidden aliases.
+  public static String name(OptionSpec option) {
+    return Arrays.stream(option.names())
+        .filter(name -> name.startsWith("--"))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /// The documented name and any one-letter name, separated by a comma.
+  public static String names(OptionSpec option) {
+    return Arrays.stream(option.names())
+        .filter(name -> !name.startsWith("--") || name.equals(name(option)))
+        .collect(Collectors.joining(", "));
   }
 
   /// The first paragraph of the description, without its period.

@@ -46,7 +46,7 @@ public final class FishCompletion {
 
   private static String option(OptionSpec option) {
     var text = new StringBuilder();
-    for (String name : option.names()) {
+    for (String name : CommandTree.names(option).split(", ", -1)) {
       text.append(name.startsWith("--") ? " -l " + name.substring(2) : " -s " + name.substring(1));
     }
     if (option.arity().max() > 0) {

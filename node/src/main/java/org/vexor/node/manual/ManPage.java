@@ -99,7 +99,7 @@ public final class ManPage {
   private record Entry(String term, String says) {}
 
   static String signature(OptionSpec option) {
-    String names = String.join(", ", option.names());
+    String names = CommandTree.names(option);
     return option.arity().max() == 0 ? names : names + " " + option.paramLabel();
   }
 

@@ -44,7 +44,7 @@ public record ConfigKey(String name, String sample, String says) {
               new ConfigKey(
                   "names",
                   "[\"HOST\"]",
-                  "Additional host names and addresses for the self_signed certificate, like --name"),
+                  "Additional host names and addresses for the self_signed certificate, like --cert-name"),
               new ConfigKey(
                   "ip_routes", "[]", "Routes to advertise to IP tunnel clients, like --ip-route"),
               new ConfigKey(

@@ -20,6 +20,7 @@ public final class ConfigTemplate {
       var keys = new ArrayList<ConfigKey>();
       List<ConfigKey> owned = ConfigKey.OF_OWNERS.getOrDefault(table.name(), List.of());
       table.options().entrySet().stream()
+          .filter(option -> !option.getValue().hidden())
           .filter(option -> owned.stream().noneMatch(each -> each.name().equals(option.getKey())))
           .forEach(option -> keys.add(ConfigKey.of(option.getKey(), option.getValue())));
       keys.addAll(owned);

@@ -1,5 +1,6 @@
 package org.vexor.node.settings;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -21,13 +22,10 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
   /// What belongs to one call.
   private static final Set<String> OF_A_CALL = Set.of("--help", "--version", FILE);
 
-  /// Names that do not determine the key of an option that has another.
-  private static final Set<String> AGAVE_ALIASES = Set.of("--expected-shred-version", "--rpc-port");
-
   /// That of a command.
   public static OptionTable of(CommandSpec command) {
     var options = new TreeMap<String, OptionSpec>();
-    for (OptionSpec option : CommandTree.options(command)) {
+    for (OptionSpec option : command.options()) {
       String name = option.longestName();
       if (!OF_A_CALL.contains(name) && !isOfMasque(name)) {
         options.put(key(option), option);
@@ -38,9 +36,26 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
   }
 
   static String key(OptionSpec option) {
-    String name =
-        AGAVE_ALIASES.contains(option.longestName()) ? option.names()[0] : option.longestName();
-    return name.replaceFirst("^-+", "").replace('-', '_');
+    return key(CommandTree.name(option));
+  }
+
+  private static String key(String name) {
+    return name.substring(2).replace('-', '_');
+  }
+
+  /// The keys of all long names of an option, the documented one first.
+  static List<String> keys(OptionSpec option) {
+    return Arrays.stream(option.names())
+        .filter(name -> name.startsWith("--"))
+        .map(OptionTable::key)
+        .toList();
+  }
+
+  /// The options with their keys and aliases.
+  public Map<String, OptionSpec> acceptedKeys() {
+    var accepted = new TreeMap<String, OptionSpec>();
+    options.values().forEach(option -> keys(option).forEach(key -> accepted.put(key, option)));
+    return accepted;
   }
 
   /// The proxy of what sends has a table of its own, for all commands.
@@ -52,8 +67,8 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
   /// `VEXOR_MASQUE_PROXY_HOST` for each command that sends.
   Map<String, OptionSpec> variables() {
     var variables = new TreeMap<String, OptionSpec>();
-    options.forEach(
-        (key, option) -> variables.put(prefix() + key.toUpperCase(Locale.ROOT), option));
+    acceptedKeys()
+        .forEach((key, option) -> variables.put(prefix() + key.toUpperCase(Locale.ROOT), option));
     for (OptionSpec option : CommandTree.options(command)) {
       String name = option.longestName();
       if (isOfMasque(name)) {

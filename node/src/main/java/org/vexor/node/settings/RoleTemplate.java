@@ -15,7 +15,7 @@ public enum RoleTemplate {
       #identity = "identity.json"
       ledger = "ledger"
       # Dashboard, metrics and health checks.
-      http = "127.0.0.1:8080"
+      metrics = "127.0.0.1:8080"
       #grpc = "127.0.0.1:9010"
       """),
   PROXY(
@@ -29,7 +29,7 @@ public enum RoleTemplate {
       self_signed = "pki"
       #cert = "cert.pem"
       #key = "key.pem"
-      http = "127.0.0.1:8081"
+      metrics = "127.0.0.1:8081"
       """),
   AGGREGATOR(
       """

@@ -79,17 +79,26 @@ public final class Settings {
   }
 
   private void read(OptionTable table, Path file) throws ConfigException {
-    Set<String> known = new TreeSet<>(table.options().keySet());
+    Set<String> known = new TreeSet<>(table.acceptedKeys().keySet());
     if (table.name().equals("proxy")) {
       known.addAll(ProxyConfig.KEYS);
     }
     TomlTable said = table(table, file, known);
-    for (Map.Entry<String, OptionSpec> option : table.options().entrySet()) {
-      String key = option.getKey();
-      Optional<List<String>> values = said.typed(key);
-      if (values.isPresent()) {
-        String source = file + ": " + table.name() + "." + key;
-        settings.put(key, Setting.of(option.getValue(), values.get(), source));
+    for (Map.Entry<String, OptionSpec> option : table.acceptedKeys().entrySet()) {
+      String written = option.getKey();
+      String key = OptionTable.key(option.getValue());
+      Optional<List<String>> values = said.typed(written);
+      // proxy.name is a key of its own, and not the alias --name.
+      if (values.isPresent() && (written.equals(key) || !table.isReadByItsOwner(written))) {
+        String source = file + ": " + table.name() + "." + written;
+        Setting earlier = settings.put(key, Setting.of(option.getValue(), values.get(), source));
+        if (earlier != null) {
+          throw new ConfigException(
+              source
+                  + " is set twice, as "
+                  + String.join(" and ", OptionTable.keys(option.getValue()))
+                  + "; remove one");
+        }
         if (table.isReadByItsOwner(key)) {
           readByOwner.add(key);
         }

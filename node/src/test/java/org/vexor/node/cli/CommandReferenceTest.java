@@ -86,7 +86,7 @@ final class CommandReferenceTest {
       if (first == null) {
         own.add(option);
       } else {
-        shared.computeIfAbsent(first, _ -> new ArrayList<>()).add(code(option.longestName()));
+        shared.computeIfAbsent(first, _ -> new ArrayList<>()).add(code(CommandTree.name(option)));
       }
     }
     if (command.name().equals("run")) {
@@ -115,12 +115,12 @@ final class CommandReferenceTest {
       Stream.of(option.description())
           .skip(1)
           .forEach(
-              more -> page.paragraph(code(option.longestName()) + ": " + markdown(more) + "."));
+              more -> page.paragraph(code(CommandTree.name(option)) + ": " + markdown(more) + "."));
     }
   }
 
   private static List<String> row(OptionSpec option) {
-    String names = String.join(", ", option.names());
+    String names = CommandTree.names(option);
     return row(
         option.arity().max() == 0 ? names : names + " " + option.paramLabel(),
         option.description()[0],

@@ -132,6 +132,7 @@ final class ConfigCommandTest {
           [proxy]\\nlisten="127.0.0.1:1"\\nself_signed="p"\\nname="a b"         | proxy name 'a b'
           [proxy]\\nlisten="127.0.0.1:1"\\nself_signed="p"\\npacket_bytes=70000 | 70000
           [proxy]\\nlisten="127.0.0.1:1"\\nself_signed="p"\\nip_pool=["10.0.0.1/32"] | --ip-pool
+          [tpu.serve]\\nbind = "a"\\nlisten = "b" | is set twice, as listen and bind
           [proxy.limits]\\nidle_seconds = 5 | idle_seconds
           [masque]\\npolicy = "never"      | masque policy 'never' is not one of
           """)
@@ -155,7 +156,7 @@ final class ConfigCommandTest {
   void showTellsWhereEachValueComesFrom() throws Exception {
     Path file = file("[tpu.serve]\nbind = \"127.0.0.1:1\"\n");
     CliRun show = CliRun.of("config", "show", "--file", file.toString(), "tpu", "serve");
-    assertTrue(show.out().contains("bind = 127.0.0.1:1   (" + file + ": tpu.serve.bind)"));
+    assertTrue(show.out().contains("listen = 127.0.0.1:1   (" + file + ": tpu.serve.bind)"));
     assertTrue(show.out().contains("\nidentity: not set\n"), show.out());
     assertTrue(CliRun.of("config", "show", "version").err().contains("choose one of: localnet"));
   }

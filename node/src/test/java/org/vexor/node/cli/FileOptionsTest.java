@@ -185,6 +185,7 @@ final class FileOptionsTest {
                     option.type() == Path.class
                         || option.paramLabel().matches(".*(FILE|KEYPAIR).*");
                 if (isFile
+                    && !option.hidden()
                     && !OTHER_PATHS.contains(key)
                     && !covered.contains(option.userObject())) {
                   missing.add(table.name() + "." + key);

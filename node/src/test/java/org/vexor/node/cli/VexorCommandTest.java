@@ -1,5 +1,6 @@
 package org.vexor.node.cli;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,7 +9,9 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.vexor.node.manual.CommandTree;
@@ -147,5 +150,27 @@ final class VexorCommandTest {
         }
       }
     }
+  }
+
+  @Test
+  void doctorAcceptsEveryOptionOfRun() {
+    Map<String, CommandLine> commands = VexorCommand.commandLine().getSubcommands();
+    Set<String> missing =
+        new TreeSet<>(requireNonNull(commands.get("run")).getCommandSpec().optionsMap().keySet());
+    missing.removeAll(
+        requireNonNull(commands.get("doctor")).getCommandSpec().optionsMap().keySet());
+    assertEquals(Set.of(), missing);
+
+    CliRun doctor = CliRun.of("doctor", "--ledger", "x", "--retransmit", "--enable-masque");
+    assertEquals("not checked: --ledger, --retransmit", doctor.errLines().getFirst());
+    assertTrue(doctor.err().contains("no MASQUE proxy address"), doctor.err());
+  }
+
+  @Test
+  void helpShowsOneNameOfEachOption() {
+    String help = CliRun.of("proxy", "--help").out();
+    assertTrue(
+        help.contains("--min-stake") && !help.contains("--least-stake") && !help.contains("--http"),
+        help);
   }
 }

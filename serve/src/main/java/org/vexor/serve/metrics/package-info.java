@@ -1,4 +1,4 @@
-/// The node's counters for a monitoring system: `vexor run --http ADDR:PORT`.
+/// The node's counters for a monitoring system: `vexor run --metrics ADDR:PORT`.
 ///
 /// ```
 ///  Components, EngineStatus, IntakeCounters ─▶ NodeMetrics ─▶ Exposition ─▶ MetricsSite ─▶ GET /metrics

@@ -187,7 +187,7 @@ final class VersionCheck {
     }
     return known
         ? Remedy.advice(
-            "trust the proxy with --ca FILE or --proxy-key HEX, and use a host name in its certificate; 'vexor proxy' prints the CA file and the names at start-up, and --name adds more")
+            "trust the proxy with --ca FILE or --proxy-key HEX, and use a host name in its certificate; 'vexor proxy' prints the CA file and the names at start-up, and --cert-name adds more")
         : Remedy.advice(
             "check the proxy's log, and that it serves " + version.label() + " on this port");
   }
