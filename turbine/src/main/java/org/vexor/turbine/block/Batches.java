@@ -24,9 +24,17 @@ final class Batches {
   ///
   /// @param gap told of shreds that are missing before what comes next
   void walk(List<FecSet> sets, Runnable gap, Sink sink) {
+    walk(sets, gap, sink, false);
+  }
+
+  /// @param skipsEntries whether a batch that starts with a nonzero entry count is reported as
+  ///   empty, which saves copying it
+  private void walk(List<FecSet> sets, Runnable gap, Sink sink, boolean skipsEntries) {
     deshredder.clear();
     int next = 0;
     boolean inBatch = true; // whether all of the batch so far was there
+    boolean isFirstShred = true;
+    boolean isSkipped = false;
     for (FecSet set : sets) {
       int places = set.dataCount() < 0 ? ReedSolomon.MAX_DATA : set.dataCount();
       for (int place = 0; place < places; place++) {
@@ -40,12 +48,19 @@ final class Batches {
           inBatch = false;
         }
         next = index + 1;
-        if (deshredder.add(set.dataBytes(), set.dataOffset(place))) {
+        byte[] bytes = set.dataBytes();
+        int base = set.dataOffset(place);
+        if (isFirstShred) {
+          isSkipped = skipsEntries && Deshredder.startsWithEntries(bytes, base);
+        }
+        boolean endsBatch = isSkipped ? Deshredder.endsBatch(bytes, base) : deshredder.add(bytes, base);
+        if (endsBatch) {
           if (inBatch) {
-            sink.batch(index, deshredder.bytes(), deshredder.length());
+            sink.batch(index, deshredder.bytes(), isSkipped ? 0 : deshredder.length());
           }
           inBatch = true;
         }
+        isFirstShred = endsBatch;
       }
     }
   }
@@ -61,7 +76,8 @@ final class Batches {
             counts[1] = counts[0];
           }
           counts[0]++;
-        });
+        },
+        true);
     return counts[1];
   }
 

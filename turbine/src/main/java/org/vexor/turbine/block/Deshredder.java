@@ -34,15 +34,28 @@ public final class Deshredder {
     if (ended) {
       clear();
     }
-    int size = (short) SHORT.get(bytes, base + SIZE_OFFSET) & 0xffff;
-    int payload = size - DATA_HEADER_BYTES;
+    int payload = payloadBytes(bytes, base);
     if (length + payload > batch.length) {
       batch = Arrays.copyOf(batch, Math.max(length + payload, 2 * batch.length));
     }
     System.arraycopy(bytes, base + DATA_HEADER_BYTES, batch, length, payload);
     length += payload;
-    ended = (bytes[base + FLAGS_OFFSET] & FLAG_DATA_COMPLETE) != 0;
+    ended = endsBatch(bytes, base);
     return ended;
+  }
+
+  static boolean endsBatch(byte[] bytes, int base) {
+    return (bytes[base + FLAGS_OFFSET] & FLAG_DATA_COMPLETE) != 0;
+  }
+
+  /// Whether the first shred of a batch shows that it is not a block marker, which starts with a
+  /// zero entry count.
+  static boolean startsWithEntries(byte[] bytes, int base) {
+    return payloadBytes(bytes, base) > 0 && bytes[base + DATA_HEADER_BYTES] != 0;
+  }
+
+  private static int payloadBytes(byte[] bytes, int base) {
+    return ((short) SHORT.get(bytes, base + SIZE_OFFSET) & 0xffff) - DATA_HEADER_BYTES;
   }
 
   /// The bytes joined so far, lent until the next call; `length()` of them count.
