@@ -43,22 +43,29 @@ public final class MappedMemory {
         bytes + " bytes of " + file + " at offset 0x" + Long.toHexString(offset));
   }
 
-  /// Maps zeroed anonymous memory, and advises the kernel to use transparent huge pages.
+  /// Maps `bytes` of zeroed, resident memory, in transparent huge pages where possible.
   ///
   /// @param bytes a multiple of the page size
-  /// @throws KernelException if mmap fails
+  /// @throws KernelException if `mmap` fails
   public static MemorySegment mapAnonymous(Arena arena, long bytes) {
+    // Only aligned ranges become huge pages, and only if they are advised before the first access.
+    long slack = bytes >= HUGE_PAGE_BYTES ? HUGE_PAGE_BYTES : 0;
+    MemorySegment mapping = mapOnDemand(arena, bytes + slack);
     MemorySegment segment =
-        map(
-            arena,
-            bytes,
-            MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE,
-            -1,
-            0,
-            bytes + " bytes of memory");
-    // Only a hint; kernels without transparent huge pages return EINVAL.
+        slack == 0 ? mapping : mapping.asSlice(-mapping.address() & (slack - 1), bytes);
+    // A kernel without transparent huge pages returns EINVAL, which is harmless.
     long _ = Syscall.MADVISE.call(segment.address(), bytes, MADV_HUGEPAGE);
+    for (long offset = 0; offset < bytes; offset += PAGE_BYTES) {
+      segment.set(ValueLayout.JAVA_BYTE, offset, (byte) 0);
+    }
     return segment;
+  }
+
+  /// Maps `bytes` of zeroed memory whose pages become resident when they are first written.
+  ///
+  /// @throws KernelException if `mmap` fails
+  public static MemorySegment mapOnDemand(Arena arena, long bytes) {
+    return map(arena, bytes, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0, bytes + " bytes of memory");
   }
 
   /// Maps zeroed, fully populated memory in 2 MiB huge pages.

@@ -1,5 +1,6 @@
 package org.vexor.packet.batch;
 
+import org.vexor.linux.MappedMemory;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
@@ -46,7 +47,8 @@ final class Receiver {
     ledger = new FrameLedger(total, Math.max(1, total / 8));
     frameBytes = (options.maxPayloadBytes() + LINE_BYTES - 1) & -LINE_BYTES;
     // Collected when nobody refers to it any more, so a retained frame outlives the engine.
-    frames = Arena.ofAuto().allocate((long) total * frameBytes, LINE_BYTES);
+    // Frames are reused last in, first out, so most of them never become resident.
+    frames = MappedMemory.mapOnDemand(Arena.ofAuto(), (long) total * frameBytes);
     slots = new int[Math.min(BATCH, total)];
     Arrays.fill(slots, FrameLedger.NONE);
     batch = new ReceiveBatch(Arena.ofAuto(), slots.length, frames, options.maxPayloadBytes());

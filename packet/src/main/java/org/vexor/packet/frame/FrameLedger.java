@@ -25,7 +25,10 @@ public final class FrameLedger {
   }
 
   private final int[] free;
+
+  /// The reference count of each retained frame, including the owner while it has the frame.
   private final AtomicIntegerArray holders;
+
   private final int[] nextReturned;
   private final boolean[] retained;
   private final int reserve;
@@ -55,18 +58,16 @@ public final class FrameLedger {
     if (freeCount == 0 && reclaim() == 0) {
       return NONE;
     }
-    int frame = free[--freeCount];
-    holders.setPlain(frame, 1);
-    return frame;
+    return free[--freeCount];
   }
 
   /// The owner is done with a frame it took; it is free unless users retain it. Owner.
   public void give(int frame) {
-    if (holders.getAcquire(frame) == 1) {
-      free(frame);
-    } else if (holders.decrementAndGet(frame) == 0) {
-      // The last user let go between the look and the decrement.
-      free(frame);
+    if (retainedCount == 0 || !retained[frame]) {
+      free[freeCount++] = frame;
+    } else if (holders.getAcquire(frame) == 1 || holders.decrementAndGet(frame) == 0) {
+      // The decrement reaches zero if the last user released the frame after the first read.
+      freeRetained(frame);
     }
   }
 
@@ -80,6 +81,7 @@ public final class FrameLedger {
       }
       retained[frame] = true;
       retainedCount++;
+      holders.setPlain(frame, 1);
     }
     holders.incrementAndGet(frame);
     return true;
@@ -113,7 +115,7 @@ public final class FrameLedger {
     int count = 0;
     while (frame != NONE) {
       int next = nextReturned[frame];
-      free(frame);
+      freeRetained(frame);
       frame = next;
       count++;
     }
@@ -130,11 +132,9 @@ public final class FrameLedger {
     return retainedCount;
   }
 
-  private void free(int frame) {
-    if (retained[frame]) {
-      retained[frame] = false;
-      retainedCount--;
-    }
+  private void freeRetained(int frame) {
+    retained[frame] = false;
+    retainedCount--;
     holders.setPlain(frame, 0);
     free[freeCount++] = frame;
   }

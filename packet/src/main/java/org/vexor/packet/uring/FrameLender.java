@@ -1,5 +1,6 @@
 package org.vexor.packet.uring;
 
+import org.vexor.linux.MappedMemory;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import org.vexor.linux.uring.BufferRing;
@@ -38,7 +39,8 @@ final class FrameLender {
     bufferBytes = MultishotReceive.PAYLOAD + options.maxPayloadBytes();
     frameBytes = (bufferBytes + LINE_BYTES - 1) & -LINE_BYTES;
     // Collected when nobody refers to it any more, so a retained frame outlives the engine.
-    frames = Arena.ofAuto().allocate((long) total * frameBytes, LINE_BYTES);
+    // Frames are reused last in, first out, so most of them never become resident.
+    frames = MappedMemory.mapOnDemand(Arena.ofAuto(), (long) total * frameBytes);
     address = frames.address();
     lent = new boolean[total];
     entries = Integer.highestOneBit(Math.min(total, most));

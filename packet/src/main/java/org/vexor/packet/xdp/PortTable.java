@@ -1,13 +1,11 @@
 package org.vexor.packet.xdp;
 
+import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 
 /// The open ports of an engine by number and address. Lookups by the owner only; allocates when a
 /// port is added or removed.
 final class PortTable {
-  /// [#find]: nobody's.
-  static final int NONE = -1;
-
   private static final int NUMBERS = 65536;
   private static final XdpPort[] EMPTY = {};
 
@@ -17,18 +15,27 @@ final class PortTable {
   private int[] next = {};
   private volatile XdpPort[] ports = EMPTY;
 
-  /// The index of the port that a datagram to an address and number of this host is for.
-  int find(long high, long low, int number) {
+  // The last lookup that succeeded. Consecutive packets nearly always have the same destination.
+  private @Nullable XdpPort lastPort;
+  private long lastHigh;
+  private long lastLow;
+  private int lastNumber;
+
+  /// The port that receives datagrams to this address and port number, or null.
+  @Nullable XdpPort find(long high, long low, int number) {
+    if (lastPort != null && number == lastNumber && low == lastLow && high == lastHigh) {
+      return lastPort;
+    }
     for (int i = first[number] - 1; i >= 0; i = next[i]) {
       if (ports[i].takes(high, low)) {
-        return i;
+        lastPort = ports[i];
+        lastHigh = high;
+        lastLow = low;
+        lastNumber = number;
+        return lastPort;
       }
     }
-    return NONE;
-  }
-
-  XdpPort get(int index) {
-    return ports[index];
+    return null;
   }
 
   /// The ports that are open now; the array is never changed. Any thread.
@@ -47,6 +54,7 @@ final class PortTable {
   }
 
   private void replace(XdpPort[] now) {
+    lastPort = null;
     for (XdpPort gone : ports) {
       first[gone.localEndpoint().port()] = 0;
     }

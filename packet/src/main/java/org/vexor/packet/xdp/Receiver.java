@@ -1,5 +1,6 @@
 package org.vexor.packet.xdp;
 
+import java.lang.foreign.MemorySegment;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.frame.FrameDatagram;
@@ -18,7 +19,7 @@ final class Receiver {
   /// Received from one queue before others have their turn.
   private static final int TURN = 256;
 
-  private final PacketMemory memory;
+  private final MemorySegment frames;
   private final PortTable ports;
   private final FrameParser parser;
   private final FrameDatagram datagram;
@@ -35,7 +36,7 @@ final class Receiver {
       FrameParser parser,
       int maxPayloadBytes,
       TrafficCounters engineCounters) {
-    this.memory = memory;
+    frames = memory.segment();
     this.ports = ports;
     this.parser = parser;
     this.maxPayloadBytes = maxPayloadBytes;
@@ -72,17 +73,16 @@ final class Receiver {
   }
 
   private void lend(int frame, long address, int length) {
-    if (!parser.parse(memory.segment(), address, length)) {
+    if (!parser.parse(frames, address, length)) {
       engineCounters.dropped(DropReason.RECEIVE_MALFORMED, 1);
       return;
     }
-    int index = ports.find(parser.targetHigh(), parser.targetLow(), parser.targetPort());
-    if (index == PortTable.NONE) {
+    XdpPort port = ports.find(parser.targetHigh(), parser.targetLow(), parser.targetPort());
+    if (port == null) {
       // The filter lets through only what is open: it was closed while this was on the ring.
       engineCounters.dropped(DropReason.RECEIVE_PORT_CLOSED, 1);
       return;
     }
-    XdpPort port = ports.get(index);
     int bytes = parser.payloadBytes();
     if (bytes > maxPayloadBytes) {
       port.counters().dropped(DropReason.RECEIVE_TRUNCATED, 1);

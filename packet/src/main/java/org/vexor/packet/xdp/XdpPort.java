@@ -25,6 +25,7 @@ final class XdpPort implements PacketPort {
   private final MemorySegment frames;
   private final HeaderWriter writer;
   private final boolean bound;
+  private final boolean isForAll;
   private final AskedAddresses asked;
   private long seen = -1;
   private boolean framing;
@@ -42,6 +43,7 @@ final class XdpPort implements PacketPort {
     this.engine = engine;
     this.beneath = beneath;
     this.options = options;
+    isForAll = options.senders().isEmpty();
     this.handler = handler;
     this.counters = counters;
     this.queue = queue;
@@ -61,17 +63,20 @@ final class XdpPort implements PacketPort {
 
   /// Whether it takes everybody's datagrams.
   boolean isForAll() {
-    return options.senders().isEmpty();
+    return isForAll;
   }
 
   /// Whether a datagram of that sender is taken: the program may let pass what only ports can tell
   /// apart.
   boolean admits(long high, long low) {
-    return options.admits(high, low);
+    return isForAll || options.admits(high, low);
   }
 
   /// Remembers at which of the host's own addresses a peer asked.
   void asked(Datagram datagram) {
+    if (bound) {
+      return;
+    }
     asked.note(
         datagram.sourceHigh(),
         datagram.sourceLow(),

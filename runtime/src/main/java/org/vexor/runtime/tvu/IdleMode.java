@@ -1,5 +1,6 @@
 package org.vexor.runtime.tvu;
 
+import org.vexor.packet.ModeratedWait;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.BusySpinIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
@@ -9,7 +10,8 @@ import org.vexor.packet.PacketEngine;
 /// What a thread does when there is nothing to do: the less it sleeps, the sooner it sees the next
 /// packet, and the more of a core it takes.
 public enum IdleMode {
-  /// Sleeps in the kernel until a packet comes; what waits for another thread backs off.
+  /// Blocks until a packet arrives, with short pauses at high rates; see [ModeratedWait]. A thread
+  /// that reads a queue backs off.
   SLEEP("sleep"),
   /// Spins, then yields, then sleeps for up to a millisecond.
   BACKOFF("backoff"),
@@ -34,7 +36,7 @@ public enum IdleMode {
 
   /// For the thread that drives `engine`.
   public IdleStrategy forEngine(PacketEngine engine) {
-    return this == SLEEP ? new EngineSleep(engine) : forQueue();
+    return this == SLEEP ? new EngineSleep(new ModeratedWait(engine)) : forQueue();
   }
 
   /// For a thread that waits for another one.
@@ -46,17 +48,15 @@ public enum IdleMode {
     };
   }
 
-  private record EngineSleep(PacketEngine engine) implements IdleStrategy {
+  private record EngineSleep(ModeratedWait moderated) implements IdleStrategy {
     @Override
     public void idle(int workCount) {
-      if (workCount == 0) {
-        idle();
-      }
+      moderated.idle(workCount, SLEEP_NS);
     }
 
     @Override
     public void idle() {
-      engine.await(SLEEP_NS);
+      idle(0);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package org.vexor.packet.xdp.device;
 
+import java.lang.foreign.ValueLayout;
+import java.lang.foreign.MemorySegment;
 import org.vexor.linux.xdp.CompletionRing;
 import org.vexor.linux.xdp.FillRing;
 import org.vexor.linux.xdp.ReceiveRing;
@@ -29,6 +31,10 @@ public final class QueueRings {
   /// Frames given to the kernel together: each time costs both a cache line that the other writes.
   private static final int TOGETHER = 64;
 
+  private static final int MAX_BATCH = 64;
+
+  private final long[] addresses = new long[MAX_BATCH];
+  private final int[] lengths = new int[MAX_BATCH];
   private final PacketMemory memory;
   private final FrameLedger ledger;
   private final FillRing fill;
@@ -40,6 +46,9 @@ public final class QueueRings {
   private int filled;
   private int sending;
   private long completed;
+
+  @SuppressWarnings("UnusedVariable") // keeps the compiler from removing the loads of prefetch
+  private int prefetched;
 
   /// @param target frames kept with the kernel to receive into
   public QueueRings(
@@ -91,21 +100,21 @@ public final class QueueRings {
     return receive.wasUsed();
   }
 
-  /// Hands packets to `arrival`, at most `limit`; each one's frame goes back to the ledger when it
+  /// Hands packets to `arrival`, at most `limit` and 64; each one's frame goes back to the ledger when it
   /// returned. After an exception of it the rest are still there.
   ///
   /// @return how many
   public int receive(int limit, Arrival arrival) {
-    int count = receive.available(limit);
+    int count = receive.available(Math.min(limit, MAX_BATCH));
+    prefetch(count);
     int done = 0;
     try {
       while (done < count) {
-        long address = receive.address(done);
-        int length = receive.length(done);
+        long address = addresses[done];
+        int length = lengths[done];
         done++;
         int frame = memory.frame(address);
         withKernel[frame] = false;
-        filled--;
         try {
           arrival.onPacket(frame, address, length);
         } finally {
@@ -113,9 +122,25 @@ public final class QueueRings {
         }
       }
     } finally {
+      filled -= done;
       receive.release(done);
     }
     return done;
+  }
+
+  /// Reads the descriptors of a batch, and then loads its headers in a tight loop, so that their
+  /// cache misses overlap.
+  private void prefetch(int count) {
+    for (int i = 0; i < count; i++) {
+      addresses[i] = receive.address(i);
+      lengths[i] = receive.length(i);
+    }
+    MemorySegment frames = memory.segment();
+    int sum = 0;
+    for (int i = 0; i < count; i++) {
+      sum += frames.get(ValueLayout.JAVA_BYTE, addresses[i]);
+    }
+    prefetched = sum;
   }
 
   /// Gives the kernel free frames until it has as many as it should, when a good number is missing.

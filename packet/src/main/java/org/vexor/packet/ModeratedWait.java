@@ -1,0 +1,65 @@
+package org.vexor.packet;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+
+/// Blocks an engine's thread between duty cycles, with the equivalent of a NIC's interrupt
+/// moderation.
+///
+/// A wake-up costs more than receiving a packet. Above 25,000 packets per second the thread
+/// therefore pauses for 50 µs, plus the kernel's timer slack, instead of waking for the next packet.
+/// At lower rates it waits in [PacketEngine#await] and adds no latency. Not thread-safe.
+public final class ModeratedWait {
+  private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(50);
+
+  /// Long enough that the burst of a few FEC sets does not count as a high rate.
+  private static final long WINDOW_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  private static final long MAX_NS_PER_PACKET = TimeUnit.SECONDS.toNanos(1) / 25_000;
+
+  private final LongConsumer await;
+  private final LongConsumer pause;
+  private final LongSupplier clockNs;
+  private long windowStartNs;
+  private long windowWork;
+  private boolean isRateHigh;
+  private boolean wasBusy;
+
+  /// Creates one for the thread that drives `engine`.
+  public ModeratedWait(PacketEngine engine) {
+    this(engine::await, LockSupport::parkNanos, System::nanoTime);
+  }
+
+  ModeratedWait(LongConsumer await, LongConsumer pause, LongSupplier clockNs) {
+    this.await = await;
+    this.pause = pause;
+    this.clockNs = clockNs;
+    windowStartNs = clockNs.getAsLong();
+  }
+
+  /// Call after every duty cycle. Returns at once if the cycle did any work.
+  ///
+  /// @param work the cycle's work count, which is taken as its number of packets
+  /// @param timeoutNs the maximum time to wait
+  public void idle(int work, long timeoutNs) {
+    if (work > 0) {
+      windowWork += work;
+      wasBusy = true;
+      return;
+    }
+    long nowNs = clockNs.getAsLong();
+    if (nowNs - windowStartNs >= WINDOW_NS) {
+      isRateHigh = windowWork * MAX_NS_PER_PACKET >= nowNs - windowStartNs;
+      windowStartNs = nowNs;
+      windowWork = 0;
+    }
+    if (wasBusy && isRateHigh) {
+      pause.accept(Math.min(PAUSE_NS, timeoutNs));
+    } else {
+      await.accept(timeoutNs);
+    }
+    wasBusy = false;
+  }
+}

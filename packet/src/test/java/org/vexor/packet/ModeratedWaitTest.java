@@ -1,0 +1,53 @@
+package org.vexor.packet;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Test;
+
+final class ModeratedWaitTest {
+  private static final long TIMEOUT_NS = 50_000_000;
+
+  private long nowNs;
+  private int awaits;
+  private int pauses;
+  private final ModeratedWait wait = new ModeratedWait(_ -> awaits++, _ -> pauses++, () -> nowNs);
+
+  @Test
+  void neverPausesAtALowAverageRateWithBursts() {
+    for (int burst = 0; burst < 100; burst++) {
+      receive(64, 2_000);
+      nowNs += 10_000_000;
+    }
+    assertEquals(0, pauses);
+    assertEquals(6_400, awaits);
+  }
+
+  @Test
+  void pausesAfterEveryBusyCycleAtAHighRate() {
+    receive(5_000, 10_000);
+    awaits = 0;
+    pauses = 0;
+    receive(5_000, 10_000);
+    assertEquals(0, awaits);
+    assertEquals(5_000, pauses);
+  }
+
+  @Test
+  void blocksWhenAPauseBringsNothingAndStopsPausingWhenTheRateFalls() {
+    receive(5_000, 10_000);
+    awaits = 0;
+    pauses = 0;
+    wait.idle(0, TIMEOUT_NS);
+    assertEquals(1, awaits);
+    receive(10, 100_000_000);
+    assertEquals(0, pauses);
+  }
+
+  private void receive(int packets, long intervalNs) {
+    for (int i = 0; i < packets; i++) {
+      nowNs += intervalNs;
+      wait.idle(1, TIMEOUT_NS);
+      wait.idle(0, TIMEOUT_NS);
+    }
+  }
+}
