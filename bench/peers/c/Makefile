@@ -2,12 +2,10 @@ CFLAGS ?= -O2 -g -Wall -Wextra -Wno-unused-parameter
 BIN = ../bin/c
 XSK = $(addprefix $(BIN)/,xsk-rx xsk-tx xsk-echo)
 
-all: $(XSK) $(addprefix $(BIN)/,xdp-tx udp-rx uring-rx udp-tx udp-echo ping blocked netns-lab)
+all: $(XSK) $(addprefix $(BIN)/,udp-rx uring-rx udp-tx udp-echo ping blocked netns-lab)
 
 $(XSK): xsk.h $(BIN)/xskport.skel.h
 $(XSK): LDLIBS = -lxdp -lbpf
-$(BIN)/xdp-tx: $(BIN)/xdptx.skel.h
-$(BIN)/xdp-tx: LDLIBS = -lbpf
 $(BIN)/uring-rx: LDLIBS = -luring
 $(BIN)/blocked: LDLIBS = -lseccomp
 

@@ -131,6 +131,9 @@ static inline void seen(uint64_t seq) {
     if (seq > seen_max) seen_max = seq;
 }
 
+/* Option -M: after emptying its queue, a receiver pauses instead of waking for the next packet, as Vexor does at high rates. */
+static inline void moderate(void) { nanosleep(&(struct timespec){.tv_nsec = 50000}, NULL); }
+
 /* Sender pacing: how many packets may go now. rate 0 means no limit. */
 static inline uint64_t pace(uint64_t start, uint64_t now, double rate, uint64_t done, uint64_t batch) {
     if (rate <= 0) return batch;

@@ -32,9 +32,9 @@ int main(int argc, char **argv) {
     const char *ip = "0.0.0.0";
     int port = 9000, busy = 0, rcvbuf = 0, one = 1, e;
     unsigned count = 1024, size = 2048;
-    bool spin = false;
+    bool spin = false, moderated = false;
     double seconds = 0;
-    for (int c; (c = getopt(argc, argv, "a:p:b:n:s:R:t:S")) != -1;) switch (c) {
+    for (int c; (c = getopt(argc, argv, "a:p:b:n:s:R:t:SM")) != -1;) switch (c) {
         case 'a': ip = optarg; break;
         case 'p': port = atoi(optarg); break;
         case 'b': busy = atoi(optarg); break;
@@ -42,10 +42,11 @@ int main(int argc, char **argv) {
         case 's': size = atoi(optarg); break;
         case 'R': rcvbuf = atoi(optarg); break;
         case 't': seconds = atof(optarg); break;
+        case 'M': moderated = true; break;
         case 'S': spin = true; break;
         default:
             fprintf(stderr, "usage: uring-rx [-a ADDR] [-p PORT] [-n BUFFERS (power of two)] [-s BUFFER_SIZE] [-S spin]\n"
-                    "  [-b BUSY_POLL_USEC] [-R RCVBUF_BYTES (forced)] [-t SEC]\n");
+                    "  [-b BUSY_POLL_USEC] [-R RCVBUF_BYTES (forced)] [-M moderate wake-ups] [-t SEC]\n");
             return 1;
     }
     struct sockaddr_storage a;
@@ -89,12 +90,13 @@ int main(int argc, char **argv) {
     arm(&ring, fd);
     meter_start(&m, "uring-rx", seconds, extra);
 
-    for (;;) {
+    for (bool busy_before = false, paused = false;;) {
         uint64_t now = now_ns();
         if (!meter_go(&m, now)) break;
         struct io_uring_cqe *c;
         struct __kernel_timespec ts = {.tv_nsec = 100000000};
-        if (spin) {
+        bool polling = spin || (moderated && busy_before);
+        if (polling) {
             e = io_uring_submit(&ring);
             if (e >= 0) e = io_uring_get_events(&ring);
         } else {
@@ -132,6 +134,10 @@ int main(int argc, char **argv) {
         if (again) arm(&ring, fd);
         if (packets) meter_add(&m, now_ns(), packets, bytes);
         else empty++;
+        bool drained = moderated && !n && busy_before && !paused;
+        if (drained) moderate();
+        busy_before = n || drained;
+        paused = drained;
     }
     meter_total(&m);
     return 0;

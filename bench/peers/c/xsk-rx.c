@@ -43,8 +43,8 @@ int main(int argc, char **argv) {
     struct xsk_options o = {.want_rx = true, .frames = 16384, .chunk = 4096, .ring = 2048, .fill = 8192};
     uint32_t batch = 64;
     double seconds = 0;
-    bool sleepy = false;
-    for (int c; (c = getopt(argc, argv, "i:q:p:m:wb:t:r:f:n:c:B:zPHL")) != -1;) switch (c) {
+    bool sleepy = false, moderated = false, was_busy = false;
+    for (int c; (c = getopt(argc, argv, "i:q:p:m:wb:t:r:f:n:c:B:zPMHL")) != -1;) switch (c) {
         case 'i': o.dev = optarg; break;
         case 'q': o.queue = atoi(optarg); break;
         case 'p': o.port = atoi(optarg); break;
@@ -59,6 +59,7 @@ int main(int argc, char **argv) {
         case 'B': batch = atoi(optarg); break;
         case 'z': o.zerocopy = true; break;
         case 'P': sleepy = true; break;
+        case 'M': moderated = true; break;
         case 'H': parse = true; break;
         case 'L': o.libxdp_program = true; break;
         default: return 1;
@@ -66,7 +67,7 @@ int main(int argc, char **argv) {
     if (!o.dev) {
         fprintf(stderr, "usage: xsk-rx -i DEV [-q QUEUE] [-p PORT] [-m native|generic|auto] [-w need_wakeup]\n"
                 "  [-b BUSY_POLL_USEC] [-P sleep in poll()] [-H parse headers] [-L libxdp's own program]\n"
-                "  [-z zero-copy] [-t SEC] [-r RX_RING] [-f FILL] [-n FRAMES] [-c CHUNK] [-B BATCH]\n");
+                "  [-M moderate wake-ups] [-z zero-copy] [-t SEC] [-r RX_RING] [-f FILL] [-n FRAMES] [-c CHUNK] [-B BATCH]\n");
         return 1;
     }
     seen_init();
@@ -81,7 +82,10 @@ int main(int argc, char **argv) {
         polls++;
         if (!n) {
             empty++;
-            if (sleepy) {
+            if (moderated && was_busy) {
+                was_busy = false;
+                moderate();
+            } else if (sleepy) {
                 struct pollfd pf = {.fd = x.fd, .events = POLLIN};
                 poll(&pf, 1, 100);
                 kicks++;
@@ -97,6 +101,7 @@ int main(int argc, char **argv) {
             }
             continue;
         }
+        was_busy = true;
         uint64_t bytes = 0;
         /* The kernel publishes the RX producer before the FILL consumer, so with a full FILL ring
            there may be no free entry for a moment: retry. */

@@ -9,8 +9,8 @@ import java.util.function.LongSupplier;
 /// moderation.
 ///
 /// A wake-up costs more than receiving a packet. Above 25,000 packets per second the thread
-/// therefore pauses for 50 µs, plus the kernel's timer slack, instead of waking for the next packet.
-/// At lower rates it waits in [PacketEngine#await] and adds no latency. Not thread-safe.
+/// therefore pauses for 50 µs, plus the kernel's timer slack, instead of waking for the next
+/// packet. At lower rates it waits in [PacketEngine#await] and adds no latency. Not thread-safe.
 public final class ModeratedWait {
   private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(50);
 

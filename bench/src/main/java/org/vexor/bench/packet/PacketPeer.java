@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import org.vexor.packet.Datagram;
 import org.vexor.packet.DatagramHandler;
 import org.vexor.packet.Endpoint;
+import org.vexor.packet.ModeratedWait;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortException;
@@ -28,6 +29,7 @@ public final class PacketPeer {
   private final PeerOptions options;
   private final PacketEngine engine;
   private final PrintStream out;
+  private final ModeratedWait wait;
   private final Tally tally = new Tally();
   private volatile boolean stopped;
 
@@ -35,6 +37,7 @@ public final class PacketPeer {
     this.options = options;
     this.engine = engine;
     this.out = out;
+    wait = new ModeratedWait(engine);
   }
 
   /// Runs until SIGTERM, or the end of its time.
@@ -91,25 +94,26 @@ public final class PacketPeer {
   }
 
   private void receive(DatagramHandler handler) {
-    PacketPort port = open(handler);
+    PacketPort _ = open(handler);
     warmUp();
-    var meter = new PeerMeter(options.job().name(), out, () -> tally.json() + drops(port));
+    var meter = new PeerMeter(options.job().name(), out, () -> tally.json() + drops());
     tally.reset();
     meter.start(options.seconds());
     while (!stopped && meter.goesOn()) {
-      if (turn() > 0) {
-        meter.moved(tally.packets(), tally.bytes());
-      }
+      serve(meter);
     }
     meter.total();
   }
 
-  private int turn() {
+  /// One duty cycle. The warm-up runs the same method, so that the measurement finds it compiled.
+  private void serve(PeerMeter meter) {
     int work = engine.doWork();
-    if (work == 0 && options.sleeps()) {
-      engine.await(AWAIT_NS);
+    if (work > 0) {
+      meter.moved(tally.packets(), tally.bytes());
     }
-    return work;
+    if (options.sleeps()) {
+      wait.idle(work, AWAIT_NS);
+    }
   }
 
   private void warmUp() {
@@ -123,20 +127,21 @@ public final class PacketPeer {
               .redirectErrorStream(true)
               .redirectOutput(ProcessBuilder.Redirect.DISCARD)
               .start();
+      var unused = new PeerMeter("warm-up", out, () -> "");
       while (process.isAlive() && !stopped) {
-        int _ = turn();
+        serve(unused);
       }
       long until = System.nanoTime() + SETTLE_NS;
       while (System.nanoTime() - until < 0) {
-        int _ = turn();
+        serve(unused);
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("the warm-up command did not start: " + command, e);
+      throw new UncheckedIOException("cannot start the warm-up command: " + command, e);
     }
   }
 
-  private static String drops(PacketPort port) {
-    return ",\"drops\":\"" + port.counters().drops() + '"';
+  private String drops() {
+    return ",\"drops\":\"" + engine.counters().drops() + '"';
   }
 
   private void send() {
@@ -149,7 +154,7 @@ public final class PacketPeer {
     }
     long before = port.counters().sent();
     long bytesBefore = port.counters().sentBytes();
-    var meter = new PeerMeter("tx", out, () -> drops(port));
+    var meter = new PeerMeter("tx", out, this::drops);
     meter.start(options.seconds());
     while (!stopped && meter.goesOn()) {
       sender.fill(System.nanoTime());

@@ -20,7 +20,10 @@ public final class PeerEngine {
   /// @throws IllegalArgumentException when there is no such backend or mode
   /// @throws org.vexor.packet.PortException when it cannot be had here
   public static PacketEngine open(PeerOptions options) {
-    EngineOptions memory = EngineOptions.DEFAULT;
+    EngineOptions defaults = EngineOptions.DEFAULT;
+    EngineOptions memory =
+        defaults.withFrames(
+            Math.max(defaults.receiveFrames(), options.number("ring", 0)), defaults.sendFrames());
     String backend = options.text("backend", "udp");
     return switch (backend) {
       case "udp" -> new BatchEngine(memory);

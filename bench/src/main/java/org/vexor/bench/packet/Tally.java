@@ -18,13 +18,14 @@ final class Tally {
   private static final long NUMBERS = 1L << 30;
 
   /// A bit for each number; the kernel gives memory where it is touched.
-  private final MemorySegment seen = MappedMemory.mapAnonymous(Arena.ofAuto(), NUMBERS / 8);
+  private final MemorySegment seen = MappedMemory.mapOnDemand(Arena.ofAuto(), NUMBERS / 8);
 
   private long packets;
   private long bytes;
   private long distinct;
   private long repeated;
   private long bad;
+  private long highest;
 
   void add(Datagram datagram) {
     packets++;
@@ -38,6 +39,7 @@ final class Tally {
       bad++;
       return;
     }
+    highest = Math.max(highest, number);
     byte now = seen.get(ValueLayout.JAVA_BYTE, number >>> 3);
     int bit = 1 << (number & 7);
     if ((now & bit) == 0) {
@@ -63,7 +65,7 @@ final class Tally {
     distinct = 0;
     repeated = 0;
     bad = 0;
-    seen.fill((byte) 0);
+    seen.asSlice(0, highest / 8 + 1).fill((byte) 0);
   }
 
   String json() {

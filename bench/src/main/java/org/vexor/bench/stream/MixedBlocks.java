@@ -2,6 +2,7 @@ package org.vexor.bench.stream;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.vexor.bench.mainnet.TransactionMix;
@@ -19,10 +20,11 @@ import org.vexor.turbine.shredder.BlockShredder;
 /// Blocks with mainnet's transaction mix, one FEC set per batch, the same in every run.
 final class MixedBlocks {
   static final int TRANSACTIONS = 450;
+  static final int SET_SHREDS = 64;
   private static final int BATCH_BYTES = 30_800;
   private static final int ENTRY_BYTES = 48;
 
-  /// Data and coding shreds, in the order in which a leader sends them.
+  /// Data and coding shreds, one FEC set after another.
   final List<byte[]> shreds = new ArrayList<>();
 
   final List<Pubkey> feePayers = new ArrayList<>();
@@ -56,6 +58,14 @@ final class MixedBlocks {
       parentId = shredder.end(new Footer(Hash.ZERO, 0, "bench"), chain.tick(1), this::keep);
     }
     return slot;
+  }
+
+  /// Mixes the data and coding shreds within each set, as turbine does, so that it needs recovery.
+  void shuffleSets() {
+    var order = new SplittableRandom(2);
+    for (int first = 0; first < shreds.size(); first += SET_SHREDS) {
+      Collections.shuffle(shreds.subList(first, first + SET_SHREDS), order);
+    }
   }
 
   private void keep(byte[] bytes, int offset, int length) {

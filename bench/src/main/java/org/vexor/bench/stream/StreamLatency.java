@@ -28,14 +28,16 @@ import org.vexor.proto.SubscribeUpdateDeshred;
 import org.vexor.serve.stream.grpc.GrpcClient;
 import org.vexor.solana.Base58;
 import org.vexor.solana.Pubkey;
+import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredView;
 
 /// Sends blocks to a node and reads them from its streams: `TVU-PORT GRPC-PORT PID RATE WARM-UP
-/// SECONDS SUBSCRIBERS FILTERS ACCOUNTS`. Prints a JSON line with the latency from a batch's last
-/// shred to the subscriber, the node's CPU use, and the speed of replaying everything with
-/// `from_slot`.
+/// SECONDS SUBSCRIBERS FILTERS ACCOUNTS`. Prints a JSON line with the latency from the shred that
+/// makes a batch recoverable to the subscriber, the node's CPU use, and the speed of replaying
+/// everything with `from_slot`.
 public final class StreamLatency {
   private static final int MAX_DATA_SHREDS = 1_024;
+  private static final int FORWARD_PORT = 9104;
   private static final int TIMEOUT_SECONDS = 30;
 
   private final MixedBlocks blocks = new MixedBlocks();
@@ -52,6 +54,7 @@ public final class StreamLatency {
     firstMeasuredSlot = blocks.extend(rate * warmUpSeconds);
     warmUpShreds = blocks.shreds.size();
     long endSlot = blocks.extend(rate * seconds);
+    blocks.shuffleSets();
     sentNs = new AtomicLongArray(place(endSlot, 0));
     latencyNs = new long[(int) (endSlot - firstMeasuredSlot) * MixedBlocks.TRANSACTIONS];
     outstanding = new CountDownLatch(latencyNs.length);
@@ -64,6 +67,8 @@ public final class StreamLatency {
     InetSocketAddress grpc = Endpoint.loopback(given[1]).toSocketAddress();
     List<GrpcClient> others = new ArrayList<>();
     try (var client = new GrpcClient(grpc);
+        // Bound and never read, so that forwarded shreds cause no ICMP errors.
+        var _ = DatagramChannel.open().bind(Endpoint.loopback(FORWARD_PORT).toSocketAddress());
         var tvu = DatagramChannel.open().connect(Endpoint.loopback(given[0]).toSocketAddress())) {
       for (int i = 0; i < given[6]; i++) {
         others.add(new GrpcClient(grpc));
@@ -128,7 +133,7 @@ public final class StreamLatency {
     System.out.printf(
         Locale.ROOT,
         "{\"shreds_per_second\":%.0f,\"transactions\":%d,\"missing\":%d,\"p50_us\":%.0f,"
-            + "\"p99_us\":%.0f,\"p999_us\":%.0f,\"cores\":%.2f,\"replay_speed\":%.1f,"
+            + "\"p99_us\":%.0f,\"p999_us\":%.0f,\"cores\":%.3f,\"replay_speed\":%.1f,"
             + "\"filtered_missing\":%d}%n",
         (blocks.shreds.size() - warmUpShreds) * 1e9 / elapsedNs,
         sorted.length,
@@ -174,8 +179,9 @@ public final class StreamLatency {
       byte[] shred = blocks.shreds.get(i);
       var _ = view.parse(shred, 0, shred.length);
       due.await(i - from);
-      if (view.isData()) {
-        sentNs.set(place(view.slot(), view.index()), System.nanoTime());
+      if (i % MixedBlocks.SET_SHREDS == ShredLayout.SET_SHREDS - 1) { // makes the set recoverable
+        int lastDataShred = view.fecSetIndex() + ShredLayout.SET_SHREDS - 1;
+        sentNs.set(place(view.slot(), lastDataShred), System.nanoTime());
       }
       int _ = to.write(ByteBuffer.wrap(shred));
     }

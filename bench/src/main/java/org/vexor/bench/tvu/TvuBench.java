@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -59,6 +60,9 @@ public final class TvuBench implements Callable<Integer> {
   @Option(names = "--cpus", description = "CPUs of the whole node; the sender has the last CPU")
   private String cpus = "0";
 
+  @Option(names = "--baseline", description = "Launcher of another build, which repeats each run")
+  private Optional<Path> baseline = Optional.empty();
+
   @Option(names = "--namespace", hidden = true, required = true)
   private String namespace = "";
 
@@ -87,13 +91,10 @@ public final class TvuBench implements Callable<Integer> {
               arena, blocks(MAINNET_RATE, warmUp) + blocks(Collections.max(rates), seconds));
       for (String backend : backends) {
         for (int rate : rates) {
-          Process node = start(backend);
-          try (var load = new Load(pool)) {
-            awaitStart(node);
-            Thread.sleep(JOIN_MS);
-            passed &= measure(node, load, backend, rate);
-          } finally {
-            node.destroyForcibly();
+          passed &= run(pool, "./vexor", backend, rate);
+          if (baseline.isPresent()) {
+            System.out.print("baseline ");
+            boolean _ = run(pool, baseline.get().toString(), backend, rate);
           }
         }
       }
@@ -101,11 +102,23 @@ public final class TvuBench implements Callable<Integer> {
     return passed ? 0 : 1;
   }
 
+  private boolean run(ShredPool pool, String launcher, String backend, int rate)
+      throws IOException, InterruptedException {
+    Process node = start(launcher, backend);
+    try (var load = new Load(pool)) {
+      awaitStart(node);
+      Thread.sleep(JOIN_MS);
+      return measure(node, load, backend, rate);
+    } finally {
+      node.destroyForcibly();
+    }
+  }
+
   private static int blocks(int rate, int duration) {
     return Math.ceilDiv(rate * duration, ShredPool.BLOCK_SHREDS);
   }
 
-  private Process start(String backend) throws IOException {
+  private Process start(String launcher, String backend) throws IOException {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -116,7 +129,7 @@ public final class TvuBench implements Callable<Integer> {
                 "taskset",
                 "-c",
                 cpus,
-                "./vexor",
+                launcher,
                 "run",
                 "--backend=" + backend,
                 "--tvu-bind=" + Load.TVU,

@@ -1,12 +1,12 @@
 package org.vexor.packet.batch;
 
-import org.vexor.linux.MappedMemory;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.Optional;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
+import org.vexor.linux.MappedMemory;
 import org.vexor.linux.socket.PacketInfo;
 import org.vexor.linux.socket.ReceiveBatch;
 import org.vexor.packet.DropReason;

@@ -1,8 +1,8 @@
 package org.vexor.packet.uring;
 
-import org.vexor.linux.MappedMemory;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import org.vexor.linux.MappedMemory;
 import org.vexor.linux.uring.BufferRing;
 import org.vexor.linux.uring.IoUring;
 import org.vexor.linux.uring.MultishotReceive;

@@ -1,7 +1,7 @@
 package org.vexor.packet.xdp;
 
-import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// The open ports of an engine by number and address. Lookups by the owner only; allocates when a
 /// port is added or removed.

@@ -1,10 +1,10 @@
 package org.vexor.runtime.tvu;
 
-import org.vexor.packet.ModeratedWait;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.BusySpinIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.YieldingIdleStrategy;
+import org.vexor.packet.ModeratedWait;
 import org.vexor.packet.PacketEngine;
 
 /// What a thread does when there is nothing to do: the less it sleeps, the sooner it sees the next

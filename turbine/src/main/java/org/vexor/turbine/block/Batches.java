@@ -53,7 +53,8 @@ final class Batches {
         if (isFirstShred) {
           isSkipped = skipsEntries && Deshredder.startsWithEntries(bytes, base);
         }
-        boolean endsBatch = isSkipped ? Deshredder.endsBatch(bytes, base) : deshredder.add(bytes, base);
+        boolean endsBatch =
+            isSkipped ? Deshredder.endsBatch(bytes, base) : deshredder.add(bytes, base);
         if (endsBatch) {
           if (inBatch) {
             sink.batch(index, deshredder.bytes(), isSkipped ? 0 : deshredder.length());

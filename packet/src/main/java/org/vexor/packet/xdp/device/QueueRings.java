@@ -1,7 +1,7 @@
 package org.vexor.packet.xdp.device;
 
-import java.lang.foreign.ValueLayout;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import org.vexor.linux.xdp.CompletionRing;
 import org.vexor.linux.xdp.FillRing;
 import org.vexor.linux.xdp.ReceiveRing;
@@ -100,8 +100,8 @@ public final class QueueRings {
     return receive.wasUsed();
   }
 
-  /// Hands packets to `arrival`, at most `limit` and 64; each one's frame goes back to the ledger when it
-  /// returned. After an exception of it the rest are still there.
+  /// Hands packets to `arrival`, at most `limit` and 64; each one's frame goes back to the ledger
+  /// when it returned. After an exception of it the rest are still there.
   ///
   /// @return how many
   public int receive(int limit, Arrival arrival) {
