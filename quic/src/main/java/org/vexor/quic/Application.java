@@ -5,27 +5,27 @@ import java.time.Duration;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/// Who speaks on the connections of an endpoint.
+/// The application protocol that runs on the connections of an endpoint.
 public sealed interface Application {
-  /// Code that knows nothing of Netty; a handler is made for each connection.
+  /// An application that does not use Netty's API. One handler is created per connection.
   record Callbacks(Function<QuicConnection, ConnectionHandler> handlers) implements Application {}
 
-  /// Netty handlers, as HTTP/3 needs them: the initializer adds them to the pipeline of each new
-  /// connection. Streams and datagrams reach them as Netty's QUIC codec sends them; accounts,
-  /// admission and the datagram queue of [QuicConnection] work as ever.
+  /// Netty handlers, as HTTP/3 needs them. The initializer adds them to the pipeline of each new
+  /// connection, where they receive streams and datagrams from Netty's QUIC codec. Counters,
+  /// admission control and the datagram queue of [QuicConnection] still apply.
   record Handlers(BiConsumer<QuicConnection, QuicChannel> initializer) implements Application {}
 
-  /// Code whose peers send messages, a unidirectional stream each, and nothing else: the fastest
-  /// way to take many small streams.
+  /// An application whose peers send only messages, one per unidirectional stream. This is the
+  /// fastest way to receive many small streams.
   ///
-  /// @param handlers a handler is made for each connection
-  /// @param maxBytes of a message, 1 to 65,535
-  /// @param patience between the first and the last byte of a message
+  /// @param handlers creates one handler per connection
+  /// @param maxBytes the maximum message size, from 1 to 65,535
+  /// @param patience the timeout between the first and the last byte of a message
   record Messages(
       Function<QuicConnection, MessageHandler> handlers, int maxBytes, Duration patience)
       implements Application {}
 
-  /// Takes no streams and no datagrams; for connections that only send.
+  /// Returns an application that ignores incoming streams and datagrams.
   static Application sendOnly() {
     return new Callbacks(_ -> _ -> StreamReceiver.NOTHING);
   }

@@ -17,7 +17,7 @@ import org.vexor.netty.PacketDatagramChannel;
 
 /// The bound datagram channels of an endpoint.
 final class ChannelSet {
-  /// Name of QUIC's handler in their pipelines.
+  /// The name of the QUIC codec in each channel's pipeline.
   static final String QUIC = "quic";
 
   private final List<Channel> channels;
@@ -26,10 +26,10 @@ final class ChannelSet {
     this.channels = List.copyOf(channels);
   }
 
-  /// Binds `count` channels, each on the next event loop. Channels after the first take the port
-  /// that the first one got.
+  /// Binds `count` channels, each on the next event loop.
   ///
-  /// @throws IllegalStateException when an address cannot be bound; nothing stays open then
+  /// @param samePort whether all channels share the port of the first
+  /// @throws IllegalStateException if an address cannot be bound; no channel stays open
   static ChannelSet bind(
       DatagramTransport transport,
       InetSocketAddress address,
@@ -82,7 +82,7 @@ final class ChannelSet {
     return channels.stream().map(ChannelSet::address).toList();
   }
 
-  /// Netty remembers where a channel was bound; a port at a proxy may be another one since.
+  /// Netty caches the bound address, but a port at a proxy can change after binding.
   private static InetSocketAddress address(Channel channel) {
     var bound = (InetSocketAddress) channel.localAddress();
     return channel instanceof PacketDatagramChannel own
@@ -104,8 +104,8 @@ final class ChannelSet {
     closing.forEach(ChannelFuture::awaitUninterruptibly);
   }
 
-  /// QUIC ends its connections as it leaves the pipeline. From a channel that is closed already the
-  /// peers would hear nothing of it, and keep theirs until they time out.
+  /// Removing the codec closes its connections. That must happen while the channel is open, or the
+  /// peers would get no CONNECTION_CLOSE and wait for their idle timeout.
   private static void endConnections(Channel channel) {
     try {
       channel
@@ -114,11 +114,11 @@ final class ChannelSet {
               () -> {
                 if (channel.isOpen() && channel.pipeline().get(QUIC) != null) {
                   channel.pipeline().remove(QUIC);
-                  channel.pipeline().remove(ReceivePass.class); // knows that one behind it
+                  channel.pipeline().remove(ReceivePass.class); // It refers to the codec.
                 }
               });
     } catch (RejectedExecutionException _) {
-      // The loop has ended, and its channels with it.
+      // The event loop has terminated, which closed its channels.
     }
   }
 }

@@ -1,35 +1,35 @@
 package org.vexor.quic;
 
-/// How a connection ended.
+/// Why a connection was closed.
 ///
-/// @param kind who ended it, on which layer
-/// @param code the error code that was sent or received; 0 where there is none
-/// @param text what was said with it, in the words of whoever closed
+/// @param kind which side and layer closed it
+/// @param code the error code that was sent or received, or 0
+/// @param text the reason phrase
 public record CloseReason(Kind kind, long code, String text) {
-  /// Who ended a connection.
+  /// Which side and layer closed a connection.
   public enum Kind {
-    /// This side.
+    /// This endpoint.
     LOCAL,
 
-    /// The peer's application; `code` is its own.
+    /// The peer's application; `code` is application-defined.
     PEER_APPLICATION,
 
-    /// The peer's QUIC; `code` is of RFC 9000 §20.1.
+    /// The peer's QUIC transport; `code` is from RFC 9000 §20.1.
     PEER_TRANSPORT,
 
-    /// The peer's TLS; `code` is 0x100 plus the alert, so 0x174 for a certificate it misses.
+    /// The peer's TLS; `code` is 0x100 plus the alert, such as 0x174 for a missing certificate.
     PEER_TLS,
 
-    /// The peer's port is closed, or it acknowledges nothing any more.
+    /// The peer's port is closed, or it has stopped acknowledging packets.
     PEER_GONE,
 
-    /// Nothing was heard for the idle time-out.
+    /// The idle timeout expired.
     IDLE_TIMEOUT,
 
-    /// The handshake did not get there in time.
+    /// The handshake timed out.
     HANDSHAKE_TIMEOUT,
 
-    /// The handshake failed on this side; mostly a certificate that is not trusted.
+    /// The handshake failed locally, usually because of an untrusted certificate.
     HANDSHAKE_FAILED
   }
 

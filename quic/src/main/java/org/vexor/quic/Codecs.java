@@ -12,10 +12,10 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.vexor.quic.direct.PacketIntake;
 
-/// [EndpointOptions] in Netty's words.
+/// Applies [EndpointOptions] to Netty's codec builders.
 final class Codecs {
-  /// Connection ids that the peer may hand out. quiche keeps as many paths, and with its default of
-  /// 2 a connection is lost when a NAT gives the client its second new port.
+  /// The `active_connection_id_limit`, which also bounds quiche's number of paths. With its default
+  /// of 2, the second NAT rebinding loses the connection.
   private static final long CONNECTION_IDS = 8;
 
   private Codecs() {}
@@ -57,7 +57,7 @@ final class Codecs {
     return builder;
   }
 
-  /// Where quiche writes; Netty appends the connection's name to an existing folder only.
+  /// Creates the directory first: Netty writes one file per connection only if it exists.
   static QLogConfiguration qlog(Path folder) {
     try {
       Files.createDirectories(folder);

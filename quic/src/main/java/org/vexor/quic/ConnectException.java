@@ -2,7 +2,7 @@ package org.vexor.quic;
 
 import java.net.InetSocketAddress;
 
-/// A connection that was asked for did not come to be.
+/// Signals that a connection attempt failed.
 public final class ConnectException extends RuntimeException {
   private final transient CloseReason reason;
 

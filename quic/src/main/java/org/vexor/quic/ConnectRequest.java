@@ -5,20 +5,20 @@ import java.time.Duration;
 import java.util.Optional;
 import org.vexor.quic.tls.Ed25519Key;
 
-/// Whom to connect to.
+/// The parameters of a connection attempt.
 ///
-/// @param remote resolved address
-/// @param serverName what the server's certificate must name, when authorities are trusted
-/// @param pin the server's key, when keys are trusted and it is known
-/// @param timeout for the handshake
-/// @param application who speaks on the connection
+/// @param remote a resolved address
+/// @param serverName the name that the server's certificate must have, if CAs are trusted
+/// @param pin the server's expected key, if keys are trusted
+/// @param timeout the handshake timeout
+/// @param application the protocol to run on the connection
 public record ConnectRequest(
     InetSocketAddress remote,
     String serverName,
     Optional<Ed25519Key> pin,
     Duration timeout,
     Application application) {
-  /// A time-out that survives two lost packets on a long path.
+  /// Long enough to survive two lost packets on a long path.
   public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
 
   public ConnectRequest {
@@ -31,13 +31,13 @@ public record ConnectRequest(
     }
   }
 
-  /// To a server of this name, known by its authorities.
+  /// Returns a request that verifies the server's name against the trusted CAs.
   public static ConnectRequest named(
       InetSocketAddress remote, String serverName, Application application) {
     return new ConnectRequest(remote, serverName, Optional.empty(), DEFAULT_TIMEOUT, application);
   }
 
-  /// To the server that holds this key.
+  /// Returns a request that accepts only a server with this key.
   public static ConnectRequest pinned(
       InetSocketAddress remote, Ed25519Key key, Application application) {
     return new ConnectRequest(

@@ -17,10 +17,11 @@ import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import org.vexor.quic.tls.PeerIdentity;
 
-/// First in the pipeline of each connection: keeps its accounts, checks its peer, and turns what
-/// Netty says into calls of a [ConnectionHandler], or passes it on to Netty handlers.
+/// The first handler in each connection's pipeline. It verifies the peer, updates the endpoint's
+/// counters, and translates Netty's events into [ConnectionHandler] calls or passes them to the
+/// following handlers.
 final class ConnectionDriver extends ChannelInboundHandlerAdapter {
-  /// RFC 9000 §20.1, and RFC 9001 §4.8 with the alert bad_certificate.
+  /// Error codes from RFC 9000 §20.1, and from RFC 9001 §4.8 for the bad_certificate alert.
   static final int CONNECTION_REFUSED = 0x02;
 
   static final int BAD_CERTIFICATE = 0x12a;
@@ -37,12 +38,12 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
   private boolean established;
   private boolean over;
 
-  /// What the endpoint has to say about a connection.
+  /// The endpoint's checks and bookkeeping for one connection.
   interface Guard {
-    /// Who the peer is; empty when it is not the one wanted.
+    /// Returns the peer's identity, or empty if it does not match the pinned key.
     Optional<PeerIdentity> verify(SSLEngine engine);
 
-    /// Whether there is room for one more established connection.
+    /// Counts the connection as established; returns false if that would exceed a limit.
     boolean establish();
 
     void over(CloseReason reason);
@@ -92,7 +93,7 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
     } else if (message instanceof QuicStreamChannel stream && handler.isPresent()) {
       stream.pipeline().addLast(new StreamDriver(connection, stream, handler.get()::streamOpened));
     }
-    // Streams go to the end of the pipeline in any case: there Netty registers them.
+    // Streams must reach the tail of the pipeline, where Netty registers them.
     context.fireChannelRead(message);
   }
 
@@ -124,13 +125,13 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
         pathChanged();
       }
       default -> {
-        // Of no interest here; handlers behind may think otherwise.
+        // Other events are only passed on.
       }
     }
     context.fireUserEventTriggered(event);
     if (event instanceof QuicConnectionCloseEvent) {
-      // QUIC would stay silent for three more timeouts (RFC 9000 §10.2.2) before it says that it
-      // is over; packets that still come belong to nobody then, and are dropped.
+      // Skip the draining period of three PTOs (RFC 9000 §10.2.2). Late packets match no connection
+      // and are dropped.
       var _ = context.channel().close();
     }
   }
@@ -149,7 +150,7 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
         text(close));
   }
 
-  /// Netty 4.2.18 promises an empty reason where the peer gave none, and throws instead.
+  /// Netty 4.2.18 throws if the peer sent no reason phrase, although it documents an empty one.
   private static String text(QuicConnectionCloseEvent close) {
     try {
       return new String(close.reason(), StandardCharsets.UTF_8);
@@ -167,7 +168,7 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// The handshake of a client failed with this.
+  /// Reports that a client's handshake failed.
   void failed(Throwable cause) {
     failure = Optional.of(cause);
     over();

@@ -2,28 +2,27 @@ package org.vexor.quic;
 
 import java.nio.ByteBuffer;
 
-/// What an application does on a connection. Called on the connection's event loop, never twice at
-/// a time; it must not block.
+/// Receives the events of one connection. Methods are called on its event loop and must not block.
 public interface ConnectionHandler {
-  /// The handshake is done and the peer is who it should be.
+  /// Called when the handshake is complete and the peer is authenticated.
   default void opened(QuicConnection connection) {}
 
-  /// Client with 0-RTT only, before `opened`: streams may be opened, and what is sent on them an
-  /// attacker can replay at the server.
+  /// Called on a client with 0-RTT, before `opened`. Streams may be opened, but an attacker can
+  /// replay their data to the server.
   default void earlyDataReady(QuicConnection connection) {}
 
-  /// The peer opened a stream.
+  /// Called when the peer opens a stream.
   StreamReceiver streamOpened(QuicStream stream);
 
-  /// A datagram arrived; `payload` is lent until this returns.
+  /// Called for each received datagram. `payload` is valid only during the call.
   default void datagram(QuicConnection connection, ByteBuffer payload) {}
 
-  /// The peer allows more streams than it did.
+  /// Called when the peer raises its stream limit.
   default void streamCreditChanged(QuicConnection connection) {}
 
-  /// The path changed: the largest datagram, or the peer's address.
+  /// Called when the maximum datagram size or the peer's address changes.
   default void pathChanged(QuicConnection connection) {}
 
-  /// The connection is over, or never came to be; the last call.
+  /// Called last, when the connection has closed or failed to open.
   default void closed(QuicConnection connection, CloseReason reason) {}
 }

@@ -2,7 +2,7 @@ package org.vexor.quic;
 
 import java.util.Optional;
 
-/// Puts the pipeline of a connection together.
+/// Builds the pipeline of a connection.
 final class ConnectionSetup {
   private ConnectionSetup() {}
 
@@ -12,7 +12,7 @@ final class ConnectionSetup {
       case Application.Callbacks callbacks ->
           add(connection, callbacks.handlers().apply(connection), guard);
       case Application.Messages messages -> {
-        // What the channel does not read itself, the driver does.
+        // The driver reads the streams from quiche, so Netty must not.
         connection.channel().config().setAutoRead(false);
         var handler =
             new MessageDriver(

@@ -3,13 +3,13 @@ package org.vexor.quic;
 import io.netty.handler.codec.quic.QuicConnectionPathStats;
 import io.netty.handler.codec.quic.QuicConnectionStats;
 
-/// What a connection moved, as QUIC counts it; streams and datagrams together.
+/// Transport statistics of a connection, for streams and datagrams together.
 ///
-/// @param rttNs smoothed round trip time
-/// @param congestionWindowBytes how much may be under way unacknowledged
-/// @param pathMtuBytes largest UDP payload that is sent now
-/// @param deliveryRateBytes delivered a second, as estimated last
-/// @param datagrams of RFC 9221, which QUIC itself does not count
+/// @param rttNs the smoothed round-trip time
+/// @param congestionWindowBytes the limit on unacknowledged bytes in flight
+/// @param pathMtuBytes the current maximum UDP payload
+/// @param deliveryRateBytes the latest estimate of bytes delivered per second
+/// @param datagrams the counters of RFC 9221 datagrams, which quiche does not keep
 public record ConnectionStatistics(
     long packetsSent,
     long packetsReceived,

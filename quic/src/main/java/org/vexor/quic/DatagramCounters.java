@@ -1,19 +1,19 @@
 package org.vexor.quic;
 
-/// What became of the datagrams of a connection. `offered = sent + queued + dropped`, at rest.
+/// The datagram counters of a connection. When it is idle, `offered = sent + queued + dropped`.
 ///
-/// Sent means taken by QUIC, which sends each once when congestion control allows and never again:
-/// what the network loses nobody counts. Of what QUIC received and had no room for, it drops the
-/// oldest and does not say so; the receive queue is therefore long.
+/// A datagram counts as sent once quiche accepts it; it is never retransmitted, and network loss is
+/// not counted. When its receive queue is full, quiche silently drops the oldest datagram, so that
+/// queue is long.
 ///
-/// @param offered given to [QuicConnection#sendDatagram]
-/// @param sent taken by QUIC
-/// @param queued waiting for QUIC to take them
-/// @param queueFull dropped as the queue was full
-/// @param tooLarge dropped as they fit no packet of the path
-/// @param unsupported dropped as the peer takes no datagrams, or has not said so yet
-/// @param closed dropped as the connection ended
-/// @param received handed to the application
+/// @param offered passed to [QuicConnection#sendDatagram]
+/// @param sent accepted by quiche
+/// @param queued waiting for quiche to accept them
+/// @param queueFull dropped because the queue was full
+/// @param tooLarge dropped because they exceed the path MTU
+/// @param unsupported dropped because the peer has not enabled datagrams
+/// @param closed dropped because the connection was closed
+/// @param received delivered to the application
 public record DatagramCounters(
     long offered,
     long sent,

@@ -14,21 +14,18 @@ import org.vexor.quic.direct.DirectConnection;
 import org.vexor.quic.quiche.QuicheCalls;
 import org.vexor.quic.quiche.Scratch;
 
-/// The datagrams of one connection on their way to QUIC. The event loop gives them to quiche
-/// itself, past Netty, which reports those that it throws away as sent; those of other threads wait
-/// in a bounded queue.
+/// Sends the datagrams of one connection. It calls quiche directly, because Netty reports discarded
+/// datagrams as sent.
 ///
-/// ```
-/// offer (event loop) ──────────────────▶ quiche's queue ─ at the end of the turn ─▶ packets ─▶ wire
-///            no room in quiche's ──▶ dropped
-/// offer (any other thread) ─▶ queue ─────▲
-///            no room in quiche's ──▶ waits until packets came in
-/// ```
+/// A datagram offered on the event loop goes straight into quiche's queue, and is dropped if that
+/// is full. One offered on another thread waits in a bounded queue until acknowledgements free
+/// space in quiche's.
 final class DatagramSender {
-  /// Any result of quiche's that is none of those told apart here.
+  /// Stands in for quiche's result when the connection has been freed.
   private static final int GONE = Integer.MIN_VALUE;
 
-  /// Held while the path is being found out, at most: first flights of some handshakes.
+  /// The maximum number of datagrams held during path MTU discovery; enough for the first flights
+  /// of several tunnelled handshakes.
   private static final int MOST_HELD = 64;
 
   private static final long HELD_LOOK_MS = 2;
@@ -47,19 +44,19 @@ final class DatagramSender {
   private final AtomicLong sent = new AtomicLong();
   private final AtomicLong received = new AtomicLong();
 
-  /// Empty until the handshake is done.
+  /// Empty until the handshake is complete.
   private Optional<DirectConnection> connection = Optional.empty();
 
-  /// What quiche had no room for; ahead of the queue.
+  /// The datagram that quiche last refused; it is sent before the queue.
   private Optional<ByteBuf> first = Optional.empty();
 
-  /// Too large for what is known of the path, which is not known for long.
+  /// Datagrams that exceed the current path MTU while discovery may still raise it.
   private final Queue<ByteBuf> held = new ArrayDeque<>();
 
   private boolean waiting;
   private volatile boolean closed;
 
-  /// What became of a datagram that quiche was offered.
+  /// The result of passing a datagram to quiche.
   private enum Given {
     TAKEN,
     NO_ROOM,
@@ -76,33 +73,33 @@ final class DatagramSender {
     this.queue = new MpscAtomicArrayQueue<>(Math.max(2, options.datagramQueue()));
   }
 
-  /// Event loop: the peer takes datagrams.
+  /// Called on the event loop when the peer has enabled datagrams.
   void enable(int maximum) {
     limit.begin(maximum);
   }
 
-  /// Event loop: the handshake is done.
+  /// Called on the event loop when the handshake is complete.
   void open(DirectConnection established) {
     connection = Optional.of(established);
     feed();
   }
 
-  /// Largest payload now; 0 while the peer takes none.
+  /// Returns the current maximum payload, or 0 while the peer has not enabled datagrams.
   int maxBytes() {
     return limit.maxBytes();
   }
 
-  /// Copies `payload`. Any thread.
+  /// Copies and sends `payload`. Thread-safe.
   ///
-  /// @throws IllegalArgumentException when it is empty: QUIC as we have it sends no empty datagrams
+  /// @throws IllegalArgumentException if it is empty, which quiche cannot send
   boolean offer(ByteBuffer payload) {
     return admit(payload.remaining())
         && enqueue(channel.alloc().directBuffer(payload.remaining()).writeBytes(payload));
   }
 
-  /// Takes `payload` itself, whatever comes of it. Any thread.
+  /// Sends `payload` and takes ownership of it, also on failure. Thread-safe.
   ///
-  /// @throws IllegalArgumentException when it is empty
+  /// @throws IllegalArgumentException if it is empty
   boolean offer(ByteBuf payload) {
     boolean admitted = false;
     try {
@@ -115,9 +112,9 @@ final class DatagramSender {
     return admitted && enqueue(payload);
   }
 
-  /// Copies a prefix and what follows it. Any thread.
+  /// Copies and sends a prefix followed by a payload. Thread-safe.
   ///
-  /// @param payload read to its end, and stays the caller's
+  /// @param payload is read to its end, but not released
   boolean offer(byte[] prefix, ByteBuf payload) {
     int length = prefix.length + payload.readableBytes();
     if (!admit(length)) {
@@ -175,8 +172,8 @@ final class DatagramSender {
         && queue.isEmpty();
   }
 
-  /// Whether a datagram above the limit is taken nevertheless, to be kept for a moment. Event loop;
-  /// false elsewhere.
+  /// Returns whether an oversized datagram would be held until path MTU discovery ends. Always
+  /// false outside the event loop.
   boolean holds(int length) {
     return channel.eventLoop().inEventLoop()
         && !closed
@@ -230,7 +227,7 @@ final class DatagramSender {
       return false;
     }
     if (closed) {
-      // The event loop may have emptied the queue for the last time before the offer.
+      // The event loop may have drained the queue for the last time before this offer.
       channel.eventLoop().execute(this::close);
     } else {
       scheduleFeed();
@@ -238,9 +235,9 @@ final class DatagramSender {
     return true;
   }
 
-  /// Accounts for a datagram of the event loop's own, which is not kept: who makes more of them
-  /// than the window lets out had better lose some at once, while that costs nothing, than all of
-  /// them after a wait. quiche is not asked again before packets came in.
+  /// Counts the result for a datagram from the event loop, which is never queued: above the
+  /// congestion window, dropping early is cheaper than delaying every datagram. After a refusal,
+  /// quiche is not called again until packets arrive.
   private boolean settle(Given given) {
     if (given == Given.NO_ROOM) {
       queueFull.incrementAndGet();
@@ -258,7 +255,7 @@ final class DatagramSender {
     }
   }
 
-  /// Offers it to quiche, which copies it, and accounts for it unless there was no room.
+  /// Passes a datagram to quiche, which copies it, and counts the result unless the queue was full.
   private Given give(ByteBuf payload) {
     int length = payload.readableBytes();
     if (payload.hasMemoryAddress()) {
@@ -273,7 +270,7 @@ final class DatagramSender {
     DirectConnection to = connection.orElseThrow();
     int result = give(to, memory, length);
     if (result == QuicheCalls.DONE) {
-      // Packets make room; a closed window does not.
+      // Sending packets frees queue space, unless the congestion window is full.
       pass.flush(to);
       result = give(to, memory, length);
     }
@@ -305,13 +302,13 @@ final class DatagramSender {
     feed();
   }
 
-  /// Event loop: packets came in since QUIC took no more.
+  /// Resumes after a refusal, because packets have arrived. Event loop only.
   void feedAgain() {
     waiting = false;
     feed();
   }
 
-  /// Event loop: gives QUIC what it takes.
+  /// Moves queued datagrams to quiche until it refuses one. Event loop only.
   private void feed() {
     if (connection.isEmpty() || waiting || closed) {
       return;
@@ -343,7 +340,7 @@ final class DatagramSender {
     received.incrementAndGet();
   }
 
-  /// Event loop: drops what waits.
+  /// Drops all queued datagrams. Event loop only.
   void close() {
     closed = true;
     limit.end();

@@ -9,16 +9,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.vexor.netty.PacketDatagramChannel;
 
-/// What carries an endpoint's UDP datagrams: event loops and the datagram channels that go with
-/// them. The caller owns the event loops and ends them after the endpoints.
+/// The event loops and datagram channels that carry an endpoint's packets. The caller owns the
+/// event loops, and shuts them down after closing the endpoints.
 ///
-/// @param name for people: `AF_XDP`, `nio`, `tunnel by proxy.example`
-/// @param loops each runs the channels that are registered with it
-/// @param channels makes datagram channels for those loops
+/// @param name a display name, such as `AF_XDP`, `nio` or `tunnel by proxy.example`
+/// @param loops the event loops of the channels
+/// @param channels creates datagram channels for those loops
 /// @param options set on each channel before it is bound
-/// @param segments how packets of one length to one peer become one message of a channel; `NONE`
-///   where each packet is to be a message. Vexor's own engines join neighbours for the kernel by
-///   themselves, and joining them here before that saves nothing
+/// @param segments combines equal-sized packets to one peer into one GSO message. Use `NONE` with
+///   Vexor's engines, which do that themselves
 public record DatagramTransport(
     String name,
     EventLoopGroup loops,
@@ -29,16 +28,16 @@ public record DatagramTransport(
     options = Map.copyOf(options);
   }
 
-  /// Without options, a message for each packet, as any datagram channel takes them.
+  /// Returns a transport without options or GSO, which works with any datagram channel.
   public static DatagramTransport of(
       String name, EventLoopGroup loops, ChannelFactory<? extends Channel> channels) {
     return new DatagramTransport(
         name, loops, channels, Map.of(), SegmentedDatagramPacketAllocator.NONE);
   }
 
-  /// The ports of Vexor's own engines.
+  /// Returns a transport on Vexor's packet engines.
   ///
-  /// @param loops of [org.vexor.netty.PacketIoHandler], an engine each
+  /// @param loops event loops that run a [org.vexor.netty.PacketIoHandler]
   public static DatagramTransport ports(String name, EventLoopGroup loops) {
     return of(name, loops, PacketDatagramChannel::new);
   }
@@ -49,8 +48,7 @@ public record DatagramTransport(
     return new DatagramTransport(name, loops, channels, more, segments);
   }
 
-  /// For channels that hand a `SegmentedDatagramPacket` to the kernel as a whole, as Netty's epoll
-  /// does.
+  /// Enables GSO, for channels that accept a `SegmentedDatagramPacket`, such as Netty's epoll.
   public DatagramTransport withSegments(SegmentedDatagramPacketAllocator allocator) {
     return new DatagramTransport(name, loops, channels, options, allocator);
   }

@@ -4,7 +4,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/// What became of the connections of an endpoint. Any thread.
+/// The connection counters of an endpoint. Thread-safe.
 public final class EndpointCounters {
   private final LongAdder started = new LongAdder();
   private final LongAdder established = new LongAdder();
@@ -24,28 +24,28 @@ public final class EndpointCounters {
     established.increment();
   }
 
-  @SuppressWarnings("NullAway") // every kind has its adder from the start
+  @SuppressWarnings("NullAway") // The constructor adds every kind.
   void addEnded(CloseReason.Kind kind) {
     ended.get(kind).increment();
   }
 
-  /// Handshakes begun.
+  /// Returns the number of handshakes started.
   public long started() {
     return started.sum();
   }
 
-  /// Handshakes done.
+  /// Returns the number of handshakes completed.
   public long established() {
     return established.sum();
   }
 
-  /// Connections and handshakes that ended, by how.
-  @SuppressWarnings("NullAway") // every kind has its adder from the start
+  /// Returns the number of connections and handshakes that closed for this reason.
+  @SuppressWarnings("NullAway") // The constructor adds every kind.
   public long ended(CloseReason.Kind kind) {
     return ended.get(kind).sum();
   }
 
-  /// Connections and handshakes under way: what started and has not ended.
+  /// Returns the number of open connections and pending handshakes.
   public long open() {
     long gone = 0;
     for (CloseReason.Kind kind : CloseReason.Kind.values()) {

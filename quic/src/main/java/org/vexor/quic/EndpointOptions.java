@@ -5,28 +5,27 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// How the connections of an endpoint behave; the transport parameters of RFC 9000 §18.2 and what
-/// quiche lets one choose besides.
+/// The transport parameters (RFC 9000 §18.2) and quiche settings of an endpoint's connections.
 ///
-/// @param idleTimeout after which a silent connection is over; the smaller of both sides' counts
-/// @param maxUdpPayloadBytes largest packet ever sent; 1,472 is an IPv4 Ethernet frame, 1,452 an
-///   IPv6 one
-/// @param discoverPathMtu whether to start at 1,200 and probe up to the largest. Otherwise the
-///   largest is used at once, and a path that cannot carry it is a black hole. Needs packets that
-///   are not fragmented on the way, which is the port's affair
-/// @param maxReceivedUdpPayloadBytes largest packet that the peer may send, its probes of the path
-///   included. A tunnel that ends when a larger one arrives needs it low
-/// @param connectionWindowBytes what the peer may send in total beyond what was read
-/// @param streamWindowBytes the same of one stream
-/// @param bidirectionalStreams that the peer may have open
-/// @param unidirectionalStreams that the peer may have open
-/// @param datagramQueue datagrams (RFC 9221) that may wait in each direction; 0 switches them off
-/// @param congestionControl how much to send
-/// @param hystart whether slow start ends as soon as round trips grow, before anything was lost
-///   (HyStart++, RFC 9406). Behind a queue that is never empty they always do, and from then on a
-///   window grows by some tens of packets a second. What is in a tunnel has a window of its own
-/// @param migration whether the peer may move to another address
-/// @param qlogFolder where to write a qlog file of each connection
+/// @param idleTimeout the local idle timeout; the smaller of the two endpoints' values applies
+/// @param maxUdpPayloadBytes the largest packet to send; an Ethernet frame holds 1,472 bytes over
+///   IPv4 and 1,452 over IPv6
+/// @param discoverPathMtu whether to start at 1,200 bytes and probe up to the maximum; the port
+///   must not fragment. Without discovery, a path with a smaller MTU is a black hole
+/// @param maxReceivedUdpPayloadBytes the largest packet that the peer may send, including MTU
+///   probes. Lower it for a tunnel that closes on an oversized packet
+/// @param connectionWindowBytes the flow control window of a connection
+/// @param streamWindowBytes the flow control window of a stream
+/// @param bidirectionalStreams the peer's limit of concurrent bidirectional streams
+/// @param unidirectionalStreams the peer's limit of concurrent unidirectional streams
+/// @param datagramQueue the queue length for datagrams (RFC 9221) in each direction; 0 disables
+///   them
+/// @param congestionControl the congestion control algorithm
+/// @param hystart whether slow start ends when the round-trip time grows (HyStart++, RFC 9406).
+///   Behind a standing queue it always does, and the window then grows by only tens of packets a
+///   second. Tunnelled traffic has its own congestion control
+/// @param migration whether the peer may migrate to another address
+/// @param qlogFolder the directory for one qlog file per connection
 /// @param initialWindowPackets the initial congestion window, in packets of 1,200 bytes
 public record EndpointOptions(
     Duration idleTimeout,
@@ -43,14 +42,14 @@ public record EndpointOptions(
     boolean migration,
     Optional<Path> qlogFolder,
     int initialWindowPackets) {
-  /// For a connection whose streams alone bound what is unread: with any other window, a few
-  /// streams that nobody reads hold up all others (RFC 9000 §4.1).
+  /// A connection window that leaves flow control to the streams. With a smaller one, a few unread
+  /// streams can block all others (RFC 9000 §4.1).
   public static final long UNBOUNDED_BYTES = 1L << 60;
 
-  /// What each path of QUIC carries (RFC 9000 §14).
+  /// The UDP payload size that every QUIC path must support (RFC 9000 §14).
   public static final int SMALLEST_MTU = 1_200;
 
-  /// All that fits into UDP; the default of RFC 9000 §18.2.
+  /// The maximum UDP payload, and the default of RFC 9000 §18.2.
   private static final int ANY_RECEIVED = 65_527;
 
   /// The recommendation of RFC 9002 §7.2.
@@ -60,7 +59,7 @@ public record EndpointOptions(
   /// flight.
   private static final int TPU_WINDOW_PACKETS = 132;
 
-  /// Windows for 1 Gbit/s at 64 ms.
+  /// The defaults, with flow control windows for 1 Gbit/s at a round-trip time of 64 ms.
   public static final EndpointOptions DEFAULT =
       new EndpointOptions(
           Duration.ofSeconds(30),
@@ -77,7 +76,7 @@ public record EndpointOptions(
           true,
           Optional.empty());
 
-  /// A client of Solana transaction ports: sends on streams that it opens, receives nothing.
+  /// Options for a TPU client, which only sends on streams that it opens.
   public static final EndpointOptions SOLANA_CLIENT =
       DEFAULT
           .withStreams(0, 0)
@@ -85,7 +84,7 @@ public record EndpointOptions(
           .withMigration(false)
           .withInitialWindow(TPU_WINDOW_PACKETS);
 
-  /// Which algorithm decides how much is under way.
+  /// A congestion control algorithm.
   public enum CongestionControl {
     CUBIC,
     RENO,
@@ -214,7 +213,7 @@ public record EndpointOptions(
     return draft.options();
   }
 
-  /// The components while some of them change.
+  /// A mutable copy of the options.
   private static final class Draft {
     private Duration idleTimeout;
     private int maxUdpPayloadBytes;

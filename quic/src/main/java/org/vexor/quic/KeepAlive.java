@@ -3,35 +3,33 @@ package org.vexor.quic;
 import java.nio.ByteBuffer;
 import org.vexor.quic.message.AbandonedStream;
 
-/// Makes the peer answer, so that neither side's idle time-out runs out. Netty offers no PING
-/// frame, so something that the peer's application can see has to be sent; which, is up to the
-/// protocol spoken.
+/// Sends an ack-eliciting packet, which resets the idle timeout of both endpoints. Netty cannot
+/// send a PING frame, so this must be something that the application protocol tolerates.
 @FunctionalInterface
 public interface KeepAlive {
   void send(QuicConnection connection);
 
-  /// Sends nothing: idle connections end.
+  /// Sends nothing, so idle connections time out.
   static KeepAlive none() {
     return _ -> {};
   }
 
-  /// Sends a datagram that the protocol ignores, say one of an unknown context.
+  /// Sends a datagram that the protocol ignores, such as one with an unknown context ID.
   static KeepAlive datagram(byte[] payload) {
     byte[] copy = payload.clone();
     return connection -> connection.sendDatagram(ByteBuffer.wrap(copy));
   }
 
-  /// Opens a unidirectional stream and gives it up before its first byte, if the peer grants one;
-  /// for protocols that take a stream without an end for nothing. Costs a stream of the peer's
-  /// credit.
+  /// Opens a unidirectional stream and resets it before its first byte, for protocols that ignore
+  /// such streams. It uses one stream of the peer's limit, and sends nothing if none is left.
   static KeepAlive abandonedStream() {
     return connection -> {
       boolean _ = connection.execute(() -> AbandonedStream.send(connection.channel()));
     };
   }
 
-  /// Does it three times within the idle time-out of both sides, however often it is called: peers
-  /// differ between 2 and 30 seconds, and thousands of connections should not be woken for nothing.
+  /// Limits `sign` to three times per negotiated idle timeout, however often it is called. Peers
+  /// use timeouts from 2 to 30 s, and thousands of connections should not wake up needlessly.
   static KeepAlive asThePeerNeeds(KeepAlive sign) {
     return connection -> {
       if (connection.isSilentFor(connection.idleTimeout().dividedBy(3))) {

@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.vexor.quic.message.MessageReceiver;
 import org.vexor.quic.message.TurnListener;
 
-/// Reads the messages of a connection for its [MessageHandler].
+/// Reads the messages of a connection and passes them to its [MessageHandler].
 final class MessageDriver implements ConnectionHandler, TurnListener {
   private final MessageHandler handler;
   private final int maxBytes;
@@ -33,7 +33,7 @@ final class MessageDriver implements ConnectionHandler, TurnListener {
     }
   }
 
-  /// Never called: the channel does not read by itself.
+  /// Never called, because auto-read is off.
   @Override
   public StreamReceiver streamOpened(QuicStream stream) {
     return StreamReceiver.NOTHING;

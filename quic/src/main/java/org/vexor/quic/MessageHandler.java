@@ -3,18 +3,18 @@ package org.vexor.quic;
 import org.vexor.quic.message.MessageReceiver;
 import org.vexor.quic.message.MessageSink;
 
-/// What an application does on a connection whose peer sends messages, a unidirectional stream
-/// each. Called on the connection's event loop, never twice at a time; it must not block.
+/// Receives the events of a connection whose peer sends one message per unidirectional stream.
+/// Methods are called on its event loop and must not block.
 public interface MessageHandler extends MessageSink {
-  /// The handshake is done and the peer is who it should be.
+  /// Called when the handshake is complete and the peer is authenticated.
   ///
-  /// @param receiver is read when packets came; by the application when the allowance has grown
-  ///   without that, followed by a flush
+  /// @param receiver is read automatically when packets arrive. If the allowance grows at another
+  ///   time, the application reads and flushes it
   void opened(QuicConnection connection, MessageReceiver receiver);
 
-  /// The allowance was used up as packets came, and more may be readable.
+  /// Called when a read has used up the allowance, so that more streams may be readable.
   default void exhausted() {}
 
-  /// The connection is over, or never came to be; the last call.
+  /// Called last, when the connection has closed or failed to open.
   void closed(QuicConnection connection, CloseReason reason);
 }

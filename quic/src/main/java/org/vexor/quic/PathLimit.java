@@ -7,34 +7,35 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 
-/// The largest datagram that fits a packet of a connection. Netty says it only once, before
-/// discovery of the path is done. Event loop only, but for [#maxBytes].
+/// Tracks the largest datagram that fits into a packet of a connection. Netty reports it only once,
+/// before path MTU discovery ends. Event loop only, except for [#maxBytes].
 final class PathLimit {
-  /// What a short-header packet adds to a datagram, besides a connection id of 0 to 20 bytes: first
-  /// byte, packet number as quiche reserves it, authentication tag, frame type and length.
+  /// The overhead of a short-header packet without its connection ID of 0 to 20 bytes: first byte,
+  /// packet number as quiche reserves it, authentication tag, frame type and length.
   private static final int SMALLEST_OVERHEAD_BYTES = 1 + 4 + 16 + 3;
 
   private static final int LARGEST_OVERHEAD_BYTES = SMALLEST_OVERHEAD_BYTES + 20;
   private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /// Asking quiche costs about a microsecond.
+  /// The minimum interval between on-demand queries, each of which costs about a microsecond.
   private static final long WANTED_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  /// Discovery of the path is over within a few round trips; after that little changes.
+  /// Discovery ends within a few round trips, and the MTU rarely changes afterwards.
   private static final long FIRST_LOOK_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private static final long LONGEST_LOOK_NS = TimeUnit.SECONDS.toNanos(5);
 
-  /// For so long after the handshake more may turn out to fit any moment: a round trip of most
-  /// paths, and the 25 ms for which QUIC may put off an acknowledgement.
+  /// How long after the handshake the MTU may still grow: a typical round trip, plus the maximum
+  /// ACK delay of 25 ms.
   private static final long SETTLING_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private final QuicChannel channel;
   private final int largestPacketBytes;
   private final Runnable changed;
 
-  /// Learned when the connection opens, as the length of the peer's connection ids is not told.
-  /// Empty when the peer's own limit is below what a packet holds: then the limit stays as it is.
+  /// Derived when the connection opens, because the length of the peer's connection IDs is not
+  /// exposed. Empty if the peer's datagram limit is below the packet size; the limit is then
+  /// constant.
   private OptionalInt overheadBytes = OptionalInt.empty();
 
   private long checkedNs;
@@ -43,20 +44,20 @@ final class PathLimit {
   private Optional<Future<?>> look = Optional.empty();
   private boolean over;
 
-  /// @param largestPacketBytes that is probed for; 0 when none is
-  /// @param changed called when the limit is another one
+  /// @param largestPacketBytes the upper bound of MTU probes, or 0 without discovery
+  /// @param changed called when the limit changes
   PathLimit(QuicChannel channel, int largestPacketBytes, Runnable changed) {
     this.channel = channel;
     this.largestPacketBytes = largestPacketBytes;
     this.changed = changed;
   }
 
-  /// The peer takes datagrams.
+  /// Called when the peer has enabled datagrams.
   void begin(int maximum) {
     checkedNs = System.nanoTime();
     settledNs = checkedNs + SETTLING_NS;
     int mtu = pathMtu().orElse(0);
-    // A client hears of it before it begins to find out the path, as if all would fit.
+    // A client gets this event before discovery starts, with a limit based on the maximum MTU.
     int difference = (maximum > mtu ? largestPacketBytes : mtu) - maximum;
     boolean ofPacket =
         difference >= SMALLEST_OVERHEAD_BYTES && difference <= LARGEST_OVERHEAD_BYTES;
@@ -65,7 +66,7 @@ final class PathLimit {
     lookAfter(FIRST_LOOK_NS);
   }
 
-  /// Looks at the path also while nothing is sent, at growing intervals.
+  /// Polls the MTU at growing intervals, also while nothing is sent.
   private void lookAfter(long delayNs) {
     look =
         Optional.of(
@@ -82,24 +83,24 @@ final class PathLimit {
                     TimeUnit.NANOSECONDS));
   }
 
-  /// Largest payload now; 0 while the peer takes none. Any thread.
+  /// Returns the current maximum payload, or 0 while datagrams are disabled. Thread-safe.
   int maxBytes() {
     return maxBytes;
   }
 
-  /// Looks at the path, if the last look is long ago.
+  /// Refreshes the limit if it is stale.
   void check(long nowNs) {
     if (nowNs - checkedNs >= CHECK_INTERVAL_NS) {
       learn(nowNs);
     }
   }
 
-  /// A datagram within the limit was too large: the next check looks.
+  /// Makes the next [#check] refresh the limit, after quiche refused a datagram within it.
   void expire() {
     checkedNs = System.nanoTime() - CHECK_INTERVAL_NS;
   }
 
-  /// Whether a datagram above the limit may fit a moment later: the path is still being found out.
+  /// Returns whether a datagram of this size fits now, or may fit once discovery ends.
   boolean mayFitSoon(int bytes) {
     if (maxBytes == 0 || overheadBytes.isEmpty()) {
       return false;

@@ -8,25 +8,24 @@ import java.util.concurrent.TimeUnit;
 import org.vexor.quic.quiche.QuicheCalls;
 import org.vexor.quic.quiche.Scratch;
 
-/// Notices that a path no longer carries packets as large as it did, though small ones get through:
-/// a VPN came up, or the route is another one (black holes, RFC 8899 §4.3). quiche repeats what
-/// vanishes for ever, in packets as large.
+/// Detects an MTU black hole (RFC 8899 §4.3): small packets still arrive, but large ones do not, as
+/// after a route change. quiche would retransmit the large packets for ever.
 ///
-/// While much is sent, so is a stream that fills a packet, now and then. When it does not arrive,
-/// while the peer is heard all the time, that is it. What cannot be sent for want of credit is
-/// given up at once, and then that has to arrive: it does by itself, but not behind packets that
-/// all vanish. Event loop only.
+/// While the connection sends data, this periodically sends a probe stream that fills a packet. A
+/// probe that stays unacknowledged while the peer's packets keep arriving reveals the black hole.
+/// Without flow control credit the probe is reset at once; the reset is small, but is stuck too if
+/// it follows lost packets. Event loop only.
 final class PathWatch {
   private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /// Several repetitions; on a path with long queues, as many round trips.
+  /// Allows for several retransmissions; on a slow path, a multiple of the round-trip time is used.
   private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(4);
 
   private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(3);
 
   private static final int PATIENCE_ROUND_TRIPS = 8;
 
-  /// What a packet adds to a stream's bytes, and a little more.
+  /// An upper bound for the packet and frame headers of a probe.
   private static final int OVERHEAD_BYTES = 60;
 
   private static final int NO_ERROR = 0;
@@ -38,7 +37,7 @@ final class PathWatch {
   private final Runnable narrowed;
   private long sentBytes;
 
-  /// Much was sent since the last question.
+  /// Whether a full packet's worth of data was sent since the last probe.
   private boolean due;
 
   private long asked = NO_STREAM;
@@ -46,7 +45,7 @@ final class PathWatch {
   private int heard;
   private long received;
 
-  /// @param type what the stream begins with, so that the peer throws it away
+  /// @param type the probe's stream type prefix, which makes the peer discard it
   PathWatch(QuicChannel channel, byte[] type, Runnable narrowed) {
     this.channel = channel;
     this.connection = QuicheCalls.connection(channel);
@@ -71,7 +70,7 @@ final class PathWatch {
     heard += now.recv() > received ? 1 : 0;
     received = now.recv();
     if (asked != NO_STREAM && QuicheCalls.capacity(address, asked) < 0) {
-      // All of it was acknowledged, and quiche has forgotten it.
+      // quiche forgets a stream once it is fully acknowledged.
       asked = NO_STREAM;
     }
     due |= now.sentBytes() - sentBytes > EndpointOptions.SMALLEST_MTU;
@@ -89,7 +88,7 @@ final class PathWatch {
     begin();
   }
 
-  /// Counts only the time in which the peer was heard.
+  /// Counts only the poll intervals in which packets arrived from the peer.
   private boolean isLate(QuicConnectionPathStats now) {
     long patienceNs = Math.max(PATIENCE_NS, PATIENCE_ROUND_TRIPS * now.rtt());
     return System.nanoTime() - askedNs >= patienceNs && heard >= patienceNs / LOOK_NS - 1;
@@ -105,7 +104,7 @@ final class PathWatch {
     askedNs = System.nanoTime();
     heard = 0;
     due = false;
-    // Without bytes it is opened whatever the credit.
+    // An empty write opens the stream even without flow control credit.
     int _ = QuicheCalls.send(address, asked, scratch.address(), 0, false);
     if (QuicheCalls.send(address, asked, scratch.address(), length, true) < length) {
       int _ = QuicheCalls.shutdown(address, asked, QuicheCalls.SHUTDOWN_WRITE, NO_ERROR);

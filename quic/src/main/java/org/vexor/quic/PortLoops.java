@@ -14,7 +14,8 @@ import org.vexor.packet.PacketEngine;
 public final class PortLoops implements AutoCloseable {
   private static final long LONGEST_END_SECONDS = 2;
 
-  /// Of each thread at a time. Each takes some 20 ms before its code is compiled, and 5 s at most.
+  /// Concurrent handshakes per thread. Each takes about 20 ms before the JIT has compiled it, and
+  /// times out after 5 s.
   private static final int HANDSHAKES = 16;
 
   private final EventLoopGroup loops;

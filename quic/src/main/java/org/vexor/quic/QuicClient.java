@@ -104,7 +104,7 @@ public final class QuicClient extends QuicEndpoint {
     return opening.opened.minimalCompletionStage();
   }
 
-  /// One connection that is being opened.
+  /// A connection attempt.
   private final class Opening extends ChannelInitializer<QuicChannel>
       implements ConnectionDriver.Guard {
     private final ConnectRequest request;

@@ -28,7 +28,7 @@ import org.vexor.quic.silence.SilenceTimes;
 import org.vexor.quic.silence.SilentPeer;
 import org.vexor.quic.tls.PeerIdentity;
 
-/// A QUIC connection. Any thread, unless said otherwise; callbacks come on its event loop.
+/// A QUIC connection. Thread-safe unless a method says otherwise; callbacks run on its event loop.
 public final class QuicConnection {
   private final QuicChannel channel;
   private final boolean client;
@@ -60,47 +60,47 @@ public final class QuicConnection {
     this.datagrams = new DatagramSender(channel, pass, options, this::pathChanged);
   }
 
-  /// Whether this side opened it.
+  /// Returns whether this endpoint initiated the connection.
   public boolean isClient() {
     return client;
   }
 
-  /// The peer's address; where it was last when the connection is over.
+  /// Returns the peer's current address, or its last one after the connection has closed.
   public InetSocketAddress remoteAddress() {
     return MovedPeers.placeOf(channel, firstRemote);
   }
 
-  /// Who the peer proved to be; nobody until the handshake is done.
+  /// Returns the authenticated peer; it has no certificates until the handshake is complete.
   public PeerIdentity peer() {
     return peer;
   }
 
-  /// The protocol agreed on (ALPN); empty until the handshake is done.
+  /// Returns the negotiated ALPN protocol, or an empty string until the handshake is complete.
   public String applicationProtocol() {
     var engine = channel.sslEngine();
     String protocol = engine == null ? null : engine.getApplicationProtocol();
     return protocol == null ? "" : protocol;
   }
 
-  /// Streams that the peer allows to open right now; often none until its first packet after the
-  /// handshake.
+  /// Returns how many more streams the peer allows. This is often 0 until its first packet after
+  /// the handshake.
   public long streamCredit(StreamKind kind) {
     return channel.peerAllowedStreams(kind.netty());
   }
 
-  /// Whether the peer allows one more stream this moment; to be asked before Netty is told to open
-  /// one. Event loop only.
+  /// Returns whether the peer allows another stream. Check this before opening one through Netty.
+  /// Event loop only.
   public boolean mayOpenStream(StreamKind kind) {
     return streams.mayOpen(kind);
   }
 
-  /// Whether so many bytes on a stream could go out now: the congestion window has room, and the
-  /// peer gives credit. Event loop only.
+  /// Returns whether the congestion window and flow control allow sending `bytes` on a stream now.
+  /// Event loop only.
   public boolean hasRoom(QuicStreamChannel stream, int bytes) {
     return streams.hasRoom(stream, bytes);
   }
 
-  /// Whether a sign of life was given longer ago than that; if so, one is taken to be given now.
+  /// Returns whether the last keep-alive is at least `time` ago, and if so restarts that interval.
   boolean isSilentFor(Duration time) {
     long nowNs = System.nanoTime();
     boolean silent = nowNs - signOfLifeNs >= time.toNanos();
@@ -110,7 +110,8 @@ public final class QuicConnection {
     return silent;
   }
 
-  /// Opens a stream. It fails when the peer allows no more, or the connection is over.
+  /// Opens a stream. The stage fails if the peer's stream limit is reached or the connection is
+  /// closed.
   public CompletionStage<QuicStream> openStream(StreamKind kind, StreamReceiver receiver) {
     var result = new CompletableFuture<QuicStream>();
     if (channel.eventLoop().inEventLoop()) {
@@ -121,19 +122,19 @@ public final class QuicConnection {
     return result;
   }
 
-  /// Closes a stream's channel if QUIC has forgotten the stream, as both its sides are done. Netty
-  /// keeps the channel for the life of the connection when a side was ended by STOP_SENDING or a
-  /// reset. Event loop only.
+  /// Closes a stream's channel if quiche has already freed the stream. Netty otherwise keeps the
+  /// channel until the connection closes, if one direction ended with STOP_SENDING or a reset.
+  /// Event loop only.
   ///
-  /// @return whether it was forgotten
+  /// @return whether quiche had freed the stream
   public boolean closeForgotten(QuicStreamChannel stream) {
     return streams.closeForgotten(stream);
   }
 
-  /// Sends messages on it, a unidirectional stream each; much cheaper than [#openStream]. To be
-  /// called and used on the event loop, once the connection is open.
+  /// Returns a sender of messages, one per unidirectional stream, which is much cheaper than
+  /// [#openStream]. Create and use it on the event loop, once the connection is open.
   ///
-  /// @param underWay messages taken and not acknowledged, at most
+  /// @param underWay the maximum number of unacknowledged messages
   public <T> MessageSender<T> messages(int underWay, MessageSender.Outcome<T> outcome) {
     DirectConnection direct = channel.attr(DirectConnection.KEY).get();
     // During 0-RTT, only Netty's pipeline can send.
@@ -142,22 +143,22 @@ public final class QuicConnection {
         : new MessageSender<>(channel, underWay, outcome, () -> pass.flush(direct));
   }
 
-  /// Sets who is told, on the event loop, that packets came, before the answers are made; one
-  /// listener a connection, the last one set.
+  /// Sets the listener that runs on the event loop after packets arrive and before responses are
+  /// sent. It replaces the previous listener.
   public void onTurn(TurnListener listener) {
     channel.attr(TurnListener.KEY).set(listener);
   }
 
-  /// Sets who takes its datagrams, past all handlers of its pipeline. To be called while the
-  /// pipeline is put together, before the handshake is done.
+  /// Sets the receiver of datagrams, which then bypass the pipeline. Call it while building the
+  /// pipeline, before the handshake is complete.
   public void onDatagrams(DatagramSink newSink) {
     sink = Optional.of(newSink);
   }
 
-  /// Event loop: a datagram came by Netty's pipeline.
+  /// Delivers a datagram that arrived through Netty's pipeline. Event loop only.
   ///
-  /// @param payload stays the caller's
-  /// @return whether there is somebody to take it
+  /// @param payload is not released
+  /// @return whether a sink consumed it
   boolean deliver(ByteBuf payload) {
     datagrams.received();
     sink.ifPresent(taker -> taker.datagram(payload));
@@ -165,7 +166,7 @@ public final class QuicConnection {
     return delivering;
   }
 
-  /// Event loop: those that came together by Netty's pipeline have been delivered.
+  /// Ends a batch of datagrams from Netty's pipeline. Event loop only.
   void delivered() {
     if (delivering) {
       delivering = false;
@@ -173,7 +174,7 @@ public final class QuicConnection {
     }
   }
 
-  /// What the straight way gets.
+  /// Wraps a sink so that datagrams from direct packet I/O are counted too.
   private DatagramSink counted(DatagramSink taker) {
     return new DatagramSink() {
       @Override
@@ -189,14 +190,15 @@ public final class QuicConnection {
     };
   }
 
-  /// Watches over the peer from now on: when it is silent it is asked for a sign of life, and when
-  /// its port turns out to be closed, or it answers nothing for long, the connection ends as
-  /// [CloseReason.Kind#PEER_GONE]. That a port is closed is known only where the transport reports
-  /// datagrams that came to nothing ([org.vexor.netty.PacketChannelConfig#REPORT_UNDELIVERED]), and
-  /// only of peers that chose ids of 8 bytes at least. To be called on the event loop, once, when
-  /// the connection is open; it takes the place of [#onTurn].
+  /// Starts dead peer detection. A silent peer is probed, and the connection closes as
+  /// [CloseReason.Kind#PEER_GONE] if its port is unreachable or it stays silent. An unreachable
+  /// port is detected only with [org.vexor.netty.PacketChannelConfig#REPORT_UNDELIVERED], and only
+  /// for peers with connection IDs of at least 8 bytes.
   ///
-  /// @param sign sends something that the peer has to acknowledge; called on the event loop
+  /// Call it once, on the event loop, when the connection is open. It replaces the listener of
+  /// [#onTurn].
+  ///
+  /// @param sign sends an ack-eliciting packet; called on the event loop
   public void watchSilence(SilenceTimes times, Runnable sign) {
     SilentPeer peer =
         pass.silence().add(channel.eventLoop(), new WatchedConnection(this, channel, sign), times);
@@ -204,18 +206,18 @@ public final class QuicConnection {
     channel.closeFuture().addListener(_ -> pass.silence().remove(peer));
   }
 
-  /// Watches the path from now on: when it no longer carries packets as large as it did, the
-  /// connection ends as [CloseReason.Kind#PEER_GONE]; another one finds out what does get through.
-  /// To be called on the event loop, once, when the connection is open.
+  /// Starts MTU black hole detection. If large packets stop arriving, the connection closes as
+  /// [CloseReason.Kind#PEER_GONE], and a new connection discovers the new MTU. Call it once, on the
+  /// event loop, when the connection is open.
   ///
-  /// @param type of a unidirectional stream that the peer's application throws away
+  /// @param type the prefix of a unidirectional stream that the peer's application discards
   public void watchPath(byte[] type) {
     new PathWatch(channel, type, () -> gone("the path MTU is too small")).begin();
   }
 
   /// Runs a task on the connection's event loop.
   ///
-  /// @return false when that has ended, and the task will not run
+  /// @return false if the event loop has terminated
   public boolean execute(Runnable task) {
     try {
       channel.eventLoop().execute(task);
@@ -225,16 +227,16 @@ public final class QuicConnection {
     }
   }
 
-  /// Runs a task on the connection's event loop, so much later, if that has not ended by then.
+  /// Runs a task on the connection's event loop after a delay, unless the loop has terminated.
   public void schedule(Runnable task, Duration delay) {
     try {
       var _ = channel.eventLoop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException _) {
-      // Ended: then the connection is over, and its handler has been told.
+      // The event loop has terminated, so the handler has already seen the connection close.
     }
   }
 
-  /// After how much silence of both sides the connection is over (RFC 9000 §10.1).
+  /// Returns the negotiated idle timeout (RFC 9000 §10.1).
   public Duration idleTimeout() {
     QuicTransportParameters peer = channel.peerTransportParameters();
     long peerMs = peer == null ? 0 : peer.maxIdleTimeout();
@@ -243,40 +245,39 @@ public final class QuicConnection {
         : Duration.ofMillis(peerMs);
   }
 
-  /// Copies a datagram (RFC 9221) into the queue to be sent once, or never: congestion, loss and a
-  /// full queue all drop it. Each drop on this side has its counter.
+  /// Copies and queues an unreliable datagram (RFC 9221). Local drops are counted in
+  /// [#datagramCounters].
   ///
   /// @return whether it was queued
   public boolean sendDatagram(ByteBuffer payload) {
     return datagrams.offer(payload);
   }
 
-  /// The same for a buffer that is given away, whatever comes of it; direct and contiguous, or it
-  /// is copied.
+  /// Queues a datagram and takes ownership of the buffer, also on failure. A buffer that is not
+  /// direct and contiguous is copied.
   ///
   /// @return whether it was queued
   public boolean sendDatagram(ByteBuf payload) {
     return datagrams.offer(payload);
   }
 
-  /// Copies a datagram in two parts, as [#sendDatagram(ByteBuffer)] does: the cheapest way when
-  /// called on the event loop.
+  /// Copies and queues a datagram given in two parts. On the event loop this is the cheapest form.
   ///
-  /// @param payload read to its end, and stays the caller's
+  /// @param payload is read to its end, but not released
   /// @return whether it was queued
   public boolean sendDatagram(byte[] prefix, ByteBuf payload) {
     return datagrams.offer(prefix, payload);
   }
 
-  /// The largest datagram that fits a packet now; it changes with the path. 0 when the peer takes
-  /// none.
+  /// Returns the largest datagram that fits the current path MTU, or 0 if the peer has not enabled
+  /// datagrams.
   public int maxDatagramBytes() {
     return datagrams.maxBytes();
   }
 
-  /// Whether a datagram above [#maxDatagramBytes] is taken nevertheless: just after the handshake,
-  /// while the path is being found out, it is kept for a moment, and goes out if it turns out to
-  /// fit. Event loop; false elsewhere.
+  /// Returns whether a datagram above [#maxDatagramBytes] would be held rather than dropped. That
+  /// happens just after the handshake, while path MTU discovery may still raise the limit. Always
+  /// false outside the event loop.
   public boolean holdsDatagram(int bytes) {
     return datagrams.holds(bytes);
   }
@@ -285,7 +286,7 @@ public final class QuicConnection {
     return datagrams.counters();
   }
 
-  /// What was moved so far. Fails when the connection is over.
+  /// Returns the transport statistics. The stage fails if the connection is closed.
   public CompletionStage<ConnectionStatistics> statistics() {
     var result = new CompletableFuture<ConnectionStatistics>();
     channel
@@ -308,7 +309,7 @@ public final class QuicConnection {
     return result;
   }
 
-  /// Ends the connection; the peer's application is told `code` and `text`.
+  /// Closes the connection with an application error code and a reason phrase.
   public void close(int code, String text) {
     closeAs(true, code, new CloseReason(CloseReason.Kind.LOCAL, code, text));
   }
@@ -325,7 +326,7 @@ public final class QuicConnection {
     var _ = channel.close(byApplication, code, text);
   }
 
-  /// Done when the connection is over, however it ended.
+  /// Returns a stage that completes when the connection closes, for any reason.
   public CompletionStage<CloseReason> closed() {
     return closed.minimalCompletionStage();
   }
@@ -334,7 +335,7 @@ public final class QuicConnection {
     return channel.isOpen();
   }
 
-  /// Netty's channel of this connection, for handlers such as those of HTTP/3.
+  /// Returns the Netty channel, for handlers such as those of HTTP/3.
   public QuicChannel channel() {
     return channel;
   }
@@ -347,7 +348,7 @@ public final class QuicConnection {
     channel.pipeline().fireUserEventTriggered(PathChanged.INSTANCE);
   }
 
-  /// Event in a connection's pipeline: the largest datagram is another one now.
+  /// The pipeline event for a change of the maximum datagram size.
   public enum PathChanged {
     INSTANCE
   }

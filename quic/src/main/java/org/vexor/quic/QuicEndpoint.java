@@ -3,7 +3,7 @@ package org.vexor.quic;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-/// One or more UDP ports that speak QUIC: [QuicServer] accepts, [QuicClient] connects. Any thread.
+/// One or more UDP ports that carry QUIC: a [QuicServer] or a [QuicClient]. Thread-safe.
 public abstract sealed class QuicEndpoint implements AutoCloseable permits QuicServer, QuicClient {
   private final DatagramTransport transport;
   private final EndpointCounters counters = new EndpointCounters();
@@ -16,15 +16,13 @@ public abstract sealed class QuicEndpoint implements AutoCloseable permits QuicS
     this.transport = transport;
   }
 
-  /// Its bound channels.
   abstract ChannelSet channels();
 
-  /// Where each of its channels is bound; one address many times when they share a port.
+  /// Returns the bound address of each channel; channels that share a port repeat it.
   public final List<InetSocketAddress> localAddresses() {
     return channels().addresses();
   }
 
-  /// What carries its datagrams.
   public final DatagramTransport transport() {
     return transport;
   }
@@ -33,8 +31,8 @@ public abstract sealed class QuicEndpoint implements AutoCloseable permits QuicS
     return counters;
   }
 
-  /// Ends all connections and gives the ports back; returns when that is done. Must not be called
-  /// from one of its event loops.
+  /// Closes all connections and ports, and waits for that. Must not be called on one of the
+  /// endpoint's event loops.
   @Override
   public final void close() {
     channels().close();

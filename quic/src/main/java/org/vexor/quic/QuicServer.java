@@ -84,9 +84,9 @@ public final class QuicServer extends QuicEndpoint {
         NettyCompatibility.directIo());
   }
 
-  /// @param ids makes another one each time. Netty's default signs the first id of a connection, so
-  ///   that all further ones are the same one: it is never done with handing them out, and makes
-  ///   them again, with a dozen hashes, for every packet received
+  /// @param ids must generate a different ID each time. Netty's default derives every further ID
+  ///   from the first one, so it never reaches the ID limit and repeats a dozen hashes for each
+  ///   received packet
   private void addCodec(Channel channel, QuicConnectionIdGenerator ids) {
     AdmissionGate gate = gates.gate(PacketIntake.ID_BYTES);
     var pass = new ReceivePass(directIo);
@@ -147,12 +147,12 @@ public final class QuicServer extends QuicEndpoint {
     }
   }
 
-  /// One accepted connection in the accounts.
+  /// The admission ticket and handshake deadline of an accepted connection.
   private final class Place implements ConnectionDriver.Guard {
     private final QuicConnection connection;
     private final AdmissionControl.Ticket ticket;
 
-    /// Not left to fire in vain: until then it would hold on to all that was the connection's.
+    /// Cancelled as early as possible, because the scheduled task keeps the connection reachable.
     private final Future<?> deadline;
 
     private Place(QuicConnection connection, AdmissionControl.Ticket ticket) {

@@ -6,9 +6,9 @@ import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamFrame;
 import java.nio.ByteBuffer;
 
-/// One stream of a connection. Any thread; order among the calls of one thread is kept.
+/// A QUIC stream. Thread-safe; the calls of each thread keep their order.
 ///
-/// Bytes are copied as they are written and go out with the next [#flush] or [#finish].
+/// Writes copy their data, which is sent at the next [#flush] or [#finish].
 public final class QuicStream {
   private final QuicConnection connection;
   private final QuicStreamChannel channel;
@@ -22,7 +22,7 @@ public final class QuicStream {
     return connection;
   }
 
-  /// Its number on the connection (RFC 9000 §2.1).
+  /// Returns the stream ID (RFC 9000 §2.1).
   public long id() {
     return channel.streamId();
   }
@@ -34,53 +34,52 @@ public final class QuicStream {
     };
   }
 
-  /// Whether this side opened it.
+  /// Returns whether this endpoint opened the stream.
   public boolean isLocal() {
     return channel.isLocalCreated();
   }
 
   /// Writes the remaining bytes of `bytes`.
   ///
-  /// @return whether more is welcome; if not, what is written waits in memory, and
-  ///   [StreamReceiver#writable] says when to go on
+  /// @return whether the stream is still writable. If not, the data is buffered, and
+  ///   [StreamReceiver#writable] signals when to continue
   public boolean write(ByteBuffer bytes) {
     var _ = channel.write(copy(bytes), channel.voidPromise());
     return channel.isWritable();
   }
 
-  /// Whether [#write] would be sent soon.
+  /// Returns whether the write buffer is below its high-water mark.
   public boolean isWritable() {
     return channel.isWritable();
   }
 
-  /// Sends what was written.
+  /// Sends the buffered data.
   public void flush() {
     channel.flush();
   }
 
-  /// Says that nothing more comes, and sends what was written.
+  /// Sends the buffered data and FIN.
   public void finish() {
     var _ = channel.writeAndFlush(QuicStreamFrame.EMPTY_FIN, channel.voidPromise());
   }
 
-  /// Writes the last bytes with the end of the stream in one frame. Does not flush, so that many
-  /// streams can share packets; flush the last of them.
+  /// Writes the last bytes and FIN as one frame. It does not flush, so that several streams can be
+  /// sent together; flush the last of them.
   public void finish(ByteBuffer last) {
     var _ = channel.write(new DefaultQuicStreamFrame(copy(last), true), channel.voidPromise());
   }
 
-  /// Gives the stream up in both directions: what is not sent stays unsent, what arrives is
-  /// dropped.
+  /// Aborts the stream in both directions, and discards unsent and unread data.
   public void reset(int code) {
     var _ = channel.shutdown(code, channel.newPromise());
   }
 
-  /// Stops reading, so that the peer runs out of its window; or goes on.
+  /// Pauses or resumes reading. While paused, flow control eventually blocks the peer.
   public void setReading(boolean reading) {
     channel.config().setAutoRead(reading);
   }
 
-  /// Netty's channel of this stream; its pipeline is this module's.
+  /// Returns the Netty channel. Its pipeline must not be modified.
   public QuicStreamChannel channel() {
     return channel;
   }

@@ -17,19 +17,19 @@ import org.vexor.quic.message.TurnListener;
 import org.vexor.quic.quiche.QuicheCalls;
 import org.vexor.quic.silence.SilenceWatch;
 
-/// Stands before the QUIC codec of a datagram channel. Packets of established connections it takes
-/// itself. When the packets of a turn were taken in, it does what can be done then. Before the
-/// codec answers: streams of messages are read and written, and what quiche has to send goes to the
-/// port. After it: waiting datagrams are offered to connections whose congestion windows
-/// acknowledgements have opened. Netty tells connections nothing of acknowledgements. Owned by the
-/// channel's event loop.
+/// The handler in front of a datagram channel's QUIC codec. It passes packets of established
+/// connections directly to quiche.
+///
+/// At the end of a read batch it runs the connections' [TurnListener]s and writes their packets to
+/// the port, before the codec responds. It then resumes blocked datagram senders, because Netty has
+/// no event for acknowledgements that open a congestion window. Event loop only.
 final class ReceivePass extends ChannelDuplexHandler {
   private final Queue<DatagramSender> blocked = new ArrayDeque<>();
   private final PacketIntake intake = new PacketIntake();
   private final MovedPeers movedPeers = new MovedPeers();
   private final SilenceWatch silence = new SilenceWatch(System::nanoTime);
 
-  /// Where the channel is one of Vexor's own.
+  /// Present if the channel runs on a Vexor packet engine and direct packet I/O works.
   private Optional<PacketOutlet> outlet = Optional.empty();
 
   private final boolean directIo;
@@ -49,30 +49,29 @@ final class ReceivePass extends ChannelDuplexHandler {
     }
   }
 
-  /// Those of the channel's peers whose silence is watched.
+  /// Returns the dead peer detector of this channel.
   SilenceWatch silence() {
     return silence;
   }
 
-  /// QUIC did not take all that this sender has; it must not be in the queue yet.
+  /// Resumes `sender` after the next read batch. It must not be waiting already.
   void retry(DatagramSender sender) {
     blocked.add(sender);
   }
 
-  /// Makes packets of what was given to a connection and sends them; within a turn, as far as the
-  /// port has room, the rest at its end.
+  /// Sends a connection's pending packets. What does not fit into the port is left to Netty, which
+  /// during a read batch sends it at the end.
   void flush(DirectConnection connection) {
     outlet.ifPresent(direct -> direct.send(connection));
     connection.sent();
     QuicheCalls.sendAndFlush(connection.channel());
   }
 
-  /// Where peers are that moved.
   MovedPeers movedPeers() {
     return movedPeers;
   }
 
-  /// A connection is over.
+  /// Removes a closed connection.
   void forget(DirectConnection connection) {
     intake.forget(connection);
   }

@@ -9,7 +9,8 @@ import org.vexor.quic.direct.DirectConnection;
 import org.vexor.quic.quiche.CodecCalls;
 import org.vexor.quic.quiche.QuicheCalls;
 
-/// Opens a connection's streams, and clears away those that QUIC is done with. Event loop only.
+/// Opens a connection's streams, and closes the channels of those that quiche has freed. Event loop
+/// only.
 final class StreamDesk {
   private final QuicConnection connection;
   private final QuicChannel channel;
@@ -19,12 +20,12 @@ final class StreamDesk {
     this.channel = channel;
   }
 
-  /// Netty uses up a stream's number even when there is no credit, and for the peer each number
-  /// that is passed over is a stream that is open for ever (RFC 9000 §2.1, §3.2).
+  /// Netty consumes a stream ID even when the limit is reached, and the peer treats each skipped ID
+  /// as a stream that stays open (RFC 9000 §2.1, §3.2).
   boolean mayOpen(StreamKind kind) {
     DirectConnection direct = channel.attr(DirectConnection.KEY).get();
     if (direct == null) {
-      // In early data, where Netty knows what the peer allowed last time.
+      // During 0-RTT, Netty applies the limits of the resumed session.
       return channel.isOpen();
     }
     long address = direct.address();

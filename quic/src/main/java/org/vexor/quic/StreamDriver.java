@@ -9,7 +9,7 @@ import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamResetException;
 import java.nio.ByteBuffer;
 
-/// Turns what Netty says about a stream into calls of its [StreamReceiver].
+/// Translates Netty's stream events into [StreamReceiver] calls.
 final class StreamDriver extends ChannelInboundHandlerAdapter {
   private static final System.Logger LOG = System.getLogger(StreamDriver.class.getName());
 
@@ -22,7 +22,7 @@ final class StreamDriver extends ChannelInboundHandlerAdapter {
     this.receiver = receivers.of(stream);
   }
 
-  /// Who receives a stream, once the stream exists.
+  /// Creates the receiver of a stream.
   interface StreamReceivers {
     StreamReceiver of(QuicStream stream);
   }

@@ -2,12 +2,12 @@ package org.vexor.quic;
 
 import io.netty.handler.codec.quic.QuicStreamType;
 
-/// The two kinds of QUIC streams.
+/// The direction of a QUIC stream.
 public enum StreamKind {
-  /// Both sides send.
+  /// Both endpoints send.
   BIDIRECTIONAL(QuicStreamType.BIDIRECTIONAL),
 
-  /// Only the side that opened it sends.
+  /// Only the initiator sends.
   UNIDIRECTIONAL(QuicStreamType.UNIDIRECTIONAL);
 
   private final QuicStreamType netty;

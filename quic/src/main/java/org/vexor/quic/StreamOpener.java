@@ -3,7 +3,7 @@ package org.vexor.quic;
 import io.netty.channel.ChannelInitializer;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 
-/// Sets up the pipeline of a stream that this side opens.
+/// Initializes the pipeline of a locally opened stream.
 final class StreamOpener extends ChannelInitializer<QuicStreamChannel> {
   private final QuicConnection connection;
   private final StreamReceiver receiver;

@@ -2,23 +2,23 @@ package org.vexor.quic;
 
 import java.nio.ByteBuffer;
 
-/// Takes what arrives on a stream. Called on the connection's event loop, never twice at a time.
+/// Receives the data and events of a stream, on its connection's event loop.
 public interface StreamReceiver {
-  /// Receives nothing: of a stream that only sends.
+  /// Discards all data, for a stream that only sends.
   StreamReceiver NOTHING = (_, _) -> {};
 
-  /// The next bytes, in order. `chunk` is lent until this returns.
+  /// Called with the next bytes, in order. `chunk` is valid only during the call.
   void data(QuicStream stream, ByteBuffer chunk);
 
-  /// The peer sent all it had.
+  /// Called when the peer has sent FIN.
   default void finished(QuicStream stream) {}
 
-  /// The peer gave the stream up; what is missing will not come.
+  /// Called when the peer has reset the stream.
   default void reset(QuicStream stream, long code) {}
 
-  /// There is room again after [QuicStream#write] said there was none.
+  /// Called when the stream is writable again, after [QuicStream#write] returned false.
   default void writable(QuicStream stream) {}
 
-  /// The stream is gone, whichever way; the last call.
+  /// Called last, when the stream has closed for any reason.
   default void closed(QuicStream stream) {}
 }

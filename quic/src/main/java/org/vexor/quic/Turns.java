@@ -4,23 +4,23 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 
-/// Lets as many begin at a time as can end in time, the others after them. Handshakes need it:
-/// hundreds that share a thread all become too slow together, and again when they are repeated. Any
-/// thread.
+/// An asynchronous semaphore that limits concurrent tasks and starts the others in order. Without
+/// it, hundreds of handshakes on one thread would all time out together, and again when retried.
+/// Thread-safe.
 public final class Turns {
   private final int most;
   private final Executor executor;
   private final Queue<Runnable> waiting = new ArrayDeque<>();
   private int taken;
 
-  /// @param most at a time
-  /// @param executor begins them
+  /// @param most the maximum number of concurrent tasks
+  /// @param executor starts the tasks
   public Turns(int most, Executor executor) {
     this.most = most;
     this.executor = executor;
   }
 
-  /// Begins `task` when it is its turn, which lasts until [#end].
+  /// Runs `task` once a permit is free. The permit is held until [#end].
   public void take(Runnable task) {
     synchronized (this) {
       if (taken == most) {
@@ -32,7 +32,7 @@ public final class Turns {
     executor.execute(task);
   }
 
-  /// A turn is over; once for each.
+  /// Releases a permit. Call it once per task.
   public void end() {
     Runnable next;
     synchronized (this) {

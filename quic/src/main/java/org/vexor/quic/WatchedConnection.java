@@ -6,9 +6,9 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.vexor.quic.silence.SilentPeer;
 
-/// A connection as the watch over silent peers sees it.
+/// Adapts a connection for dead peer detection.
 ///
-/// @param sign sends something that the peer has to acknowledge
+/// @param probe sends an ack-eliciting packet
 record WatchedConnection(QuicConnection connection, QuicChannel channel, Runnable sign)
     implements SilentPeer.Connection {
   @Override

@@ -19,7 +19,7 @@ import org.vexor.quic.admission.RetryPolicy;
 import org.vexor.quic.direct.PacketIntake;
 import org.vexor.quic.tls.TlsOptions;
 
-/// What a server does with Initials that an attacker made.
+/// Tests how a server handles forged Initial packets.
 final class AdmissionTest {
   private static final int RECEIVE_TIMEOUT_MS = 5_000;
   private static final int AT_ONCE = 25;
@@ -71,7 +71,7 @@ final class AdmissionTest {
     from.send(new DatagramPacket(packet, packet.length, to.localAddress()));
   }
 
-  /// Leftovers of other connections are passed over.
+  /// Returns the next Retry, skipping the packets of other connections.
   private static InitialForge.Retry retry(DatagramSocket socket) throws IOException {
     var packet = new DatagramPacket(new byte[2048], 2048);
     do {
@@ -145,7 +145,7 @@ final class AdmissionTest {
     assertEquals(0, server.admission().count(AdmissionOutcome.ADMITTED));
   }
 
-  /// A client may bring what the server gave it that was here before.
+  /// A client may present a token from the server that had this address before.
   @Test
   void aTokenOfAnotherServerCountsAsNone() throws Exception {
     QuicServer server = server(ConnectionLimits.DEFAULT);
@@ -175,10 +175,10 @@ final class AdmissionTest {
     assertEquals(0, server.counters().open());
   }
 
-  /// Each attacker proves its address and then says nothing more.
+  /// Each client validates its address and then stays silent.
   @Test
   void tenThousandHalfOpenHandshakesStayWithinTheConfiguredMemory() throws Throwable {
-    halfOpen(200, 2_000); // loads and compiles what takes part, fills pools
+    halfOpen(200, 2_000); // Warm-up: loads classes, compiles code and fills pools.
     int places = 1_000;
     long grown = grownBytes(places);
     long allowedBytes = places * ConnectionLimits.HANDSHAKE_BYTES;
@@ -195,7 +195,8 @@ final class AdmissionTest {
     return grown;
   }
 
-  /// A server that `attempts` attackers came to, and as many as it has places for are in.
+  /// Returns a server with room for `capacity` handshakes, after `attempts` clients have started
+  /// one.
   private QuicServer halfOpen(int places, int attempts) throws Exception {
     ConnectionLimits limits =
         PROVE
@@ -204,7 +205,8 @@ final class AdmissionTest {
             .withHandshakeTimeout(Duration.ofMinutes(1));
     QuicServer server = server(limits);
     for (int i = 0; i < attempts; i += AT_ONCE) {
-      // Sockets of their own, or the answers to earlier attackers would push out the tokens.
+      // Use a new socket, or responses to earlier clients would overflow its buffer before the
+      // Retry arrives.
       try (var socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
         socket.setSoTimeout(RECEIVE_TIMEOUT_MS);
         for (int each = 0; each < AT_ONCE; each++) {

@@ -24,7 +24,7 @@ import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
 import org.vexor.testkit.AgavePeer;
 
-/// Against Agave's own streamer, and against its client; both speak through quinn.
+/// Interoperability with Agave's streamer and TPU client, both of which use quinn.
 @Tag("peer")
 final class AgaveTest {
   private static final String ALPHABET =
@@ -83,7 +83,7 @@ final class AgaveTest {
     return digits.reverse().toString();
   }
 
-  /// Something that the server takes for a transaction: a count, a signature, and the rest.
+  /// A minimal transaction: a signature count of one, followed by zeros.
   private static ByteBuffer transaction() {
     ByteBuffer bytes = ByteBuffer.allocate(200);
     bytes.put(0, (byte) 1);
@@ -139,7 +139,7 @@ final class AgaveTest {
     }
   }
 
-  /// A certificate that nobody staked for is enough to be served.
+  /// Any certificate is enough, even without stake.
   @Test
   void agaveServesAnUnknownKeyAsUnstaked() throws Exception {
     Server server = agave();
@@ -149,7 +149,8 @@ final class AgaveTest {
     }
   }
 
-  /// Agave 4.2.2 wants a certificate, whichever: our handshake succeeds, and then it closes.
+  /// Agave 4.2.2 requires a certificate: the client's handshake succeeds, and the server then
+  /// closes.
   @Test
   void agaveTurnsAClientWithoutACertificateAway() throws Exception {
     Server server = agave();
@@ -183,7 +184,7 @@ final class AgaveTest {
     }
   }
 
-  /// Agave takes an abandoned stream for nothing, and stays connected.
+  /// Agave ignores a stream that is reset before its first byte, and keeps the connection.
   @Test
   void agaveBearsOurSignsOfLife() throws Exception {
     Server server = agave();
@@ -205,7 +206,7 @@ final class AgaveTest {
     }
   }
 
-  /// Agave's client is quinn's, too: with its certificate it is known by its key.
+  /// Agave's client is identified by the key of its certificate.
   @Test
   void agavesClientDeliversToOurServer() throws Exception {
     var serverSide = new Recorder();

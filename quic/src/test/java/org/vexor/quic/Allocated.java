@@ -10,10 +10,10 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.lang.management.ManagementFactory;
 
-/// Memory in use: what lives on the heap, and what the C library gave and did not get back. The
-/// size of the process would also tell of pages that are kept for later.
+/// Measures the memory in use: the live heap plus outstanding `malloc` allocations. The resident
+/// size would also include freed pages that the allocators keep.
 final class Allocated {
-  /// Of `struct mallinfo2`, glibc 2.33 and later.
+  /// The field count and indexes of `struct mallinfo2` (glibc 2.33 and later).
   private static final int FIELDS = 10;
 
   private static final int MAPPED_BYTES = 4;

@@ -23,8 +23,7 @@ import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.admission.ConnectionLimits;
 import org.vexor.quic.tls.TlsOptions;
 
-/// Datagrams between ports, past Netty's pipelines: whole, in order as nothing is lost, and each in
-/// the accounts.
+/// Tests that datagrams sent with direct packet I/O arrive intact and in order, and are counted.
 final class DatagramWayTest {
   private static final int SEED = 9;
   private static final int CONNECTIONS = 3;
@@ -37,7 +36,7 @@ final class DatagramWayTest {
     lab.close();
   }
 
-  /// Sends every datagram back.
+  /// Echoes every datagram.
   private static final class Mirror implements ConnectionHandler {
     @Override
     public StreamReceiver streamOpened(QuicStream stream) {
@@ -50,7 +49,7 @@ final class DatagramWayTest {
     }
   }
 
-  /// Sends one more for each that came back, a batch to begin with.
+  /// Sends an initial batch, and then one datagram for each echo.
   private static final class Pump implements ConnectionHandler {
     final Queue<byte[]> back = new ConcurrentLinkedQueue<>();
     final CompletableFuture<QuicConnection> opened = new CompletableFuture<>();
@@ -127,7 +126,7 @@ final class DatagramWayTest {
     return new InetSocketAddress(InetAddress.getByName(host), 0);
   }
 
-  /// From those of which dozens share a packet to the longest ones.
+  /// Sizes range from dozens per packet to nearly a whole packet.
   private static List<byte[]> datagrams(Random random) {
     var made = new ArrayList<byte[]>();
     for (int i = 0; i < DATAGRAMS; i++) {

@@ -70,7 +70,7 @@ final class EndpointTest {
     assertTrue(message.contains("EADDRINUSE") || message.contains("in use"), message);
   }
 
-  /// Its packets come to one address of the host, and quiche knows the path by the other.
+  /// Packets arrive at a specific address, while quiche knows the path by the wildcard address.
   @Test
   void aClientMayBeBoundToAllAddresses() throws Exception {
     QuicServer server =
@@ -87,7 +87,7 @@ final class EndpointTest {
     assertEquals(Optional.of(Lab.serverKey()), connection.peer().ed25519());
   }
 
-  /// Otherwise a peer keeps the connection until it times out.
+  /// Otherwise the peer would keep the connection until its idle timeout.
   @Test
   void anEndpointThatClosesTellsItsPeers() throws Exception {
     QuicServer server =
@@ -147,7 +147,7 @@ final class EndpointTest {
     assertEquals(77, serverSide.resets.peek());
   }
 
-  /// Netty alone completes 1,000 such writes as successes and sends 27 of them.
+  /// Netty alone reports 1,000 such writes as successful, and sends 27 of them.
   @Test
   void aBurstOfDatagramsBeyondQuicsQueueIsCountedWhole() throws Exception {
     EndpointOptions small = OPTIONS.withDatagramQueue(16);
@@ -166,12 +166,13 @@ final class EndpointTest {
     assertEquals(queued, counters.sent());
     assertEquals(1_000 - queued, counters.queueFull());
     assertEquals(0, counters.tooLarge());
-    // How many arrive is the peer's matter: its own queue sheds of a burst that it reads at once.
+    // The peer's receive queue may drop part of a burst.
     Lab.await("arrival", () -> !serverSide.datagrams.isEmpty());
     assertTrue(serverSide.datagrams.size() <= queued);
   }
 
-  /// They would be late: the event loop that makes them also takes in what opens the window.
+  /// Queueing them would only add delay, because the same event loop must process the
+  /// acknowledgements.
   @Test
   void theEventLoopsOwnDatagramsDoNotWait() throws Exception {
     QuicConnection connection = connect(OPTIONS.withDatagramQueue(16));
@@ -255,7 +256,7 @@ final class EndpointTest {
     assertTrue(statistics.rttNs() > 0);
   }
 
-  /// As HTTP/3 does it: handlers of Netty's on the connection, and on its streams.
+  /// As in HTTP/3, with Netty handlers on the connection and on its streams.
   @Test
   void nettyHandlersGetStreamsAndDatagrams() throws Exception {
     var seen = new NettySide();

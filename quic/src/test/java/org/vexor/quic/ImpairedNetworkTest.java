@@ -19,9 +19,9 @@ import org.vexor.packet.memory.MemoryNetwork;
 import org.vexor.quic.admission.ConnectionLimits;
 import org.vexor.quic.tls.TlsOptions;
 
-/// QUIC over a simulated network that loses, doubles, delays and reorders.
+/// Tests QUIC over a simulated network with loss, duplication, delay and reordering.
 final class ImpairedNetworkTest {
-  /// Bytes to move; the build moves few. `-Dvexor.quic.bytes=100000000` for the whole.
+  /// The bytes to transfer. Use `-Dvexor.quic.bytes=100000000` for a thorough run.
   private static final long BYTES = Long.getLong("vexor.quic.bytes", 2_000_000);
 
   private static final int CONNECTIONS = 16;
@@ -62,7 +62,7 @@ final class ImpairedNetworkTest {
         .withTimeout(Duration.ofSeconds(20));
   }
 
-  /// Byte `at` of stream `number`, so that each receiver knows what must come.
+  /// The byte at offset `at` of stream `number`.
   private static byte expected(int number, long at) {
     return (byte) (number * 31L + at * 7 + (at >>> 12));
   }
@@ -75,7 +75,7 @@ final class ImpairedNetworkTest {
     return checksum;
   }
 
-  /// Adds up what arrives: the first byte says which stream it is.
+  /// Computes the length and checksum of a stream, whose first byte is its number.
   private static final class Summer implements StreamReceiver {
     private final List<CompletableFuture<String>> sums;
     private final CRC32C checksum = new CRC32C();
@@ -101,7 +101,7 @@ final class ImpairedNetworkTest {
     }
   }
 
-  /// Writes as much as the stream takes, again and again.
+  /// Writes whenever the stream is writable.
   private static final class Writer implements StreamReceiver {
     private final int number;
     private final long length;
@@ -184,7 +184,7 @@ final class ImpairedNetworkTest {
     assertTrue(tookMs < 5 * idle.toMillis(), () -> "noticed after " + tookMs + " ms");
   }
 
-  /// What the network loses is gone, and what was sent and what arrived add up.
+  /// On a lossless network, every datagram that counts as sent arrives.
   @Test
   void datagramsAreLostByTheNetworkAlone() throws Exception {
     var serverSide = new Recorder();

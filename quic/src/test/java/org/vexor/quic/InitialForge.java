@@ -12,8 +12,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Makes Initial packets (RFC 9000 §17.2.2, RFC 9001 §5.2) as an attacker would: the ClientHello of
-/// a real client under any connection id, with any token.
+/// Builds Initial packets (RFC 9000 §17.2.2, RFC 9001 §5.2) from a real client's ClientHello, with
+/// any connection ID and token.
 final class InitialForge {
   private static final byte[] SALT =
       HexFormat.of().parseHex("38762cf7f55934b34d179ae6a4c80cadccbb7f0a");
@@ -30,7 +30,7 @@ final class InitialForge {
     this.frames = frames;
   }
 
-  /// From the first Initial of a client that connects to `listener`.
+  /// Captures the first Initial that a client sends to `listener`.
   static InitialForge capture(DatagramSocket listener) throws Exception {
     var packet = new DatagramPacket(new byte[2048], 2048);
     listener.receive(packet);
@@ -63,7 +63,7 @@ final class InitialForge {
     return in.get() == 6 && varint(in) == 0 && varint(in) == 4 + (in.getInt() & 0xff_ffff);
   }
 
-  /// An Initial to `destination`.
+  /// Builds an Initial with this destination connection ID and token.
   byte[] initial(byte[] destination, byte[] token) throws GeneralSecurityException {
     int length = NUMBER_BYTES + frames.length + TAG_BYTES;
     ByteBuffer header = ByteBuffer.allocate(128);
@@ -86,7 +86,7 @@ final class InitialForge {
     return packet;
   }
 
-  /// What a Retry packet says (RFC 9000 §17.2.5).
+  /// The fields of a Retry packet (RFC 9000 §17.2.5).
   static final class Retry {
     private final byte[] connectionId;
     private final byte[] token;
@@ -104,9 +104,7 @@ final class InitialForge {
       return token;
     }
 
-    /// From a packet.
-    ///
-    /// @throws IllegalArgumentException when it is another one
+    /// @throws IllegalArgumentException if the packet is not a Retry
     static Retry parse(byte[] packet, int length) {
       if ((packet[0] & 0xf0) != 0xf0) {
         throw new IllegalArgumentException("no Retry: first byte " + (packet[0] & 0xff));
@@ -134,7 +132,7 @@ final class InitialForge {
     return value;
   }
 
-  /// The client's Initial keys of a connection id.
+  /// The client's Initial keys for a connection ID.
   private static final class Keys {
     private final SecretKeySpec key;
     private final byte[] iv;

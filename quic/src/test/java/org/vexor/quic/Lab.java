@@ -25,7 +25,7 @@ import org.vexor.quic.tls.Ed25519Key;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
 
-/// Endpoints on loopback that go with the test.
+/// Creates endpoints on loopback, and closes them with the test.
 public final class Lab implements AutoCloseable {
   public static final TlsIdentity SERVER_IDENTITY = TlsIdentity.solanaEphemeral(new SecureRandom());
   public static final TlsIdentity CLIENT_IDENTITY = TlsIdentity.solanaEphemeral(new SecureRandom());
@@ -41,18 +41,18 @@ public final class Lab implements AutoCloseable {
     this.transport = transport;
   }
 
-  /// Over Netty's own sockets.
+  /// Uses Netty's NIO transport.
   public static Lab nio() {
     var loops = new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory());
     return new Lab(loops, DatagramTransport.of("nio", loops, NioDatagramChannel::new));
   }
 
-  /// Over Vexor's engines; each endpoint is on an engine of its own, in turn.
+  /// Uses Vexor's packet engines, which are assigned to endpoints round-robin.
   public static Lab ports(String name, int loopCount, Supplier<PacketEngine> engines) {
     return ports(name, loopCount, new DefaultThreadFactory(name, true), engines);
   }
 
-  /// The same with the event loops' threads as the test wants them.
+  /// Uses Vexor's packet engines with a custom thread factory.
   public static Lab ports(
       String name, int loopCount, ThreadFactory threads, Supplier<PacketEngine> engines) {
     var loops =
@@ -60,7 +60,7 @@ public final class Lab implements AutoCloseable {
     return new Lab(loops, DatagramTransport.ports(name, loops));
   }
 
-  /// The same, still without endpoints, with packets joined in a way of the test's own.
+  /// Returns a lab on the same event loops with a GSO allocator. Call it before creating endpoints.
   Lab withSegments(SegmentedDatagramPacketAllocator segments) {
     return new Lab(loops, transport.withSegments(segments));
   }
@@ -117,12 +117,12 @@ public final class Lab implements AutoCloseable {
     }
   }
 
-  /// Closes an endpoint with the lab, which did not make it.
+  /// Closes an externally created endpoint with the lab.
   public void alsoClose(QuicEndpoint endpoint) {
     open.add(endpoint);
   }
 
-  /// What a task gives on a connection's event loop.
+  /// Runs a task on a connection's event loop.
   static <T> CompletionStage<T> on(QuicConnection connection, Supplier<T> task) {
     return CompletableFuture.supplyAsync(task, connection.channel().eventLoop());
   }

@@ -26,7 +26,7 @@ import org.vexor.quic.message.MessageSender;
 import org.vexor.quic.message.MessageSink;
 import org.vexor.quic.tls.TlsOptions;
 
-/// Messages, a stream each, past Netty's stream channels.
+/// Tests messages, which bypass Netty's stream channels.
 final class MessagesTest {
   private static final int LARGEST = 4_096;
   private static final EndpointOptions SERVER =
@@ -40,7 +40,7 @@ final class MessagesTest {
     lab.close();
   }
 
-  /// Keeps what came.
+  /// Records messages and refusals.
   private static final class Sink implements MessageHandler {
     final List<byte[]> messages = new CopyOnWriteArrayList<>();
     final Map<Refusal, Integer> refusals = new ConcurrentHashMap<>();
@@ -76,7 +76,7 @@ final class MessagesTest {
     public void closed(QuicConnection connection, CloseReason reason) {}
   }
 
-  /// Sends a list of messages as the peer allows, and notes what became of them.
+  /// Sends a list of messages as fast as the peer allows, and records their outcomes.
   private static final class Pump implements ConnectionHandler, MessageSender.Outcome<Integer> {
     final List<byte[]> messages;
     final ConcurrentLinkedQueue<Integer> acknowledged = new ConcurrentLinkedQueue<>();
@@ -169,7 +169,7 @@ final class MessagesTest {
     assertEquals(0, sink.receiver.get().unfinished());
   }
 
-  /// With the allowance used up the peer runs out of streams, and goes on when it grows.
+  /// Without an allowance the peer runs out of streams; it continues when the allowance grows.
   @Test
   void aPeerGetsNoMoreStreamsThanAreRead() throws Exception {
     sink.allowance = 0;
@@ -208,7 +208,7 @@ final class MessagesTest {
     boolean _ = given.write(ByteBuffer.allocate(10));
     given.flush();
     given.reset(7);
-    // Whether the stream that was reset is seen at all depends on what came first.
+    // The reset stream is reported only if its data is read before its reset.
     Lab.await("the message", () -> sink.messages.size() == 1);
     Lab.await("both", () -> sink.refusals.getOrDefault(MessageSink.Refusal.TOO_LARGE, 0) == 2);
     Lab.await("empty", () -> sink.refusals.getOrDefault(MessageSink.Refusal.EMPTY, 0) == 1);

@@ -6,7 +6,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/// A connection handler that remembers, and echoes what comes on bidirectional streams.
+/// A connection handler that records events, and echoes bidirectional streams.
 final class Recorder implements ConnectionHandler {
   final CompletableFuture<QuicConnection> opened = new CompletableFuture<>();
   final CompletableFuture<QuicConnection> earlyData = new CompletableFuture<>();
@@ -50,7 +50,7 @@ final class Recorder implements ConnectionHandler {
     return copy;
   }
 
-  /// Collects a stream, and sends it back when it is finished if it echoes.
+  /// Collects a stream, and optionally echoes it when it ends.
   final class Collector implements StreamReceiver {
     private final boolean echo;
     private final ByteArrayOutputStream collected = new ByteArrayOutputStream();

@@ -16,7 +16,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.quic.tls.TlsOptions;
 
-/// Packets that QUIC hands to a channel joined arrive cut as they were.
+/// Tests that packets combined for GSO arrive as the original packets.
 final class SegmentsTest {
   @Test
   void joinedPacketsCarryAStream() throws Exception {

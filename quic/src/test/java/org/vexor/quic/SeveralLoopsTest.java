@@ -22,7 +22,7 @@ import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.admission.ConnectionLimits;
 import org.vexor.quic.tls.TlsOptions;
 
-/// A server on two engines that share a port, with clients that move.
+/// Tests a server on two event loops that share a port, with clients that migrate.
 final class SeveralLoopsTest {
   private static final int CLIENTS = 12;
 
@@ -35,7 +35,7 @@ final class SeveralLoopsTest {
     relays.forEach(Relay::close);
   }
 
-  /// A NAT: passes datagrams of one client on, from a port that changes when the test says so.
+  /// A NAT for one client, whose public port changes on request.
   private static final class Relay implements AutoCloseable {
     private final DatagramSocket inside = new DatagramSocket(0, InetAddress.getLoopbackAddress());
     private final InetSocketAddress server;
@@ -79,7 +79,7 @@ final class SeveralLoopsTest {
                     inside.send(new DatagramPacket(packet.getData(), packet.getLength(), client));
                   }
                 } catch (IOException e) {
-                  // The port was given up.
+                  // The port was closed by a rebinding.
                 }
               });
     }

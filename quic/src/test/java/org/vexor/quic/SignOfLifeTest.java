@@ -18,7 +18,7 @@ final class SignOfLifeTest {
     lab.close();
   }
 
-  /// Takes no streams of data, and hears of those that are given up.
+  /// Does not read bidirectional streams, and records resets.
   private static final class Paused implements ConnectionHandler {
     private final Recorder recorder = new Recorder();
 
@@ -31,7 +31,7 @@ final class SignOfLifeTest {
     }
   }
 
-  /// RFC 9000 §4.1 holds back stream data alone.
+  /// Flow control limits only stream data (RFC 9000 §4.1).
   @Test
   void getsThroughToAPeerThatGivesNoCredit() throws Exception {
     var paused = new Paused();

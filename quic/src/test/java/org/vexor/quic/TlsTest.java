@@ -27,8 +27,8 @@ import org.vexor.quic.tls.PeerTrust;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
 
-/// Identities over real handshakes. The PEM files name `node.example` and 127.0.0.1, valid for a
-/// century.
+/// Tests identities in real handshakes. The PEM files name `node.example` and 127.0.0.1, and are
+/// valid for a century.
 final class TlsTest {
   private static final EndpointOptions OPTIONS = EndpointOptions.DEFAULT;
   private static final TlsOptions SERVER = TlsOptions.solana(Lab.SERVER_IDENTITY);
@@ -154,7 +154,7 @@ final class TlsTest {
         lab.server(SERVER.withResumption(true, true), OPTIONS, Recorder.application(serverSide));
     QuicClient client = lab.client(CLIENT.withResumption(true, true), OPTIONS);
     QuicConnection first = Lab.await(client.connect(request(server, Lab.serverKey())));
-    // The ticket comes after the handshake, in the same breath as the answer to a stream.
+    // The session ticket follows the handshake, so it has arrived once a stream is echoed.
     QuicStream stream =
         Lab.await(first.openStream(StreamKind.BIDIRECTIONAL, clientSide.new Collector(false)));
     stream.finish(ByteBuffer.wrap(new byte[] {1}));
@@ -174,7 +174,7 @@ final class TlsTest {
     Lab.await("early stream", () -> serverSide.streams.size() == 2);
   }
 
-  /// A session belongs to the key it was made with.
+  /// A session is bound to the key that it was established with.
   @Test
   void anotherPinDoesNotMeetTheRememberedSession() throws Exception {
     QuicServer server = lab.server(SERVER, OPTIONS, Recorder.application(serverSide));
@@ -199,7 +199,7 @@ final class TlsTest {
     }
   }
 
-  /// Sends a stream as soon as 0-RTT allows.
+  /// Sends a stream as 0-RTT data.
   private static final class EarlySender implements ConnectionHandler {
     private volatile boolean early;
 

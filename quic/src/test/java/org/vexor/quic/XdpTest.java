@@ -25,12 +25,12 @@ import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 import org.vexor.testkit.net.VirtualHosts.Host;
 
-/// A connection whose server is moved between AF_XDP and kernel sockets.
+/// Tests a connection whose server switches between AF_XDP and kernel sockets.
 @RequiresRoot
 final class XdpTest {
   private static final EngineOptions FRAMES = EngineOptions.DEFAULT.withFrames(512, 256);
 
-  /// Long enough to connect and to exchange something on a loaded machine.
+  /// Long enough to connect and exchange data on a loaded machine.
   private static final int UNCONFIRMED_SECONDS = 5;
 
   private static Lab lab(Host host, Supplier<PacketEngine> engine) {
@@ -95,7 +95,7 @@ final class XdpTest {
     }
   }
 
-  /// Goes on until a whole exchange was on this backend.
+  /// Repeats the echo until one ran entirely on this backend.
   private static void echoOver(Backend backend, XdpEngine engine, QuicConnection connection)
       throws Exception {
     boolean whole = false;

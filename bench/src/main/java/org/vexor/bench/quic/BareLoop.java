@@ -6,13 +6,13 @@ import org.vexor.quic.QuicConnection;
 import org.vexor.quic.quiche.ChannelCalls;
 import org.vexor.quic.quiche.QuicheCalls;
 
-/// What quiche itself can do: two connected ends in one thread, each packet handed from one to the
-/// other in memory, no sockets, no channels. One thread, while no other touches the connections.
+/// The baseline of quiche alone: one thread passes the packets between two connected endpoints in
+/// memory. No other thread may use the connections meanwhile.
 final class BareLoop {
   private static final int CHUNK_BYTES = 65_536;
   private static final int FLAGS_BYTES = 16;
 
-  /// The first unidirectional stream of a server (RFC 9000 §2.1).
+  /// The server's first unidirectional stream (RFC 9000 §2.1).
   private static final long STREAM = 3;
 
   private final Arena arena = Arena.ofAuto();
@@ -23,7 +23,6 @@ final class BareLoop {
   private final End client;
   private final End server;
 
-  /// One end.
   private record End(long address, long receiveInfo) {
     static End of(QuicConnection connection) {
       Object known = QuicheCalls.connection(connection.channel());
@@ -47,9 +46,7 @@ final class BareLoop {
     }
   }
 
-  /// Has the server send so many bytes of a stream.
-  ///
-  /// @return how many the client read
+  /// Sends `bytes` on a stream from the server, and returns how many the client read.
   long download(long bytes) {
     long given = 0;
     long read = 0;
@@ -72,9 +69,7 @@ final class BareLoop {
     return read;
   }
 
-  /// Has the client send so many datagrams.
-  ///
-  /// @return how many the server read
+  /// Sends `count` datagrams from the client, and returns how many the server read.
   long datagrams(long count, int bytes) {
     long read = 0;
     while (read < count) {

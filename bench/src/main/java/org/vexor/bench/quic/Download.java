@@ -7,13 +7,13 @@ import org.vexor.quic.ConnectionHandler;
 import org.vexor.quic.QuicStream;
 import org.vexor.quic.StreamReceiver;
 
-/// The two ends of a download: whoever opens a stream and finishes it gets so many bytes back.
+/// A download: the server answers each finished stream with a fixed number of bytes.
 final class Download {
   private static final int CHUNK_BYTES = 65_536;
 
   private Download() {}
 
-  /// Sends as much as the stream takes whenever it takes some.
+  /// Writes whenever the stream is writable.
   record Sender(long bytes) implements ConnectionHandler {
     @Override
     public StreamReceiver streamOpened(QuicStream stream) {
@@ -46,7 +46,7 @@ final class Download {
     }
   }
 
-  /// Counts what comes.
+  /// Counts the received bytes.
   static final class Receiver implements StreamReceiver {
     private final AtomicLong bytes = new AtomicLong();
     private final CountDownLatch whole = new CountDownLatch(1);

@@ -37,10 +37,10 @@ import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.quic.tls.TlsOptions;
 import org.vexor.solana.crypto.Keypair;
 
-/// One measurement: `--job download|datagrams`, `--carrier` of [org.vexor.bench.netty.Transport] or
-/// `quiche` for [BareLoop], `--seconds N`, `--warmup N`, `--bytes N` of the download.
+/// Runs one measurement, and prints its rate and the process's CPU time per unit as a JSON line.
 ///
-/// Prints a JSON line: the rate, and the CPU time of the process for each unit.
+/// The options are `--job download|datagrams`, `--carrier` (a [org.vexor.bench.netty.Transport], or
+/// `quiche` for [BareLoop]), `--seconds N`, `--warmup N`, and `--bytes N` for the download's size.
 public final class QuicRates {
   private static final int DATAGRAM_BYTES = 1_200;
   private static final long BARE_DATAGRAMS = 1_000_000;
@@ -71,7 +71,6 @@ public final class QuicRates {
     }
   }
 
-  /// Runs it.
   public static void main(String[] arguments) throws Exception {
     var options = new HashMap<String, String>();
     for (int i = 0; i + 1 < arguments.length; i += 2) {
@@ -83,7 +82,7 @@ public final class QuicRates {
       case "datagrams" -> rates.datagrams();
       default -> throw new IllegalArgumentException("--job is download or datagrams");
     }
-    // Event loops are ended with the process.
+    // This also stops the event loops.
     System.exit(0);
   }
 
@@ -138,7 +137,7 @@ public final class QuicRates {
     last("bytes", () -> fetch(connection));
   }
 
-  /// Does the same again and again until the warm-up is over, and then once more.
+  /// Repeats a job during the warm-up, and then measures one more run.
   private void last(String unit, Callable<Long> job) throws Exception {
     long warmUpNs = TimeUnit.SECONDS.toNanos(seconds("--warmup", "5"));
     long warmNs = System.nanoTime();
@@ -199,13 +198,13 @@ public final class QuicRates {
     }
   }
 
-  /// Both connections by one thread, while the event loop of the other one waits.
+  /// Drives both connections on the client's event loop, while the server's is parked.
   private void bare(String unit, ToLongFunction<BareLoop> job) throws Exception {
     var served = new CompletableFuture<QuicConnection>();
     QuicServer server = server(new Accepted(served));
     QuicConnection connection = connect(server.localAddress(), Application.sendOnly());
     QuicConnection other = served.get(10, TimeUnit.SECONDS);
-    TimeUnit.SECONDS.sleep(1); // what the handshake left to say
+    TimeUnit.SECONDS.sleep(1); // Let the post-handshake packets settle.
     other.channel().eventLoop().execute(LockSupport::park);
     Callable<Boolean> all =
         () -> {

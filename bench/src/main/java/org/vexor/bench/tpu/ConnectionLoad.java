@@ -9,7 +9,7 @@ import org.vexor.quic.QuicStream;
 import org.vexor.quic.StreamReceiver;
 import org.vexor.quic.message.MessageSender;
 
-/// One of many connections that send as fast as the server lets them. Its event loop's.
+/// One of many connections that send as fast as the server allows. Event loop only.
 final class ConnectionLoad implements ConnectionHandler, MessageSender.Outcome<byte[]> {
   private final LongAdder acknowledged;
   private final LongAdder closed;
@@ -17,7 +17,8 @@ final class ConnectionLoad implements ConnectionHandler, MessageSender.Outcome<b
   private final int underWay;
   private Optional<MessageSender<byte[]>> sender = Optional.empty();
 
-  /// @param underWay of this connection, at most; so that many share the path
+  /// @param maxInFlight bounds this connection's unacknowledged transactions, so that many
+  ///   connections share the path
   ConnectionLoad(SignedPool pool, int underWay, LongAdder acknowledged, LongAdder closed) {
     this.pool = pool;
     this.underWay = underWay;

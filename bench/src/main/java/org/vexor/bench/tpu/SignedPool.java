@@ -13,10 +13,10 @@ import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionSigner;
 
-/// Signed transfers to be sent in a circle, as Agave's client sends its own: signing is not what is
-/// measured. One thread.
+/// Transfers that are signed in advance and sent repeatedly, as in the Agave peer, so that signing
+/// is not measured. Not thread-safe.
 final class SignedPool {
-  /// As many as Agave's client prepares.
+  /// The same number as in the Agave peer.
   private static final int TRANSFERS = 20_000;
 
   private final List<byte[]> transfers = new ArrayList<>();
@@ -53,7 +53,7 @@ final class SignedPool {
     return transfers.get(next);
   }
 
-  /// A name that no other has: the sender takes no double.
+  /// Returns a unique fake signature, because the sender refuses duplicates.
   Signature name() {
     name.putLong(0, ++named * 0x9e3779b97f4a7c15L);
     return Signature.of(name.array());

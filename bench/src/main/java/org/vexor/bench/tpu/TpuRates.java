@@ -48,18 +48,18 @@ import org.vexor.tpu.server.ServerLimits;
 import org.vexor.tpu.server.Stakes;
 import org.vexor.tpu.server.TpuServer;
 
-/// One measurement, printed as a JSON line:
+/// Runs one job of `bench/tpu`, and prints JSON lines.
 ///
-/// - `--job send --target HOST:PORT [--rate R]`: the sender, one connection, transfers from a pool
-/// - `--job clients --target HOST:PORT --connections N`: load for a server; each sends what it may
+/// - `--job send --target HOST:PORT [--rate R]`: the sender on one connection
+/// - `--job clients --target HOST:PORT --connections N`: full load on N connections
 /// - `--job delivery --target HOST:PORT --count N --gap-us N [--idle BUSY_POLL]`: see
 ///   [DeliveryTimes]
-/// - `--job handshakes --target HOST:PORT`: connects, sends one transaction and closes, repeatedly
-/// - `--job serve --port PORT`: a server without rate limits; counts until it is killed
-/// - `--job ports --port FIRST --count N`: N servers, for `idle`; runs until it is killed
-/// - `--job idle --port FIRST --count N`: N connections that are kept and not used
+/// - `--job handshakes --target HOST:PORT`: see [HandshakeLoad]
+/// - `--job serve --port PORT`: see [CountingServer]
+/// - `--job ports --port FIRST --count N`: N servers for the `idle` job; runs until killed
+/// - `--job idle --port FIRST --count N`: the cost of N idle connections
 ///
-/// The identity is that of Agave's `tpu-client`: the Ed25519 seed is SHA-256 of its name.
+/// The identity is that of the `tpu-client` peer, whose Ed25519 seed is the SHA-256 of its name.
 public final class TpuRates {
   private static final int PENDING = 16_384;
 
@@ -77,7 +77,6 @@ public final class TpuRates {
     this.options = options;
   }
 
-  /// Runs it.
   public static void main(String[] arguments) throws Exception {
     var options = new HashMap<String, String>();
     for (int i = 0; i + 1 < arguments.length; i += 2) {
@@ -145,7 +144,7 @@ public final class TpuRates {
         CacheObserver.NONE);
   }
 
-  /// From submission to acknowledgement; the first seconds are warm-up.
+  /// Records the time from submission to sending, and from sending to acknowledgement.
   private static final class Meter implements SendListener {
     private final ConcurrentHistogram waited = new ConcurrentHistogram(60 * SECOND_NS, 3);
     private final ConcurrentHistogram took = new ConcurrentHistogram(60 * SECOND_NS, 3);
@@ -264,7 +263,8 @@ public final class TpuRates {
   }
 
   private void ports() throws InterruptedException {
-    // Each port has send frames of its own: with those of a fast sender a thousand take 6 GB.
+    // Each port has its own send frames; at the size for a fast sender, a thousand ports would take
+    // 6 GB.
     PortLoops loops = PortLoops.start("ports", 1, () -> PacketEngines.local(FEW_FRAMES));
     for (int i = 0; i < number("--count", 1_000); i++) {
       var _ =
@@ -290,11 +290,11 @@ public final class TpuRates {
               Pubkey.ZERO,
               new InetSocketAddress(InetAddress.getLoopbackAddress(), number("--port", 0) + i)));
     }
-    // With the frames of a client that sends now and then, not of one that sends all it can.
+    // The default frame count, as for an occasional sender.
     PortLoops loops = PortLoops.start("tpu", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
     QuicSender sender = sender(paths(loops), SendListener.NONE);
     long kilobytes = MeasuredProcess.self().residentKb();
-    // A few at a time, as leaders come up; a thousand handshakes at once take longer than each may.
+    // Connect in small batches: a thousand concurrent handshakes would time out.
     for (int from = 0; from < count; from += TOGETHER) {
       int to = Math.min(count, from + TOGETHER);
       sender.warm(targets.subList(from, to));

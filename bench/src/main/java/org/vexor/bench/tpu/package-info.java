@@ -1,5 +1,4 @@
-/// Transaction ports: our sender and our server beside Agave's. `bench/tpu` runs it. Entry type:
-/// [TpuRates].
+/// Vexor's TPU client and server beside Agave's; `bench/tpu` runs [TpuRates].
 @NullMarked
 package org.vexor.bench.tpu;
 

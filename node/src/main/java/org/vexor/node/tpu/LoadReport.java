@@ -10,11 +10,11 @@ import org.vexor.tpu.send.LossReason;
 import org.vexor.tpu.send.SenderCounters;
 import org.vexor.tpu.send.Submission;
 
-/// What came of a load: for people, and as JSON.
+/// The result of a load test, as text or JSON.
 ///
-/// @param transactionBytes of each
-/// @param targets that each went to
-/// @param seconds from the first to the last submission
+/// @param transactionBytes the size of each transaction
+/// @param targets the number of servers that each was sent to
+/// @param seconds the time from the first to the last submission
 public record LoadReport(
     SenderCounters counters, SendMeter meter, int transactionBytes, int targets, double seconds) {
   private static final double NS_PER_MS = 1e6;
@@ -40,7 +40,7 @@ public record LoadReport(
     return constant.name().toLowerCase(Locale.ROOT);
   }
 
-  /// Writes lines for people.
+  /// Prints the report as text.
   public void print(PrintWriter out) {
     out.printf(
         Locale.ROOT,
@@ -87,7 +87,7 @@ public record LoadReport(
     }
   }
 
-  /// All of it as one object.
+  /// Returns the report as one JSON object.
   public ObjectNode json() {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("event", "final");

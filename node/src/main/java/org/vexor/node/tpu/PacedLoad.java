@@ -10,12 +10,13 @@ import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.TpuTarget;
 import org.vexor.tpu.send.TransactionSender;
 
-/// Hands transfers to a sender at an even rate. One thread.
+/// Submits transfers to a sender at a constant rate. Not thread-safe.
 public final class PacedLoad {
-  /// Signed before the first is sent; what is more is signed while sending, some 20 µs each.
+  /// The number of transfers signed in advance. Further ones are signed while sending, at about 20
+  /// µs each.
   private static final int SIGNED_AHEAD = 200_000;
 
-  /// Under way at a time when no rate is given.
+  /// The limit on pending transactions when no rate is given.
   private static final int UNDER_WAY = 8_192;
 
   private static final long PAUSE_NS = 100_000;
@@ -28,9 +29,9 @@ public final class PacedLoad {
   private final Queue<SendRequest> signed = new ArrayDeque<>();
   private final int transactionBytes;
 
-  /// Signs what is signed ahead.
+  /// Signs the first transfers.
   ///
-  /// @param rate a second; 0 for as fast as outcomes come
+  /// @param rate transactions per second; 0 sends as fast as they are acknowledged
   public PacedLoad(TransferLoad transfers, List<TpuTarget> targets, int count, int rate) {
     this.transfers = transfers;
     this.targets = List.copyOf(targets);
@@ -49,15 +50,13 @@ public final class PacedLoad {
         .withTargets(targets);
   }
 
-  /// Bytes of a transaction.
   public int transactionBytes() {
     return transactionBytes;
   }
 
-  /// Hands all of them over, then waits for outcomes.
+  /// Submits all transfers, and then waits for their outcomes.
   ///
-  /// @param patienceSeconds how long to wait
-  /// @return seconds from the first to the last one handed over
+  /// @return the seconds from the first to the last submission
   public double send(TransactionSender sender, long patienceSeconds) {
     long beganNs = System.nanoTime();
     for (int sent = 0; sent < count; sent++) {

@@ -7,11 +7,11 @@ import org.vexor.solana.Signature;
 import org.vexor.tpu.send.SendListener;
 import org.vexor.tpu.send.TpuTarget;
 
-/// How long transactions wait and how long their acknowledgements take. Any thread.
+/// Records the queueing time and the acknowledgement time of transactions. Thread-safe.
 public final class SendMeter implements SendListener {
   private static final int DIGITS = 3;
 
-  /// Longer than any attempt lasts.
+  /// Longer than any attempt.
   private static final long LONGEST_NS = TimeUnit.MINUTES.toNanos(5);
 
   private final Histogram waited = new ConcurrentHistogram(LONGEST_NS, DIGITS);
@@ -31,12 +31,12 @@ public final class SendMeter implements SendListener {
     record(acknowledged, tookNs);
   }
 
-  /// From submission until QUIC had it, in nanoseconds.
+  /// Returns the times from submission until QUIC accepted the transaction, in nanoseconds.
   public Histogram waited() {
     return waited;
   }
 
-  /// From then until the acknowledgement, in nanoseconds.
+  /// Returns the times from then until the acknowledgement, in nanoseconds.
   public Histogram acknowledged() {
     return acknowledged;
   }

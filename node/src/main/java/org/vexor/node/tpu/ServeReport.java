@@ -9,14 +9,13 @@ import org.vexor.solana.Pubkey;
 import org.vexor.tpu.server.ServerEvent;
 import org.vexor.tpu.server.TpuServer;
 
-/// What a transaction port has to say: as it starts, each second, and as it ends. One thread.
+/// The output of `vexor tpu serve`: at start, each second, and at exit. Not thread-safe.
 public final class ServeReport {
   private final TpuServer server;
   private final Pubkey identity;
   private long seconds;
   private long before;
 
-  /// Of a server that has just started.
   public ServeReport(TpuServer server, Pubkey identity) {
     this.server = server;
     this.identity = identity;
@@ -30,12 +29,12 @@ public final class ServeReport {
     return event.name().toLowerCase(Locale.ROOT);
   }
 
-  /// One line.
+  /// Returns the start-up line.
   public String start() {
     return "transaction port on " + Endpoint.of(server.localAddress()) + ", identity " + identity;
   }
 
-  /// The same for programs.
+  /// Returns the start-up line as JSON.
   public ObjectNode startJson() {
     return JsonNodeFactory.instance
         .objectNode()
@@ -44,7 +43,7 @@ public final class ServeReport {
         .put("identity", identity.toString());
   }
 
-  /// A line about the last second; none for people when nothing came.
+  /// Returns the report for the last second. As text, a second without transactions has none.
   public Optional<Object> second(boolean json) {
     seconds++;
     long total = count(ServerEvent.RECEIVED);
@@ -64,7 +63,7 @@ public final class ServeReport {
         : Optional.of(now + " transactions, " + server.connections() + " connections");
   }
 
-  /// All counters in one line.
+  /// Returns the final counters as one line.
   public String end() {
     var line = new StringBuilder();
     for (ServerEvent event : ServerEvent.values()) {
@@ -73,7 +72,7 @@ public final class ServeReport {
     return line.append(", bytes ").append(server.counters().bytes()).toString();
   }
 
-  /// The same for programs.
+  /// Returns the final counters as JSON.
   public ObjectNode endJson() {
     ObjectNode json = JsonNodeFactory.instance.objectNode().put("event", "final");
     json.put("transactions", count(ServerEvent.RECEIVED));

@@ -17,17 +17,17 @@ import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionConfig;
 import org.vexor.solana.transaction.TransactionSigner;
 
-/// Signed transfers of one payer to one other account, no two alike: each moves one lamport more
-/// than the one before. Longer ones carry a memo; those that are too long for that are of version
-/// 1. One thread.
+/// Generates distinct signed transfers between two accounts; each moves one lamport more than the
+/// last. A memo pads them to the requested size, and those above 1,232 bytes use version 1. Not
+/// thread-safe.
 public final class TransferLoad {
-  /// What transactions of other versions may have (`PACKET_DATA_SIZE` of solana-packet).
+  /// The maximum size before version 1 (`PACKET_DATA_SIZE` of solana-packet).
   private static final int LEGACY_BYTES = 1_232;
 
-  /// The largest of version 1 (SIMD-0385).
+  /// The maximum size of version 1 (SIMD-0385).
   private static final int LARGEST_BYTES = 4_096;
 
-  /// Version 2 of the Solana Program Library's.
+  /// Version 2 of the SPL Memo program.
   private static final Pubkey MEMO =
       Pubkey.fromBase58("MemoSq4gqABAXKb96qnH8TysNcWxMyWCqXgDLGmfcHr");
 
@@ -50,10 +50,8 @@ public final class TransferLoad {
     }
   }
 
-  /// Of this size, or the next smaller one that there is.
-  ///
-  /// @param bytes of each transaction; 0 for the smallest
-  /// @throws IllegalArgumentException when it is outside of what transactions may have
+  /// @param bytes the transaction size, rounded down to a possible one; 0 for a plain transfer
+  /// @throws IllegalArgumentException if no transaction can have that size
   public TransferLoad(Keypair from, Hash blockhash, int bytes) {
     this.payer = new Payer(new Ed25519Signer(from));
     this.recipient = Keypair.generate().publicKey();
@@ -74,7 +72,7 @@ public final class TransferLoad {
               + bytes);
     }
     int memo = bytes - transaction(1, 0).lengthBytes();
-    // A longer memo may take a longer length.
+    // A longer memo may need a longer length prefix.
     while (memo >= 0 && transaction(1, memo).lengthBytes() > bytes) {
       memo--;
     }
@@ -97,7 +95,6 @@ public final class TransferLoad {
     return Transaction.sign(message, List.of(payer));
   }
 
-  /// The next one.
   public Transaction next() {
     made++;
     return transaction(made, memoBytes);

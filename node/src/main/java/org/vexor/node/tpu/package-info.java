@@ -1,7 +1,6 @@
-/// What `vexor tpu send` sends and counts, and how `vexor tpu serve` and it say so.
-///
-/// Invariant: what a run prints closes: made = accepted + each refusal, attempts = acknowledged +
-/// each loss. Entry types: [TransferLoad], [SendMeter], [LoadReport], [StakesFile].
+/// The load generator of `vexor tpu send`, and the reports of that command and of `vexor tpu
+/// serve`. Start with [PacedLoad], which runs on the command's thread. The printed counters
+/// reconcile: submitted = accepted + refused, and attempts = acknowledged + lost.
 @NullMarked
 package org.vexor.node.tpu;
 

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
-/// Counts the handshakes and connections of a server and refuses what is over its limits. Shared by
-/// its event loops; asked twice a connection, so a lock does.
+/// Counts a server's handshakes and connections, and enforces its [ConnectionLimits]. Thread-safe;
+/// a lock suffices for two calls per connection.
 public final class AdmissionControl {
   private final ConnectionLimits limits;
   private final Map<ClientNetwork, Load> loads = new HashMap<>();
@@ -18,9 +18,7 @@ public final class AdmissionControl {
 
   private final ArrivalRates rates;
 
-  /// Nobody is in.
-  ///
-  /// @param clockNs for rates; only differences matter
+  /// @param clockNs a monotonic clock, for the rate limits
   public AdmissionControl(ConnectionLimits limits, LongSupplier clockNs) {
     this.limits = limits;
     this.rates = new ArrivalRates(limits, clockNs);
@@ -33,17 +31,17 @@ public final class AdmissionControl {
     return limits;
   }
 
-  /// Handshakes under way. Any thread.
+  /// Returns the number of handshakes in progress.
   public synchronized int handshakes() {
     return total.handshakes;
   }
 
-  /// Established connections. Any thread.
+  /// Returns the number of established connections.
   public synchronized int connections() {
     return total.connections;
   }
 
-  /// How often an outcome was. Any thread.
+  /// Returns how often an outcome has occurred.
   public long count(AdmissionOutcome outcome) {
     return outcome(outcome).sum();
   }
@@ -52,17 +50,18 @@ public final class AdmissionControl {
     outcome(outcome).increment();
   }
 
-  @SuppressWarnings("NullAway") // every outcome has its adder from the start
+  @SuppressWarnings("NullAway") // The constructor adds every outcome.
   private LongAdder outcome(AdmissionOutcome outcome) {
     return outcomes.get(outcome);
   }
 
-  /// Whether so much is under way that addresses should be proved first.
+  /// Returns whether half of the handshake limit is in use, so that clients must validate their
+  /// address with a Retry.
   synchronized boolean underLoad() {
     return total.handshakes >= limits.handshakes() / 2;
   }
 
-  /// Why a client cannot be let in now.
+  /// Returns the limit that a new connection from `client` would exceed, if any.
   synchronized Optional<AdmissionOutcome> refusal(InetAddress client) {
     var network = ClientNetwork.of(client);
     Load own = loads.getOrDefault(network, Load.NONE);
@@ -83,7 +82,7 @@ public final class AdmissionControl {
         : Optional.empty();
   }
 
-  /// Lets a client in; empty when it became too many since [#refusal] was asked.
+  /// Admits a client, unless a limit has been reached since [#refusal] was checked.
   synchronized Optional<Ticket> admit(InetAddress client) {
     if (refusal(client).isPresent()) {
       return Optional.empty();
@@ -103,7 +102,8 @@ public final class AdmissionControl {
     private int connections;
   }
 
-  /// A client's place, from its first Initial to the end of its connection. Any thread.
+  /// A client's share of the limits, from its first Initial until its connection closes.
+  /// Thread-safe.
   public final class Ticket {
     private final ClientNetwork network;
     private boolean established;
@@ -113,9 +113,9 @@ public final class AdmissionControl {
       this.network = network;
     }
 
-    /// The handshake is done.
+    /// Turns the handshake into an established connection.
     ///
-    /// @return false when there are too many connections by now: this one must be closed
+    /// @return false if a connection limit has been reached meanwhile; the caller must close it
     public boolean establish() {
       synchronized (AdmissionControl.this) {
         if (established || returned) {
@@ -140,12 +140,12 @@ public final class AdmissionControl {
       }
     }
 
-    /// The connection is over, or never came to be. Further calls do nothing.
+    /// Releases the ticket when the connection closes or fails. Idempotent.
     public void giveBack() {
       giveBack(AdmissionOutcome.HANDSHAKE_FAILED);
     }
 
-    /// The handshake took too long.
+    /// Releases the ticket after a handshake timeout.
     public void giveBackTimedOut() {
       giveBack(AdmissionOutcome.HANDSHAKE_TIMED_OUT);
     }

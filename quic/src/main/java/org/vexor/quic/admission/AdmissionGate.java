@@ -8,14 +8,14 @@ import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/// Stands at the door of one server channel: Netty asks it about each Initial that belongs to no
-/// connection. Owned by the channel's event loop.
+/// Applies admission control to one server channel. Netty calls it for each Initial that belongs to
+/// no connection. Event loop only.
 ///
-/// Netty makes the connection in the same call that the gate said yes in, so the ticket waits here
-/// for [#claim]. One that nobody claimed, as the connection could not be made, is given back at the
-/// next question.
+/// Netty creates the connection right after the gate accepts it, so the ticket is kept here for
+/// [#claim]. A ticket that was not claimed, because creating the connection failed, is released at
+/// the next call.
 public final class AdmissionGate implements QuicTokenHandler {
-  /// More than fits a first packet, whoever minted it.
+  /// Longer than any token that fits into an Initial, including those of other servers.
   private static final int LONGEST_TOKEN = 1_200;
 
   private final AdmissionControl control;
@@ -32,11 +32,10 @@ public final class AdmissionGate implements QuicTokenHandler {
     this.connectionIdBytes = connectionIdBytes;
   }
 
-  /// Makes the gates of one server, one for each of its channels: they share key, limits and
-  /// memory.
+  /// Creates the gates of one server, which share a token key, limits and replay protection.
   public static final class Maker {
-    /// Used tokens remembered for each connection that may be; many clients come and go within the
-    /// life of a token.
+    /// Replay protection entries per allowed connection; many clients come and go within a token's
+    /// lifetime.
     private static final int USED_PER_CONNECTION = 8;
 
     private final AdmissionControl control;
@@ -44,9 +43,9 @@ public final class AdmissionGate implements QuicTokenHandler {
     private final byte[] key = new byte[RetryTokens.KEY_LENGTH_BYTES];
     private final LongSupplier clockMs;
 
-    /// With a key made up now: tokens do not outlive the server.
+    /// Generates a new token key, so tokens do not survive a restart.
     ///
-    /// @param clockMs the time of day
+    /// @param clockMs the wall clock
     public Maker(AdmissionControl control, SecureRandom random, LongSupplier clockMs) {
       this.control = control;
       this.clockMs = clockMs;
@@ -54,16 +53,17 @@ public final class AdmissionGate implements QuicTokenHandler {
       random.nextBytes(key);
     }
 
-    /// A gate.
+    /// Creates the gate of a channel.
     ///
-    /// @param connectionIdBytes length of the ids that the channel's codec hands out
+    /// @param connectionIdBytes the length of the connection IDs that the channel's codec issues
     public AdmissionGate gate(int connectionIdBytes) {
       var tokens = new RetryTokens(key, control.limits().tokenLifetime().toMillis(), clockMs);
       return new AdmissionGate(control, tokens, used, connectionIdBytes);
     }
   }
 
-  /// The place of the connection that is being made; call once, when it is registered.
+  /// Takes the ticket of the connection being created. Call it once, when the connection is
+  /// registered.
   public Optional<AdmissionControl.Ticket> claim() {
     Optional<AdmissionControl.Ticket> claimed = waiting;
     waiting = Optional.empty();
@@ -123,8 +123,8 @@ public final class AdmissionGate implements QuicTokenHandler {
     return true;
   }
 
-  /// The token is used up only when all else is well: a client that is held back by a limit may
-  /// come again with it.
+  /// Consumes the token only if all checks pass, so that a client refused by a limit can use it
+  /// again.
   private Optional<AdmissionOutcome> refusal(byte[] token, InetSocketAddress address) {
     return switch (tokens.check(token, address)) {
       case MALFORMED -> Optional.of(AdmissionOutcome.TOKEN_MALFORMED);
@@ -146,14 +146,13 @@ public final class AdmissionGate implements QuicTokenHandler {
     };
   }
 
-  /// The older question, which Netty asks only through [#validateToken(ByteBuf, InetSocketAddress,
-  /// ByteBuf)].
+  /// Unused: Netty calls [#validateToken(ByteBuf, InetSocketAddress, ByteBuf)] instead.
   @Override
   public int validateToken(ByteBuf token, InetSocketAddress address) {
     return -1;
   }
 
-  /// Netty drops packets with longer ones unread.
+  /// Netty drops packets with a longer token without calling this handler.
   @Override
   public int maxTokenLength() {
     return LONGEST_TOKEN;

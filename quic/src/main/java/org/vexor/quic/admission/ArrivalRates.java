@@ -6,13 +6,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.vexor.base.FixedWindow;
 
-/// How often handshakes are begun, in fixed windows: a second for all, a minute for each address.
-/// Guarded by the lock of its [AdmissionControl].
+/// Rate limits for new handshakes, in fixed windows: one second in total, and one minute per
+/// address. Guarded by the lock of its [AdmissionControl].
 final class ArrivalRates {
   private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
   private static final long MINUTE_NS = TimeUnit.MINUTES.toNanos(1);
 
-  /// Addresses remembered. When as many came within a minute, further ones are refused.
+  /// The table's capacity. Further addresses are refused while all entries are less than a minute
+  /// old.
   private static final int ADDRESSES = 65_536;
 
   private final ConnectionLimits limits;
@@ -26,7 +27,7 @@ final class ArrivalRates {
     this.all = new FixedWindow(SECOND_NS, clockNs.getAsLong());
   }
 
-  /// Whether one more may begin.
+  /// Returns whether another handshake is within the limits.
   boolean allow(ClientNetwork client) {
     long nowNs = clockNs.getAsLong();
     if (all.used(nowNs) >= limits.newPerSecond()) {
@@ -41,7 +42,7 @@ final class ArrivalRates {
         : own.used(nowNs) < limits.newPerMinutePerAddress();
   }
 
-  /// One more has begun.
+  /// Counts a handshake.
   void add(ClientNetwork client) {
     long nowNs = clockNs.getAsLong();
     all.tryAdd(1, Long.MAX_VALUE, nowNs);

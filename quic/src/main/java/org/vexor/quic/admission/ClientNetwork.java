@@ -3,7 +3,7 @@ package org.vexor.quic.admission;
 import java.net.InetAddress;
 import java.util.Arrays;
 
-/// What limits are counted by: an IPv4 address, or the first 64 bits of an IPv6 one.
+/// The unit of per-address limits: an IPv4 address, or an IPv6 /64 prefix.
 record ClientNetwork(long prefix, boolean ipv4) {
   static ClientNetwork of(InetAddress address) {
     byte[] bytes = address.getAddress();

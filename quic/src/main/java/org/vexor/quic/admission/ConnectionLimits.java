@@ -2,18 +2,18 @@ package org.vexor.quic.admission;
 
 import java.time.Duration;
 
-/// What a server spends on its clients. An address is an IPv4 address or an IPv6 network of 64
-/// bits, as one client may have any address of such a network.
+/// The connection limits of a server. An address means an IPv4 address or an IPv6 /64 prefix,
+/// because one client usually controls a whole /64.
 ///
-/// @param connections established, in total
-/// @param connectionsPerAddress established
-/// @param handshakes under way, in total
-/// @param handshakesPerAddress under way
-/// @param handshakeTimeout after which a handshake that is not done is given up
-/// @param newPerMinutePerAddress handshakes begun
-/// @param newPerSecond handshakes begun, in total
-/// @param retry when addresses must be proved
-/// @param tokenLifetime how long a client may take to come back with its token
+/// @param connections the maximum number of established connections
+/// @param connectionsPerAddress the same for one address
+/// @param handshakes the maximum number of handshakes in progress
+/// @param handshakesPerAddress the same for one address
+/// @param handshakeTimeout the time allowed for a handshake
+/// @param newPerMinutePerAddress the rate limit for new handshakes from one address
+/// @param newPerSecond the rate limit for all new handshakes
+/// @param retry when clients must validate their address
+/// @param tokenLifetime how long a Retry token is valid
 public record ConnectionLimits(
     int connections,
     int connectionsPerAddress,
@@ -24,12 +24,11 @@ public record ConnectionLimits(
     int newPerSecond,
     RetryPolicy retry,
     Duration tokenLifetime) {
-  /// Bytes that one unfinished handshake holds, in native memory and heap together, rounded up from
-  /// what AdmissionTest measures.
+  /// The native and heap memory of one incomplete handshake, rounded up from what AdmissionTest
+  /// measures.
   public static final long HANDSHAKE_BYTES = 128 * 1024;
 
-  /// Agave's figures where the wire has some: 8 connections from one address, 4,000 in total. How
-  /// often they are made is not limited.
+  /// Agave's limits of 8 connections per address and 4,000 in total, without rate limits.
   public static final ConnectionLimits DEFAULT =
       new ConnectionLimits(
           4_000,
@@ -57,7 +56,7 @@ public record ConnectionLimits(
     }
   }
 
-  /// As many handshakes at a time as fit into `bytes`.
+  /// Limits concurrent handshakes to as many as fit into `bytes` of memory.
   public ConnectionLimits withHandshakeMemory(long bytes) {
     int fitting = Math.toIntExact(Math.max(1, bytes / HANDSHAKE_BYTES));
     return withHandshakes(fitting, Math.min(handshakesPerAddress, fitting));

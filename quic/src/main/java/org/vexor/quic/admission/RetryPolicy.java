@@ -1,10 +1,10 @@
 package org.vexor.quic.admission;
 
-/// When a client must prove its address by a round trip before anything is kept about it.
+/// When a client must validate its address with a Retry before the server keeps state for it.
 public enum RetryPolicy {
-  /// Each new connection; costs each client one round trip.
+  /// For every new connection, at the cost of one round trip.
   ALWAYS,
 
-  /// While half of the allowed handshakes are under way, or a limit holds the client back.
+  /// While half of the handshake limit is in use, or the client exceeds a limit.
   UNDER_LOAD
 }

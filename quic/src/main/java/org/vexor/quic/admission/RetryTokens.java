@@ -9,16 +9,16 @@ import java.util.function.LongSupplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Mints and checks the tokens of Retry packets (RFC 9000 §8.1.2). A token says: whoever sends me
-/// reads mail at this address and port, and first asked for this connection id.
+/// Issues and validates the tokens of Retry packets (RFC 9000 §8.1.2). A token proves that its
+/// sender receives packets at its address and port, and carries the original connection ID.
 ///
 /// ```
-/// version 1 ‖ expiry, ms 8 ‖ HMAC-SHA256(key, version ‖ expiry ‖ address ‖ port ‖ connection id) 32 ‖ connection id 0..20
+/// version 1 ‖ expiry, ms 8 ‖ HMAC-SHA256(key, version ‖ expiry ‖ address ‖ port ‖ connection ID) 32 ‖ connection ID 0..20
 /// ```
 ///
-/// One instance a thread; instances with the same key accept each other's tokens.
+/// Not thread-safe. Instances with the same key accept each other's tokens.
 final class RetryTokens {
-  /// Where the original connection id starts: Netty takes it from the token's end.
+  /// The original connection ID comes last, where Netty expects it.
   static final int CONNECTION_ID_OFFSET = 1 + Long.BYTES + 32;
 
   static final int MAX_LENGTH_BYTES = CONNECTION_ID_OFFSET + 20;
@@ -32,10 +32,8 @@ final class RetryTokens {
   private final long lifetimeMs;
   private final LongSupplier clockMs;
 
-  /// Of this key.
-  ///
-  /// @param key 32 random bytes, kept from everyone
-  /// @param clockMs the time of day, the same for all holders of the key
+  /// @param key 32 secret random bytes
+  /// @param clockMs a wall clock that all users of the key share
   RetryTokens(byte[] key, long lifetimeMs, LongSupplier clockMs) {
     try {
       mac = Mac.getInstance(ALGORITHM);
@@ -47,7 +45,7 @@ final class RetryTokens {
     this.clockMs = clockMs;
   }
 
-  /// A token for whoever sent an Initial from `address` to `connectionId`.
+  /// Issues a token for an Initial from `address` with the destination `connectionId`.
   byte[] mint(InetSocketAddress address, byte[] connectionId) {
     long expiryMs = clockMs.getAsLong() + lifetimeMs;
     return ByteBuffer.allocate(CONNECTION_ID_OFFSET + connectionId.length)
@@ -73,12 +71,12 @@ final class RetryTokens {
     return clockMs.getAsLong() > expiryMs ? TokenVerdict.EXPIRED : TokenVerdict.GENUINE;
   }
 
-  /// Until when a well-formed token holds.
+  /// Returns the expiry time of a well-formed token.
   static long expiryMs(byte[] token) {
     return ByteBuffer.wrap(token).getLong(1);
   }
 
-  /// What tells genuine tokens apart: the start of the authentication code.
+  /// Returns the first bytes of the MAC, which identify a valid token.
   static long tag(byte[] token) {
     return ByteBuffer.wrap(token).getLong(CODE_OFFSET);
   }

@@ -1,14 +1,14 @@
 package org.vexor.quic.admission;
 
-/// What a token that came with an Initial is.
+/// The result of validating the token of an Initial.
 enum TokenVerdict {
   GENUINE,
 
-  /// Not of the form we mint.
+  /// Not in this server's format.
   MALFORMED,
 
-  /// Its authentication code is wrong: made up, changed, minted with another key, or sent from
-  /// another address or port than the one it was minted for.
+  /// The MAC is wrong: the token is forged or modified, has another key, or was issued to another
+  /// address or port.
   NOT_OURS,
 
   EXPIRED

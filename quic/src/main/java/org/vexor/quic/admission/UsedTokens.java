@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/// Remembers the tokens that opened a connection until they expire, so that none opens two. Shared
-/// by the event loops of an endpoint; asked once a connection, so a lock does.
+/// Replay protection: remembers each used token until it expires. Thread-safe; a lock suffices for
+/// one call per connection.
 final class UsedTokens {
   private final Map<Long, Long> expiryMsByTag = new LinkedHashMap<>();
   private final int capacity;
@@ -21,8 +21,7 @@ final class UsedTokens {
     return expiryMsByTag.containsKey(tag);
   }
 
-  /// Whether the token is now remembered; false when there is no room, and then it must not be
-  /// used.
+  /// Records a token. Returns false if the table is full; the token must then be refused.
   synchronized boolean add(long tag, long expiryMs) {
     forgetExpired();
     if (expiryMsByTag.size() >= capacity) {
@@ -32,8 +31,8 @@ final class UsedTokens {
     return true;
   }
 
-  /// Tokens are used soon after they are minted, so the oldest entries expire about first; one that
-  /// is out of order delays those behind it, no more.
+  /// Tokens are used soon after they are issued, so insertion order is nearly expiry order. An
+  /// entry that is out of order only delays the removal of later ones.
   private void forgetExpired() {
     long nowMs = clockMs.getAsLong();
     Iterator<Long> expiries = expiryMsByTag.values().iterator();

@@ -4,25 +4,24 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 import org.vexor.base.ExponentialBackoff;
 
-/// The pause before trying again: doubles with each failure up to a limit, and lies at random in
-/// the upper half of that, so that clients that failed together do not come back together.
+/// Exponential backoff with jitter. The delay doubles with each failure up to a maximum, and is
+/// then drawn from its upper half, so that clients that failed together do not retry together.
 public final class Backoff {
-  /// Beyond this the limit has been reached whatever it is: 2^30 first pauses.
 
   private final long firstNs;
 
   private final long longestNs;
   private final RandomGenerator random;
 
-  /// @param first pause after one failure, at most
-  /// @param longest pause, at most
+  /// @param first the maximum delay after one failure
+  /// @param longest the maximum delay after any number of failures
   public Backoff(Duration first, Duration longest, RandomGenerator random) {
     this.firstNs = first.toNanos();
     this.longestNs = longest.toNanos();
     this.random = random;
   }
 
-  /// After so many failures in a row, at least one.
+  /// Returns the delay after this many consecutive failures, at least one.
   public Duration pause(int failures) {
     long wholeNs = ExponentialBackoff.delay(firstNs, longestNs, failures - 1);
     long halfNs = wholeNs / 2;

@@ -1,27 +1,26 @@
 package org.vexor.quic.cache;
 
-/// What happens to the entries of a cache. Counted by [ConnectionCache#count] and told to its
-/// observer.
+/// An event of a cache entry, counted by [ConnectionCache#count] and passed to the [CacheObserver].
 public enum CacheEvent {
-  /// Asked for, and open.
+  /// A lookup found an open connection.
   HIT,
 
-  /// Asked for, and not open.
+  /// A lookup found no open connection.
   MISS,
   CONNECT_STARTED,
   CONNECTED,
   CONNECT_FAILED,
 
-  /// An open connection ended, and not by this side.
+  /// An open connection was closed by the peer or failed.
   LOST,
 
-  /// An open connection gave way to one by a better route.
+  /// An open connection was replaced by one over a better route.
   REPLACED,
 
-  /// Closed as the least recently used of too many.
+  /// The least recently used entry was closed because the cache was full.
   EVICTED,
 
-  /// Closed as nobody asked for it any more.
+  /// An entry was closed because it had not been looked up for too long.
   UNUSED,
   KEPT_ALIVE
 }

@@ -1,9 +1,9 @@
 package org.vexor.quic.cache;
 
-/// Is told of each change in a cache. Called with the cache's lock held: must not block.
+/// Receives the events of a cache. It is called with the cache's lock held, and must not block.
 @FunctionalInterface
 public interface CacheObserver {
-  /// Says nothing to nobody.
+  /// Ignores all events.
   CacheObserver NONE = (_, _, _) -> {};
 
   void on(CacheEvent event, Target target, String detail);

@@ -2,15 +2,14 @@ package org.vexor.quic.cache;
 
 import java.time.Duration;
 
-/// Limits and times of a connection cache.
+/// The limits and timeouts of a [ConnectionCache].
 ///
-/// @param capacity entries; the least recently used one gives way
-/// @param connectTimeout of each attempt
-/// @param unusedAfter an entry that nobody asked for so long is closed
-/// @param keepAliveInterval pause between signs of life on open connections; below the idle
-///   time-out of both sides
-/// @param firstPause after the first failure
-/// @param longestPause however many failures
+/// @param capacity the maximum number of entries; the least recently used is evicted
+/// @param connectTimeout the timeout of each attempt
+/// @param unusedAfter how long an entry is kept without a lookup
+/// @param keepAliveInterval the interval of keep-alives; must be below the negotiated idle timeout
+/// @param firstPause the backoff after the first failure
+/// @param longestPause the maximum backoff
 public record CacheOptions(
     int capacity,
     Duration connectTimeout,
@@ -18,7 +17,7 @@ public record CacheOptions(
     Duration keepAliveInterval,
     Duration firstPause,
     Duration longestPause) {
-  /// 1,024 entries as Agave's clients have; the rest for peers whose idle time-out is 30 s.
+  /// 1,024 entries, as in Agave's clients, with intervals for an idle timeout of 30 s.
   public static final CacheOptions DEFAULT =
       new CacheOptions(
           1_024,

@@ -22,12 +22,12 @@ import org.vexor.quic.path.RouteDecision;
 import org.vexor.quic.path.RoutedConnection;
 import org.vexor.quic.path.Timer;
 
-/// Keeps connections to many peers, opens them again when they are lost, and closes what nobody
-/// uses. Any thread; a lock guards the table and is never held while something is waited for.
+/// Keeps connections to many peers, reconnects lost ones, and closes unused ones. Thread-safe; the
+/// lock is never held while waiting.
 public final class ConnectionCache implements AutoCloseable {
   private static final int CLOSED_BY_CACHE = 0;
 
-  /// How long a connection lives on whose place another has taken: what it sent is acknowledged.
+  /// How long a replaced connection stays open, so that its data can be acknowledged.
   private static final Duration HAND_OVER = Duration.ofSeconds(2);
 
   private final Connector connector;
@@ -40,16 +40,14 @@ public final class ConnectionCache implements AutoCloseable {
   private final CacheObserver observer;
   private final Map<CacheEvent, LongAdder> counts = new EnumMap<>(CacheEvent.class);
 
-  /// In order of use, least recent first.
+  /// In access order, least recently used first.
   private final Map<Target, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
 
   private boolean closed;
 
-  /// An empty cache.
-  ///
-  /// @param applications who speaks on the connections to a target
-  /// @param pauses how long to keep away from a peer that ended a connection
-  /// @param random of the pauses after failures
+  /// @param applications creates the application for a connection to a target
+  /// @param pauses the minimum backoff for each close reason
+  /// @param random the source of backoff jitter
   public ConnectionCache(
       Connector connector,
       Function<Target, Application> applications,
@@ -73,7 +71,7 @@ public final class ConnectionCache implements AutoCloseable {
     timer.after(options.keepAliveInterval(), this::tend);
   }
 
-  /// What there is for a target, now in use; an attempt starts when there is nothing.
+  /// Looks up a target and marks it as used. Starts connecting if it has no entry.
   public Lookup find(Target target) {
     Entry entry;
     List<QuicConnection> evicted;
@@ -111,7 +109,7 @@ public final class ConnectionCache implements AutoCloseable {
     return evicted;
   }
 
-  /// Signs of life on open connections; the end of unused ones. Calls itself again.
+  /// Sends keep-alives, closes unused entries and probes for better routes. Reschedules itself.
   private void tend() {
     var alive = new ArrayList<QuicConnection>();
     var improvable = new ArrayList<Entry>();
@@ -141,24 +139,24 @@ public final class ConnectionCache implements AutoCloseable {
     timer.after(options.keepAliveInterval(), this::tend);
   }
 
-  /// How often something happened.
-  @SuppressWarnings("NullAway") // every event has its adder from the start
+  /// Returns how often an event has occurred.
+  @SuppressWarnings("NullAway") // The constructor adds every event.
   public long count(CacheEvent event) {
     return counts.get(event).sum();
   }
 
-  @SuppressWarnings("NullAway") // every event has its adder from the start
+  @SuppressWarnings("NullAway") // The constructor adds every event.
   private void happened(CacheEvent event, Target target, String detail) {
     counts.get(event).increment();
     observer.on(event, target, detail);
   }
 
-  /// Entries, in whatever state.
+  /// Returns the number of entries, in any state.
   public synchronized int size() {
     return entries.size();
   }
 
-  /// Closes all connections; further ones are not opened.
+  /// Closes all connections, and stops reconnecting.
   @Override
   public void close() {
     var open = new ArrayList<QuicConnection>();
@@ -170,7 +168,7 @@ public final class ConnectionCache implements AutoCloseable {
     open.forEach(each -> each.close(CLOSED_BY_CACHE, "cache closed"));
   }
 
-  /// One target; its fields are guarded by the cache's lock.
+  /// The state of one target, guarded by the cache's lock.
   private final class Entry {
     private final Target target;
     private long usedNs;
@@ -183,7 +181,7 @@ public final class ConnectionCache implements AutoCloseable {
     private boolean abandoned;
     private CompletableFuture<QuicConnection> next = new CompletableFuture<>();
 
-    /// The connection and how it came to be: both or none.
+    /// The open connection and its route decision. Both lists have one element, or both are empty.
     private List<QuicConnection> open = List.of();
 
     private List<RouteDecision> decision = List.of();
@@ -207,7 +205,7 @@ public final class ConnectionCache implements AutoCloseable {
               Duration.ofNanos(Math.max(0, pausedUntilNs - timer.nowNs())), lastFailure);
     }
 
-    /// The entry is no longer in the table.
+    /// Marks the entry as removed, and returns its connection for the caller to close.
     private List<QuicConnection> abandon() {
       abandoned = true;
       List<QuicConnection> had = open;
@@ -252,7 +250,7 @@ public final class ConnectionCache implements AutoCloseable {
           applications.apply(target));
     }
 
-    /// Looks for a better connection than the open one, unless it does so already.
+    /// Tries to connect over a better route, unless such an attempt is in progress.
     private void improve() {
       RouteDecision present;
       synchronized (ConnectionCache.this) {
@@ -289,7 +287,7 @@ public final class ConnectionCache implements AutoCloseable {
       boolean taken;
       synchronized (ConnectionCache.this) {
         taken = !abandoned && isOpen();
-        // Before anybody hears of the new one: the old one's time runs from then on.
+        // Start the old connection's grace period before the observer sees the new one.
         retire(taken ? open : List.of(routed.connection()), taken ? HAND_OVER : Duration.ZERO);
         if (taken) {
           openedNs = timer.nowNs();
@@ -332,11 +330,11 @@ public final class ConnectionCache implements AutoCloseable {
       var _ = routed.connection().closed().thenAccept(why -> lost(routed.connection(), why));
     }
 
-    /// A connection that did not last counts as one more failure: the peer may be turning us away.
+    /// A short-lived connection counts as a failure, because the peer may be refusing this client.
     private void lost(QuicConnection gone, CloseReason reason) {
       synchronized (ConnectionCache.this) {
         if (!open.contains(gone)) {
-          return; // another has taken its place, or nobody wants one
+          return; // It was replaced, or the entry was removed.
         }
         if (timer.nowNs() - openedNs >= options.longestPause().toNanos()) {
           failures = 0;

@@ -6,16 +6,16 @@ import org.vexor.quic.ConnectRequest;
 import org.vexor.quic.path.RouteDecision;
 import org.vexor.quic.path.RoutedConnection;
 
-/// Opens the connections of a cache; mostly [org.vexor.quic.path.PathSelector#connect].
+/// Opens the connections of a cache; usually [org.vexor.quic.path.PathSelector#connect].
 @FunctionalInterface
 public interface Connector {
   CompletionStage<RoutedConnection> connect(ConnectRequest request);
 
-  /// Tries for a better connection than one that is open, if there may be one and it is time to
-  /// look; asked now and then. The open one stays as it is.
+  /// Tries to connect over a better route than that of an open connection, which is left untouched.
+  /// The cache calls this periodically.
   ///
-  /// @param present how the open one came to be
-  /// @return empty when there is nothing to try; the stage fails when nothing better was found
+  /// @param present the route decision of the open connection
+  /// @return empty if no attempt is due; the stage fails if no better route works
   default Optional<CompletionStage<RoutedConnection>> better(
       RouteDecision present, ConnectRequest request) {
     return Optional.empty();

@@ -5,15 +5,15 @@ import java.util.concurrent.CompletionStage;
 import org.vexor.quic.QuicConnection;
 import org.vexor.quic.path.RouteDecision;
 
-/// What the cache has for a target.
+/// The result of a cache lookup.
 public sealed interface Lookup {
-  /// A connection, and how it came to be.
+  /// An open connection and its route decision.
   record Open(QuicConnection connection, RouteDecision decision) implements Lookup {}
 
-  /// An attempt is under way; the stage fails when it fails.
+  /// An attempt is in progress; the stage fails if it does.
   record Connecting(CompletionStage<QuicConnection> connection) implements Lookup {}
 
-  /// The last attempt failed, and the next starts by itself after `pause`.
+  /// The last attempt failed, and the cache retries after `pause`.
   record BackedOff(Duration pause, String why) implements Lookup {}
 
   /// The cache is closed.

@@ -3,11 +3,11 @@ package org.vexor.quic.cache;
 import java.time.Duration;
 import org.vexor.quic.CloseReason;
 
-/// How long to keep away from a peer after it ended a connection so; the usual pause applies when
-/// that is longer.
+/// Gives the minimum backoff after a connection closed for a reason. The exponential backoff
+/// applies if it is longer.
 @FunctionalInterface
 public interface PauseRule {
-  /// The usual pauses only.
+  /// Uses only the exponential backoff.
   PauseRule USUAL = _ -> Duration.ZERO;
 
   Duration atLeast(CloseReason reason);

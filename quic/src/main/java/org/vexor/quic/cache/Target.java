@@ -4,10 +4,10 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.vexor.quic.tls.Ed25519Key;
 
-/// Whom a cached connection leads to.
+/// The key of a cached connection.
 ///
-/// @param remote resolved address
-/// @param key the only one to accept, where keys are trusted
+/// @param remote a resolved address
+/// @param key the server key to pin, if keys are trusted
 public record Target(InetSocketAddress remote, Optional<Ed25519Key> key) {
   public static Target of(InetSocketAddress remote, Ed25519Key key) {
     return new Target(remote, Optional.of(key));

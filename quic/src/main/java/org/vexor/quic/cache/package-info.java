@@ -1,19 +1,11 @@
-/// Connections that are kept for the next use.
+/// A cache of client connections; start with [ConnectionCache], which is thread-safe.
 ///
-/// ```
-/// find(target) → Open                       use it
-///              → Connecting                 wait for it
-///              → BackedOff (until, why)     use another peer, or come again
-/// ```
+/// An entry is connecting, open or backing off. A lost connection is reopened with exponential
+/// backoff and jitter while its entry is in use. Unused entries are closed, as is the least
+/// recently used one when the cache is full.
 ///
-/// An entry is connecting, open or backed off. A lost connection is opened again while its entry is
-/// in use, after a pause that doubles with each failure and is never the same twice; an entry
-/// unused for long, or the least recently used one of too many, is closed.
-///
-/// Invariants: at most one connection and one attempt for a target; never more entries than the
-/// limit; each change of state is counted and told; time and randomness are handed in.
-///
-/// Entry type: [ConnectionCache].
+/// A target has at most one connection and one attempt, apart from the handover to a better route.
+/// Every state change is counted and reported. The clock and the random generator are injected.
 @NullMarked
 package org.vexor.quic.cache;
 

@@ -2,15 +2,14 @@ package org.vexor.quic.direct;
 
 import io.netty.buffer.ByteBuf;
 
-/// Takes the datagrams (RFC 9221) of one connection, on its event loop.
+/// Receives the datagrams (RFC 9221) of one connection, on its event loop.
 @FunctionalInterface
 public interface DatagramSink {
-  /// Takes one datagram.
+  /// Called for each datagram.
   ///
-  /// @param payload lent until this returns, to be copied by who needs it longer: the next datagram
-  ///   is written over it
+  /// @param payload valid only during the call; the next datagram overwrites it
   void datagram(ByteBuf payload);
 
-  /// All datagrams that came in together have been handed over.
+  /// Called at the end of a batch of datagrams.
   default void datagramsRead() {}
 }

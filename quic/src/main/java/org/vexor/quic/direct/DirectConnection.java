@@ -12,9 +12,9 @@ import org.vexor.packet.Endpoint;
 import org.vexor.quic.quiche.ChannelCalls;
 import org.vexor.quic.quiche.QuicheCalls;
 
-/// An established connection on the straight way. Event loop only.
+/// The state of direct packet I/O for an established connection. Event loop only.
 public final class DirectConnection {
-  /// Where a connection's channel keeps it, once the handshake is done.
+  /// The attribute of the connection's channel that is set when the handshake is complete.
   public static final AttributeKey<DirectConnection> KEY =
       AttributeKey.valueOf(DirectConnection.class, "direct");
 
@@ -27,16 +27,16 @@ public final class DirectConnection {
   /// The keys of this connection in the table of [PacketIntake].
   final List<Long> idKeys = new ArrayList<>(1);
 
-  /// Packets came in this turn.
+  /// Whether packets arrived in the current read batch.
   boolean touched;
 
-  /// Datagrams came in this turn.
+  /// Whether datagrams arrived in the current read batch.
   boolean heard;
 
-  /// Something was given to quiche since packets were made of what it has.
+  /// Whether data was passed to quiche since packets were last generated.
   private boolean unsent;
 
-  /// Where the last packet went, as quiche has it, and as the port has it.
+  /// The last packet's destination, as the words of quiche's `sockaddr` and as an [Endpoint].
   long destinationStart;
 
   long destinationMiddle;
@@ -44,16 +44,16 @@ public final class DirectConnection {
   int destinationEnd;
   Optional<Endpoint> destination = Optional.empty();
 
-  /// Where the connection began.
+  /// The peer's address during the handshake.
   private final InetSocketAddress first;
 
-  /// Where its peer has moved to.
+  /// The peer's address after a migration, or null.
   private volatile @Nullable InetSocketAddress now;
 
-  /// See [#establish], which also lets the channel keep it.
+  /// Creates the state without attaching it to the channel; see [#establish].
   ///
-  /// @param channel whose QUIC connection there is already
-  /// @param sink takes its datagrams; without one they are Netty's
+  /// @param channel a channel whose quiche connection exists
+  /// @param sink receives the datagrams; without one they go through Netty's pipeline
   public DirectConnection(QuicChannel channel, Optional<DatagramSink> sink) {
     this.channel = channel;
     this.connection = QuicheCalls.connection(channel);
@@ -61,17 +61,17 @@ public final class DirectConnection {
     this.sink = sink;
   }
 
-  /// That of a channel, which keeps it.
+  /// Creates the state, and stores it in the channel's [#KEY] attribute.
   ///
-  /// @param channel whose QUIC connection there is already
-  /// @param sink takes its datagrams; without one they are Netty's
+  /// @param channel a channel whose quiche connection exists
+  /// @param sink receives the datagrams; without one they go through Netty's pipeline
   public static DirectConnection establish(QuicChannel channel, Optional<DatagramSink> sink) {
     var connection = new DirectConnection(channel, sink);
     channel.attr(KEY).set(connection);
     return connection;
   }
 
-  /// Where quiche has the connection; -1 when it is gone.
+  /// Returns the native address of quiche's connection, or -1 once it is freed.
   public long address() {
     return QuicheCalls.address(connection);
   }
@@ -80,47 +80,47 @@ public final class DirectConnection {
     return first;
   }
 
-  /// See [MovedPeers].
+  /// Records a migration; see [MovedPeers].
   void moved(@Nullable InetSocketAddress to) {
     now = to;
     destination = Optional.empty();
   }
 
-  /// Where the peer is, if it has moved. Any thread.
+  /// Returns the peer's address if it has migrated. Thread-safe.
   Optional<InetSocketAddress> movedTo() {
     return Optional.ofNullable(now);
   }
 
-  /// The address by which quiche knows a packet's sender.
+  /// Maps a packet's source to the address by which quiche knows the peer.
   InetSocketAddress known(InetSocketAddress sender) {
     InetSocketAddress place = now;
     if (place == null) {
       return sender;
     }
     if (sender.equals(first)) {
-      // It is back.
+      // The peer has migrated back.
       moved(null);
     }
     return sender.equals(place) ? first : sender;
   }
 
-  /// Where a packet goes that quiche made for this address.
+  /// Maps a destination chosen by quiche to the peer's actual address.
   InetSocketAddress place(InetSocketAddress known) {
     InetSocketAddress place = now;
     return place != null && known.equals(first) ? place : known;
   }
 
-  /// Something was given to quiche that is to be made packets of.
+  /// Records that quiche has new data to send.
   public void given() {
     unsent = true;
   }
 
-  /// Whether something was given and no packets were made since.
+  /// Returns whether quiche has data for which no packets were generated yet.
   public boolean isUnsent() {
     return unsent;
   }
 
-  /// Packets were made of all that was given, or will be when Netty's turn ends.
+  /// Records that packets were generated, or will be at the end of Netty's read batch.
   public void sent() {
     unsent = false;
   }

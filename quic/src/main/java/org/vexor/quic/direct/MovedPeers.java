@@ -7,22 +7,22 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Peers whose address changed: a router gave them another port, or got another address itself. One
-/// for each UDP channel, on its event loop.
+/// Handles peers whose address has changed, usually by NAT rebinding. One per UDP channel; event
+/// loop only.
 ///
-/// All that was under way to the old address is lost. quiche finds losses by what it sent later on
-/// the same path and was acknowledged, but it sends nothing more there: it repeats a packet or two
-/// a timeout, each timeout twice as long as the last, and a download stands still. So as soon as
-/// quiche has proved that the peer is at its new address (RFC 9000 §9.3), the two paths are made
-/// one again: packets from the new address pass for packets from the first one, and packets to that
-/// one go to the new. The congestion window is then not reset (§9.4 asks for it); what was lost
-/// makes it smaller.
+/// Packets in flight to the old address are lost. quiche detects loss only from later acknowledged
+/// packets on the same path, where it sends no more. It would retransmit one or two packets per
+/// exponentially growing timeout, which stalls a download. So once quiche has validated the new
+/// address (RFC 9000 §9.3), the two paths are merged: the new address is translated to the initial
+/// one on receipt, and back on sending. Contrary to §9.4, the congestion window is not reset; the
+/// losses reduce it.
 public final class MovedPeers {
-  /// Where packets go that Netty sends, which does not say for which connection.
+  /// Maps initial to current addresses for packets sent by Netty, which do not identify their
+  /// connection.
   private final Map<InetSocketAddress, InetSocketAddress> places = new HashMap<>();
 
-  /// quiche has proved that a peer is where its last packet came from. (Before 4.2.22 the port in
-  /// Netty's event is byte-swapped.)
+  /// Called when quiche has validated the source of the peer's last packet. The address is read
+  /// from the channel, because Netty's event has a byte-swapped port before 4.2.22.
   public void moved(QuicChannel peer) {
     DirectConnection direct = peer.attr(DirectConnection.KEY).get();
     if (direct != null
@@ -35,9 +35,10 @@ public final class MovedPeers {
     }
   }
 
-  /// Where a peer is; where it was last when the connection is over. Any thread.
+  /// Returns a peer's current address, or its last one after the connection has closed.
+  /// Thread-safe.
   ///
-  /// @param first where the connection began
+  /// @param first the peer's address during the handshake
   public static InetSocketAddress placeOf(QuicChannel peer, InetSocketAddress first) {
     DirectConnection direct = peer.attr(DirectConnection.KEY).get();
     if (direct != null && direct.movedTo().isPresent()) {
@@ -46,14 +47,14 @@ public final class MovedPeers {
     return peer.remoteSocketAddress() instanceof InetSocketAddress now ? now : first;
   }
 
-  /// A packet came from this address: whoever is there now, what goes there is theirs.
+  /// Stops redirecting packets for an address that is in use again.
   public void heard(InetSocketAddress from) {
     if (!places.isEmpty()) {
       places.remove(from);
     }
   }
 
-  /// What to send instead of this; it has the content.
+  /// Returns `message`, or a packet to the peer's new address that takes over its content.
   public Object forward(Object message) {
     if (places.isEmpty() || !(message instanceof DatagramPacket packet)) {
       return message;

@@ -16,17 +16,18 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.quic.quiche.ChannelCalls;
 import org.vexor.quic.quiche.QuicheCalls;
 
-/// Gives the packets of established connections to quiche. One for each UDP channel, on its event
-/// loop.
+/// Passes the packets of established connections directly to quiche. One per UDP channel; event
+/// loop only.
 public final class PacketIntake {
-  /// Length of the ids by which packets find a connection of ours. Each packet carries one and has
-  /// so much less room. Netty takes two of these bytes for the number of a channel.
+  /// The length of local connection IDs, which every packet carries. Netty uses two of the bytes
+  /// for the channel's index.
   public static final int ID_BYTES = Long.BYTES + Short.BYTES;
 
-  /// A short header's first bit is 0 (RFC 9000 §17.3.1).
+  /// The connection ID follows the first byte, whose top bit is 0 in a short header (RFC 9000
+  /// §17.3.1).
   private static final int FIRST_BYTES = 1;
 
-  /// The longest datagram that fits a packet.
+  /// An upper bound for the size of a datagram.
   private static final int DATAGRAM_BYTES = 64 * 1024;
 
   /// Keyed by the last eight bytes of a connection ID, which are random. Netty's own table needs an
@@ -40,11 +41,11 @@ public final class PacketIntake {
   /// @param prefix the first two bytes of the connection ID
   private record KnownId(short prefix, DirectConnection connection) {}
 
-  /// Takes a packet, if it is one of a connection that is known and established.
+  /// Consumes a packet if it belongs to an established connection.
   ///
-  /// @param packet released when it was taken, else the caller's
-  /// @param codec Netty's, of the same channel
-  /// @return whether it was taken
+  /// @param packet released if it is consumed
+  /// @param codec Netty's QUIC codec of the same channel
+  /// @return whether it was consumed
   public boolean take(DatagramPacket packet, ChannelHandler codec) {
     ByteBuf bytes = packet.content();
     int length = bytes.readableBytes();
@@ -110,7 +111,7 @@ public final class PacketIntake {
     }
   }
 
-  /// As Netty does: quiche has closed the connection already where the peer is to be told.
+  /// Reports the error as Netty does. quiche has already queued a CONNECTION_CLOSE if one is due.
   private static void failed(DirectConnection connection, int result) {
     var _ = connection.channel().pipeline().fireExceptionCaught(ChannelCalls.exception(result));
     if (ChannelCalls.isFatal(result)) {
@@ -118,10 +119,10 @@ public final class PacketIntake {
     }
   }
 
-  /// After each packet: a packet may hold hundreds, and quiche drops what its queue has no room
-  /// for.
+  /// Drains quiche's datagram queue after each packet, because one packet can hold hundreds and
+  /// quiche drops what overflows.
   private void deliver(DirectConnection from, DatagramSink sink) {
-    // The sink may end the connection.
+    // The sink may close the connection.
     long address = from.address();
     while (address != -1) {
       int length = QuicheCalls.receiveDatagram(address, memory.address(), DATAGRAM_BYTES);
@@ -134,7 +135,8 @@ public final class PacketIntake {
     }
   }
 
-  /// The packets of a turn are taken: lets Netty look at the connections that got some.
+  /// Ends a read batch: lets Netty process the events and streams of each connection that received
+  /// packets.
   public void turnOver(ChannelHandler codec) {
     for (int i = 0; i < touched.size(); i++) {
       DirectConnection next = touched.get(i);
@@ -151,7 +153,7 @@ public final class PacketIntake {
     }
   }
 
-  /// Answers were given to quiche: makes packets of them. Ends the turn.
+  /// Sends the pending packets of each connection that received packets in this batch.
   public void send(Optional<PacketOutlet> outlet) {
     for (int i = 0; i < touched.size(); i++) {
       DirectConnection next = touched.get(i);
@@ -159,13 +161,13 @@ public final class PacketIntake {
       if (outlet.isPresent()) {
         outlet.get().send(next);
       }
-      // What is left, Netty sends when its own turn ends.
+      // Netty sends the remainder at the end of its read batch.
       next.sent();
     }
     touched.clear();
   }
 
-  /// Its ids are not known any more: the connection is over, or some of them are.
+  /// Removes a connection's IDs from the table, when it has closed or retired some of them.
   public void forget(DirectConnection connection) {
     for (long key : connection.idKeys) {
       knownIds.remove(key);

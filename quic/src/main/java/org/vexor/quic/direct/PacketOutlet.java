@@ -10,8 +10,8 @@ import org.vexor.quic.quiche.ChannelCalls;
 import org.vexor.quic.quiche.QuicheCalls;
 import org.vexor.quic.quiche.Sockaddr;
 
-/// Lets quiche write packets where a port sends them from. One for each UDP channel, on its event
-/// loop.
+/// Lets quiche write packets directly into a port's send memory. One per UDP channel; event loop
+/// only.
 public final class PacketOutlet {
   /// Bounds one call, so that a connection cannot monopolize its event loop.
   private static final int MAX_PACKETS = 4_096;
@@ -31,8 +31,8 @@ public final class PacketOutlet {
     this.port = port;
   }
 
-  /// Makes packets of all that the connection may send now. What the port has no room for is left
-  /// to Netty, which is to be asked after this in any case: it sets the timers.
+  /// Sends the packets that the connection may send now, until the port is full. The caller must
+  /// then flush through Netty, which sends the remainder and sets the timers.
   public void send(DirectConnection from) {
     long address = from.address();
     int capacity = address == -1 ? 0 : QuicheCalls.maxPacketBytes(address);

@@ -4,14 +4,14 @@ import io.netty.handler.codec.quic.QuicChannel;
 import org.vexor.quic.quiche.QuicheCalls;
 import org.vexor.quic.quiche.Scratch;
 
-/// A unidirectional stream that is given up before its first byte: the least that makes a peer
-/// answer, as Netty offers no PING.
+/// A unidirectional stream that is reset before its first byte. It is the smallest ack-eliciting
+/// frame available, because Netty cannot send a PING.
 public final class AbandonedStream {
   private static final int NO_ERROR = 0;
 
   private AbandonedStream() {}
 
-  /// Opens one and gives it up, if the peer grants one. Event loop only.
+  /// Opens and resets a stream, if the peer's limit allows one. Event loop only.
   public static void send(QuicChannel channel) {
     Object connection = QuicheCalls.connection(channel);
     long address = QuicheCalls.address(connection);

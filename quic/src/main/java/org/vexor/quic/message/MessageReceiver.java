@@ -7,11 +7,10 @@ import java.util.Iterator;
 import org.vexor.quic.quiche.QuicheCalls;
 import org.vexor.quic.quiche.Scratch;
 
-/// Reads the messages that a peer sends on an established connection whose channel does not read by
-/// itself (auto-read off). Event loop only.
+/// Reads one message per unidirectional stream from an established connection. The channel's
+/// auto-read must be off. Event loop only.
 public final class MessageReceiver {
-  /// What a peer is told about a stream that is not read to its end; the code means nothing to
-  /// Solana's clients.
+  /// The error code of STOP_SENDING, which Solana's clients ignore.
   private static final int UNWANTED = 0;
 
   private final QuicChannel channel;
@@ -22,10 +21,8 @@ public final class MessageReceiver {
   private final MessageSink sink;
   private final LongObjectHashMap<Unfinished> unfinished = new LongObjectHashMap<>(4);
 
-  /// For an established connection.
-  ///
-  /// @param maxBytes of a message, below 64 KiB
-  /// @param patienceNs between the first and the last byte of a message
+  /// @param maxBytes the maximum message size, below 64 KiB
+  /// @param patienceNs the timeout between the first and the last byte of a message
   public MessageReceiver(QuicChannel channel, int maxBytes, long patienceNs, MessageSink sink) {
     if (maxBytes < 1 || maxBytes >= Scratch.CAPACITY_BYTES) {
       throw new IllegalArgumentException(
@@ -107,7 +104,7 @@ public final class MessageReceiver {
     }
   }
 
-  /// Whether the stream is done with.
+  /// Processes the bytes in the scratch buffer, and returns whether the stream is finished.
   private boolean take(long address, long stream, int count, boolean ended, long nowNs) {
     Unfinished before = unfinished.isEmpty() ? null : unfinished.get(stream);
     int length = count + (before == null ? 0 : before.length());
@@ -137,7 +134,7 @@ public final class MessageReceiver {
     return true;
   }
 
-  /// Gives up what has waited too long for its rest.
+  /// Stops the incomplete streams whose timeout has expired.
   public void expire(long nowNs) {
     long address = QuicheCalls.address(connection);
     if (address == -1 || unfinished.isEmpty()) {
@@ -158,12 +155,12 @@ public final class MessageReceiver {
     }
   }
 
-  /// Messages that wait for their rest.
+  /// Returns the number of incomplete messages.
   public int unfinished() {
     return unfinished.size();
   }
 
-  /// Sends what reading has allowed, outside of a turn.
+  /// Sends the flow control updates of a read that happened outside a read batch.
   public void flush() {
     if (QuicheCalls.address(connection) != -1) {
       QuicheCalls.sendAndFlush(channel);

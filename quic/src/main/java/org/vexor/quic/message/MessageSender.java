@@ -4,37 +4,37 @@ import io.netty.handler.codec.quic.QuicChannel;
 import org.vexor.quic.quiche.QuicheCalls;
 import org.vexor.quic.quiche.Scratch;
 
-/// Sends messages on an established connection, a unidirectional stream each. Event loop only.
+/// Sends one message per unidirectional stream on an established connection. Event loop only.
 ///
-/// @param <T> what the user knows a message by
+/// @param <T> the caller's handle for a message
 public final class MessageSender<T> {
-  /// What became of an offer.
+  /// The result of an offer.
   public enum Taken {
-    /// All of it is quiche's now, or will be as soon as there is room; nothing more to do.
+    /// The message was accepted; any remainder is written as capacity becomes available.
     YES,
 
-    /// The peer allows no more streams now.
+    /// The peer's stream limit is reached.
     NO_CREDIT,
 
-    /// As much is under way as the congestion window, the peer's window, or this sender allows.
+    /// The congestion window, flow control or the sender's in-flight limit allows no more.
     NO_ROOM,
 
-    /// The connection is over.
+    /// The connection is closed.
     CLOSED
   }
 
-  /// Is told what becomes of messages, in the order in which they were taken.
+  /// Receives the outcomes of messages, in the order in which they were accepted.
   public interface Outcome<T> {
-    /// The peer has all of it.
+    /// The peer has acknowledged the whole message.
     ///
-    /// @param takenNs as it was given with the offer
+    /// @param takenNs the time that was passed to the offer
     void acknowledged(T message, long takenNs);
 
-    /// The peer wants no more of it.
+    /// The peer has sent STOP_SENDING.
     void stopped(T message, long takenNs);
   }
 
-  /// Most connections never have more under way at a time.
+  /// The initial size of the ring, which is enough for most connections.
   private static final int FIRST_SLOTS = 16;
 
   private final QuicChannel channel;
@@ -50,14 +50,12 @@ public final class MessageSender<T> {
   private long head;
   private long tail;
 
-  /// Of the last message taken, what quiche has not taken yet: from `restFrom` on.
+  /// The last accepted message; quiche has not yet taken the bytes from `remainderOffset` on.
   private byte[] rest = {};
 
   private int restFrom;
 
-  /// For an established connection.
-  ///
-  /// @param underWay messages taken and not acknowledged, at most
+  /// @param underWay the maximum number of unacknowledged messages
   public MessageSender(QuicChannel channel, int underWay, Outcome<T> outcome) {
     this(channel, underWay, outcome, () -> QuicheCalls.sendAndFlush(channel));
   }
@@ -75,17 +73,17 @@ public final class MessageSender<T> {
     this.limit = maxInFlight;
   }
 
-  /// Streams that the peer allows to open now.
+  /// Returns how many more streams the peer allows.
   public long credit() {
     long address = QuicheCalls.address(connection);
     return address == -1 ? 0 : QuicheCalls.streamsLeft(address);
   }
 
-  /// Takes a message, if it can be begun now. It goes out at the next [#flush], or with the answers
-  /// of the turn when this is called from within one.
+  /// Accepts a message if its stream can be opened now. It is sent at the next [#flush], or at the
+  /// end of the current read batch.
   ///
-  /// @param bytes all of it, 1 to 65,535; not to be changed before it is acknowledged
-  /// @param nowNs given back with the outcome
+  /// @param bytes 1 to 65,535 bytes, which must not change until they are acknowledged
+  /// @param nowNs passed back with the outcome
   public Taken offer(T message, byte[] bytes, long nowNs) {
     long address = QuicheCalls.address(connection);
     if (address == -1) {
@@ -131,7 +129,7 @@ public final class MessageSender<T> {
     mask = slots - 1;
   }
 
-  /// Goes on with the last message; whether all of it is quiche's.
+  /// Writes the remainder of the last message, and returns whether quiche has all of it.
   private boolean restIsTaken(long address) {
     if (restFrom == rest.length) {
       return true;
@@ -143,14 +141,14 @@ public final class MessageSender<T> {
     if (taken >= 0) {
       restFrom += taken;
     } else if (taken != QuicheCalls.DONE) {
-      // Stopped by the peer, or the connection is ending: settle() or its close says so.
+      // The peer stopped the stream or the connection is closing; settle() or the close reports it.
       restFrom = rest.length;
     }
     return restFrom == rest.length;
   }
 
-  /// Tells the outcomes that are known by now, and goes on with what was begun. To be called when
-  /// packets came.
+  /// Reports the outcomes known so far, and continues a partly written message. Call it when
+  /// packets have arrived.
   public void settle() {
     while (head != tail) {
       long address = QuicheCalls.address(connection);
@@ -161,7 +159,7 @@ public final class MessageSender<T> {
       int slot = (int) head & mask;
       long capacity = whole ? QuicheCalls.capacity(address, streams[slot]) : 0;
       if (capacity >= 0) {
-        // The last one may be begun and the first one still be under way.
+        // The newest message may be partly written while the oldest is still in flight.
         boolean _ = restIsTaken(address);
         return;
       }
@@ -175,7 +173,10 @@ public final class MessageSender<T> {
     }
   }
 
-  @SuppressWarnings({"unchecked", "NullAway"}) // slots from head to tail hold messages of T
+  @SuppressWarnings({
+    "unchecked",
+    "NullAway"
+  }) // The slots from head to tail hold messages of type T.
   private T takeFirst() {
     int slot = (int) head & mask;
     T message = (T) messages[slot];
@@ -184,21 +185,21 @@ public final class MessageSender<T> {
     return message;
   }
 
-  /// Sends what was taken, outside of a turn.
+  /// Sends the accepted messages. Needed only outside a read batch.
   public void flush() {
     if (QuicheCalls.address(connection) != -1) {
       sendPackets.run();
     }
   }
 
-  /// Messages taken without an outcome.
+  /// Returns the number of accepted messages without an outcome.
   public int underWay() {
     return (int) (tail - head);
   }
 
-  /// Takes back the oldest message without an outcome, when the connection is over.
+  /// Removes and returns the oldest message without an outcome, after the connection has closed.
   ///
-  /// @throws IllegalStateException when there is none; [#underWay] tells
+  /// @throws IllegalStateException if [#underWay] is 0
   public T abandon() {
     if (head == tail) {
       throw new IllegalStateException("no message is in flight");

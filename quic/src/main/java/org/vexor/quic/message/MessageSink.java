@@ -2,29 +2,30 @@ package org.vexor.quic.message;
 
 import java.nio.ByteBuffer;
 
-/// Takes the messages of one connection, on its event loop.
+/// Receives the messages of one connection, on its event loop.
 public interface MessageSink {
-  /// Why a stream gave no message.
+  /// Why a stream yielded no message.
   enum Refusal {
-    /// It ended without a byte.
+    /// The stream ended without data.
     EMPTY,
 
-    /// It has more bytes than are taken.
+    /// The stream exceeded the maximum message size.
     TOO_LARGE,
 
-    /// The peer gave it up.
+    /// The peer reset the stream.
     RESET,
 
-    /// The rest did not come in time.
+    /// The stream timed out before its end.
     TOO_SLOW
   }
 
-  /// How many streams may be read now; what is more stays with the peer's credit.
+  /// Returns how many streams may be read now. The others stay unread, and hold the peer's stream
+  /// credit.
   int allowance();
 
-  /// All of a stream; lent until this returns.
+  /// Called with a complete message, which is valid only during the call.
   void message(ByteBuffer bytes);
 
-  /// A stream gives nothing.
+  /// Called for a stream that yielded no message.
   void refused(Refusal why);
 }

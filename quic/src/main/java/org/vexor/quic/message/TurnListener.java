@@ -5,16 +5,17 @@ import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.util.AttributeKey;
 import org.vexor.quic.quiche.CodecCalls;
 
-/// Is told, on its connection's event loop, that packets came for it in this turn, before answers
-/// are made.
+/// Runs on a connection's event loop at the end of each read batch in which it received packets,
+/// before responses are sent.
 @FunctionalInterface
 public interface TurnListener {
-  /// Where a connection's channel keeps its listener.
+  /// The channel attribute that holds a connection's listener.
   AttributeKey<TurnListener> KEY = AttributeKey.valueOf(TurnListener.class, "turn");
 
   void packetsCame();
 
-  /// Tells the connections of a codec that packets came for since its last `channelReadComplete`.
+  /// Notifies each connection of a codec that has received packets since its last
+  /// `channelReadComplete`.
   static void tellAll(ChannelHandler codec) {
     for (Object touched : CodecCalls.touched(codec)) {
       TurnListener listener = ((QuicChannel) touched).attr(KEY).get();

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.vexor.quic.quiche.Scratch;
 
-/// What came of a stream that has not ended.
+/// The bytes received so far on an incomplete stream.
 final class Unfinished {
   private static final int SMALLEST_BYTES = 64;
 
@@ -17,7 +17,7 @@ final class Unfinished {
     sinceNs = nowNs;
   }
 
-  /// When its first bytes came.
+  /// Returns the arrival time of the first bytes.
   long sinceNs() {
     return sinceNs;
   }

@@ -13,9 +13,10 @@ import org.vexor.quic.QuicConnection;
 import org.vexor.quic.path.RouteAttempt.Outcome;
 import org.vexor.quic.path.RouteDecision.Reason;
 
-/// The routes of one connection being tried. Attempts end on any thread; one of them decides.
+/// The route attempts of one connection. They complete on different threads, and the first success
+/// wins. Thread-safe.
 final class Choice {
-  /// What an attempt that came too late is closed with.
+  /// The reason phrase for closing a connection that lost the race.
   private static final String OVERTAKEN = "another route was faster";
 
   private final ConnectRequest request;
@@ -73,8 +74,8 @@ final class Choice {
     attempt(tunnel, request, why, this::nothingLeft);
   }
 
-  /// The direct route beside a connection that is there already: a failure changes nothing, and
-  /// nobody is told of it.
+  /// Tries the direct route beside an open tunnelled connection. A failure is not reported to the
+  /// observer.
   void again(Route direct) {
     attempt(
         direct,
@@ -106,8 +107,8 @@ final class Choice {
     timer.after(headStart, other);
   }
 
-  /// The second of two racers starts when its time has come or the first failed, whichever is
-  /// first, and not at all when the race is over.
+  /// Starts the second attempt of a race, after the head start or when the first fails, unless the
+  /// race is already decided.
   private final class Once implements Runnable {
     private final Runnable task;
     private boolean ran;

@@ -1,6 +1,6 @@
 package org.vexor.quic.path;
 
-/// No route that the policy allows reached the peer; the decision says what was tried.
+/// Signals that no route allowed by the policy reached the peer. The decision lists the attempts.
 public final class NoRouteException extends RuntimeException {
   private final transient RouteDecision decision;
 

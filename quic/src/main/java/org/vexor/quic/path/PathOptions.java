@@ -2,20 +2,20 @@ package org.vexor.quic.path;
 
 import java.time.Duration;
 
-/// Times of path selection.
+/// The timeouts of route selection.
 ///
-/// @param headStart of the direct route in a race
-/// @param directTimeout how long to wait for the direct route where a tunnel could follow
-/// @param failureMemory how long a failed direct route is not tried again where a tunnel works
-/// @param returnInterval how often the direct route is tried beside an open connection by a tunnel
-/// @param rememberedPeers how many peers each memory holds
+/// @param headStart the direct route's head start in a race
+/// @param directTimeout the timeout of a direct attempt when a tunnel is available as a fallback
+/// @param failureMemory how long the direct route to a peer is skipped after it failed
+/// @param returnInterval how often the direct route is retried beside a tunnelled connection
+/// @param rememberedPeers the maximum number of peers for which failures and retries are recorded
 public record PathOptions(
     Duration headStart,
     Duration directTimeout,
     Duration failureMemory,
     Duration returnInterval,
     int rememberedPeers) {
-  /// The head start is that of RFC 8305 §5; the time-out lets one lost packet be repaired.
+  /// The head start is from RFC 8305 §5. The direct timeout allows for one lost packet.
   public static final PathOptions DEFAULT =
       new PathOptions(
           Duration.ofMillis(250),

@@ -12,10 +12,11 @@ import java.util.function.Supplier;
 import org.vexor.quic.ConnectRequest;
 import org.vexor.quic.path.RouteDecision.Reason;
 
-/// Chooses the route of each connection and explains the choice. Any thread.
+/// Chooses between the direct route and a tunnel for each connection, and reports the reason.
+/// Thread-safe.
 public final class PathSelector {
-  /// So many peers in a row that were reached by a tunnel alone say that nothing gets out directly.
-  /// Then a new peer need not wait for that to be found out once more.
+  /// After this many consecutive peers were reachable only through the tunnel, direct traffic is
+  /// assumed to be blocked, and new peers skip the direct attempt.
   private static final int DOWN_AFTER = 3;
 
   private final Route direct;
@@ -26,16 +27,14 @@ public final class PathSelector {
   private final Consumer<RouteDecision> observer;
   private final RecentFailures failures;
 
-  /// Peers that were tried for directly a short while ago.
+  /// Peers for which the direct route was tried recently.
   private final RecentFailures tried;
 
   private final AtomicInteger reachedByTunnelAlone = new AtomicInteger();
 
-  /// Selects between these.
-  ///
-  /// @param tunnel asked for each connection; empty while there is none
-  /// @param policy asked for each connection
-  /// @param observer told of each decision, before the connection is handed out; must not block
+  /// @param tunnel queried for each connection; empty while no tunnel is available
+  /// @param policy queried for each connection
+  /// @param observer receives each decision before the connection is returned; must not block
   public PathSelector(
       Route direct,
       Supplier<Optional<Route>> tunnel,
@@ -53,7 +52,7 @@ public final class PathSelector {
     this.tried = new RecentFailures(options.returnInterval(), options.rememberedPeers());
   }
 
-  /// Connects by the route of the policy; fails with [NoRouteException].
+  /// Connects over a route that the policy allows. The stage fails with [NoRouteException].
   public CompletionStage<RoutedConnection> connect(ConnectRequest request) {
     RoutePolicy rule = policy.apply(request.remote());
     Optional<Route> other = tunnel.get();
@@ -85,11 +84,11 @@ public final class PathSelector {
     return result.minimalCompletionStage();
   }
 
-  /// Tries the direct route beside a connection that goes by another one, where the policy would
-  /// have preferred it and the last try is a while ago. The observer is told of a success alone.
+  /// Retries the direct route beside a tunnelled connection, if the policy prefers it and the retry
+  /// interval has passed. Only a success is reported to the observer.
   ///
-  /// @param present how the other connection came to be
-  /// @return empty when there is nothing to try
+  /// @param present the route decision of the open connection
+  /// @return empty if no attempt is due
   public Optional<CompletionStage<RoutedConnection>> better(
       RouteDecision present, ConnectRequest request) {
     RoutePolicy rule = policy.apply(request.remote());
@@ -100,7 +99,7 @@ public final class PathSelector {
       return Optional.empty();
     }
     tried.add(request.remote(), nowNs);
-    // As fast as it would have had to be to be chosen in the first place.
+    // The direct route must be as fast as it had to be to win initially.
     Duration limit = rule == RoutePolicy.RACE ? options.headStart() : options.directTimeout();
     var choice = new Choice(request.withTimeout(limit), rule, timer, observer);
     choice.again(direct);
@@ -126,7 +125,7 @@ public final class PathSelector {
             tried.add(remote, timer.nowNs());
           }
           case OVERTAKEN -> {
-            // Slower is not broken.
+            // Losing a race is not a failure.
           }
         }
       }

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.Map;
 import org.vexor.base.BoundedMaps;
 
-/// Peers that were not reached directly a short while ago; a bounded memory, oldest forgotten
-/// first.
+/// A bounded set of peers with a recent direct attempt, whose entries expire. The oldest is evicted
+/// first. Thread-safe.
 final class RecentFailures {
   private final Duration remembered;
   private final Map<InetSocketAddress, Long> failedNs;

@@ -5,15 +5,15 @@ import org.vexor.quic.ConnectRequest;
 import org.vexor.quic.QuicClient;
 import org.vexor.quic.QuicConnection;
 
-/// One way to reach peers. Any thread.
+/// A way to connect to peers: directly, or through a tunnel. Thread-safe.
 public interface Route {
-  /// For people: `direct`, `tunnel by proxy.example`.
+  /// Returns a display name, such as `direct` or `tunnel by proxy.example`.
   String name();
 
   /// Connects; see [QuicClient#connect].
   CompletionStage<QuicConnection> connect(ConnectRequest request);
 
-  /// Over an endpoint's port.
+  /// Returns a route that connects with `client`.
   static Route over(String name, QuicClient client) {
     return new Route() {
       @Override

@@ -4,10 +4,10 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 
-/// How a peer was reached, or not, and why that way.
+/// Which route reached a peer, and why it was chosen.
 ///
-/// @param route that was taken; empty when none came through
-/// @param attempts in the order in which they ended
+/// @param route the chosen route; empty if none worked
+/// @param attempts in order of completion
 public record RouteDecision(
     InetSocketAddress remote,
     RoutePolicy policy,
@@ -18,37 +18,37 @@ public record RouteDecision(
     attempts = List.copyOf(attempts);
   }
 
-  /// Why a route was taken, or none.
+  /// Why a route was chosen, or why none was.
   public enum Reason {
-    /// The policy names one route.
+    /// The policy allows only this route.
     POLICY,
 
-    /// Direct is preferred, and worked.
+    /// The direct route is preferred, and worked.
     DIRECT_PREFERRED,
 
-    /// Direct was tried and failed.
+    /// The direct route was tried and failed.
     DIRECT_FAILED,
 
-    /// Direct failed a short while ago and was not tried again yet.
+    /// The direct route to this peer failed recently, and was skipped.
     DIRECT_FAILED_RECENTLY,
 
-    /// Direct failed to all others that were tried lately, and was not tried first.
+    /// The direct route failed for the last few peers, and was skipped.
     DIRECT_DOWN,
 
-    /// Direct failed before, and came through again while the tunnel was in use.
+    /// The direct route worked again while the tunnel was in use.
     DIRECT_AGAIN,
 
-    /// It was the faster of two.
+    /// The route won the race.
     WON_RACE,
 
-    /// The policy would have a tunnel, and none is given.
+    /// The policy calls for a tunnel, but none is available.
     NO_TUNNEL,
 
-    /// All that the policy allows was tried.
+    /// Every allowed route failed.
     NOTHING_CAME_THROUGH
   }
 
-  /// One line for people.
+  /// Returns a one-line description.
   @Override
   public String toString() {
     var line = new StringBuilder();

@@ -5,9 +5,9 @@ public enum RoutePolicy {
   DIRECT_ONLY,
   TUNNEL_ONLY,
 
-  /// Direct first; the tunnel when that failed, also when it failed a short while ago.
+  /// Direct first; the tunnel if that fails or has failed recently.
   TUNNEL_IF_DIRECT_FAILS,
 
-  /// Direct with a head start, then both; the first to come through wins.
+  /// Both, with a head start for the direct route; the first to connect wins.
   RACE
 }

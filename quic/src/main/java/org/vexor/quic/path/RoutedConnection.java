@@ -2,5 +2,5 @@ package org.vexor.quic.path;
 
 import org.vexor.quic.QuicConnection;
 
-/// A connection and how it came to be.
+/// A connection and the decision that chose its route.
 public record RoutedConnection(QuicConnection connection, RouteDecision decision) {}

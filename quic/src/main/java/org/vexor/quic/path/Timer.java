@@ -5,15 +5,15 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Time, handed in: the present, and something to be done later.
+/// An injectable clock and scheduler.
 public interface Timer {
-  /// Nanoseconds; only differences matter.
+  /// Returns monotonic nanoseconds.
   long nowNs();
 
-  /// Runs `task` once, `delay` from now, on some thread.
+  /// Runs `task` once after `delay`, on an unspecified thread.
   void after(Duration delay, Runnable task);
 
-  /// On an executor, such as the event loops of a transport, which swallow no exceptions silently.
+  /// Returns a timer on an executor, such as the event loops of a transport.
   static Timer on(ScheduledExecutorService executor, LongSupplier clockNs) {
     return new Timer() {
       @Override

@@ -1,15 +1,9 @@
-/// How a connection gets to its peer: directly, or through a tunnel where one is given.
+/// Route selection: each connection goes directly or through a tunnel, according to a
+/// [RoutePolicy]. Start with [PathSelector], which is thread-safe.
 ///
-/// ```
-/// ConnectRequest → PathSelector ─ policy for the peer ─→ Route "direct"  (a QuicClient on AF_XDP, io_uring, UDP)
-///                       │                              └→ Route "tunnel" (a QuicClient on a tunnel's port)
-///                       └→ RoutedConnection: the connection, and a RouteDecision that explains itself
-/// ```
-///
-/// Invariants: of two connections that were raced one is handed out and the other closed; each
-/// decision says which route, why, and what became of each attempt, also when none came through.
-///
-/// Entry type: [PathSelector]. Knows nothing of what a tunnel is made of.
+/// A [Route] is usually a QUIC client on a local port or on a tunnel's port; this package does not
+/// know how tunnels work. The loser of a race is closed. Each [RouteDecision] records the route,
+/// the reason and every attempt, also when none worked.
 @NullMarked
 package org.vexor.quic.path;
 

@@ -1,6 +1,6 @@
 package org.vexor.quic.quiche;
 
-/// How the calls into Netty are found, and what their failures become.
+/// Looks up Netty's package-private classes, and converts the failures of reflective calls.
 final class Bindings {
   private static final String PACKAGE = "io.netty.handler.codec.quic.";
 
@@ -15,7 +15,7 @@ final class Bindings {
         NettyInternals.incompatible("missing member " + cause.getMessage()), cause);
   }
 
-  /// Netty's calls declare nothing that is checked.
+  /// Rethrows an unchecked exception. The bound methods declare no checked ones.
   static AssertionError unexpected(Throwable cause) {
     if (cause instanceof RuntimeException e) {
       throw e;

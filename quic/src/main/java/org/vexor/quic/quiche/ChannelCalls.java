@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/// What Netty's QUIC channel and codec keep to themselves: the steps of a turn. Event loop only.
+/// Private members of Netty's QUIC channel and codec that process a read batch. Event loop only.
 public final class ChannelCalls {
 
   private static final MethodHandle MARK_TOUCHED;
@@ -127,12 +127,12 @@ public final class ChannelCalls {
     return (int) lookup.findStaticGetter(owner, name, int.class).invoke();
   }
 
-  /// Connections that packets came for in this turn, as Netty's codec notes them.
+  /// Returns the codec's queue of connections that received packets in the current read batch.
   public static Queue<Object> touched(ChannelHandler codec) {
     return CodecCalls.touched(codec);
   }
 
-  /// Notes that packets came for a connection in this turn, whose end then sends its answers.
+  /// Adds a connection to that queue, so that Netty flushes it at the end of the batch.
   public static void touch(ChannelHandler codec, QuicChannel channel) {
     try {
       if ((boolean) MARK_TOUCHED.invokeExact(channel)) {
@@ -143,7 +143,7 @@ public final class ChannelCalls {
     }
   }
 
-  /// The connection that a packet with this id is for; null when the codec knows none.
+  /// Returns the connection with this connection ID, or null.
   public static @Nullable QuicChannel byId(ChannelHandler codec, ByteBuffer id) {
     try {
       return (QuicChannel) BY_ID.invokeExact(codec, id);
@@ -152,9 +152,9 @@ public final class ChannelCalls {
     }
   }
 
-  /// Takes over which connection ids quiche has made and given up.
+  /// Updates the codec's table with the connection IDs that quiche has issued and retired.
   ///
-  /// @return whether some were given up
+  /// @return whether any were retired
   public static boolean renewIds(ChannelHandler codec, QuicChannel channel) {
     try {
       List<?> retired = (List<?>) (List) RETIRED_IDS.invokeExact(channel);
@@ -171,14 +171,14 @@ public final class ChannelCalls {
     }
   }
 
-  /// Drops what the channel knows of a stream.
+  /// Discards the channel's state of a stream.
   public static void forgetStream(QuicChannel channel, long stream) {
     CodecCalls.forgetStream(channel, stream);
   }
 
-  /// Says between which addresses the next packet travelled.
+  /// Sets the source and destination addresses of the next received packet.
   ///
-  /// @param info of [#receiveInfo]; written only when something changed
+  /// @param info from [#receiveInfo]; written only if an address has changed
   public static void travelled(
       QuicChannel channel, ByteBuffer info, InetSocketAddress from, InetSocketAddress to) {
     try {
@@ -193,14 +193,14 @@ public final class ChannelCalls {
     }
   }
 
-  /// The channel's addresses and the ones in `info` are changed together, so the same object says
-  /// that both are as they were; an equal one does not.
+  /// Compares by identity: the channel's addresses and `info` are updated together, so only the
+  /// same object proves that `info` is current.
   @SuppressWarnings("ReferenceEquality")
   private static boolean isOther(@Nullable InetSocketAddress noted, InetSocketAddress now) {
     return noted != now;
   }
 
-  /// The `quiche_recv_info` of a connection; the same one for its life.
+  /// Returns the `quiche_recv_info` of a connection, which is the same for its lifetime.
   public static ByteBuffer receiveInfo(Object connection) {
     try {
       return (ByteBuffer) RECEIVE_INFO.invokeExact(connection);
@@ -217,8 +217,8 @@ public final class ChannelCalls {
     }
   }
 
-  /// Lets Netty see what the packets of a turn have changed: events, streams, datagrams that nobody
-  /// took.
+  /// Lets Netty process the events, streams and unconsumed datagrams of the packets received so
+  /// far.
   public static void process(QuicChannel channel, Object connection) {
     try {
       int guard = (int) GUARD.invokeExact(channel);
@@ -233,7 +233,7 @@ public final class ChannelCalls {
     }
   }
 
-  /// A negative result of quiche's as Netty's exception.
+  /// Converts a quiche error code to Netty's exception.
   public static Exception exception(int result) {
     try {
       return (Exception) EXCEPTION.invokeExact(result);
@@ -242,7 +242,7 @@ public final class ChannelCalls {
     }
   }
 
-  /// Whether a connection cannot go on after this result.
+  /// Returns whether an error code requires closing the connection.
   public static boolean isFatal(int result) {
     try {
       return (boolean) IS_FATAL.invokeExact(result);
@@ -251,12 +251,12 @@ public final class ChannelCalls {
     }
   }
 
-  /// Bytes of a `quiche_send_info`.
+  /// Returns the size of a `quiche_send_info`.
   public static int sendInfoBytes() {
     return SEND_INFO_BYTES;
   }
 
-  /// Where in it the destination is, a `sockaddr`.
+  /// Returns the offset of the destination `sockaddr` in a `quiche_send_info`.
   public static int sendInfoDestination() {
     return SEND_INFO_TO;
   }

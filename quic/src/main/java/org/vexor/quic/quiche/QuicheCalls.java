@@ -6,15 +6,15 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodHandles.Lookup;
 import java.lang.invoke.MethodType;
 
-/// Netty's own bindings to quiche, which it keeps to itself. Event loop only.
+/// Netty's package-private JNI bindings to quiche. Event loop only.
 public final class QuicheCalls {
-  /// Results of quiche's calls (`enum quiche_error`).
+  /// There is no more work to do. This and the following codes are from `enum quiche_error`.
   public static final int DONE = -1;
 
-  /// A datagram is longer than what the path carries.
+  /// A datagram exceeds the path MTU.
   public static final int BUFFER_TOO_SHORT = -2;
 
-  /// There is no such stream, or no more.
+  /// The stream does not exist, or has been freed.
   public static final int INVALID_STREAM_STATE = -7;
 
   public static final int STREAM_STOPPED = -15;
@@ -104,7 +104,7 @@ public final class QuicheCalls {
         Bindings.type("Quiche"), name, MethodType.methodType(result, arguments));
   }
 
-  /// What Netty knows the connection by; the same for the life of an established one.
+  /// Returns Netty's connection object, which does not change once the connection is established.
   public static Object connection(QuicChannel channel) {
     try {
       return (Object) CONNECTION.invokeExact(channel);
@@ -113,7 +113,7 @@ public final class QuicheCalls {
     }
   }
 
-  /// Where quiche has the connection; -1 when it is gone.
+  /// Returns the native address of quiche's connection, or -1 once it is freed.
   public static long address(Object connection) {
     try {
       return (boolean) IS_FREED.invokeExact(connection)
@@ -124,7 +124,7 @@ public final class QuicheCalls {
     }
   }
 
-  /// The number of the next unidirectional stream of this side; used up by asking.
+  /// Allocates the ID of the next locally initiated unidirectional stream.
   public static long nextStream(QuicChannel channel) {
     try {
       return (long) NEXT_ID.invokeExact((Object) IDS.invokeExact(channel), false);
@@ -133,8 +133,7 @@ public final class QuicheCalls {
     }
   }
 
-  /// Makes packets of what quiche has to send, and flushes them; during a turn, leaves that to its
-  /// end.
+  /// Sends and flushes quiche's pending packets. During a read batch, Netty defers that to its end.
   public static void sendAndFlush(QuicChannel channel) {
     try {
       SEND_AND_FLUSH.invokeExact(channel);
@@ -143,10 +142,10 @@ public final class QuicheCalls {
     }
   }
 
-  /// Takes in one packet, which is decrypted in place.
+  /// Processes one received packet, which is decrypted in place.
   ///
-  /// @param info address of a `quiche_recv_info`
-  /// @return how many bytes were taken, or a negative result
+  /// @param info the address of a `quiche_recv_info`
+  /// @return the number of bytes processed, or a negative error code
   public static int receivePacket(long connection, long address, int length, long info) {
     try {
       return (int) PACKET_RECEIVE.invokeExact(connection, address, length, info);
@@ -155,10 +154,10 @@ public final class QuicheCalls {
     }
   }
 
-  /// Makes the next packet.
+  /// Generates the next packet.
   ///
-  /// @param info address of a `quiche_send_info`, which is filled
-  /// @return its length, 0 to try again, [#DONE] when there is none, or another negative result
+  /// @param info the address of a `quiche_send_info` to fill
+  /// @return its length, 0 to retry, [#DONE] if there is none, or another negative error code
   public static int sendPacket(long connection, long address, int capacity, long info) {
     try {
       return (int) PACKET_SEND.invokeExact(connection, address, capacity, info);
@@ -167,7 +166,7 @@ public final class QuicheCalls {
     }
   }
 
-  /// The longest packet that is made now.
+  /// Returns the current maximum UDP payload.
   public static int maxPacketBytes(long connection) {
     try {
       return (int) MAX_PACKET.invokeExact(connection);
@@ -176,9 +175,9 @@ public final class QuicheCalls {
     }
   }
 
-  /// Takes the oldest received datagram out of quiche's queue.
+  /// Removes the oldest received datagram from quiche's queue.
   ///
-  /// @return its length, or [#DONE] when there is none
+  /// @return its length, or [#DONE] if there is none
   public static int receiveDatagram(long connection, long address, int capacity) {
     try {
       return (int) DATAGRAM_RECEIVE.invokeExact(connection, address, capacity);
@@ -187,10 +186,10 @@ public final class QuicheCalls {
     }
   }
 
-  /// Copies a datagram into quiche's queue.
+  /// Copies a datagram into quiche's send queue.
   ///
-  /// @return 0 or more when it was taken, [#DONE] when the queue is full, [#BUFFER_TOO_SHORT], or
-  ///   another negative result
+  /// @return 0 or more on success, [#DONE] if the queue is full, [#BUFFER_TOO_SHORT], or another
+  ///   negative error code
   public static int sendDatagram(long connection, long address, int length) {
     try {
       return (int) DATAGRAM_SEND.invokeExact(connection, address, length);
@@ -199,9 +198,9 @@ public final class QuicheCalls {
     }
   }
 
-  /// Gives bytes to a stream, which it opens when it is new.
+  /// Writes to a stream, opening it if necessary.
   ///
-  /// @return how many were taken, or a negative result
+  /// @return the number of bytes accepted, or a negative error code
   public static int send(long connection, long stream, long address, int length, boolean end) {
     try {
       return (int) STREAM_SEND.invokeExact(connection, stream, address, length, end);
@@ -221,11 +220,11 @@ public final class QuicheCalls {
     }
   }
 
-  /// Reads a stream.
+  /// Reads from a stream.
   ///
-  /// @param endFlag address of a byte, set to whether the stream is at its end
-  /// @param resetCode address of 8 bytes
-  /// @return how many were read, or a negative result
+  /// @param endFlag the address of a byte that receives the FIN flag
+  /// @param resetCode the address of 8 bytes that receive the error code of a reset
+  /// @return the number of bytes read, or a negative error code
   public static int receive(
       long connection, long stream, long address, int capacity, long endFlag, long resetCode) {
     try {
@@ -244,8 +243,8 @@ public final class QuicheCalls {
     }
   }
 
-  /// What could be written to an ended stream of this side, which is nothing to go by; but negative
-  /// when quiche has forgotten it, as all of it is acknowledged, or [#STREAM_STOPPED].
+  /// Returns a stream's send capacity. It is negative once the stream is fully acknowledged and
+  /// freed, and [#STREAM_STOPPED] after STOP_SENDING.
   public static long capacity(long connection, long stream) {
     try {
       return (long) STREAM_CAPACITY.invokeExact(connection, stream);
@@ -254,7 +253,7 @@ public final class QuicheCalls {
     }
   }
 
-  /// Unidirectional streams that the peer allows to open.
+  /// Returns how many more unidirectional streams the peer allows.
   public static long streamsLeft(long connection) {
     try {
       return (long) STREAMS_LEFT.invokeExact(connection);
@@ -263,7 +262,7 @@ public final class QuicheCalls {
     }
   }
 
-  /// Bidirectional streams that the peer allows to open.
+  /// Returns how many more bidirectional streams the peer allows.
   public static long bidirectionalStreamsLeft(long connection) {
     try {
       return (long) REQUESTS_LEFT.invokeExact(connection);
@@ -272,7 +271,8 @@ public final class QuicheCalls {
     }
   }
 
-  /// An iterator over streams with something to read, to be freed; -1 when there is none.
+  /// Returns an iterator over the readable streams, or -1 if there is none. The caller must free
+  /// it.
   public static long readable(long connection) {
     try {
       return (long) READABLE.invokeExact(connection);

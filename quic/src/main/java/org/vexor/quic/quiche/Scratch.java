@@ -8,13 +8,13 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 
-/// Memory that quiche reads from and writes to, and fetches stream numbers into: one for all
-/// connections of an event loop. What is in it is gone at the next call.
+/// Native scratch memory for calls into quiche, shared by the connections of one event loop. Each
+/// call overwrites its contents.
 public final class Scratch {
-  /// Longer than any message may be.
+  /// Larger than any message.
   public static final int CAPACITY_BYTES = 64 * 1024;
 
-  /// Stream numbers fetched at a time.
+  /// The number of stream IDs fetched per call.
   private static final int STREAMS = 128;
 
   private static final int FLAGS_BYTES = 16;
@@ -41,7 +41,7 @@ public final class Scratch {
     buffer = Unpooled.wrappedBuffer(memory.asByteBuffer());
   }
 
-  /// That of the calling event loop.
+  /// Returns the instance of the calling event loop.
   public static Scratch ofThread() {
     return OF_THREAD.get();
   }
@@ -74,13 +74,13 @@ public final class Scratch {
     MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, 0, target, offset, length);
   }
 
-  /// The memory as a buffer, never to be released: others of its kind copy themselves into it
-  /// without making objects.
+  /// Returns the memory as a buffer, into which other buffers copy without allocating. It must not
+  /// be released.
   public ByteBuf buffer() {
     return buffer;
   }
 
-  /// The first bytes, to be lent out.
+  /// Returns a view of the first `length` bytes, valid until the next use of this memory.
   public ByteBuffer lend(int length) {
     return bytes.clear().limit(length);
   }

@@ -1,15 +1,10 @@
-/// Netty's own bindings to quiche, and the parts of Netty's QUIC codec around them, for those of
-/// this floor that speak to quiche past Netty's pipelines.
+/// Access to private members of Netty's QUIC codec, for the packages that bypass its pipelines.
+/// [QuicheCalls] binds quiche's functions, and [ChannelCalls] the state of a read batch. Event loop
+/// only.
 ///
-/// ```
-/// org.vexor.quic.message, org.vexor.quic.direct ─┬▶ QuicheCalls   quiche's functions, by quiche's numbers
-///                                                └▶ ChannelCalls  what Netty's channel and codec note of a turn
-/// ```
-///
-/// This is the only package that uses private members of Netty; [NettyInternals] checks them before
-/// the first endpoint opens. Invariants: nothing is kept here; an address of a connection is good
-/// until the next call that may end the connection. Event loop only. Entry types: [QuicheCalls],
-/// [ChannelCalls]. Knows nothing else of Vexor. Facts: quiche's `quiche.h`.
+/// No other package uses Netty's private members; [NettyInternals] checks them before the first
+/// endpoint opens. A connection's native address is valid only until the next call that may close
+/// the connection. See `quiche.h`.
 @NullMarked
 package org.vexor.quic.quiche;
 

@@ -5,16 +5,16 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Connection ids with which a packet may have begun that was not delivered: it does not say how
-/// long its own is.
+/// Extracts the candidate connection IDs from a packet quoted in an ICMP error. A short header does
+/// not encode the length of its ID, so there is one candidate per length.
 final class QuotedIds {
-  /// Bytes of an id that nobody guesses; shorter ones prove nothing.
+  /// A shorter ID could be guessed by an off-path attacker.
   private static final int UNGUESSABLE_BYTES = 8;
 
   /// RFC 9000 §17.2.
   private static final int LONGEST_BYTES = 20;
 
-  /// Bit of a packet's first byte: long header, which only handshakes have (RFC 9000 §17.2).
+  /// The header form bit, which is set only during the handshake (RFC 9000 §17.2).
   private static final int LONG_HEADER = 0x80;
 
   private QuotedIds() {}

@@ -2,15 +2,15 @@ package org.vexor.quic.silence;
 
 import java.time.Duration;
 
-/// How long a peer may be silent.
+/// The intervals of dead peer detection.
 ///
-/// @param first until it is asked for a sign of life; doubled with each answer as long as it sends
-///   nothing else
-/// @param longest that this grows to
-/// @param lost without any answer after which it is given up
+/// @param first the silence before the first probe; it doubles with each answered probe while the
+///   peer sends nothing else
+/// @param longest the maximum probe interval
+/// @param lost the silence after which the peer is considered dead
 public record SilenceTimes(Duration first, Duration longest, Duration lost) {
-  /// A little longer than the interval at which Vexor's own clients send something (500 ms), so
-  /// that those are asked only when they are gone; and as seldom as NATs forget a flow at the most.
+  /// The first interval just exceeds the 500 ms keep-alive of Vexor's clients, so that live ones
+  /// are never probed. The maximum is the shortest common NAT timeout.
   private static final Duration FIRST = Duration.ofMillis(600);
 
   private static final Duration LONGEST = Duration.ofSeconds(30);
@@ -26,7 +26,7 @@ public record SilenceTimes(Duration first, Duration longest, Duration lost) {
     }
   }
 
-  /// The usual times, with this one until a peer is lost.
+  /// Returns the default probe intervals with this timeout.
   public static SilenceTimes lostAfter(Duration lost) {
     return new SilenceTimes(FIRST, LONGEST, lost);
   }

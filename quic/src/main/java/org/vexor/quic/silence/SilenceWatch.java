@@ -13,18 +13,18 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// The watched peers of one datagram channel. On its event loop.
+/// Dead peer detection for the connections of one datagram channel. Event loop only.
 public final class SilenceWatch {
-  /// How exactly silences are measured.
+  /// The resolution of silence measurements.
   private static final long LOOK_MS = 50;
 
   private final LongSupplier clockNs;
 
-  /// Each knows its place, so that one of thousands can go without a search.
+  /// Each peer stores its index, so that removal takes constant time.
   private final List<SilentPeer> peers = new ArrayList<>();
 
-  /// Those who were asked, by the id with which packets to them begin: thousands may share an
-  /// address, and each answer that a port is closed concerns one.
+  /// The peers with an outstanding probe, by destination connection ID. Thousands may share an
+  /// address, and each ICMP error concerns only one.
   private final Map<QuicConnectionAddress, SilentPeer> asked = new HashMap<>();
 
   private Optional<Future<?>> looks = Optional.empty();
@@ -33,9 +33,9 @@ public final class SilenceWatch {
     this.clockNs = clockNs;
   }
 
-  /// Begins to watch a peer, which was just heard from, until [#remove].
+  /// Starts monitoring a peer, counting its silence from now, until [#remove].
   ///
-  /// @param loop of the channel
+  /// @param loop the channel's event loop
   public SilentPeer add(EventLoop loop, SilentPeer.Connection connection, SilenceTimes times) {
     var peer = new SilentPeer(connection, times, clockNs.getAsLong());
     peer.place = peers.size();
@@ -48,7 +48,7 @@ public final class SilenceWatch {
     return peer;
   }
 
-  /// Ends the watch over a peer whose connection is over.
+  /// Stops monitoring a peer whose connection has closed.
   public void remove(SilentPeer peer) {
     if (peer.place < 0) {
       return;
@@ -73,7 +73,7 @@ public final class SilenceWatch {
 
   void look() {
     long nowNs = clockNs.getAsLong();
-    // Backwards: one that is gone meanwhile leaves its place to one that was looked at before.
+    // Iterate backwards: a peer that is removed meanwhile is replaced by one already visited.
     for (int i = peers.size() - 1; i >= 0; i--) {
       SilentPeer peer = peers.get(i);
       if (peer.hasMoved()) {
@@ -89,10 +89,10 @@ public final class SilenceWatch {
     }
   }
 
-  /// A host answered that a packet of this channel found no open port.
+  /// Handles an ICMP port unreachable error for a packet of this channel.
   ///
-  /// @param to where it went
-  /// @param quoted how it began
+  /// @param to the packet's destination
+  /// @param quoted the start of the packet
   public void undelivered(InetSocketAddress to, ByteBuffer quoted) {
     Map<QuicConnectionAddress, byte[]> ids = QuotedIds.of(quoted);
     for (QuicConnectionAddress id : ids.keySet()) {

@@ -5,20 +5,19 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 
-/// One watched peer. On its connection's event loop.
+/// The liveness state of one peer. Event loop only.
 public final class SilentPeer {
-  /// Questions in a row that find a peer's port closed until it is gone, and the time between them:
-  /// 2 s. One that a router gave another port is heard from there before that, also over a long
-  /// way: Vexor's own clients send something every 500 ms. Questions count, not time, which also
-  /// passes while this side stands still.
+  /// A peer is dead after this many consecutive probes, 2 s in all, cause port unreachable errors.
+  /// After a NAT rebinding, a packet from its new port arrives sooner: Vexor's clients send every
+  /// 500 ms. Probes are counted instead of time, which also passes while this process is paused.
   private static final int REFUSALS = 9;
 
   private static final long BETWEEN_REFUSALS_NS = 250_000_000;
 
-  /// Where it is in the watch's list; negative when it is no longer.
+  /// The index in the list of [SilenceWatch]; negative after removal.
   int place;
 
-  /// Under which the watch knows it, while it is asked.
+  /// The key in the table of probed peers, while a probe is outstanding.
   Optional<QuicConnectionAddress> id = Optional.empty();
 
   final Connection connection;
@@ -30,28 +29,28 @@ public final class SilentPeer {
   private long pauseNs;
   private boolean asked;
 
-  /// The last question was.
+  /// Whether the last probe caused a port unreachable error.
   private boolean refused;
 
   private int refusals;
 
-  /// What is known of a connection, and done to it.
+  /// The operations that dead peer detection needs on a connection.
   public interface Connection {
-    /// The peer's address now.
+    /// Returns the peer's current address.
     InetSocketAddress address();
 
-    /// Whether this is the id that the peer chose and packets to it begin with.
+    /// Returns whether `id` is the destination connection ID of packets to the peer.
     boolean isPeerId(byte[] id);
 
-    /// That id; empty when only [#isPeerId] can tell.
+    /// Returns that connection ID, or empty if only [#isPeerId] is supported.
     default Optional<QuicConnectionAddress> peerId() {
       return Optional.empty();
     }
 
-    /// Makes the peer acknowledge something.
+    /// Sends an ack-eliciting probe.
     void ask();
 
-    /// It is gone.
+    /// Closes the connection because the peer is dead.
     void gone(String why);
   }
 
@@ -72,7 +71,7 @@ public final class SilentPeer {
     refusals = 0;
   }
 
-  /// A packet came. Once a turn is enough.
+  /// Records that a packet arrived. One call per read batch is enough.
   public void heard() {
     heard = true;
     refusals = 0;
@@ -82,7 +81,7 @@ public final class SilentPeer {
     if (heard) {
       heard = false;
       heardNs = nowNs;
-      // The first that comes after a question is the answer; what comes unasked is life.
+      // A mere response to a probe doubles the interval; other traffic resets it.
       pauseNs = asked ? Math.min(2 * pauseNs, times.longest().toNanos()) : times.first().toNanos();
       asked = false;
       return;
@@ -106,7 +105,7 @@ public final class SilentPeer {
     return asked;
   }
 
-  /// A packet for it found no open port.
+  /// Handles a port unreachable error for a packet to this peer.
   void undelivered(InetSocketAddress to) {
     if (asked && !heard && !refused && address.equals(to)) {
       refused = true;

@@ -1,16 +1,11 @@
-/// Notices peers that are gone without a word, such as a process that was killed, long before the
-/// idle time-out would.
+/// Dead peer detection: finds peers that vanished without closing, such as a killed process, long
+/// before the idle timeout. Start with [SilenceWatch]. Event loop only.
 ///
-/// ```
-/// nothing came for a while ─▶ a sign of life is asked for ─▶ answered: asked again later and later
-///                                                        ├▶ ICMP port unreachable, for 2 s, quoting what only we sent ─▶ gone
-///                                                        └▶ nothing at all for long ─▶ gone
-/// ```
+/// A silent peer is probed, at growing intervals while it responds. It is dead if its probes cause
+/// ICMP port unreachable errors for 2 s, or if it stays silent until the timeout.
 ///
-/// Invariants: no ICMP message ends a connection whose peer is heard from, or that quotes another
-/// connection's id; who cannot see the packets cannot know that id (RFC 9000 §21.5 on off-path
-/// attackers). A peer that is idle costs a packet and its acknowledgement at ever longer intervals.
-/// Entry type: [SilenceWatch]. Event loop only; knows nothing of what the sign of life is.
+/// An ICMP error counts only if the peer is silent and the error quotes its connection ID, which an
+/// off-path attacker cannot know (RFC 9000 §21.5).
 @NullMarked
 package org.vexor.quic.silence;
 

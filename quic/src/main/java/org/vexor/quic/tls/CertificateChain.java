@@ -9,18 +9,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Puts certificates into the order that peers expect: that of the key first, then each the issuer
-/// of the one before (RFC 8446 §4.4.2).
+/// Orders certificates as TLS expects: the leaf first, each followed by its issuer (RFC 8446
+/// §4.4.2).
 final class CertificateChain {
   private static final byte[] PROBE = "which of these is it?".getBytes(StandardCharsets.US_ASCII);
 
   private CertificateChain() {}
 
-  /// The order for an endpoint.
+  /// Returns the ordered chain, or empty if the key matches no certificate.
   ///
-  /// @param key of the endpoint's own certificate
-  /// @param given in any order; those that lead nowhere come last
-  /// @return empty when the key belongs to none of them
+  /// @param key the private key of the leaf
+  /// @param given certificates in any order; those outside the chain are appended
   static Optional<List<X509Certificate>> of(PrivateKey key, List<X509Certificate> given) {
     Optional<X509Certificate> own = given.stream().filter(each -> belongs(key, each)).findFirst();
     if (own.isEmpty()) {
@@ -58,7 +57,7 @@ final class CertificateChain {
       signature.update(PROBE);
       return signature.verify(signed);
     } catch (GeneralSecurityException _) {
-      return false; // a certificate of another kind of key
+      return false; // The certificate has another type of key.
     }
   }
 }

@@ -10,8 +10,8 @@ import java.security.PublicKey;
 import java.util.ArrayList;
 import java.util.Collection;
 
-/// The extensions of certificates (RFC 5280 §4.2) that strict clients ask for: OpenSSL with
-/// `-x509_strict`, and so Python from 3.13 on; Apple's systems.
+/// The X.509 extensions (RFC 5280 §4.2) that strict clients require: OpenSSL with `-x509_strict`,
+/// and therefore Python 3.13 and later, and Apple's systems.
 final class CertificateExtension {
   private static final byte[] SUBJECT_KEY = Der.oid(0x55, 0x1d, 0x0e);
   private static final byte[] AUTHORITY_KEY = Der.oid(0x55, 0x1d, 0x23);
@@ -22,17 +22,18 @@ final class CertificateExtension {
   private static final byte[] SERVER = Der.oid(0x2b, 0x06, 0x01, 0x05, 0x05, 0x07, 0x03, 0x01);
   private static final byte[] TRUE = {Der.BOOLEAN, 1, (byte) 0xff};
 
-  /// keyCertSign and cRLSign; digitalSignature (§4.2.1.3), each with its unused bits.
+  /// Key usages (§4.2.1.3), each after its count of unused bits: keyCertSign with cRLSign, and
+  /// digitalSignature.
   private static final byte[] SIGNS_CERTIFICATES = {1, 0x06};
 
   private static final byte[] SIGNS_HANDSHAKES = {7, (byte) 0x80};
 
-  /// Of a SubjectPublicKeyInfo on P-256: the point, without its algorithm.
+  /// The size of the point at the end of a P-256 SubjectPublicKeyInfo.
   private static final int POINT_BYTES = 65;
 
   private CertificateExtension() {}
 
-  /// An authority's.
+  /// Returns the extensions of a CA certificate.
   static byte[][] ofAuthority(PublicKey own) {
     return new byte[][] {
       critical(BASIC_CONSTRAINTS, value(Der.SEQUENCE, TRUE)),
@@ -41,7 +42,7 @@ final class CertificateExtension {
     };
   }
 
-  /// A server's.
+  /// Returns the extensions of a server certificate.
   static byte[][] ofServer(
       PublicKey own,
       PublicKey authority,
@@ -60,7 +61,7 @@ final class CertificateExtension {
     };
   }
 
-  /// The first method of §4.2.1.2.
+  /// Derives a key identifier by the first method of §4.2.1.2.
   private static byte[] identifier(PublicKey key) {
     byte[] encoded = key.getEncoded();
     try {

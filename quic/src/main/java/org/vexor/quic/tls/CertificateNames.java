@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What a server's certificate says that it may be called (subjectAltName).
+/// The subject alternative names of a server certificate.
 ///
-/// @param names of hosts, in lower case; `*.example.com` stands for one label
+/// @param names lower-case DNS names; the wildcard of `*.example.com` matches one label
 public record CertificateNames(Set<String> names, Set<InetAddress> addresses) {
   private static final int DNS = 2;
   private static final int ADDRESS = 7;
@@ -36,11 +36,11 @@ public record CertificateNames(Set<String> names, Set<InetAddress> addresses) {
       Collection<List<?>> all = certificate.getSubjectAlternativeNames();
       return all == null ? List.of() : all;
     } catch (CertificateParsingException _) {
-      return List.of(); // clients will find none either
+      return List.of(); // Clients cannot parse them either.
     }
   }
 
-  /// As people write them, with commas between.
+  /// Returns the names and addresses, separated by commas.
   @Override
   public String toString() {
     return Stream.concat(names.stream(), addresses.stream().map(InetAddress::getHostAddress))

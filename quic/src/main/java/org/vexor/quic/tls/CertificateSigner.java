@@ -18,19 +18,19 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import javax.security.auth.x500.X500Principal;
 
-/// Signs certificates with a key on P-256 (RFC 5280 §4.1).
+/// Signs certificates with a P-256 key (RFC 5280 §4.1).
 ///
-/// @param issuer the name that the signing key goes by
+/// @param issuer the subject name of the signing key
 record CertificateSigner(X500Principal issuer, PrivateKey key, SecureRandom random) {
   private static final byte[] ECDSA_WITH_SHA256 =
       value(Der.SEQUENCE, Der.oid(0x2a, 0x86, 0x48, 0xce, 0x3d, 0x04, 0x03, 0x02));
   private static final byte[] VERSION_3 = {Der.INTEGER, 1, 2};
   private static final int SERIAL_BITS = 63;
 
-  /// Clocks differ.
+  /// Allows for clock skew.
   private static final Duration BACKDATED = Duration.ofHours(1);
 
-  /// Dates before 2050 have a form of their own (§4.1.2.5).
+  /// Dates from 2050 on use GeneralizedTime instead of UTCTime (§4.1.2.5).
   private static final Instant LONG_YEARS = Instant.parse("2050-01-01T00:00:00Z");
 
   X509Certificate sign(

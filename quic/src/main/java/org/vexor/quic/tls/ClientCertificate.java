@@ -2,16 +2,16 @@ package org.vexor.quic.tls;
 
 import io.netty.handler.ssl.ClientAuth;
 
-/// What a server does about its clients' certificates.
+/// Whether a server requests client certificates.
 public enum ClientCertificate {
-  /// Does not ask.
+  /// No certificate is requested.
   IGNORED(ClientAuth.NONE),
 
-  /// Asks, and serves those who have none as nobody in particular: a Solana node's way.
+  /// A certificate is requested, and clients without one are anonymous, as on a Solana node.
   REQUESTED(ClientAuth.OPTIONAL),
 
-  /// Refuses those who have none. The client's own handshake succeeds first; it learns of the
-  /// refusal by a close with TLS alert 116.
+  /// Clients without a certificate are refused. Their own handshake succeeds first, and the
+  /// connection then closes with TLS alert 116.
   REQUIRED(ClientAuth.REQUIRE);
 
   private final ClientAuth netty;

@@ -5,8 +5,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// The few DER encodings (ITU-T X.690) that certificates are made of. Values longer than 65,535
-/// bytes do not occur in one.
+/// The subset of DER (ITU-T X.690) that certificates need, for values of up to 65,535 bytes.
 final class Der {
   static final int BOOLEAN = 0x01;
   static final int INTEGER = 0x02;
@@ -30,7 +29,7 @@ final class Der {
 
   private Der() {}
 
-  /// A value made of `parts` one after another.
+  /// Encodes the concatenation of `parts` as one value.
   static byte[] value(int tag, byte[]... parts) {
     int length = 0;
     for (byte[] part : parts) {
@@ -58,7 +57,7 @@ final class Der {
     return value(tag, ascii.getBytes(StandardCharsets.US_ASCII));
   }
 
-  /// An object identifier, by the bytes of its encoding.
+  /// Encodes an object identifier from its content bytes.
   static byte[] oid(int... bytes) {
     byte[] content = new byte[bytes.length];
     for (int i = 0; i < bytes.length; i++) {
@@ -67,9 +66,9 @@ final class Der {
     return value(OBJECT_IDENTIFIER, content);
   }
 
-  /// The content of the next value of `from`, which is then behind it.
+  /// Returns the content of the next value, and advances `from` past it.
   ///
-  /// @throws IllegalArgumentException when that has another tag, or is cut short
+  /// @throws IllegalArgumentException if the value has another tag or is truncated
   static ByteBuffer read(ByteBuffer from, int tag) {
     try {
       int found = from.get() & 0xff;
@@ -87,12 +86,12 @@ final class Der {
         return content;
       }
     } catch (BufferUnderflowException | IndexOutOfBoundsException | ArithmeticException _) {
-      // Said below.
+      // Reported below.
     }
     throw new IllegalArgumentException("malformed DER: expected a complete value with tag " + tag);
   }
 
-  /// A bit string of whole bytes.
+  /// Encodes a bit string without unused bits.
   static byte[] bits(byte[] bytes) {
     return value(BIT_STRING, new byte[] {0}, bytes);
   }

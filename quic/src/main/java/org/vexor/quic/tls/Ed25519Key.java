@@ -6,11 +6,11 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/// An Ed25519 public key, the name by which Solana nodes know each other.
+/// An Ed25519 public key, which is the identity of a Solana node.
 public final class Ed25519Key {
   public static final int LENGTH_BYTES = 32;
 
-  /// SubjectPublicKeyInfo of RFC 8410 §4 up to the key itself.
+  /// The bytes of a SubjectPublicKeyInfo that precede the key (RFC 8410 §4).
   private static final byte[] SPKI_PREFIX = HexFormat.of().parseHex("302a300506032b6570032100");
 
   private final byte[] bytes;
@@ -19,9 +19,9 @@ public final class Ed25519Key {
     this.bytes = bytes;
   }
 
-  /// From its 32 bytes, which are copied.
+  /// Copies a key.
   ///
-  /// @throws IllegalArgumentException when there are not 32
+  /// @throws IllegalArgumentException if it does not have 32 bytes
   public static Ed25519Key of(byte[] bytes) {
     if (bytes.length != LENGTH_BYTES) {
       throw new IllegalArgumentException(
@@ -30,7 +30,7 @@ public final class Ed25519Key {
     return new Ed25519Key(bytes.clone());
   }
 
-  /// The key that a certificate is about; empty when it is of another kind.
+  /// Returns a certificate's public key, or empty if that is not Ed25519.
   public static Optional<Ed25519Key> of(X509Certificate certificate) {
     return of(certificate.getPublicKey());
   }
@@ -47,7 +47,7 @@ public final class Ed25519Key {
         : Optional.empty();
   }
 
-  /// A copy of the 32 bytes.
+  /// Returns a copy of the 32 bytes.
   public byte[] bytes() {
     return bytes.clone();
   }
@@ -62,7 +62,7 @@ public final class Ed25519Key {
     return Arrays.hashCode(bytes);
   }
 
-  /// 64 hexadecimal digits.
+  /// Returns 64 hexadecimal digits.
   @Override
   public String toString() {
     return HexFormat.of().formatHex(bytes);

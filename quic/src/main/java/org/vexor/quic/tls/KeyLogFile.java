@@ -9,7 +9,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import javax.net.ssl.SSLEngine;
 
-/// Writes TLS secrets to a file in NSS format, readable by its owner alone.
+/// Writes TLS secrets in the NSS key log format, to a file that only its owner can read.
 final class KeyLogFile implements BoringSSLKeylog {
   private static final System.Logger LOG = System.getLogger(KeyLogFile.class.getName());
 

@@ -24,20 +24,21 @@ import java.util.Set;
 import javax.security.auth.x500.X500Principal;
 import org.vexor.base.DurableFile;
 
-/// An authority made up on the spot and one certificate of it, for servers without a public name:
-/// clients are given `ca.pem`, which stays when the certificate is renewed. ECDSA on P-256, which
-/// every TLS library takes.
+/// A self-signed CA and one server certificate, for servers without a public name. Clients trust
+/// `ca.pem`, which stays valid when the certificate is renewed. Keys are ECDSA P-256, which every
+/// TLS library supports.
 public final class LocalAuthority {
   private static final X500Principal SERVER = new X500Principal("CN=Vexor proxy");
   private static final Duration AUTHORITY_LIFE = Duration.ofDays(3_650);
 
-  /// Apple's systems take no server's certificate of more than 825 days.
+  /// Apple's systems reject server certificates that are valid for more than 825 days.
   private static final Duration SERVER_LIFE = Duration.ofDays(820);
 
-  /// Before its end; servers run for months.
+  /// A certificate is renewed this long before it expires, because servers run for months.
   private static final Duration RENEWED = Duration.ofDays(90);
 
-  /// Names, and addresses. A handshake carries them all, and temporary addresses of IPv6 never end.
+  /// Bounds the names, and the addresses, that a renewal keeps. Every handshake carries them, and
+  /// temporary IPv6 addresses would accumulate.
   private static final int MOST_KEPT = 16;
 
   private static final int LINE_CHARACTERS = 64;
@@ -57,10 +58,10 @@ public final class LocalAuthority {
     this.server = server;
   }
 
-  /// Makes up keys and certificates.
+  /// Generates the keys and certificates.
   ///
-  /// @param names of the server, such as `localhost`
-  /// @param addresses that it is reached at
+  /// @param names the server's DNS names, such as `localhost`
+  /// @param addresses the server's IP addresses
   public static LocalAuthority create(
       Collection<String> names,
       Collection<InetAddress> addresses,
@@ -112,7 +113,7 @@ public final class LocalAuthority {
         authority, Optional.of(key), new TlsIdentity(own.getPrivate(), List.of(server)));
   }
 
-  /// Whether clients that know the server by any of these get in, now and for a while.
+  /// Returns whether the certificate covers these names and addresses, and is not due for renewal.
   public boolean isGoodFor(
       Collection<String> names, Collection<InetAddress> addresses, Instant now) {
     CertificateNames known = server.names();
@@ -121,10 +122,10 @@ public final class LocalAuthority {
         && now.plus(RENEWED).isBefore(server.validUntil());
   }
 
-  /// Another certificate by the same authority, good for these and, of what the old one is good
-  /// for, as much as a certificate should carry.
+  /// Issues a new certificate for these names and addresses, and for a bounded number of the old
+  /// ones.
   ///
-  /// @return empty where the authority's own key is not known
+  /// @return empty if the CA's private key is not available
   public Optional<LocalAuthority> renewed(
       Collection<String> names,
       Collection<InetAddress> addresses,
@@ -148,20 +149,20 @@ public final class LocalAuthority {
     return all;
   }
 
-  /// What clients have to trust.
+  /// Returns the CA certificate, which clients must trust.
   public X509Certificate authority() {
     return authority;
   }
 
-  /// What the server shows.
+  /// Returns the server's certificate and key.
   public TlsIdentity server() {
     return server;
   }
 
-  /// Reads what [#save] wrote, so that clients keep their `ca.pem`.
+  /// Loads the files written by [#save], so that clients keep their `ca.pem`.
   ///
-  /// @return empty when the folder has no such files
-  /// @throws IllegalArgumentException when they are damaged
+  /// @return empty if the directory has no such files
+  /// @throws IllegalArgumentException if they are damaged
   public static Optional<LocalAuthority> load(Path folder) {
     if (!Files.exists(folder.resolve(CERTIFICATE))) {
       return Optional.empty();
@@ -199,8 +200,8 @@ public final class LocalAuthority {
     }
   }
 
-  /// Writes `ca.pem`, `cert.pem` and the keys to both, `ca-key.pem` and `key.pem`, which are for
-  /// the owner's eyes only.
+  /// Writes `ca.pem`, `cert.pem` and their keys `ca-key.pem` and `key.pem`, which only the owner
+  /// can read.
   public void save(Path folder) throws IOException {
     try {
       DurableFile.createDirectories(folder);

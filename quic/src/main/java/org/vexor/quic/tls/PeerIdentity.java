@@ -7,9 +7,9 @@ import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
-/// Who the peer proved to be.
+/// The authenticated identity of a peer.
 ///
-/// @param certificates its own first; empty for a client that showed none
+/// @param certificates its chain, leaf first; empty for a client without a certificate
 /// @param untrustedIssuer CAs are configured but none issued the certificate, so only its key is
 ///   authenticated
 public record PeerIdentity(List<X509Certificate> certificates, boolean untrustedIssuer) {
@@ -21,7 +21,7 @@ public record PeerIdentity(List<X509Certificate> certificates, boolean untrusted
     certificates = List.copyOf(certificates);
   }
 
-  /// Of a handshake that is over; also right for a resumed session.
+  /// Reads the identity of a completed handshake or a resumed session.
   static PeerIdentity of(SSLEngine engine) {
     boolean asked =
         engine.getUseClientMode() || engine.getNeedClientAuth() || engine.getWantClientAuth();
@@ -38,8 +38,7 @@ public record PeerIdentity(List<X509Certificate> certificates, boolean untrusted
     }
   }
 
-  /// The Ed25519 key of the peer's own certificate; empty when it showed none, or one of another
-  /// kind.
+  /// Returns the key of the leaf certificate, or empty if there is none or it is not Ed25519.
   public Optional<Ed25519Key> ed25519() {
     return certificates.isEmpty() ? Optional.empty() : Ed25519Key.of(certificates.getFirst());
   }

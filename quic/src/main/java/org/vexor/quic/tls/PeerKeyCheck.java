@@ -17,10 +17,11 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// Believes Ed25519 keys instead of authorities. A connection may pin one key; the pins of engines
-/// go with the engines.
+/// A trust manager that accepts Ed25519 keys instead of CAs. Each connection may pin one key, which
+/// is held as long as its engine.
 ///
-/// It names no accepted issuers: a client that is told of some sends only a certificate of theirs.
+/// It lists no accepted issuers, because a client would then send only a certificate from one of
+/// them.
 final class PeerKeyCheck extends X509ExtendedTrustManager {
   private final Optional<Ed25519Key> defaultPin;
   private final Map<SSLEngine, Ed25519Key> pins = Collections.synchronizedMap(new WeakHashMap<>());
@@ -64,20 +65,20 @@ final class PeerKeyCheck extends X509ExtendedTrustManager {
     }
   }
 
-  /// As [#of], for a server.
+  /// Like [#of], but also for a server that trusts CAs and any client key.
   static Optional<PeerKeyCheck> ofServer(PeerTrust trust) {
     return trust instanceof PeerTrust.Authorities named && named.orAnyClientKey()
         ? Optional.of(new PeerKeyCheck(trust))
         : of(trust);
   }
 
-  /// What checks the peers of a context; empty where authorities are trusted instead.
+  /// Returns the trust manager for key-based trust, or empty if CAs are trusted.
   static Optional<PeerKeyCheck> of(PeerTrust trust) {
     return trust.byKey() ? Optional.of(new PeerKeyCheck(trust)) : Optional.empty();
   }
 
-  /// Who the peer of a finished handshake is; empty when it is not the one that was pinned, which a
-  /// resumed session would not have noticed.
+  /// Returns the peer of a completed handshake, or empty if it does not have the pinned key. The
+  /// check is repeated here because a resumed session skips the trust manager.
   static Optional<PeerIdentity> verify(Optional<PeerKeyCheck> keys, SSLEngine engine) {
     PeerIdentity peer = PeerIdentity.of(engine);
     if (keys.isPresent() && keys.get().issuers.isPresent()) {
@@ -95,7 +96,7 @@ final class PeerKeyCheck extends X509ExtendedTrustManager {
     pins.put(engine, key);
   }
 
-  /// The key that the peer of this connection must have.
+  /// Returns the key that the peer of this connection must have.
   Optional<Ed25519Key> pinOf(SSLEngine engine) {
     return Optional.ofNullable(pins.get(engine)).or(() -> defaultPin);
   }

@@ -12,15 +12,15 @@ import java.util.List;
 /// Reads certificates and private keys from PEM files (RFC 7468), which may hold both. Netty's own
 /// reader refuses Ed25519 keys.
 final class PemFiles {
-  /// OpenSSL knows three labels for it.
+  /// The three labels that OpenSSL accepts for a certificate.
   private static final List<String> CERTIFICATES =
       List.of("CERTIFICATE", "X509 CERTIFICATE", "TRUSTED CERTIFICATE");
 
   private PemFiles() {}
 
-  /// All certificates of a file, in its order.
+  /// Returns all certificates of a file, in order.
   ///
-  /// @throws IllegalArgumentException when it has none, or a damaged one
+  /// @throws IllegalArgumentException if it has none, or one is malformed
   static List<X509Certificate> certificates(Path file) {
     try {
       CertificateFactory factory = CertificateFactory.getInstance("X.509");
@@ -33,7 +33,7 @@ final class PemFiles {
         }
       }
       if (certificates.isEmpty() && sections.stream().allMatch(PemFiles::isBundle)) {
-        // PKCS#7, or DER as it is.
+        // The file is PKCS#7 or plain DER.
         factory.generateCertificates(new ByteArrayInputStream(content)).stream()
             .map(X509Certificate.class::cast)
             .forEach(certificates::add);
@@ -61,10 +61,9 @@ final class PemFiles {
     return section.label().equals("PKCS7");
   }
 
-  /// The private key of a file: Ed25519, EC or RSA, in PKCS#8, PKCS#1 or SEC 1, not encrypted.
+  /// Returns the unencrypted private key of a file: Ed25519, EC or RSA, in PKCS#8, PKCS#1 or SEC 1.
   ///
-  /// @throws IllegalArgumentException when it has none, or another; the message says how to convert
-  ///   it
+  /// @throws IllegalArgumentException if it has no such key; the message says how to convert it
   static PrivateKey privateKey(Path file) {
     List<PemSection> sections = PemSection.parse(PemSection.bytes(file));
     try {

@@ -12,22 +12,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.vexor.base.text.UserFile;
 
-/// What stands between a BEGIN and its END in a PEM text (RFC 7468). Text around sections means
-/// nothing.
+/// One BEGIN/END block of a PEM file (RFC 7468). Text outside the blocks is ignored.
 ///
 /// @param label such as `CERTIFICATE`
-/// @param encrypted whether a password is needed, by the headers of RFC 1421 or by the label
-/// @param text in base64
+/// @param encrypted whether the label or the RFC 1421 headers say that it needs a password
+/// @param text the base64 content
 record PemSection(String label, boolean encrypted, String text) {
   private static final Pattern SECTION =
       Pattern.compile("-----BEGIN ([^-\r\n]*)-----(.*?)-----END \\1-----", Pattern.DOTALL);
 
-  /// Lines `Name: value` before the content, such as OpenSSL's older form of encryption has.
+  /// The `Name: value` lines before the content, as in OpenSSL's legacy encrypted keys.
   private static final Pattern HEADERS = Pattern.compile("^\\s*(?:[\\w-]+:[^\r\n]*\\s+)+");
 
-  /// What it says.
+  /// Decodes the content.
   ///
-  /// @throws IllegalArgumentException when it is damaged
+  /// @throws IllegalArgumentException if it is not valid base64
   byte[] content() {
     try {
       return Base64.getMimeDecoder().decode(text);
@@ -63,7 +62,7 @@ record PemSection(String label, boolean encrypted, String text) {
     }
   }
 
-  /// In words, as the message of some is the file's name alone.
+  /// Describes the failure; the message of some exceptions is only the file name.
   private static String reason(IOException e) {
     return switch (e) {
       case NoSuchFileException _ -> "no such file";

@@ -11,9 +11,9 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.List;
 import java.util.Optional;
 
-/// Private keys in the forms that are about: PKCS#8 (certbot, OpenSSL 3), PKCS#1 of RSA and SEC 1
-/// of elliptic curves (acme.sh, lego, Caddy, step, older OpenSSL). The JDK reads the first alone,
-/// in which the others are wrapped.
+/// Decodes private keys in the common formats: PKCS#8 (certbot, OpenSSL 3), and PKCS#1 for RSA and
+/// SEC 1 for EC (acme.sh, lego, Caddy, step, older OpenSSL). The JDK reads only PKCS#8, so the
+/// others are wrapped in it.
 final class PrivateKeys {
   private static final List<String> KINDS = List.of("Ed25519", "EC", "RSA");
   private static final String PKCS8 = "PRIVATE KEY";
@@ -30,9 +30,9 @@ final class PrivateKeys {
 
   private PrivateKeys() {}
 
-  /// The first key among the sections of a file; empty when there is none.
+  /// Returns the first private key among the blocks, if any.
   ///
-  /// @throws IllegalArgumentException when it cannot be used; the message says why, without the key
+  /// @throws IllegalArgumentException if it is unusable; the message never contains the key
   static Optional<PrivateKey> first(List<PemSection> sections) {
     for (PemSection each : sections) {
       if (each.label().endsWith(PKCS8)) {
@@ -59,7 +59,8 @@ final class PrivateKeys {
     return value(Der.SEQUENCE, VERSION_0, algorithm, value(Der.OCTET_STRING, key));
   }
 
-  /// From ECPrivateKey (RFC 5915 §3): version, key, curve.
+  /// Extracts the curve from an ECPrivateKey (RFC 5915 §3), where it follows the version and the
+  /// key.
   private static byte[] curve(byte[] encoded) {
     ByteBuffer inside = Der.read(ByteBuffer.wrap(encoded), Der.SEQUENCE);
     ByteBuffer _ = Der.read(inside, Der.INTEGER);

@@ -11,12 +11,12 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.BoundedMaps;
 
-/// Shows one identity whatever is asked for. BoringSSL asks for key types by names that differ by
-/// version and side (`EC`, `EdDSA`, `Ed25519`, `ED25519`), and the JDK's own managers then find
-/// nothing: a client would come without its certificate, and nobody would say so.
+/// A key manager that presents one identity for any requested key type. BoringSSL's names for key
+/// types vary by version and side (`EC`, `EdDSA`, `Ed25519`, `ED25519`). The JDK's key managers
+/// would then find no key, and a client would silently send no certificate.
 final class SingleIdentity extends X509ExtendedKeyManager {
-  /// A handshake asks for the key and for the certificates by this name, one after the other; what
-  /// was exchanged between is known under its old name a little longer.
+  /// A handshake fetches the key and the chain by alias in two calls. Recent aliases are kept, so
+  /// that a rotation between the calls cannot mix two identities.
   private static final int REMEMBERED = 4;
 
   private final TlsIdentity identity;

@@ -10,9 +10,8 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 
-/// The certificate that Solana nodes show each other: X.509 in form, its only content the Ed25519
-/// key of the identity. Its signature is no signature; what proves the identity is that TLS signs
-/// the handshake with the key.
+/// The dummy X.509 certificate of Solana nodes, whose only meaningful content is the Ed25519
+/// identity key. Its signature is invalid; the TLS handshake signature proves the identity.
 final class SolanaCertificate {
   private static final byte[] ED25519 = {0x2b, 0x65, 0x70};
   private static final byte[] COMMON_NAME = {0x55, 0x04, 0x03};
@@ -23,9 +22,9 @@ final class SolanaCertificate {
 
   private SolanaCertificate() {}
 
-  /// The bytes that Agave would make for the same key.
+  /// Returns the same bytes as Agave does for this key.
   ///
-  /// @param publicKey 32 bytes of an Ed25519 key
+  /// @param publicKey the 32 bytes of an Ed25519 key
   static byte[] encode(byte[] publicKey) {
     byte[] serial = filled(8, 1);
     byte[] algorithm = value(Der.SEQUENCE, value(Der.OBJECT_IDENTIFIER, ED25519));

@@ -15,9 +15,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManagerFactory;
 
-/// The same identities and trust as [TlsContext], for TLS on TCP: for protocols that have a form
-/// without QUIC. The JDK's TLS, version 1.3, or 1.2 with peers that know no better. Early data and
-/// key logs are QUIC's alone. Safe for all threads.
+/// TLS over TCP with the same identities and trust as [TlsContext], for protocols that can fall
+/// back from QUIC. It uses the JDK's TLS 1.3 or 1.2, without early data or key logs. Thread-safe.
 public final class TcpTlsContext {
   private static final String[] VERSIONS = {"TLSv1.3", "TLSv1.2"};
   private static final String CHECK_HOST_NAME = "HTTPS";
@@ -30,9 +29,9 @@ public final class TcpTlsContext {
     this.keys = keys;
   }
 
-  /// For connections that we open.
+  /// Creates a client context.
   ///
-  /// @throws IllegalArgumentException when the options cannot be had
+  /// @throws IllegalArgumentException if the options are not supported
   public static TcpTlsContext client(TlsOptions options) {
     Optional<PeerKeyCheck> keys = PeerKeyCheck.of(options.trust());
     SslContextBuilder builder =
@@ -42,9 +41,9 @@ public final class TcpTlsContext {
     return build(builder, options, keys);
   }
 
-  /// For connections that we accept.
+  /// Creates a server context.
   ///
-  /// @throws IllegalArgumentException when the options cannot be had, or hold no identity
+  /// @throws IllegalArgumentException if the options are not supported or have no identity
   public static TcpTlsContext server(TlsOptions options) {
     TlsIdentity own =
         options
@@ -87,19 +86,19 @@ public final class TcpTlsContext {
     }
   }
 
-  /// First in the pipeline of a connection that a server accepts.
+  /// Returns the first pipeline handler of an accepted connection.
   public SslHandler accept(ByteBufAllocator allocator) {
     return context.newHandler(allocator);
   }
 
-  /// First in the pipeline of a connection to a server.
+  /// Returns the first pipeline handler of a client connection.
   ///
-  /// @param host what the server's certificate must name, sent as SNI when it is a DNS name
+  /// @param host the name that the server's certificate must have; a DNS name is also sent as SNI
   public SslHandler connect(ByteBufAllocator allocator, String host, int port) {
     return context.newHandler(allocator, host, port);
   }
 
-  /// Who the peer of a finished handshake is; empty when it is not the one that was pinned.
+  /// Returns the peer of a completed handshake, or empty if it does not have the pinned key.
   public Optional<PeerIdentity> verify(SSLEngine engine) {
     return PeerKeyCheck.verify(keys, engine);
   }

@@ -10,11 +10,11 @@ import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
 
-/// The TLS state that the connections of one endpoint share: keys, trust, remembered sessions. Safe
-/// for all threads. Its native memory goes with the object and the last connection.
+/// The TLS state that the connections of one endpoint share: keys, trust and the session cache.
+/// Thread-safe. Its native memory is freed once it and its connections are unreachable.
 public final class TlsContext {
-  /// BoringSSL leaves Ed25519 and P-521 out unless they are named. The rest is what public
-  /// authorities sign with; by the older form of RSA certificates alone (RFC 8446 §4.2.3).
+  /// BoringSSL omits Ed25519 and P-521 unless they are listed. The others are used by public CAs;
+  /// RSA PKCS#1 only for signing certificates (RFC 8446 §4.2.3).
   private static final String[] SIGNATURE_ALGORITHMS = {
     "ed25519",
     "ecdsa_secp256r1_sha256",
@@ -35,8 +35,8 @@ public final class TlsContext {
   private static final String CHECK_HOST_NAME = "HTTPS";
   private static final int SESSION_CACHE_ENTRIES = 4_096;
 
-  /// Digits of a key in the host name of a pinned connection: enough to tell keys apart, and within
-  /// the 63 characters of a DNS label.
+  /// The hexadecimal digits of a pinned key in its session's host name: enough to be unique, and
+  /// within the 63 characters of a DNS label.
   private static final int KEY_LABEL_DIGITS = 32;
 
   private final QuicSslContext context;
@@ -47,9 +47,9 @@ public final class TlsContext {
     this.keys = keys;
   }
 
-  /// For connections that we open.
+  /// Creates a client context.
   ///
-  /// @throws IllegalArgumentException when the options cannot be had
+  /// @throws IllegalArgumentException if the options are not supported
   public static TlsContext client(TlsOptions options) {
     Optional<PeerKeyCheck> keys = PeerKeyCheck.of(options.trust());
     QuicSslContextBuilder builder =
@@ -60,9 +60,9 @@ public final class TlsContext {
     return build(builder, options, keys);
   }
 
-  /// For connections that we accept.
+  /// Creates a server context.
   ///
-  /// @throws IllegalArgumentException when the options cannot be had, or hold no identity
+  /// @throws IllegalArgumentException if the options are not supported or have no identity
   public static TlsContext server(TlsOptions options) {
     TlsIdentity own =
         options
@@ -101,16 +101,16 @@ public final class TlsContext {
     return new TlsContext(context, keys);
   }
 
-  /// The engine of a connection that a server accepts.
+  /// Creates the engine of an accepted connection.
   public QuicSslEngine accept(ByteBufAllocator allocator) {
     return context.newEngine(allocator);
   }
 
-  /// The engine of a connection to a server.
+  /// Creates the engine of a client connection.
   ///
-  /// @param host what the server's certificate must name, sent as SNI when it is a DNS name
+  /// @param host the name that the server's certificate must have; a DNS name is also sent as SNI
   /// @param pin the only key to accept
-  /// @throws IllegalArgumentException when a key is pinned though authorities are trusted
+  /// @throws IllegalArgumentException if a key is pinned although CAs are trusted
   public QuicSslEngine connect(
       ByteBufAllocator allocator, String host, int port, Optional<Ed25519Key> pin) {
     if (pin.isEmpty()) {
@@ -128,14 +128,14 @@ public final class TlsContext {
     return engine;
   }
 
-  /// Sessions are remembered by host and port, and resuming one asks for no certificate. So the key
-  /// is the host: another key never meets this key's session. Solana servers ignore SNI.
+  /// Sessions are cached by host and port, and resumption sends no certificate. Deriving the host
+  /// from the key keeps the sessions of different keys apart. Solana servers ignore SNI.
   private static String sessionHost(Ed25519Key pin) {
     return pin.toString().substring(0, KEY_LABEL_DIGITS) + ".sol";
   }
 
-  /// Who the peer of a finished handshake is; empty when it is not the one that was pinned, which a
-  /// resumed session would not have noticed.
+  /// Returns the peer of a completed handshake, or empty if it does not have the pinned key. This
+  /// also covers resumed sessions.
   public Optional<PeerIdentity> verify(SSLEngine engine) {
     return PeerKeyCheck.verify(keys, engine);
   }

@@ -18,15 +18,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// What an endpoint proves itself with: a private key and the certificates about it, its own first.
+/// The private key and certificate chain of an endpoint.
 public final class TlsIdentity {
-  /// PrivateKeyInfo of RFC 8410 §7 up to the 32 bytes of the seed.
+  /// The bytes of a PrivateKeyInfo that precede the 32-byte seed (RFC 8410 §7).
   private static final byte[] PKCS8_PREFIX =
       HexFormat.of().parseHex("302e020100300506032b657004220420");
 
   private final Supplier<Shown> shown;
 
-  /// What belongs together.
+  /// A key with its chain, which rotate together.
   record Shown(PrivateKey key, List<X509Certificate> chain) {}
 
   private TlsIdentity(Supplier<Shown> shown) {
@@ -38,14 +38,13 @@ public final class TlsIdentity {
     this(() -> fixed);
   }
 
-  /// From PEM files, or from one that holds both.
+  /// Reads an identity from two PEM files, or from one that holds both parts.
   ///
-  /// @param certificates the endpoint's certificate and those that lead to its authority, in any
-  ///   order
-  /// @param privateKey Ed25519, EC or RSA, in PKCS#8, PKCS#1 or SEC 1, not encrypted
-  /// @throws IllegalArgumentException when a file holds something else, or the key belongs to none
-  ///   of the certificates
-  /// @throws java.io.UncheckedIOException when a file cannot be read
+  /// @param certificates the leaf and its intermediate certificates, in any order
+  /// @param privateKey an unencrypted Ed25519, EC or RSA key, in PKCS#8, PKCS#1 or SEC 1
+  /// @throws IllegalArgumentException if a file has other content, or the key matches no
+  ///   certificate
+  /// @throws java.io.UncheckedIOException if a file cannot be read
   public static TlsIdentity fromPem(Path certificates, Path privateKey) {
     PrivateKey key = PemFiles.privateKey(privateKey);
     List<X509Certificate> chain =
@@ -58,22 +57,22 @@ public final class TlsIdentity {
     return new TlsIdentity(key, chain);
   }
 
-  /// One that can be exchanged while endpoints show it: each handshake shows what `now` gives then.
+  /// Returns an identity that can be rotated while endpoints use it.
   ///
-  /// @param now quick, and for any thread
+  /// @param now queried for each handshake; must be fast and thread-safe
   public static TlsIdentity following(Supplier<TlsIdentity> now) {
     return new TlsIdentity(() -> now.get().shown());
   }
 
-  /// What a handshake takes as one.
+  /// Returns a consistent snapshot for one handshake.
   Shown shown() {
     return shown.get();
   }
 
-  /// A Solana node's: its Ed25519 key in the certificate that all nodes build alike.
+  /// Returns the identity of a Solana node, with the dummy certificate that all nodes use.
   ///
-  /// @param seed 32 bytes, the first half of a Solana key file
-  /// @param publicKey the key of that seed
+  /// @param seed the first 32 bytes of a Solana keypair
+  /// @param publicKey the public key of that seed
   public static TlsIdentity solana(byte[] seed, Ed25519Key publicKey) {
     if (seed.length != Ed25519Key.LENGTH_BYTES) {
       throw new IllegalArgumentException(
@@ -84,10 +83,10 @@ public final class TlsIdentity {
     return ofPkcs8(encoded, publicKey);
   }
 
-  /// The same from a key of the JDK or another provider.
+  /// Returns the identity of a Solana node from a JCA key.
   ///
-  /// @param privateKey Ed25519, in PKCS#8
-  /// @param publicKey the key that belongs to it
+  /// @param privateKey an Ed25519 key that encodes as PKCS#8
+  /// @param publicKey its public key
   public static TlsIdentity solana(PrivateKey privateKey, Ed25519Key publicKey) {
     return ofPkcs8(privateKey.getEncoded(), publicKey);
   }
@@ -102,7 +101,7 @@ public final class TlsIdentity {
     }
   }
 
-  /// A Solana node's with a key made up now; what a server without an identity of its own shows.
+  /// Returns a Solana identity with a newly generated key.
   public static TlsIdentity solanaEphemeral(SecureRandom random) {
     try {
       var generator = KeyPairGenerator.getInstance("Ed25519");
@@ -115,27 +114,27 @@ public final class TlsIdentity {
     }
   }
 
-  /// Its own first.
+  /// Returns the chain, leaf first.
   public List<X509Certificate> certificates() {
     return shown().chain();
   }
 
-  /// What its own certificate says that it may be called.
+  /// Returns the subject alternative names of the leaf certificate.
   public CertificateNames names() {
     return CertificateNames.of(certificates().getFirst());
   }
 
-  /// The end of its own certificate.
+  /// Returns the expiry time of the leaf certificate.
   public Instant validUntil() {
     return certificates().getFirst().getNotAfter().toInstant();
   }
 
-  /// The key of its own certificate, when that is Ed25519.
+  /// Returns the key of the leaf certificate, if it is Ed25519.
   public Optional<Ed25519Key> ed25519() {
     return Ed25519Key.of(certificates().getFirst());
   }
 
-  /// For the TLS of other transports; never to be printed or logged.
+  /// Returns the private key, for TLS on other transports. Never print or log it.
   public PrivateKey privateKey() {
     return shown().key();
   }

@@ -165,14 +165,15 @@ final class ConnectionCacheTest {
     InetSocketAddress address = server.localAddress();
     Target target = Target.of(address, Lab.serverKey());
     QuicConnection first = open(target);
-    first.close(1, "lost"); // as if the peer had: the cache did not do it
+    first.close(1, "lost"); // The cache sees this like a close by the peer.
     Lab.await(first.closed());
     Lab.await("noticed", () -> cache.count(CacheEvent.LOST) == 1);
     assertInstanceOf(Lookup.BackedOff.class, cache.find(target));
     Lab.await(
         "open again",
         () -> {
-          timer.pass(OPTIONS.firstPause()); // more than once: the pause may begin only now
+          timer.pass(
+              OPTIONS.firstPause()); // Repeated, because the backoff may not have started yet.
           return cache.find(target) instanceof Lookup.Open;
         });
     assertEquals(2, cache.count(CacheEvent.CONNECTED));
@@ -194,7 +195,7 @@ final class ConnectionCacheTest {
     assertTrue(second.isOpen());
     assertSame(second, open(target));
     assertEquals(0, cache.count(CacheEvent.LOST), "nobody lost anything");
-    second.close(1, "lost"); // as if the peer had
+    second.close(1, "lost"); // The cache sees this like a close by the peer.
     Lab.await("noticed", () -> cache.count(CacheEvent.LOST) == 1);
   }
 

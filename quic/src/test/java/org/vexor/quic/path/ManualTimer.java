@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Time that passes when the test says so.
+/// A timer that advances only on request.
 public final class ManualTimer implements Timer {
   private final List<Task> tasks = new ArrayList<>();
   private long nowNs;
@@ -23,7 +23,7 @@ public final class ManualTimer implements Timer {
     tasks.add(new Task(nowNs + delay.toNanos(), task));
   }
 
-  /// Runs what is due within `time`, in order.
+  /// Advances by `time`, and runs the due tasks in order.
   public void pass(Duration time) {
     long untilNs;
     synchronized (this) {
@@ -50,7 +50,7 @@ public final class ManualTimer implements Timer {
     return first;
   }
 
-  /// When the next task is due, from now.
+  /// Returns the time until the next task is due.
   public synchronized Duration untilNext() {
     return Duration.ofNanos(tasks.stream().mapToLong(Task::dueNs).min().orElseThrow() - nowNs);
   }

@@ -38,7 +38,7 @@ final class PathSelectorTest {
   private QuicClient client;
   private ConnectRequest request;
 
-  /// A route whose attempts end when the test says so.
+  /// A route whose attempts the test completes.
   private static final class GatedRoute implements Route {
     private final String name;
     private final List<CompletableFuture<QuicConnection>> attempts = new ArrayList<>();

@@ -24,7 +24,7 @@ final class SilentPeerTest {
       new SilenceTimes(Duration.ofMillis(600), Duration.ofSeconds(5), Duration.ofSeconds(10));
   private static final byte[] ID = {1, 2, 3, 4, 5, 6, 7, 8, 9};
 
-  /// Never runs: the test looks by itself, at times of its own.
+  /// Not relied on: the test polls the watch itself, on its own clock.
   private final EventLoop loop = new DefaultEventLoop();
 
   private final Recorded connection = new Recorded();
@@ -76,7 +76,7 @@ final class SilentPeerTest {
     watch.look();
   }
 
-  /// A packet with a short header, or not, that begins with an id.
+  /// Returns a packet with this first byte, followed by a connection ID.
   private static ByteBuffer packet(int firstByte, byte[] id) {
     return ByteBuffer.allocate(64).put((byte) firstByte).put(id).put(new byte[40]).flip();
   }
@@ -114,7 +114,7 @@ final class SilentPeerTest {
     assertEquals(7, connection.asked, "it was lively, so it is asked early again");
   }
 
-  /// Questions that find the port closed, and the time until the next one.
+  /// Answers this many probes with port unreachable errors.
   private void refusedFor(int questions) {
     for (int i = 0; i < questions; i++) {
       refuse(connection.id);

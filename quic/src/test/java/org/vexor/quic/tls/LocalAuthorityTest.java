@@ -45,7 +45,7 @@ final class LocalAuthorityTest {
     assertEquals(List.of("localhost", "127.0.0.1", "0:0:0:0:0:0:0:1"), names);
   }
 
-  /// Apple's systems want a certificate for servers, and of 825 days at most.
+  /// Apple's systems require the serverAuth key usage, and at most 825 days of validity.
   @Test
   void madeForStrictClients() throws Exception {
     LocalAuthority made =

@@ -15,7 +15,7 @@ import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
 final class SolanaCertificateTest {
-  /// Agave's constant is 249 bytes; the key is where it patches it in.
+  /// Agave's certificate template has 249 bytes.
   @Property(tries = 100)
   void isOfAgavesSizeAndHoldsTheKey(@ForAll @Size(32) byte[] key) {
     byte[] encoded = SolanaCertificate.encode(key);

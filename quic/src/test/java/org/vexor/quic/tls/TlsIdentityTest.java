@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Keys and certificates as people's tools write them.
+/// Tests keys and certificates in the formats that common tools write.
 final class TlsIdentityTest {
   @TempDir private Path folder;
 
@@ -37,8 +37,8 @@ final class TlsIdentityTest {
             .getMessage());
   }
 
-  /// As OpenSSL writes a key, its curve first; then the authority's certificate, and the server's
-  /// own.
+  /// The file has EC parameters and a key as OpenSSL writes them, then the CA certificate, then the
+  /// leaf.
   @Test
   void oneFileMayHoldAllInAnyOrder() {
     Path file = resource("one-file.pem");
@@ -101,7 +101,7 @@ final class TlsIdentityTest {
       List<PemSection> _ = PemSection.parse(PemSection.bytes(file));
       TlsIdentity _ = TlsIdentity.fromPem(file, file);
     } catch (IllegalArgumentException _) {
-      // Refused.
+      // A refusal is the only allowed failure.
     }
   }
 }

@@ -10,7 +10,8 @@ import org.vexor.quic.QuicConnection;
 import org.vexor.quic.message.MessageReceiver;
 import org.vexor.solana.Pubkey;
 
-/// One client. Its event loop's, but for its facts, which do not change once it is open.
+/// The server's state for one client connection. Event loop only, except for its origin, which is
+/// constant once the connection is open.
 final class ClientConnection implements MessageHandler {
   private final TpuServer server;
   private Optional<QuicConnection> connection = Optional.empty();
@@ -32,7 +33,8 @@ final class ClientConnection implements MessageHandler {
     return origin.stake();
   }
 
-  /// What it is counted by: its key with stake, its address without.
+  /// Returns the key of the per-peer limit: the identity of a staked client, or the address of an
+  /// unstaked one.
   Object key() {
     return isStaked() ? origin.identity().orElseThrow() : origin.remote().getAddress();
   }
@@ -55,7 +57,7 @@ final class ClientConnection implements MessageHandler {
     return quota.isPresent() ? quota.get().allowance(System.nanoTime()) : 0;
   }
 
-  /// Waits for the next window.
+  /// Schedules a read for the start of the next throttling window.
   @Override
   public void exhausted() {
     if (!resuming && quota.isPresent() && connection.isPresent()) {
@@ -100,18 +102,19 @@ final class ClientConnection implements MessageHandler {
     close(ServerClose.INVALID_STREAM);
   }
 
-  /// Any thread, once it is open.
+  /// Thread-safe once the connection is open.
   void close(ServerClose why) {
     connection.ifPresent(each -> each.close(why.code(), why.text()));
   }
 
-  /// Closes it; done when it is over. Any thread, once it is open.
+  /// Closes the connection, and returns a stage that completes when it has closed. Thread-safe once
+  /// the connection is open.
   CompletionStage<CloseReason> end(ServerClose why) {
     close(why);
     return connection.orElseThrow().closed();
   }
 
-  /// Gives up streams whose rest does not come. Any thread, once it is open.
+  /// Stops timed-out streams on the event loop. Thread-safe once the connection is open.
   void expireLater() {
     if (connection.isPresent()) {
       boolean _ = connection.get().execute(this::expire);

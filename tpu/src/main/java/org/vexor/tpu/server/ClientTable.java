@@ -8,16 +8,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The connections of a server by stake, and who gives way when there are too many. Shared by its
-/// event loops; asked twice a connection, so a lock does.
+/// The staked and unstaked connections of a server, and their eviction when a table is full.
+/// Thread-safe; a lock suffices for two calls per connection.
 final class ClientTable {
-  /// Agave throws out a tenth of the unstaked at a time.
+  /// Agave evicts a tenth of the unstaked connections at a time.
   private static final double KEPT = 0.9;
 
   private final ServerLimits limits;
   private final Map<Object, Integer> ofOne = new HashMap<>();
 
-  /// In the order of arrival.
+  /// In order of arrival.
   private final Set<ClientConnection> staked = new LinkedHashSet<>();
 
   private final Set<ClientConnection> unstaked = new LinkedHashSet<>();
@@ -26,18 +26,18 @@ final class ClientTable {
     this.limits = limits;
   }
 
-  /// What came of an admission.
+  /// The result of an admission.
   ///
-  /// @param refusal why the connection is not let in
-  /// @param evicted others that give way to it
+  /// @param refusal why the connection is refused
+  /// @param evicted the connections to close in its favour
   record Admission(Optional<ServerEvent> refusal, List<ClientConnection> evicted) {
     private static Admission refused(ServerEvent why) {
       return new Admission(Optional.of(why), List.of());
     }
   }
 
-  /// Lets a connection in, or not. One with stake that finds the staked full of larger ones is
-  /// served as one without.
+  /// Admits or refuses a connection. A staked client that cannot evict one with less stake goes
+  /// into the unstaked table.
   synchronized Admission admit(ClientConnection client) {
     if (ofOne.getOrDefault(client.key(), 0) >= limitOfOne(client)) {
       return Admission.refused(ServerEvent.TOO_MANY);
@@ -87,7 +87,7 @@ final class ClientTable {
             });
   }
 
-  /// A connection is over; nothing when it is not in the table.
+  /// Removes a connection, and returns whether it was present.
   synchronized boolean remove(ClientConnection client) {
     boolean was = staked.remove(client) || unstaked.remove(client);
     if (was) {

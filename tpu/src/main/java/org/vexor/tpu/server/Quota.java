@@ -2,9 +2,9 @@ package org.vexor.tpu.server;
 
 import org.vexor.base.FixedWindow;
 
-/// How much of a window of 100 ms is left to one connection. Its event loop's.
+/// The stream quota of one connection in the current throttling window of 100 ms. Event loop only.
 final class Quota {
-  /// STREAM_THROTTLING_INTERVAL of Agave.
+  /// Agave's STREAM_THROTTLING_INTERVAL.
   static final long WINDOW_NS = 100_000_000;
 
   private static final int WINDOWS_PER_SECOND = 10;
@@ -15,7 +15,7 @@ final class Quota {
   private final double part;
   private final FixedWindow window;
 
-  /// @param part of the whole stake; 0 for a client without
+  /// @param stakeFraction the client's fraction of the total stake; 0 if it is unstaked
   Quota(StakedLoad load, ServerLimits limits, double part, long nowNs) {
     this.load = load;
     this.staked = part > 0;
@@ -39,7 +39,7 @@ final class Quota {
     }
   }
 
-  /// Until the next window.
+  /// Returns the time until the next window.
   long pauseNs(long nowNs) {
     return window.remainingNs(nowNs);
   }

@@ -1,6 +1,6 @@
 package org.vexor.tpu.server;
 
-/// Why a server ends a connection, as clients read it (agave streamer/src/nonblocking/quic.rs).
+/// The application close codes of a TPU server (agave streamer/src/nonblocking/quic.rs).
 enum ServerClose {
   DROPPED(1, "dropped"),
   DISALLOWED(2, "disallowed"),

@@ -4,7 +4,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/// How often what happened at a server. Any thread.
+/// The event counters of a TPU server. Thread-safe.
 public final class ServerCounters {
   private final Map<ServerEvent, LongAdder> counts = new EnumMap<>(ServerEvent.class);
   private final LongAdder bytes = new LongAdder();
@@ -15,7 +15,7 @@ public final class ServerCounters {
     }
   }
 
-  @SuppressWarnings("NullAway") // every event has its adder from the start
+  @SuppressWarnings("NullAway") // The constructor adds every event.
   void add(ServerEvent event) {
     counts.get(event).increment();
   }
@@ -25,12 +25,12 @@ public final class ServerCounters {
     bytes.add(length);
   }
 
-  @SuppressWarnings("NullAway") // every event has its adder from the start
+  @SuppressWarnings("NullAway") // The constructor adds every event.
   public long count(ServerEvent event) {
     return counts.get(event).sum();
   }
 
-  /// Bytes of the transactions received.
+  /// Returns the total size of the received transactions.
   public long bytes() {
     return bytes.sum();
   }

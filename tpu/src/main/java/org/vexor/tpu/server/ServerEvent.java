@@ -1,40 +1,40 @@
 package org.vexor.tpu.server;
 
-/// What a server counts.
+/// An event that a TPU server counts.
 public enum ServerEvent {
-  /// Connections with stake that were let in.
+  /// A staked connection was admitted.
   STAKED,
 
-  /// Connections without stake that were let in.
+  /// An unstaked connection was admitted.
   UNSTAKED,
 
-  /// Turned away with code 4: too many of one identity or address.
+  /// A connection was refused with code 4: too many from one identity or address.
   TOO_MANY,
 
-  /// Turned away with code 2: without stake, where such are not served.
+  /// A connection was refused with code 2: unstaked clients are not served.
   DISALLOWED,
 
-  /// Closed with code 1, as another needed the place.
+  /// A connection was evicted with code 1.
   EVICTED,
 
-  /// Connections let in that are over, however they ended.
+  /// An admitted connection was closed, for any reason.
   ENDED,
 
-  /// Transactions given to the receiver.
+  /// A transaction was passed to the receiver.
   RECEIVED,
 
-  /// Streams without a byte; their connection is closed with code 5.
+  /// A stream was empty; its connection is closed with code 5.
   EMPTY,
 
-  /// Streams with more than a transaction has; their connection is closed with code 5.
+  /// A stream exceeded the maximum transaction size; its connection is closed with code 5.
   TOO_LARGE,
 
-  /// Streams that the client gave up.
+  /// The client reset a stream.
   RESET,
 
-  /// Streams whose rest did not come in time.
+  /// A stream timed out before its end.
   TOO_SLOW,
 
-  /// How often a client's share was used up, and it had to wait for the next window.
+  /// A client used up its quota, and had to wait for the next window.
   THROTTLED
 }

@@ -4,25 +4,26 @@ import java.time.Duration;
 import org.vexor.quic.admission.ConnectionLimits;
 import org.vexor.quic.admission.RetryPolicy;
 
-/// What a server spends on its clients. The defaults are those of Agave 4.2 (streamer/src/quic.rs,
+/// The limits of a TPU server. The defaults are those of Agave 4.2 (streamer/src/quic.rs,
 /// nonblocking/swqos.rs, stream_throttle.rs).
 ///
-/// @param stakedConnections in total; when they are full, the one with the least stake gives way to
-///   more
-/// @param unstakedConnections in total; when they are full, the oldest give way. 0 to serve nobody
-///   without stake
-/// @param perIdentity connections of one staked key
-/// @param perAddress connections of one address without stake
-/// @param newPerMinutePerAddress handshakes of one address
-/// @param newPerSecond handshakes in total
-/// @param perSecond transactions in total; a fifth is kept for clients without stake. When staked
-///   ones use up the rest, each gets its stake's share of it
-/// @param unstakedPerSecond transactions of each connection without stake
-/// @param streams that a client may have open. QUIC in quiche has one number for all connections,
-///   so it is what Agave grants to the largest stakes; others are held by the rates
-/// @param transactionBytes the largest transaction: 1,232, or 4,096 where version 1 is active
-/// @param patience between the first and the last byte of a transaction
-/// @param idleTimeout of connections
+/// @param stakedConnections the maximum number of staked connections; a higher stake evicts the
+///   lowest
+/// @param unstakedConnections the maximum number of unstaked connections; the oldest are evicted. 0
+///   refuses unstaked clients
+/// @param perIdentity the maximum number of connections of one staked identity
+/// @param perAddress the maximum number of unstaked connections from one address
+/// @param newPerMinutePerAddress the rate limit for handshakes from one address
+/// @param newPerSecond the rate limit for all handshakes
+/// @param perSecond the total transaction rate, of which a fifth is reserved for unstaked clients.
+///   When staked clients saturate the rest, it is divided by stake
+/// @param unstakedPerSecond the transaction rate of each unstaked connection
+/// @param streams the concurrent streams per connection. quiche has one limit for all connections,
+///   so this is what Agave grants the largest stakes; the rates limit the others
+/// @param transactionBytes the maximum transaction size: 1,232, or 4,096 with version 1
+///   transactions
+/// @param patience the timeout between the first and the last byte of a transaction
+/// @param idleTimeout the QUIC idle timeout
 public record ServerLimits(
     int stakedConnections,
     int unstakedConnections,
@@ -146,8 +147,8 @@ public record ServerLimits(
         idleTimeout);
   }
 
-  /// What the endpoint checks before anybody's identity is known. Staked clients of one address may
-  /// be many, so the table behind it counts again.
+  /// Returns the limits that apply before a client's identity is known. Many staked clients may
+  /// share an address, so [ClientTable] enforces the per-peer limits after the handshake.
   ConnectionLimits admission() {
     int connections = stakedConnections + unstakedConnections;
     return ConnectionLimits.DEFAULT

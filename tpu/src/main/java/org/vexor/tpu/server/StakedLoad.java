@@ -3,11 +3,11 @@ package org.vexor.tpu.server;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/// How much clients with stake send together, and whether that is so much that each is held to its
-/// share. Any thread.
+/// Measures the total load from staked clients, to decide when each is limited to its share.
+/// Thread-safe.
 ///
-/// An exponential average over intervals of 5 ms, as Agave's: it takes 40 intervals of a load to
-/// believe it, so that a burst at the beginning of a slot passes.
+/// As in Agave, it is an exponential moving average over 40 intervals of 5 ms, so that a burst at
+/// the start of a slot is not throttled.
 final class StakedLoad {
   private static final long INTERVAL_NS = 5_000_000;
   private static final int INTERVALS_PER_SECOND = 200;
@@ -29,7 +29,7 @@ final class StakedLoad {
     recent.add(transactions);
   }
 
-  /// Whether shares are to be kept now.
+  /// Returns whether staked clients must be limited to their shares.
   boolean isSaturated(long nowNs) {
     update(nowNs);
     return average >= SATURATED * perInterval;
@@ -45,7 +45,7 @@ final class StakedLoad {
     average = first * Math.pow(1 - SMOOTHING, (double) intervals - 1);
   }
 
-  /// Transactions of this part of the stake in a window, at least one.
+  /// Returns the transactions per window for this fraction of the stake, at least one.
   int share(double part, long windowNs) {
     double all = perInterval * windowNs / INTERVAL_NS;
     return (int) Math.max(1, all * part);

@@ -2,9 +2,9 @@ package org.vexor.tpu.server;
 
 import org.vexor.solana.Pubkey;
 
-/// Who has how much of the stake. Asked once a connection, on event loops; must be quick.
+/// The stake distribution. It is queried on event loops once per connection, and must not block.
 public interface Stakes {
-  /// Nobody has any.
+  /// No identity has stake.
   Stakes NONE =
       new Stakes() {
         @Override
@@ -18,9 +18,9 @@ public interface Stakes {
         }
       };
 
-  /// Lamports staked with this identity; 0 when there are none.
+  /// Returns the stake of an identity in lamports, or 0.
   long of(Pubkey identity);
 
-  /// Lamports staked with all.
+  /// Returns the total stake in lamports.
   long total();
 }

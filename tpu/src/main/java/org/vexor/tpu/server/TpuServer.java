@@ -17,12 +17,12 @@ import org.vexor.quic.tls.TlsOptions;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
 
-/// A leader's transaction port.
+/// A TPU server: receives transactions over QUIC, with Agave's stake-weighted QoS. Thread-safe.
 public final class TpuServer implements AutoCloseable {
-  /// How often slow streams are looked for.
+  /// The interval of checks for timed-out streams.
   private static final Duration TICK = Duration.ofSeconds(1);
 
-  /// Of what a client may send beyond what was read (CONNECTION_RECEIVE_WINDOW_BYTES of Agave).
+  /// Agave's CONNECTION_RECEIVE_WINDOW_BYTES.
   private static final long CONNECTION_WINDOW_BYTES = 8 << 20;
 
   private static final long LONGEST_END_SECONDS = 1;
@@ -68,11 +68,11 @@ public final class TpuServer implements AutoCloseable {
             new Application.Messages(this::client, limits.transactionBytes(), limits.patience()));
   }
 
-  /// Binds the port and serves from now on.
+  /// Binds the port and starts serving.
   ///
-  /// @param ports event loops to spread clients over
-  /// @param stakes asked as clients connect
-  /// @throws IllegalStateException when the address cannot be bound
+  /// @param ports the number of event loops that share the port
+  /// @param stakes queried for each new connection
+  /// @throws IllegalStateException if the address cannot be bound
   public static TpuServer start(
       PortLoops loops,
       InetSocketAddress bind,
@@ -98,7 +98,8 @@ public final class TpuServer implements AutoCloseable {
     }
   }
 
-  /// The stake that counts: less than would give one transaction a window is as good as none.
+  /// Returns the effective stake. A stake whose share is below one transaction per window counts as
+  /// 0.
   long usableStake(Pubkey identity) {
     long stake = stakes.of(identity);
     long windowsWorth = limits.perSecond() / 10;
@@ -142,27 +143,26 @@ public final class TpuServer implements AutoCloseable {
     return receiver;
   }
 
-  /// What was received, and what was not. Any thread.
   public ServerCounters counters() {
     return counters;
   }
 
-  /// Clients that are let in now. Any thread.
+  /// Returns the number of admitted connections.
   public int connections() {
     return table.size();
   }
 
-  /// The QUIC below. Any thread.
+  /// Returns the underlying QUIC server.
   public QuicServer endpoint() {
     return endpoint;
   }
 
-  /// Where clients send to. Any thread.
+  /// Returns the bound address.
   public InetSocketAddress localAddress() {
     return endpoint.localAddress();
   }
 
-  /// Tells all clients to go, and gives the port back. Not from one of its event loops.
+  /// Closes all connections and the port. Must not be called on one of the server's event loops.
   @Override
   public void close() {
     closed = true;

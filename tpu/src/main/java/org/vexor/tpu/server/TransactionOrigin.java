@@ -4,8 +4,8 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.vexor.solana.Pubkey;
 
-/// Who sent; one object for the life of a connection.
+/// The sender of a transaction; one instance per connection.
 ///
-/// @param identity the key that the client proved to hold; empty when it showed none
-/// @param stake of that key when the connection was made; 0 without
+/// @param identity the client's authenticated key; empty if it sent no certificate
+/// @param stake the stake of that key when it connected, or 0
 public record TransactionOrigin(InetSocketAddress remote, Optional<Pubkey> identity, long stake) {}

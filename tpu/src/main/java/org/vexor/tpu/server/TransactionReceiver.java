@@ -2,12 +2,12 @@ package org.vexor.tpu.server;
 
 import java.nio.ByteBuffer;
 
-/// Takes what clients send. Called on an event loop, for different clients at the same time when
-/// the server has several; must not block.
+/// Receives the transactions of a TPU server. It is called on the server's event loops,
+/// concurrently if there are several, and must not block.
 @FunctionalInterface
 public interface TransactionReceiver {
-  /// All bytes of one stream, 1 to the server's largest; nothing was checked.
+  /// Called with the contents of one stream, which are not parsed or verified.
   ///
-  /// @param transaction lent until this returns
+  /// @param transaction at least one byte, valid only during the call
   void received(ByteBuffer transaction, TransactionOrigin origin);
 }

@@ -1,11 +1,10 @@
-/// The transaction port of a leader: a QUIC server with the limits that Agave's has, for
-/// `localnet`'s leaders and for programs that forward.
+/// A TPU server with Agave's connection limits and stake-weighted QoS, for the localnet's leaders
+/// and for forwarders. Start with [TpuServer]. The state of each connection is confined to its
+/// event loop.
 ///
-/// Invariants: no client gets more than its share, by its stake where it has one and by its address
-/// otherwise; what is refused is counted under the reason; a receiver that is slow slows its
-/// clients and nothing else.
-///
-/// Facts: agave streamer/src/nonblocking/{quic,swqos,stream_throttle}.rs, quic.rs.
+/// Staked clients are limited by identity, and unstaked ones by address. Every refusal is counted
+/// by reason. A slow receiver only applies backpressure to its clients. See agave
+/// streamer/src/nonblocking/{quic,swqos,stream_throttle}.rs and quic.rs.
 @NullMarked
 package org.vexor.tpu.server;
 

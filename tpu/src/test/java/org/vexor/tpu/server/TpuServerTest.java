@@ -31,7 +31,7 @@ final class TpuServerTest {
     return lab.server(TpuLab.anyPort(), limits, staked);
   }
 
-  /// 200 a second in windows of a tenth: 60 take at least two further windows.
+  /// At 200 a second in windows of 100 ms, 60 transactions need at least two more windows.
   @Test
   void aClientWithoutStakeIsHeldToItsRate() {
     TpuServer server = server(ServerLimits.DEFAULT, false);
@@ -79,7 +79,7 @@ final class TpuServerTest {
     assertEquals(0, lab.received.count.get());
   }
 
-  /// Close code 5: what was under way is not sent there again.
+  /// After close code 5, the transactions in flight are not resent to that server.
   @Test
   void aTransactionThatIsTooLargeEndsItsConnection() {
     TpuServer server = server(ServerLimits.DEFAULT, true);
