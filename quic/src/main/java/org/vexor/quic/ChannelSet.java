@@ -99,14 +99,14 @@ final class ChannelSet {
   }
 
   void close() {
-    channels.forEach(ChannelSet::endConnections);
+    channels.forEach(ChannelSet::closeConnections);
     List<ChannelFuture> closing = channels.stream().map(Channel::close).toList();
     closing.forEach(ChannelFuture::awaitUninterruptibly);
   }
 
   /// Removing the codec closes its connections. That must happen while the channel is open, or the
   /// peers would get no CONNECTION_CLOSE and wait for their idle timeout.
-  private static void endConnections(Channel channel) {
+  private static void closeConnections(Channel channel) {
     try {
       channel
           .eventLoop()
@@ -114,7 +114,7 @@ final class ChannelSet {
               () -> {
                 if (channel.isOpen() && channel.pipeline().get(QUIC) != null) {
                   channel.pipeline().remove(QUIC);
-                  channel.pipeline().remove(ReceivePass.class); // It refers to the codec.
+                  channel.pipeline().remove(DirectIoHandler.class); // It refers to the codec.
                 }
               });
     } catch (RejectedExecutionException _) {

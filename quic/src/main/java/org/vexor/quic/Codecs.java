@@ -16,7 +16,7 @@ import org.vexor.quic.direct.PacketIntake;
 final class Codecs {
   /// The `active_connection_id_limit`, which also bounds quiche's number of paths. With its default
   /// of 2, the second NAT rebinding loses the connection.
-  private static final long CONNECTION_IDS = 8;
+  private static final long ACTIVE_CONNECTION_ID_LIMIT = 8;
 
   private Codecs() {}
 
@@ -40,7 +40,7 @@ final class Codecs {
         .initialMaxStreamDataUnidirectional(options.streamWindowBytes())
         .initialMaxStreamsBidirectional(options.bidirectionalStreams())
         .initialMaxStreamsUnidirectional(options.unidirectionalStreams())
-        .activeConnectionIdLimit(CONNECTION_IDS)
+        .activeConnectionIdLimit(ACTIVE_CONNECTION_ID_LIMIT)
         .localConnectionIdLength(PacketIntake.ID_BYTES)
         .initialCongestionWindowPackets(options.initialWindowPackets())
         .hystart(options.hystart())
@@ -58,12 +58,12 @@ final class Codecs {
   }
 
   /// Creates the directory first: Netty writes one file per connection only if it exists.
-  static QLogConfiguration qlog(Path folder) {
+  static QLogConfiguration qlog(Path directory) {
     try {
-      Files.createDirectories(folder);
+      Files.createDirectories(directory);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot create the qlog directory " + folder, e);
+      throw new UncheckedIOException("cannot create the qlog directory " + directory, e);
     }
-    return new QLogConfiguration(folder.toString(), "vexor", "Vexor QUIC connection");
+    return new QLogConfiguration(directory.toString(), "vexor", "Vexor QUIC connection");
   }
 }

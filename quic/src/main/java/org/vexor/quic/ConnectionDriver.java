@@ -32,43 +32,44 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
 
   private final QuicConnection connection;
   private final Optional<ConnectionHandler> handler;
-  private final Guard guard;
+  private final Lifecycle lifecycle;
   private Optional<CloseReason> peerReason = Optional.empty();
   private Optional<Throwable> failure = Optional.empty();
   private boolean established;
-  private boolean over;
+  private boolean closed;
 
   /// The endpoint's checks and bookkeeping for one connection.
-  interface Guard {
+  interface Lifecycle {
     /// Returns the peer's identity, or empty if it does not match the pinned key.
     Optional<PeerIdentity> verify(SSLEngine engine);
 
     /// Counts the connection as established; returns false if that would exceed a limit.
     boolean establish();
 
-    void over(CloseReason reason);
+    void closed(CloseReason reason);
   }
 
-  ConnectionDriver(QuicConnection connection, Optional<ConnectionHandler> handler, Guard guard) {
+  ConnectionDriver(
+      QuicConnection connection, Optional<ConnectionHandler> handler, Lifecycle lifecycle) {
     this.connection = connection;
     this.handler = handler;
-    this.guard = guard;
+    this.lifecycle = lifecycle;
   }
 
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
-    context.channel().closeFuture().addListener(_ -> over());
+    context.channel().closeFuture().addListener(_ -> closed());
   }
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
     SSLEngine engine = ((QuicChannel) context.channel()).sslEngine();
-    Optional<PeerIdentity> peer = engine == null ? Optional.empty() : guard.verify(engine);
+    Optional<PeerIdentity> peer = engine == null ? Optional.empty() : lifecycle.verify(engine);
     if (peer.isEmpty()) {
       refuse(BAD_CERTIFICATE, "the peer's key does not match the pinned key");
       return;
     }
-    if (!guard.establish()) {
+    if (!lifecycle.establish()) {
       refuse(CONNECTION_REFUSED, "too many connections");
       return;
     }
@@ -118,7 +119,7 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
       case QuicConnection.PathChanged _ -> pathChanged();
       case QuicPathEvent.PeerMigrated _ -> {
         QuicChannel channel = connection.channel();
-        ReceivePass pass = channel.parent().pipeline().get(ReceivePass.class);
+        DirectIoHandler pass = channel.parent().pipeline().get(DirectIoHandler.class);
         if (pass.directIo()) {
           pass.movedPeers().moved(channel);
         }
@@ -171,17 +172,17 @@ final class ConnectionDriver extends ChannelInboundHandlerAdapter {
   /// Reports that a client's handshake failed.
   void failed(Throwable cause) {
     failure = Optional.of(cause);
-    over();
+    closed();
   }
 
-  private void over() {
-    if (over) {
+  private void closed() {
+    if (closed) {
       return;
     }
-    over = true;
+    closed = true;
     CloseReason reason = closeReason();
-    guard.over(reason);
-    connection.over(reason);
+    lifecycle.closed(reason);
+    connection.onClosed(reason);
     handler.ifPresent(application -> application.closed(connection, reason));
   }
 

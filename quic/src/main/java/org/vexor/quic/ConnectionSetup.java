@@ -7,7 +7,7 @@ final class ConnectionSetup {
   private ConnectionSetup() {}
 
   static ConnectionDriver add(
-      QuicConnection connection, Application application, ConnectionDriver.Guard guard) {
+      QuicConnection connection, Application application, ConnectionDriver.Lifecycle guard) {
     return switch (application) {
       case Application.Callbacks callbacks ->
           add(connection, callbacks.handlers().apply(connection), guard);
@@ -29,7 +29,7 @@ final class ConnectionSetup {
   }
 
   private static ConnectionDriver add(
-      QuicConnection connection, ConnectionHandler handler, ConnectionDriver.Guard guard) {
+      QuicConnection connection, ConnectionHandler handler, ConnectionDriver.Lifecycle guard) {
     connection.onDatagrams(
         payload ->
             handler.datagram(

@@ -22,20 +22,20 @@ import org.vexor.quic.quiche.Scratch;
 /// space in quiche's.
 final class DatagramSender {
   /// Stands in for quiche's result when the connection has been freed.
-  private static final int GONE = Integer.MIN_VALUE;
+  private static final int FREED = Integer.MIN_VALUE;
 
   /// The maximum number of datagrams held during path MTU discovery; enough for the first flights
   /// of several tunnelled handshakes.
-  private static final int MOST_HELD = 64;
+  private static final int MAX_HELD = 64;
 
-  private static final long HELD_LOOK_MS = 2;
+  private static final long HELD_RETRY_MS = 2;
 
   private final QuicChannel channel;
-  private final ReceivePass pass;
+  private final DirectIoHandler pass;
   private final PathLimit limit;
   private final MpscAtomicArrayQueue<ByteBuf> queue;
-  private final Runnable feedTask = this::feedNow;
-  private final AtomicBoolean feedScheduled = new AtomicBoolean();
+  private final Runnable drainTask = this::runScheduledDrain;
+  private final AtomicBoolean drainScheduled = new AtomicBoolean();
   private final AtomicLong offered = new AtomicLong();
   private final AtomicLong queueFull = new AtomicLong();
   private final AtomicLong tooLarge = new AtomicLong();
@@ -53,18 +53,18 @@ final class DatagramSender {
   /// Datagrams that exceed the current path MTU while discovery may still raise it.
   private final Queue<ByteBuf> held = new ArrayDeque<>();
 
-  private boolean waiting;
+  private boolean blocked;
   private volatile boolean closed;
 
   /// The result of passing a datagram to quiche.
-  private enum Given {
-    TAKEN,
-    NO_ROOM,
+  private enum WriteResult {
+    ACCEPTED,
+    QUEUE_FULL,
     DROPPED
   }
 
   DatagramSender(
-      QuicChannel channel, ReceivePass pass, EndpointOptions options, Runnable pathChanged) {
+      QuicChannel channel, DirectIoHandler pass, EndpointOptions options, Runnable pathChanged) {
     this.channel = channel;
     this.pass = pass;
     this.limit =
@@ -75,13 +75,13 @@ final class DatagramSender {
 
   /// Called on the event loop when the peer has enabled datagrams.
   void enable(int maximum) {
-    limit.begin(maximum);
+    limit.enable(maximum);
   }
 
   /// Called on the event loop when the handshake is complete.
   void open(DirectConnection established) {
     connection = Optional.of(established);
-    feed();
+    drain();
   }
 
   /// Returns the current maximum payload, or 0 while the peer has not enabled datagrams.
@@ -120,15 +120,15 @@ final class DatagramSender {
     if (!admit(length)) {
       return skip(payload);
     }
-    if (mayGiveNow() && length <= limit.maxBytes()) {
-      if (waiting) {
-        boolean _ = settle(Given.NO_ROOM);
+    if (canWriteNow() && length <= limit.maxBytes()) {
+      if (blocked) {
+        boolean _ = count(WriteResult.QUEUE_FULL);
         return skip(payload);
       }
       Scratch scratch = Scratch.ofThread();
-      ByteBuf room = scratch.buffer().clear();
-      room.writeBytes(prefix).writeBytes(payload, payload.readerIndex(), payload.readableBytes());
-      boolean taken = settle(give(scratch.address(), length));
+      ByteBuf buffer = scratch.buffer().clear();
+      buffer.writeBytes(prefix).writeBytes(payload, payload.readerIndex(), payload.readableBytes());
+      boolean taken = count(write(scratch.address(), length));
       boolean _ = skip(payload);
       return taken;
     }
@@ -165,7 +165,7 @@ final class DatagramSender {
     return true;
   }
 
-  private boolean mayGiveNow() {
+  private boolean canWriteNow() {
     return channel.eventLoop().inEventLoop()
         && connection.isPresent()
         && first.isEmpty()
@@ -177,30 +177,30 @@ final class DatagramSender {
   boolean holds(int length) {
     return channel.eventLoop().inEventLoop()
         && !closed
-        && held.size() < MOST_HELD
+        && held.size() < MAX_HELD
         && limit.mayFitSoon(length);
   }
 
   private boolean hold(ByteBuf payload) {
     held.add(payload);
     if (held.size() == 1) {
-      lookAtHeld();
+      scheduleHeldRetry();
     }
     return true;
   }
 
-  private void lookAtHeld() {
-    var _ = channel.eventLoop().schedule(this::giveHeld, HELD_LOOK_MS, TimeUnit.MILLISECONDS);
+  private void scheduleHeldRetry() {
+    var _ = channel.eventLoop().schedule(this::retryHeld, HELD_RETRY_MS, TimeUnit.MILLISECONDS);
   }
 
-  private void giveHeld() {
+  private void retryHeld() {
     for (int left = held.size(); left > 0; left--) {
       ByteBuf next = held.remove();
       int length = next.readableBytes();
-      boolean may = limit.mayFitSoon(length);
+      boolean mayFit = limit.mayFitSoon(length);
       if (length <= limit.maxBytes()) {
         boolean _ = enqueue(next);
-      } else if (may) {
+      } else if (mayFit) {
         held.add(next);
       } else {
         next.release();
@@ -208,7 +208,7 @@ final class DatagramSender {
       }
     }
     if (!held.isEmpty()) {
-      lookAtHeld();
+      scheduleHeldRetry();
     }
   }
 
@@ -216,8 +216,8 @@ final class DatagramSender {
     if (payload.readableBytes() > limit.maxBytes() && channel.eventLoop().inEventLoop()) {
       return hold(payload);
     }
-    if (mayGiveNow()) {
-      boolean taken = settle(waiting ? Given.NO_ROOM : give(payload));
+    if (canWriteNow()) {
+      boolean taken = count(blocked ? WriteResult.QUEUE_FULL : write(payload));
       payload.release();
       return taken;
     }
@@ -230,7 +230,7 @@ final class DatagramSender {
       // The event loop may have drained the queue for the last time before this offer.
       channel.eventLoop().execute(this::close);
     } else {
-      scheduleFeed();
+      scheduleDrain();
     }
     return true;
   }
@@ -238,50 +238,50 @@ final class DatagramSender {
   /// Counts the result for a datagram from the event loop, which is never queued: above the
   /// congestion window, dropping early is cheaper than delaying every datagram. After a refusal,
   /// quiche is not called again until packets arrive.
-  private boolean settle(Given given) {
-    if (given == Given.NO_ROOM) {
+  private boolean count(WriteResult result) {
+    if (result == WriteResult.QUEUE_FULL) {
       queueFull.incrementAndGet();
-      if (!waiting) {
-        waiting = true;
+      if (!blocked) {
+        blocked = true;
         pass.retry(this);
       }
     }
-    return given == Given.TAKEN;
+    return result == WriteResult.ACCEPTED;
   }
 
-  private void scheduleFeed() {
-    if (!feedScheduled.get() && feedScheduled.compareAndSet(false, true)) {
-      channel.eventLoop().execute(feedTask);
+  private void scheduleDrain() {
+    if (!drainScheduled.get() && drainScheduled.compareAndSet(false, true)) {
+      channel.eventLoop().execute(drainTask);
     }
   }
 
   /// Passes a datagram to quiche, which copies it, and counts the result unless the queue was full.
-  private Given give(ByteBuf payload) {
+  private WriteResult write(ByteBuf payload) {
     int length = payload.readableBytes();
     if (payload.hasMemoryAddress()) {
-      return give(payload.memoryAddress() + payload.readerIndex(), length);
+      return write(payload.memoryAddress() + payload.readerIndex(), length);
     }
     Scratch scratch = Scratch.ofThread();
     scratch.buffer().clear().writeBytes(payload, payload.readerIndex(), length);
-    return give(scratch.address(), length);
+    return write(scratch.address(), length);
   }
 
-  private Given give(long memory, int length) {
+  private WriteResult write(long memory, int length) {
     DirectConnection to = connection.orElseThrow();
-    int result = give(to, memory, length);
+    int result = write(to, memory, length);
     if (result == QuicheCalls.DONE) {
       // Sending packets frees queue space, unless the congestion window is full.
       pass.flush(to);
-      result = give(to, memory, length);
+      result = write(to, memory, length);
     }
     if (result == QuicheCalls.DONE) {
-      return Given.NO_ROOM;
+      return WriteResult.QUEUE_FULL;
     }
     if (result >= 0) {
       sent.incrementAndGet();
       to.given();
-      scheduleFeed();
-      return Given.TAKEN;
+      scheduleDrain();
+      return WriteResult.ACCEPTED;
     }
     if (result == QuicheCalls.BUFFER_TOO_SHORT) {
       tooLarge.incrementAndGet();
@@ -289,35 +289,35 @@ final class DatagramSender {
     } else {
       closedDrops.incrementAndGet();
     }
-    return Given.DROPPED;
+    return WriteResult.DROPPED;
   }
 
-  private static int give(DirectConnection to, long memory, int length) {
+  private static int write(DirectConnection to, long memory, int length) {
     long address = to.address();
-    return address == -1 ? GONE : QuicheCalls.sendDatagram(address, memory, length);
+    return address == -1 ? FREED : QuicheCalls.sendDatagram(address, memory, length);
   }
 
-  private void feedNow() {
-    feedScheduled.set(false);
-    feed();
+  private void runScheduledDrain() {
+    drainScheduled.set(false);
+    drain();
   }
 
   /// Resumes after a refusal, because packets have arrived. Event loop only.
-  void feedAgain() {
-    waiting = false;
-    feed();
+  void resume() {
+    blocked = false;
+    drain();
   }
 
   /// Moves queued datagrams to quiche until it refuses one. Event loop only.
-  private void feed() {
-    if (connection.isEmpty() || waiting || closed) {
+  private void drain() {
+    if (connection.isEmpty() || blocked || closed) {
       return;
     }
     limit.check(System.nanoTime());
     while (peek().isPresent()) {
       ByteBuf next = first.orElseThrow();
-      if (give(next) == Given.NO_ROOM) {
-        waiting = true;
+      if (write(next) == WriteResult.QUEUE_FULL) {
+        blocked = true;
         pass.retry(this);
         break;
       }
@@ -343,7 +343,7 @@ final class DatagramSender {
   /// Drops all queued datagrams. Event loop only.
   void close() {
     closed = true;
-    limit.end();
+    limit.close();
     held.forEach(ByteBuf::release);
     closedDrops.addAndGet(held.size());
     held.clear();

@@ -47,10 +47,10 @@ public final class EndpointCounters {
 
   /// Returns the number of open connections and pending handshakes.
   public long open() {
-    long gone = 0;
+    long closed = 0;
     for (CloseReason.Kind kind : CloseReason.Kind.values()) {
-      gone += ended(kind);
+      closed += ended(kind);
     }
-    return started() - gone;
+    return started() - closed;
   }
 }

@@ -50,7 +50,7 @@ public record EndpointOptions(
   public static final int SMALLEST_MTU = 1_200;
 
   /// The maximum UDP payload, and the default of RFC 9000 §18.2.
-  private static final int ANY_RECEIVED = 65_527;
+  private static final int MAX_UDP_PAYLOAD = 65_527;
 
   /// The recommendation of RFC 9002 §7.2.
   private static final int DEFAULT_WINDOW_PACKETS = 10;
@@ -65,7 +65,7 @@ public record EndpointOptions(
           Duration.ofSeconds(30),
           1_452,
           true,
-          ANY_RECEIVED,
+          MAX_UDP_PAYLOAD,
           8 << 20,
           4 << 20,
           100,
@@ -99,7 +99,7 @@ public record EndpointOptions(
       throw new IllegalArgumentException(
           "UDP payload " + maxUdpPayloadBytes + " is not between 1200 and 65535 bytes");
     }
-    if (maxReceivedUdpPayloadBytes < SMALLEST_MTU || maxReceivedUdpPayloadBytes > ANY_RECEIVED) {
+    if (maxReceivedUdpPayloadBytes < SMALLEST_MTU || maxReceivedUdpPayloadBytes > MAX_UDP_PAYLOAD) {
       throw new IllegalArgumentException(
           "received UDP payload "
               + maxReceivedUdpPayloadBytes
@@ -152,69 +152,69 @@ public record EndpointOptions(
   }
 
   public EndpointOptions withInitialWindow(int packets) {
-    return with(draft -> draft.initialWindowPackets = packets);
+    return with(builder -> builder.initialWindowPackets = packets);
   }
 
   public EndpointOptions withIdleTimeout(Duration timeout) {
-    return with(draft -> draft.idleTimeout = timeout);
+    return with(builder -> builder.idleTimeout = timeout);
   }
 
   public EndpointOptions withPathMtu(int largestUdpPayloadBytes, boolean discover) {
     return with(
-        draft -> {
-          draft.maxUdpPayloadBytes = largestUdpPayloadBytes;
-          draft.discoverPathMtu = discover;
+        builder -> {
+          builder.maxUdpPayloadBytes = largestUdpPayloadBytes;
+          builder.discoverPathMtu = discover;
         });
   }
 
   public EndpointOptions withMaxReceived(int largestUdpPayloadBytes) {
-    return with(draft -> draft.maxReceivedUdpPayloadBytes = largestUdpPayloadBytes);
+    return with(builder -> builder.maxReceivedUdpPayloadBytes = largestUdpPayloadBytes);
   }
 
   public EndpointOptions withWindows(long connectionBytes, long streamBytes) {
     return with(
-        draft -> {
-          draft.connectionWindowBytes = connectionBytes;
-          draft.streamWindowBytes = streamBytes;
+        builder -> {
+          builder.connectionWindowBytes = connectionBytes;
+          builder.streamWindowBytes = streamBytes;
         });
   }
 
   public EndpointOptions withStreams(long bidirectional, long unidirectional) {
     return with(
-        draft -> {
-          draft.bidirectionalStreams = bidirectional;
-          draft.unidirectionalStreams = unidirectional;
+        builder -> {
+          builder.bidirectionalStreams = bidirectional;
+          builder.unidirectionalStreams = unidirectional;
         });
   }
 
   public EndpointOptions withDatagramQueue(int datagrams) {
-    return with(draft -> draft.datagramQueue = datagrams);
+    return with(builder -> builder.datagramQueue = datagrams);
   }
 
   public EndpointOptions withCongestionControl(CongestionControl algorithm) {
-    return with(draft -> draft.congestionControl = algorithm);
+    return with(builder -> builder.congestionControl = algorithm);
   }
 
   public EndpointOptions withHystart(boolean on) {
-    return with(draft -> draft.hystart = on);
+    return with(builder -> builder.hystart = on);
   }
 
   public EndpointOptions withMigration(boolean allowed) {
-    return with(draft -> draft.migration = allowed);
+    return with(builder -> builder.migration = allowed);
   }
 
   public EndpointOptions withQlog(Path folder) {
-    return with(draft -> draft.qlogFolder = Optional.of(folder));
+    return with(builder -> builder.qlogFolder = Optional.of(folder));
   }
 
-  private EndpointOptions with(Consumer<Draft> change) {
-    var draft = new Draft(this);
-    change.accept(draft);
-    return draft.options();
+  private EndpointOptions with(Consumer<Builder> change) {
+    var builder = new Builder(this);
+    change.accept(builder);
+    return builder.options();
   }
 
   /// A mutable copy of the options.
-  private static final class Draft {
+  private static final class Builder {
     private Duration idleTimeout;
     private int maxUdpPayloadBytes;
     private boolean discoverPathMtu;
@@ -230,7 +230,7 @@ public record EndpointOptions(
     private Optional<Path> qlogFolder;
     private int initialWindowPackets;
 
-    private Draft(EndpointOptions from) {
+    private Builder(EndpointOptions from) {
       idleTimeout = from.idleTimeout;
       maxUdpPayloadBytes = from.maxUdpPayloadBytes;
       discoverPathMtu = from.discoverPathMtu;

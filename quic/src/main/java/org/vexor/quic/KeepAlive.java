@@ -32,7 +32,7 @@ public interface KeepAlive {
   /// use timeouts from 2 to 30 s, and thousands of connections should not wake up needlessly.
   static KeepAlive asThePeerNeeds(KeepAlive sign) {
     return connection -> {
-      if (connection.isSilentFor(connection.idleTimeout().dividedBy(3))) {
+      if (connection.keepAliveDue(connection.idleTimeout().dividedBy(3))) {
         sign.send(connection);
       }
     };

@@ -9,18 +9,18 @@ import org.vexor.quic.message.TurnListener;
 final class MessageDriver implements ConnectionHandler, TurnListener {
   private final MessageHandler handler;
   private final int maxBytes;
-  private final Duration patience;
+  private final Duration timeout;
   private Optional<MessageReceiver> receiver = Optional.empty();
 
-  MessageDriver(MessageHandler handler, int maxBytes, Duration patience) {
+  MessageDriver(MessageHandler handler, int maxBytes, Duration timeout) {
     this.handler = handler;
     this.maxBytes = maxBytes;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   @Override
   public void opened(QuicConnection connection) {
-    var opened = new MessageReceiver(connection.channel(), maxBytes, patience.toNanos(), handler);
+    var opened = new MessageReceiver(connection.channel(), maxBytes, timeout.toNanos(), handler);
     receiver = Optional.of(opened);
     connection.onTurn(this);
     handler.opened(connection, opened);

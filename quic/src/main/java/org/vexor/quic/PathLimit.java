@@ -12,18 +12,18 @@ import java.util.concurrent.TimeUnit;
 final class PathLimit {
   /// The overhead of a short-header packet without its connection ID of 0 to 20 bytes: first byte,
   /// packet number as quiche reserves it, authentication tag, frame type and length.
-  private static final int SMALLEST_OVERHEAD_BYTES = 1 + 4 + 16 + 3;
+  private static final int MIN_OVERHEAD_BYTES = 1 + 4 + 16 + 3;
 
-  private static final int LARGEST_OVERHEAD_BYTES = SMALLEST_OVERHEAD_BYTES + 20;
+  private static final int MAX_OVERHEAD_BYTES = MIN_OVERHEAD_BYTES + 20;
   private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
   /// The minimum interval between on-demand queries, each of which costs about a microsecond.
-  private static final long WANTED_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final long ON_DEMAND_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
   /// Discovery ends within a few round trips, and the MTU rarely changes afterwards.
-  private static final long FIRST_LOOK_NS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long FIRST_POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  private static final long LONGEST_LOOK_NS = TimeUnit.SECONDS.toNanos(5);
+  private static final long MAX_POLL_NS = TimeUnit.SECONDS.toNanos(5);
 
   /// How long after the handshake the MTU may still grow: a typical round trip, plus the maximum
   /// ACK delay of 25 ms.
@@ -41,8 +41,8 @@ final class PathLimit {
   private long checkedNs;
   private long settledNs;
   private volatile int maxBytes;
-  private Optional<Future<?>> look = Optional.empty();
-  private boolean over;
+  private Optional<Future<?>> nextPoll = Optional.empty();
+  private boolean closed;
 
   /// @param largestPacketBytes the upper bound of MTU probes, or 0 without discovery
   /// @param changed called when the limit changes
@@ -53,30 +53,29 @@ final class PathLimit {
   }
 
   /// Called when the peer has enabled datagrams.
-  void begin(int maximum) {
+  void enable(int maximum) {
     checkedNs = System.nanoTime();
     settledNs = checkedNs + SETTLING_NS;
     int mtu = pathMtu().orElse(0);
     // A client gets this event before discovery starts, with a limit based on the maximum MTU.
     int difference = (maximum > mtu ? largestPacketBytes : mtu) - maximum;
-    boolean ofPacket =
-        difference >= SMALLEST_OVERHEAD_BYTES && difference <= LARGEST_OVERHEAD_BYTES;
-    overheadBytes = ofPacket ? OptionalInt.of(difference) : OptionalInt.empty();
-    maxBytes = ofPacket ? mtu - difference : maximum;
-    lookAfter(FIRST_LOOK_NS);
+    boolean limitedByPacket = difference >= MIN_OVERHEAD_BYTES && difference <= MAX_OVERHEAD_BYTES;
+    overheadBytes = limitedByPacket ? OptionalInt.of(difference) : OptionalInt.empty();
+    maxBytes = limitedByPacket ? mtu - difference : maximum;
+    schedulePoll(FIRST_POLL_NS);
   }
 
   /// Polls the MTU at growing intervals, also while nothing is sent.
-  private void lookAfter(long delayNs) {
-    look =
+  private void schedulePoll(long delayNs) {
+    nextPoll =
         Optional.of(
             channel
                 .eventLoop()
                 .schedule(
                     () -> {
-                      if (!over) {
-                        learn(System.nanoTime());
-                        lookAfter(Math.min(2 * delayNs, LONGEST_LOOK_NS));
+                      if (!closed) {
+                        refresh(System.nanoTime());
+                        schedulePoll(Math.min(2 * delayNs, MAX_POLL_NS));
                       }
                     },
                     delayNs,
@@ -91,7 +90,7 @@ final class PathLimit {
   /// Refreshes the limit if it is stale.
   void check(long nowNs) {
     if (nowNs - checkedNs >= CHECK_INTERVAL_NS) {
-      learn(nowNs);
+      refresh(nowNs);
     }
   }
 
@@ -106,15 +105,15 @@ final class PathLimit {
       return false;
     }
     long nowNs = System.nanoTime();
-    if (nowNs - checkedNs >= WANTED_INTERVAL_NS) {
-      learn(nowNs);
+    if (nowNs - checkedNs >= ON_DEMAND_INTERVAL_NS) {
+      refresh(nowNs);
     }
     boolean settling = nowNs - settledNs < 0;
     return bytes <= maxBytes
         || (settling && bytes <= largestPacketBytes - overheadBytes.getAsInt());
   }
 
-  private void learn(long nowNs) {
+  private void refresh(long nowNs) {
     if (maxBytes == 0) {
       return;
     }
@@ -136,8 +135,8 @@ final class PathLimit {
         : OptionalInt.empty();
   }
 
-  void end() {
-    over = true;
-    look.ifPresent(next -> next.cancel(false));
+  void close() {
+    closed = true;
+    nextPoll.ifPresent(next -> next.cancel(false));
   }
 }

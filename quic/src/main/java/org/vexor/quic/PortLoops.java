@@ -12,11 +12,11 @@ import org.vexor.packet.PacketEngine;
 
 /// Event loops on packet engines, for using QUIC without Netty's API.
 public final class PortLoops implements AutoCloseable {
-  private static final long LONGEST_END_SECONDS = 2;
+  private static final long SHUTDOWN_TIMEOUT_SECONDS = 2;
 
   /// Concurrent handshakes per thread. Each takes about 20 ms before the JIT has compiled it, and
   /// times out after 5 s.
-  private static final int HANDSHAKES = 16;
+  private static final int HANDSHAKES_PER_LOOP = 16;
 
   private final EventLoopGroup loops;
   private final DatagramTransport transport;
@@ -24,7 +24,7 @@ public final class PortLoops implements AutoCloseable {
 
   private PortLoops(String name, int count, EventLoopGroup loops) {
     this.loops = loops;
-    this.handshakes = new Turns(count * HANDSHAKES, loops);
+    this.handshakes = new Turns(count * HANDSHAKES_PER_LOOP, loops);
     this.transport = DatagramTransport.ports(name, loops);
   }
 
@@ -71,6 +71,6 @@ public final class PortLoops implements AutoCloseable {
   /// Stops the threads. Close their endpoints first.
   @Override
   public void close() {
-    loops.shutdownGracefully(0, LONGEST_END_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
+    loops.shutdownGracefully(0, SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 }

@@ -25,7 +25,7 @@ import org.vexor.quic.tls.TlsOptions;
 public final class QuicClient extends QuicEndpoint {
   private static final AttributeKey<ConnectRequest> REQUEST =
       AttributeKey.valueOf(QuicClient.class, "request");
-  private static final AttributeKey<ReceivePass> PASS =
+  private static final AttributeKey<DirectIoHandler> PASS =
       AttributeKey.valueOf(QuicClient.class, "pass");
 
   private final EndpointOptions options;
@@ -65,7 +65,7 @@ public final class QuicClient extends QuicEndpoint {
     return new ChannelInitializer<>() {
       @Override
       protected void initChannel(Channel channel) {
-        var pass = new ReceivePass(directIo);
+        var pass = new DirectIoHandler(directIo);
         channel.attr(PASS).set(pass);
         channel.attr(PacketDatagramChannel.NAMES_ITSELF).set(true);
         channel
@@ -87,7 +87,7 @@ public final class QuicClient extends QuicEndpoint {
   /// Connects. The stage completes after the handshake, or fails with [ConnectException].
   public CompletionStage<QuicConnection> connect(ConnectRequest request) {
     Channel channel = channels.get(nextChannel.getAndIncrement());
-    var opening = new Opening(request, channel.attr(PASS).get());
+    var attempt = new ConnectAttempt(request, channel.attr(PASS).get());
     QuicChannelBootstrap bootstrap =
         QuicChannel.newBootstrap(channel)
             .remoteAddress(request.remote())
@@ -95,24 +95,24 @@ public final class QuicClient extends QuicEndpoint {
             .option(
                 ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(request.timeout().toMillis()))
             .option(QuicChannelOption.SEGMENTED_DATAGRAM_PACKET_ALLOCATOR, transport().segments())
-            .handler(opening);
+            .handler(attempt);
     options
         .qlogFolder()
         .ifPresent(folder -> bootstrap.option(QuicChannelOption.QLOG, Codecs.qlog(folder)));
     counters().addStarted();
-    bootstrap.connect().addListener((Future<QuicChannel> future) -> opening.done(future));
-    return opening.opened.minimalCompletionStage();
+    bootstrap.connect().addListener((Future<QuicChannel> future) -> attempt.done(future));
+    return attempt.opened.minimalCompletionStage();
   }
 
   /// A connection attempt.
-  private final class Opening extends ChannelInitializer<QuicChannel>
-      implements ConnectionDriver.Guard {
+  private final class ConnectAttempt extends ChannelInitializer<QuicChannel>
+      implements ConnectionDriver.Lifecycle {
     private final ConnectRequest request;
-    private final ReceivePass pass;
+    private final DirectIoHandler pass;
     private final CompletableFuture<QuicConnection> opened = new CompletableFuture<>();
     private Optional<ConnectionDriver> driver = Optional.empty();
 
-    private Opening(ConnectRequest request, ReceivePass pass) {
+    private ConnectAttempt(ConnectRequest request, DirectIoHandler pass) {
       this.request = request;
       this.pass = pass;
     }
@@ -154,7 +154,7 @@ public final class QuicClient extends QuicEndpoint {
     }
 
     @Override
-    public void over(CloseReason reason) {
+    public void closed(CloseReason reason) {
       counters().addEnded(reason.kind());
     }
   }

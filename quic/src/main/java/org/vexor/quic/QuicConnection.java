@@ -34,14 +34,14 @@ public final class QuicConnection {
   private final boolean client;
   private final InetSocketAddress firstRemote;
   private final Duration ownIdleTimeout;
-  private final ReceivePass pass;
+  private final DirectIoHandler pass;
   private final DatagramSender datagrams;
-  private final StreamDesk streams;
+  private final ConnectionStreams streams;
   private Optional<DatagramSink> sink = Optional.empty();
   private boolean delivering;
   private final CompletableFuture<QuicConnection> opened = new CompletableFuture<>();
   private final CompletableFuture<CloseReason> closed = new CompletableFuture<>();
-  private volatile long signOfLifeNs = System.nanoTime();
+  private volatile long lastKeepAliveNs = System.nanoTime();
   private volatile PeerIdentity peer = new PeerIdentity(List.of());
   private volatile Optional<CloseReason> localReason = Optional.empty();
 
@@ -49,14 +49,14 @@ public final class QuicConnection {
       QuicChannel channel,
       boolean client,
       InetSocketAddress remote,
-      ReceivePass pass,
+      DirectIoHandler pass,
       EndpointOptions options) {
     this.channel = channel;
     this.client = client;
     this.firstRemote = remote;
     this.ownIdleTimeout = options.idleTimeout();
     this.pass = pass;
-    this.streams = new StreamDesk(this, channel);
+    this.streams = new ConnectionStreams(this, channel);
     this.datagrams = new DatagramSender(channel, pass, options, this::pathChanged);
   }
 
@@ -97,15 +97,15 @@ public final class QuicConnection {
   /// Returns whether the congestion window and flow control allow sending `bytes` on a stream now.
   /// Event loop only.
   public boolean hasRoom(QuicStreamChannel stream, int bytes) {
-    return streams.hasRoom(stream, bytes);
+    return streams.hasCapacity(stream, bytes);
   }
 
   /// Returns whether the last keep-alive is at least `time` ago, and if so restarts that interval.
-  boolean isSilentFor(Duration time) {
+  boolean keepAliveDue(Duration time) {
     long nowNs = System.nanoTime();
-    boolean silent = nowNs - signOfLifeNs >= time.toNanos();
+    boolean silent = nowNs - lastKeepAliveNs >= time.toNanos();
     if (silent) {
-      signOfLifeNs = nowNs;
+      lastKeepAliveNs = nowNs;
     }
     return silent;
   }
@@ -161,7 +161,7 @@ public final class QuicConnection {
   /// @return whether a sink consumed it
   boolean deliver(ByteBuf payload) {
     datagrams.received();
-    sink.ifPresent(taker -> taker.datagram(payload));
+    sink.ifPresent(target -> target.datagram(payload));
     delivering = sink.isPresent();
     return delivering;
   }
@@ -175,17 +175,17 @@ public final class QuicConnection {
   }
 
   /// Wraps a sink so that datagrams from direct packet I/O are counted too.
-  private DatagramSink counted(DatagramSink taker) {
+  private DatagramSink counted(DatagramSink target) {
     return new DatagramSink() {
       @Override
       public void datagram(ByteBuf payload) {
         datagrams.received();
-        taker.datagram(payload);
+        target.datagram(payload);
       }
 
       @Override
       public void datagramsRead() {
-        taker.datagramsRead();
+        target.datagramsRead();
       }
     };
   }
@@ -212,7 +212,8 @@ public final class QuicConnection {
   ///
   /// @param type the prefix of a unidirectional stream that the peer's application discards
   public void watchPath(byte[] type) {
-    new PathWatch(channel, type, () -> gone("the path MTU is too small")).begin();
+    new BlackHoleDetector(channel, type, () -> closeDeadPeer("the path MTU is too small"))
+        .schedulePoll();
   }
 
   /// Runs a task on the connection's event loop.
@@ -314,7 +315,7 @@ public final class QuicConnection {
     closeAs(true, code, new CloseReason(CloseReason.Kind.LOCAL, code, text));
   }
 
-  void gone(String why) {
+  void closeDeadPeer(String why) {
     closeAs(false, 0, new CloseReason(CloseReason.Kind.PEER_GONE, 0, why));
   }
 
@@ -366,7 +367,7 @@ public final class QuicConnection {
     datagrams.open(DirectConnection.establish(channel, sink.map(this::counted)));
   }
 
-  void over(CloseReason reason) {
+  void onClosed(CloseReason reason) {
     datagrams.close();
     closed.complete(reason);
     opened.completeExceptionally(new ConnectException(firstRemote, reason));

@@ -89,7 +89,7 @@ public final class QuicServer extends QuicEndpoint {
   ///   received packet
   private void addCodec(Channel channel, QuicConnectionIdGenerator ids) {
     AdmissionGate gate = gates.gate(PacketIntake.ID_BYTES);
-    var pass = new ReceivePass(directIo);
+    var pass = new DirectIoHandler(directIo);
     QuicServerCodecBuilder builder =
         Codecs.server(options)
             .tokenHandler(gate)
@@ -128,9 +128,9 @@ public final class QuicServer extends QuicEndpoint {
   @ChannelHandler.Sharable
   private final class Acceptor extends ChannelInitializer<QuicChannel> {
     private final AdmissionGate gate;
-    private final ReceivePass pass;
+    private final DirectIoHandler pass;
 
-    private Acceptor(AdmissionGate gate, ReceivePass pass) {
+    private Acceptor(AdmissionGate gate, DirectIoHandler pass) {
       this.gate = gate;
       this.pass = pass;
     }
@@ -143,19 +143,19 @@ public final class QuicServer extends QuicEndpoint {
       var remote = (InetSocketAddress) channel.remoteSocketAddress();
       var connection = new QuicConnection(channel, false, remote, pass, options);
       counters().addStarted();
-      ConnectionSetup.add(connection, application, new Place(connection, ticket));
+      ConnectionSetup.add(connection, application, new AcceptedConnection(connection, ticket));
     }
   }
 
   /// The admission ticket and handshake deadline of an accepted connection.
-  private final class Place implements ConnectionDriver.Guard {
+  private final class AcceptedConnection implements ConnectionDriver.Lifecycle {
     private final QuicConnection connection;
     private final AdmissionControl.Ticket ticket;
 
     /// Cancelled as early as possible, because the scheduled task keeps the connection reachable.
     private final Future<?> deadline;
 
-    private Place(QuicConnection connection, AdmissionControl.Ticket ticket) {
+    private AcceptedConnection(QuicConnection connection, AdmissionControl.Ticket ticket) {
       this.connection = connection;
       this.ticket = ticket;
       long timeoutNs = admission.limits().handshakeTimeout().toNanos();
@@ -171,11 +171,11 @@ public final class QuicServer extends QuicEndpoint {
     @Override
     public boolean establish() {
       boolean _ = deadline.cancel(false);
-      boolean room = ticket.establish();
-      if (room) {
+      boolean admitted = ticket.establish();
+      if (admitted) {
         counters().addEstablished();
       }
-      return room;
+      return admitted;
     }
 
     private void expire() {
@@ -185,7 +185,7 @@ public final class QuicServer extends QuicEndpoint {
     }
 
     @Override
-    public void over(CloseReason reason) {
+    public void closed(CloseReason reason) {
       boolean _ = deadline.cancel(false);
       ticket.giveBack();
       counters().addEnded(reason.kind());

@@ -17,13 +17,13 @@ final class StreamDriver extends ChannelInboundHandlerAdapter {
   private final StreamReceiver receiver;
   private boolean ended;
 
-  StreamDriver(QuicConnection connection, QuicStreamChannel channel, StreamReceivers receivers) {
+  StreamDriver(QuicConnection connection, QuicStreamChannel channel, ReceiverFactory receivers) {
     this.stream = new QuicStream(connection, channel);
     this.receiver = receivers.of(stream);
   }
 
   /// Creates the receiver of a stream.
-  interface StreamReceivers {
+  interface ReceiverFactory {
     StreamReceiver of(QuicStream stream);
   }
 

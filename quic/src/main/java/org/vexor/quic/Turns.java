@@ -11,7 +11,7 @@ public final class Turns {
   private final int most;
   private final Executor executor;
   private final Queue<Runnable> waiting = new ArrayDeque<>();
-  private int taken;
+  private int permitsInUse;
 
   /// @param most the maximum number of concurrent tasks
   /// @param executor starts the tasks
@@ -23,11 +23,11 @@ public final class Turns {
   /// Runs `task` once a permit is free. The permit is held until [#end].
   public void take(Runnable task) {
     synchronized (this) {
-      if (taken == most) {
+      if (permitsInUse == most) {
         waiting.add(task);
         return;
       }
-      taken++;
+      permitsInUse++;
     }
     executor.execute(task);
   }
@@ -38,7 +38,7 @@ public final class Turns {
     synchronized (this) {
       next = waiting.poll();
       if (next == null) {
-        taken--;
+        permitsInUse--;
         return;
       }
     }

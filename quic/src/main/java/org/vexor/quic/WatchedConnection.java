@@ -9,7 +9,7 @@ import org.vexor.quic.silence.SilentPeer;
 /// Adapts a connection for dead peer detection.
 ///
 /// @param probe sends an ack-eliciting packet
-record WatchedConnection(QuicConnection connection, QuicChannel channel, Runnable sign)
+record WatchedConnection(QuicConnection connection, QuicChannel channel, Runnable probe)
     implements SilentPeer.Connection {
   @Override
   public InetSocketAddress address() {
@@ -28,11 +28,11 @@ record WatchedConnection(QuicConnection connection, QuicChannel channel, Runnabl
 
   @Override
   public void ask() {
-    sign.run();
+    probe.run();
   }
 
   @Override
   public void gone(String why) {
-    connection.gone(why);
+    connection.closeDeadPeer(why);
   }
 }

@@ -4,7 +4,7 @@
 /// ```
 /// DatagramTransport (event loops, channels)
 ///   └ QuicServer / QuicClient     TlsOptions, EndpointOptions, ConnectionLimits
-///       └ datagram channel        ReceivePass (packets of established connections straight to quiche),
+///       └ datagram channel        DirectIoHandler (established connections, straight to quiche),
 ///           │                     then Netty's QUIC codec (quiche) for all others
 ///           └ connection          ConnectionDriver → ConnectionHandler, or Netty handlers
 ///               ├ streams         StreamDriver → StreamReceiver

@@ -22,9 +22,9 @@ import org.vexor.quic.tls.TlsOptions;
 /// Tests how a server handles forged Initial packets.
 final class AdmissionTest {
   private static final int RECEIVE_TIMEOUT_MS = 5_000;
-  private static final int AT_ONCE = 25;
+  private static final int BATCH = 25;
   private static final byte[] NO_TOKEN = {};
-  private static final ConnectionLimits PROVE =
+  private static final ConnectionLimits ALWAYS_RETRY =
       ConnectionLimits.DEFAULT.withRetry(RetryPolicy.ALWAYS);
 
   private final Lab lab = Lab.nio();
@@ -90,8 +90,8 @@ final class AdmissionTest {
   }
 
   @Test
-  void aClientThatProvesItsAddressIsLetIn() throws Exception {
-    QuicServer server = server(PROVE);
+  void admitsAClientAfterAddressValidation() throws Exception {
+    QuicServer server = server(ALWAYS_RETRY);
     QuicConnection connection =
         Lab.await(
             lab.client(TlsOptions.solana(Lab.CLIENT_IDENTITY), EndpointOptions.DEFAULT)
@@ -105,8 +105,8 @@ final class AdmissionTest {
   }
 
   @Test
-  void aTokenOpensOneConnection() throws Exception {
-    QuicServer server = server(PROVE);
+  void rejectsAReplayedToken() throws Exception {
+    QuicServer server = server(ALWAYS_RETRY);
     InitialForge.Retry retry = askForRetry(server);
     send(attacker, server, forge.initial(retry.connectionId(), retry.token()));
     awaitCount(server, AdmissionOutcome.ADMITTED, 1);
@@ -117,7 +117,7 @@ final class AdmissionTest {
 
   @Test
   void aTokenFromAnotherAddressIsRefused() throws Exception {
-    QuicServer server = server(PROVE);
+    QuicServer server = server(ALWAYS_RETRY);
     InitialForge.Retry retry = askForRetry(server);
     try (var stranger = new DatagramSocket(0, InetAddress.getByName("127.0.0.2"))) {
       send(stranger, server, forge.initial(retry.connectionId(), retry.token()));
@@ -132,7 +132,7 @@ final class AdmissionTest {
 
   @Test
   void aForgedTokenIsRefused() throws Exception {
-    QuicServer server = server(PROVE);
+    QuicServer server = server(ALWAYS_RETRY);
     InitialForge.Retry retry = askForRetry(server);
     byte[] changed = retry.token().clone();
     changed[20] ^= 1;
@@ -147,7 +147,7 @@ final class AdmissionTest {
 
   /// A client may present a token from the server that had this address before.
   @Test
-  void aTokenOfAnotherServerCountsAsNone() throws Exception {
+  void ignoresATokenOfAnotherServer() throws Exception {
     QuicServer server = server(ConnectionLimits.DEFAULT);
     send(attacker, server, forge.initial(connectionId(), new byte[30]));
     awaitCount(server, AdmissionOutcome.ADMITTED, 1);
@@ -157,7 +157,7 @@ final class AdmissionTest {
 
   @Test
   void aForeignTokenGetsARetryWhenAddressValidationIsRequired() throws Exception {
-    QuicServer server = server(PROVE);
+    QuicServer server = server(ALWAYS_RETRY);
     send(attacker, server, forge.initial(new byte[8], new byte[30]));
     InitialForge.Retry retry = retry(attacker);
     send(attacker, server, forge.initial(retry.connectionId(), retry.token()));
@@ -165,7 +165,7 @@ final class AdmissionTest {
   }
 
   @Test
-  void unfinishedHandshakesEnd() throws Exception {
+  void incompleteHandshakesTimeOut() throws Exception {
     QuicServer server =
         server(ConnectionLimits.DEFAULT.withHandshakeTimeout(Duration.ofMillis(200)));
     send(attacker, server, forge.initial(connectionId(), NO_TOKEN));
@@ -179,47 +179,47 @@ final class AdmissionTest {
   @Test
   void tenThousandHalfOpenHandshakesStayWithinTheConfiguredMemory() throws Throwable {
     halfOpen(200, 2_000); // Warm-up: loads classes, compiles code and fills pools.
-    int places = 1_000;
-    long grown = grownBytes(places);
-    long allowedBytes = places * ConnectionLimits.HANDSHAKE_BYTES;
+    int capacity = 1_000;
+    long grown = grownBytes(capacity);
+    long allowedBytes = capacity * ConnectionLimits.HANDSHAKE_BYTES;
     assertTrue(
         grown < allowedBytes,
         () -> grown + " bytes more for " + allowedBytes + " that are allowed");
   }
 
-  private long grownBytes(int places) throws Throwable {
+  private long grownBytes(int capacity) throws Throwable {
     long before = Allocated.bytes();
-    QuicServer server = halfOpen(places, 10_000);
+    QuicServer server = halfOpen(capacity, 10_000);
     long grown = Allocated.bytes() - before;
-    assertEquals(places, server.admission().handshakes());
+    assertEquals(capacity, server.admission().handshakes());
     return grown;
   }
 
   /// Returns a server with room for `capacity` handshakes, after `attempts` clients have started
   /// one.
-  private QuicServer halfOpen(int places, int attempts) throws Exception {
+  private QuicServer halfOpen(int capacity, int attempts) throws Exception {
     ConnectionLimits limits =
-        PROVE
+        ALWAYS_RETRY
             .withHandshakes(attempts, attempts)
-            .withHandshakeMemory(places * ConnectionLimits.HANDSHAKE_BYTES)
+            .withHandshakeMemory(capacity * ConnectionLimits.HANDSHAKE_BYTES)
             .withHandshakeTimeout(Duration.ofMinutes(1));
     QuicServer server = server(limits);
-    for (int i = 0; i < attempts; i += AT_ONCE) {
+    for (int i = 0; i < attempts; i += BATCH) {
       // Use a new socket, or responses to earlier clients would overflow its buffer before the
       // Retry arrives.
       try (var socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
         socket.setSoTimeout(RECEIVE_TIMEOUT_MS);
-        for (int each = 0; each < AT_ONCE; each++) {
+        for (int each = 0; each < BATCH; each++) {
           send(socket, server, forge.initial(connectionId(), NO_TOKEN));
         }
-        for (int each = 0; each < AT_ONCE; each++) {
+        for (int each = 0; each < BATCH; each++) {
           InitialForge.Retry retry = retry(socket);
           send(socket, server, forge.initial(retry.connectionId(), retry.token()));
         }
       }
     }
-    awaitCount(server, AdmissionOutcome.ADMITTED, places);
-    awaitCount(server, AdmissionOutcome.TOO_MANY_HANDSHAKES, attempts - places);
+    awaitCount(server, AdmissionOutcome.ADMITTED, capacity);
+    awaitCount(server, AdmissionOutcome.TOO_MANY_HANDSHAKES, attempts - capacity);
     return server;
   }
 }

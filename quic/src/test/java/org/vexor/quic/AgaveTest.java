@@ -126,7 +126,7 @@ final class AgaveTest {
   }
 
   @Test
-  void agaveKnowsOurKeyAndWeItsKey() throws Exception {
+  void authenticatesMutuallyWithAgave() throws Exception {
     Ed25519Key own = Lab.CLIENT_IDENTITY.ed25519().orElseThrow();
     Server server = agave("--stake", base58(own) + "=1000000000");
     try (var peer = server.peer()) {
@@ -152,13 +152,13 @@ final class AgaveTest {
   /// Agave 4.2.2 requires a certificate: the client's handshake succeeds, and the server then
   /// closes.
   @Test
-  void agaveTurnsAClientWithoutACertificateAway() throws Exception {
+  void agaveRefusesAClientWithoutACertificate() throws Exception {
     Server server = agave();
     try (var _ = server.peer()) {
-      TlsOptions nameless = TlsOptions.of(TlsOptions.SOLANA_TPU).withTrust(new PeerTrust.AnyKey());
+      TlsOptions anonymous = TlsOptions.of(TlsOptions.SOLANA_TPU).withTrust(new PeerTrust.AnyKey());
       QuicConnection connection =
           Lab.await(
-              lab.client(nameless, EndpointOptions.SOLANA_CLIENT)
+              lab.client(anonymous, EndpointOptions.SOLANA_CLIENT)
                   .connect(
                       ConnectRequest.pinned(
                           server.address(), server.key(), Application.sendOnly())));
@@ -186,7 +186,7 @@ final class AgaveTest {
 
   /// Agave ignores a stream that is reset before its first byte, and keeps the connection.
   @Test
-  void agaveBearsOurSignsOfLife() throws Exception {
+  void agaveToleratesOurKeepAlives() throws Exception {
     Server server = agave();
     try (var peer = server.peer()) {
       QuicConnection connection = connect(CLIENT, server);

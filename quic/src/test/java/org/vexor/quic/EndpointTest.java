@@ -44,7 +44,7 @@ final class EndpointTest {
   }
 
   @Test
-  void bothSidesKnowEachOthersKeys() throws Exception {
+  void authenticatesBothSides() throws Exception {
     QuicConnection connection = connect(OPTIONS);
     assertEquals(Optional.of(Lab.serverKey()), connection.peer().ed25519());
     assertEquals(TlsOptions.SOLANA_TPU, connection.applicationProtocol());
@@ -53,7 +53,7 @@ final class EndpointTest {
   }
 
   @Test
-  void aPortThatSomebodyHasIsToldWithItsCause() {
+  void reportsAPortInUse() {
     TlsOptions tls = TlsOptions.solana(Lab.SERVER_IDENTITY);
     QuicServer server = lab.server(tls, OPTIONS, Recorder.application(serverSide));
     var refused =
@@ -89,7 +89,7 @@ final class EndpointTest {
 
   /// Otherwise the peer would keep the connection until its idle timeout.
   @Test
-  void anEndpointThatClosesTellsItsPeers() throws Exception {
+  void closingAnEndpointNotifiesItsPeers() throws Exception {
     QuicServer server =
         lab.server(
             TlsOptions.solana(Lab.SERVER_IDENTITY), OPTIONS, Recorder.application(serverSide));
@@ -149,7 +149,7 @@ final class EndpointTest {
 
   /// Netty alone reports 1,000 such writes as successful, and sends 27 of them.
   @Test
-  void aBurstOfDatagramsBeyondQuicsQueueIsCountedWhole() throws Exception {
+  void countsEveryDatagramOfABurstThatOverflowsTheQueue() throws Exception {
     EndpointOptions small = OPTIONS.withDatagramQueue(16);
     QuicConnection connection = connect(small);
     Lab.await(serverSide.opened);
@@ -174,7 +174,7 @@ final class EndpointTest {
   /// Queueing them would only add delay, because the same event loop must process the
   /// acknowledgements.
   @Test
-  void theEventLoopsOwnDatagramsDoNotWait() throws Exception {
+  void neverQueuesDatagramsFromTheEventLoop() throws Exception {
     QuicConnection connection = connect(OPTIONS.withDatagramQueue(16));
     Lab.await(serverSide.opened);
     DatagramCounters counters =
@@ -201,7 +201,7 @@ final class EndpointTest {
   }
 
   @Test
-  void datagramsGrowWithThePath() throws Exception {
+  void maxDatagramSizeFollowsThePathMtu() throws Exception {
     QuicConnection connection = connect(OPTIONS);
     assertTrue(connection.maxDatagramBytes() >= 1_200 - 34);
     Lab.await(
@@ -218,7 +218,7 @@ final class EndpointTest {
   }
 
   @Test
-  void datagramsToAPeerWithoutThemAreCounted() throws Exception {
+  void countsDatagramsThatThePeerDoesNotSupport() throws Exception {
     QuicServer server =
         lab.server(
             TlsOptions.solana(Lab.SERVER_IDENTITY),
@@ -236,7 +236,7 @@ final class EndpointTest {
   }
 
   @Test
-  void closingTellsThePeerWhy() throws Exception {
+  void sendsTheCloseCodeAndReason() throws Exception {
     QuicConnection connection = connect(OPTIONS);
     Lab.await(serverSide.opened);
     connection.close(42, "done");

@@ -76,13 +76,13 @@ final class ImpairedNetworkTest {
   }
 
   /// Computes the length and checksum of a stream, whose first byte is its number.
-  private static final class Summer implements StreamReceiver {
+  private static final class Checksummer implements StreamReceiver {
     private final List<CompletableFuture<String>> sums;
     private final CRC32C checksum = new CRC32C();
     private long length;
     private int number = -1;
 
-    private Summer(List<CompletableFuture<String>> sums) {
+    private Checksummer(List<CompletableFuture<String>> sums) {
       this.sums = sums;
     }
 
@@ -146,7 +146,7 @@ final class ImpairedNetworkTest {
     for (int i = 0; i < CONNECTIONS; i++) {
       sums.add(new CompletableFuture<>());
     }
-    QuicServer server = server(new Application.Callbacks(_ -> _ -> new Summer(sums)));
+    QuicServer server = server(new Application.Callbacks(_ -> _ -> new Checksummer(sums)));
     QuicClient client = client(EndpointOptions.DEFAULT);
     network.impair(BAD);
     long each = BYTES / CONNECTIONS;
@@ -157,19 +157,19 @@ final class ImpairedNetworkTest {
       QuicStream stream = Lab.await(connection.openStream(StreamKind.UNIDIRECTIONAL, writer));
       stream.channel().eventLoop().execute(() -> writer.start(stream));
     }
-    long beganNs = System.nanoTime();
+    long startNs = System.nanoTime();
     for (int i = 0; i < CONNECTIONS; i++) {
       String sum = sums.get(i).get(10, TimeUnit.MINUTES);
       assertEquals(each + " " + checksum(i, each).getValue(), sum);
     }
     System.out.printf(
         "%d bytes in %.1f s, %d datagrams doubled%n",
-        each * CONNECTIONS, (System.nanoTime() - beganNs) / 1e9, network.duplicates());
+        each * CONNECTIONS, (System.nanoTime() - startNs) / 1e9, network.duplicates());
     assertTrue(network.duplicates() > 0);
   }
 
   @Test
-  void aPeerThatFallsSilentIsNoticedWithinTheIdleTimeout() throws Exception {
+  void closesASilentConnectionAtTheIdleTimeout() throws Exception {
     var serverSide = new Recorder();
     QuicServer server = server(Recorder.application(serverSide));
     Duration idle = Duration.ofMillis(500);
@@ -177,16 +177,16 @@ final class ImpairedNetworkTest {
     QuicConnection connection = Lab.await(client.connect(request(server, Application.sendOnly())));
     Lab.await(serverSide.opened);
     network.impair(Impairment.NONE.withLoss(1));
-    long beganNs = System.nanoTime();
+    long startNs = System.nanoTime();
     assertEquals(CloseReason.Kind.IDLE_TIMEOUT, Lab.await(connection.closed()).kind());
     assertEquals(CloseReason.Kind.IDLE_TIMEOUT, Lab.await(serverSide.closed).kind());
-    long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNs);
+    long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
     assertTrue(tookMs < 5 * idle.toMillis(), () -> "noticed after " + tookMs + " ms");
   }
 
   /// On a lossless network, every datagram that counts as sent arrives.
   @Test
-  void datagramsAreLostByTheNetworkAlone() throws Exception {
+  void deliversEverySentDatagramWithoutLoss() throws Exception {
     var serverSide = new Recorder();
     QuicServer server = server(Recorder.application(serverSide));
     QuicClient client = client(EndpointOptions.DEFAULT);

@@ -30,7 +30,7 @@ public final class Lab implements AutoCloseable {
   public static final TlsIdentity SERVER_IDENTITY = TlsIdentity.solanaEphemeral(new SecureRandom());
   public static final TlsIdentity CLIENT_IDENTITY = TlsIdentity.solanaEphemeral(new SecureRandom());
 
-  private static final long PATIENCE_SECONDS = 20;
+  private static final long TIMEOUT_SECONDS = 20;
 
   private final EventLoopGroup loops;
   private final List<QuicEndpoint> open = Collections.synchronizedList(new ArrayList<>());
@@ -104,14 +104,14 @@ public final class Lab implements AutoCloseable {
   }
 
   public static <T> T await(CompletionStage<T> stage) throws Exception {
-    return stage.toCompletableFuture().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    return stage.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   public static void await(String what, BooleanSupplier condition) {
-    long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > deadlineNs) {
-        throw new AssertionError("waited in vain: " + what);
+        throw new AssertionError("timed out waiting for " + what);
       }
       Thread.onSpinWait();
     }

@@ -28,7 +28,7 @@ import org.vexor.quic.tls.TlsOptions;
 
 /// Tests messages, which bypass Netty's stream channels.
 final class MessagesTest {
-  private static final int LARGEST = 4_096;
+  private static final int MAX_BYTES = 4_096;
   private static final EndpointOptions SERVER =
       EndpointOptions.DEFAULT.withStreams(0, 64).withDatagramQueue(0);
 
@@ -91,15 +91,15 @@ final class MessagesTest {
 
     @Override
     public void opened(QuicConnection connection) {
-      MessageSender<Integer> made = connection.messages(1_024, this);
-      sender = Optional.of(made);
+      MessageSender<Integer> created = connection.messages(1_024, this);
+      sender = Optional.of(created);
       connection.onTurn(
           () -> {
-            made.settle();
-            offer(made);
+            created.settle();
+            offer(created);
           });
-      offer(made);
-      made.flush();
+      offer(created);
+      created.flush();
       opened.complete(connection);
     }
 
@@ -131,7 +131,7 @@ final class MessagesTest {
         lab.server(
             TlsOptions.solana(Lab.SERVER_IDENTITY),
             SERVER,
-            new Application.Messages(_ -> sink, LARGEST, Duration.ofSeconds(2)));
+            new Application.Messages(_ -> sink, MAX_BYTES, Duration.ofSeconds(2)));
     QuicClient client =
         lab.client(TlsOptions.solana(Lab.CLIENT_IDENTITY), EndpointOptions.SOLANA_CLIENT);
     var pump = new Pump(messages);
@@ -147,7 +147,7 @@ final class MessagesTest {
     var random = new Random(1);
     var messages = new ArrayList<byte[]>();
     for (int i = 0; i < count; i++) {
-      byte[] bytes = new byte[i % 10 == 0 ? LARGEST - i % 7 : 1 + random.nextInt(1_232)];
+      byte[] bytes = new byte[i % 10 == 0 ? MAX_BYTES - i % 7 : 1 + random.nextInt(1_232)];
       random.nextBytes(bytes);
       messages.add(bytes);
     }
@@ -171,7 +171,7 @@ final class MessagesTest {
 
   /// Without an allowance the peer runs out of streams; it continues when the allowance grows.
   @Test
-  void aPeerGetsNoMoreStreamsThanAreRead() throws Exception {
+  void unreadStreamsApplyBackpressure() throws Exception {
     sink.allowance = 0;
     Pump pump = pump(messages(1_000));
     QuicConnection connection = Lab.await(pump.opened);
@@ -197,17 +197,17 @@ final class MessagesTest {
   }
 
   @Test
-  void whatIsTooLargeOrEmptyIsRefused() throws Exception {
-    Pump pump = pump(List.of(new byte[LARGEST + 1], new byte[] {1}, new byte[3 * LARGEST]));
+  void refusesEmptyAndOversizedMessages() throws Exception {
+    Pump pump = pump(List.of(new byte[MAX_BYTES + 1], new byte[] {1}, new byte[3 * MAX_BYTES]));
     QuicConnection connection = Lab.await(pump.opened);
     QuicStream empty =
         Lab.await(connection.openStream(StreamKind.UNIDIRECTIONAL, StreamReceiver.NOTHING));
     empty.finish();
-    QuicStream given =
+    QuicStream aborted =
         Lab.await(connection.openStream(StreamKind.UNIDIRECTIONAL, StreamReceiver.NOTHING));
-    boolean _ = given.write(ByteBuffer.allocate(10));
-    given.flush();
-    given.reset(7);
+    boolean _ = aborted.write(ByteBuffer.allocate(10));
+    aborted.flush();
+    aborted.reset(7);
     // The reset stream is reported only if its data is read before its reset.
     Lab.await("the message", () -> sink.messages.size() == 1);
     Lab.await("both", () -> sink.refusals.getOrDefault(MessageSink.Refusal.TOO_LARGE, 0) == 2);
@@ -217,7 +217,7 @@ final class MessagesTest {
   }
 
   @Test
-  void whatDoesNotEndIsGivenUp() throws Exception {
+  void stopsAStreamThatTimesOut() throws Exception {
     Pump pump = pump(List.of());
     QuicConnection connection = Lab.await(pump.opened);
     QuicStream slow =

@@ -19,12 +19,12 @@ import org.vexor.quic.tls.TlsOptions;
 /// Tests that packets combined for GSO arrive as the original packets.
 final class SegmentsTest {
   @Test
-  void joinedPacketsCarryAStream() throws Exception {
+  void transfersAStreamWithGso() throws Exception {
     var recorder = new Recorder();
-    var joined = new AtomicInteger();
+    var segmented = new AtomicInteger();
     try (Lab lab =
         Lab.ports("segments", 2, () -> new ChannelEngine(EngineOptions.DEFAULT))
-            .withSegments(counted(joined))) {
+            .withSegments(counted(segmented))) {
       QuicServer server =
           lab.server(
               TlsOptions.solana(Lab.SERVER_IDENTITY),
@@ -45,15 +45,15 @@ final class SegmentsTest {
       stream.flush();
       Lab.await("stream", () -> !recorder.streams.isEmpty());
       assertArrayEquals(sent, recorder.streams.peek());
-      assertTrue(joined.get() > 0, "some packets were joined");
+      assertTrue(segmented.get() > 0, "some packets were joined");
     }
   }
 
-  private static SegmentedDatagramPacketAllocator counted(AtomicInteger joined) {
+  private static SegmentedDatagramPacketAllocator counted(AtomicInteger segmented) {
     return new SegmentedDatagramPacketAllocator() {
       @Override
       public DatagramPacket newPacket(ByteBuf content, int segmentBytes, InetSocketAddress to) {
-        joined.incrementAndGet();
+        segmented.incrementAndGet();
         return new SegmentedDatagramPacket(content, segmentBytes, to);
       }
     };

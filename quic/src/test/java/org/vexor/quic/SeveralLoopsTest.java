@@ -84,7 +84,7 @@ final class SeveralLoopsTest {
               });
     }
 
-    private void move() throws IOException {
+    private void rebind() throws IOException {
       DatagramSocket old = outside;
       var next = new DatagramSocket(0, InetAddress.getLoopbackAddress());
       inwards(next);
@@ -100,7 +100,7 @@ final class SeveralLoopsTest {
   }
 
   @Test
-  void packetsFindTheirConnectionAfterTheClientMoved() throws Exception {
+  void routesPacketsToTheirConnectionAfterRebinding() throws Exception {
     var accepted = Collections.synchronizedList(new ArrayList<QuicConnection>());
     QuicServer server =
         QuicServer.bind(
@@ -138,7 +138,7 @@ final class SeveralLoopsTest {
         echo(connection);
       }
       for (Relay relay : relays) {
-        relay.move();
+        relay.rebind();
       }
     }
     assertTrue(connections.stream().allMatch(QuicConnection::isOpen));

@@ -33,7 +33,7 @@ final class TlsTest {
   private static final EndpointOptions OPTIONS = EndpointOptions.DEFAULT;
   private static final TlsOptions SERVER = TlsOptions.solana(Lab.SERVER_IDENTITY);
   private static final TlsOptions CLIENT = TlsOptions.solana(Lab.CLIENT_IDENTITY);
-  private static final TlsOptions NAMELESS =
+  private static final TlsOptions ANONYMOUS =
       TlsOptions.of(TlsOptions.SOLANA_TPU).withTrust(new PeerTrust.AnyKey());
 
   private final Lab lab = Lab.nio();
@@ -72,23 +72,23 @@ final class TlsTest {
   }
 
   @Test
-  void aClientWithoutACertificateIsServedAsNobody() throws Exception {
+  void servesAClientWithoutACertificateAsAnonymous() throws Exception {
     QuicServer server = lab.server(SERVER, OPTIONS, Recorder.application(serverSide));
-    Lab.await(lab.client(NAMELESS, OPTIONS).connect(request(server, Lab.serverKey())));
+    Lab.await(lab.client(ANONYMOUS, OPTIONS).connect(request(server, Lab.serverKey())));
     PeerIdentity peer = Lab.await(serverSide.opened).peer();
     assertEquals(List.of(), peer.certificates());
     assertEquals(Optional.empty(), peer.ed25519());
   }
 
   @Test
-  void aClientWithoutTheRequiredCertificateLearnsIt() throws Exception {
+  void alertsAClientThatLacksARequiredCertificate() throws Exception {
     QuicServer server =
         lab.server(
             SERVER.withClientCertificate(ClientCertificate.REQUIRED),
             OPTIONS,
             Recorder.application(serverSide));
     QuicConnection connection =
-        Lab.await(lab.client(NAMELESS, OPTIONS).connect(request(server, Lab.serverKey())));
+        Lab.await(lab.client(ANONYMOUS, OPTIONS).connect(request(server, Lab.serverKey())));
     CloseReason reason = Lab.await(connection.closed());
     assertEquals(CloseReason.Kind.PEER_TLS, reason.kind());
     assertEquals(0x174, reason.code());
@@ -109,7 +109,7 @@ final class TlsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"ec", "ed25519", "rsa"})
-  void pemIdentitiesAreMutual(String kind) throws Exception {
+  void authenticatesMutuallyWithPemIdentities(String kind) throws Exception {
     TlsIdentity identity = TlsIdentity.fromPem(resource(kind + ".pem"), resource(kind + ".key"));
     TlsOptions tls =
         TlsOptions.of("test")
@@ -127,7 +127,7 @@ final class TlsTest {
   }
 
   @Test
-  void everyCurveOfTheJdkServesQuicToo() throws Exception {
+  void supportsP521Certificates() throws Exception {
     TlsIdentity identity = TlsIdentity.fromPem(resource("p521.pem"), resource("p521.key"));
     TlsOptions tls = TlsOptions.of("test");
     QuicServer server =
@@ -139,7 +139,7 @@ final class TlsTest {
   }
 
   @Test
-  void authoritiesAreNotTrustedUnasked() throws Exception {
+  void distrustsAPrivateCaByDefault() throws Exception {
     TlsIdentity identity = TlsIdentity.fromPem(resource("ec.pem"), resource("ec.key"));
     TlsOptions tls = TlsOptions.of("test").withIdentity(identity);
     QuicServer server = lab.server(tls, OPTIONS, Recorder.application(serverSide));
@@ -149,7 +149,7 @@ final class TlsTest {
   }
 
   @Test
-  void earlyDataIsSentWithTheRememberedSession() throws Exception {
+  void sendsEarlyDataOnAResumedSession() throws Exception {
     QuicServer server =
         lab.server(SERVER.withResumption(true, true), OPTIONS, Recorder.application(serverSide));
     QuicClient client = lab.client(CLIENT.withResumption(true, true), OPTIONS);
@@ -176,7 +176,7 @@ final class TlsTest {
 
   /// A session is bound to the key that it was established with.
   @Test
-  void anotherPinDoesNotMeetTheRememberedSession() throws Exception {
+  void doesNotResumeTheSessionOfAnotherKey() throws Exception {
     QuicServer server = lab.server(SERVER, OPTIONS, Recorder.application(serverSide));
     QuicClient client = lab.client(CLIENT, OPTIONS);
     Lab.await(client.connect(request(server, Lab.serverKey())));
@@ -185,16 +185,16 @@ final class TlsTest {
   }
 
   @Test
-  void secretsAndEventsAreLoggedWhenAskedFor(@TempDir Path folder) throws Exception {
-    Path keys = folder.resolve("keys");
+  void writesTheKeyLogAndQlog(@TempDir Path directory) throws Exception {
+    Path keys = directory.resolve("keys");
     QuicServer server = lab.server(SERVER, OPTIONS, Recorder.application(serverSide));
     QuicClient client =
-        lab.client(CLIENT.withKeyLog(keys), OPTIONS.withQlog(folder.resolve("qlog")));
+        lab.client(CLIENT.withKeyLog(keys), OPTIONS.withQlog(directory.resolve("qlog")));
     QuicConnection connection = Lab.await(client.connect(request(server, Lab.serverKey())));
     connection.close(0, "");
     Lab.await(connection.closed());
     assertTrue(Files.readString(keys).contains("CLIENT_TRAFFIC_SECRET_0 "));
-    try (var files = Files.list(folder.resolve("qlog"))) {
+    try (var files = Files.list(directory.resolve("qlog"))) {
       assertTrue(files.anyMatch(file -> file.toString().endsWith(".qlog")));
     }
   }

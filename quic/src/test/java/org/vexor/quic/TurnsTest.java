@@ -7,26 +7,26 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class TurnsTest {
-  private final List<String> began = new ArrayList<>();
+  private final List<String> started = new ArrayList<>();
   private final Turns turns = new Turns(2, Runnable::run);
 
-  private void ask(String... names) {
+  private void submit(String... names) {
     for (String name : names) {
-      turns.take(() -> began.add(name));
+      turns.take(() -> started.add(name));
     }
   }
 
   @Test
-  void whoFindsNoPlaceBeginsWhenOneIsFree() {
-    ask("a", "b", "c", "d");
-    assertEquals(List.of("a", "b"), began);
+  void startsWaitingTasksInOrderAsPermitsAreReleased() {
+    submit("a", "b", "c", "d");
+    assertEquals(List.of("a", "b"), started);
     turns.end();
-    assertEquals(List.of("a", "b", "c"), began, "in the order of asking");
+    assertEquals(List.of("a", "b", "c"), started, "in the order of asking");
     turns.end();
     turns.end();
-    ask("e", "f");
-    assertEquals(List.of("a", "b", "c", "d", "e"), began, "d has a place, and e");
+    submit("e", "f");
+    assertEquals(List.of("a", "b", "c", "d", "e"), started, "d has a place, and e");
     turns.end();
-    assertEquals("f", began.getLast());
+    assertEquals("f", started.getLast());
   }
 }

@@ -98,13 +98,13 @@ final class XdpTest {
   /// Repeats the echo until one ran entirely on this backend.
   private static void echoOver(Backend backend, XdpEngine engine, QuicConnection connection)
       throws Exception {
-    boolean whole = false;
+    boolean entirelyOnBackend = false;
     long deadlineNs = System.nanoTime() + 20_000_000_000L;
-    while (!whole) {
+    while (!entirelyOnBackend) {
       assertTrue(System.nanoTime() < deadlineNs, () -> "never on " + backend);
       boolean before = engine.report().backend() == backend;
       echo(connection);
-      whole = before && engine.report().backend() == backend;
+      entirelyOnBackend = before && engine.report().backend() == backend;
     }
   }
 

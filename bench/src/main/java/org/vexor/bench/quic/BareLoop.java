@@ -20,23 +20,23 @@ final class BareLoop {
   private final long packet = arena.allocate(CHUNK_BYTES).address();
   private final long flags = arena.allocate(FLAGS_BYTES, Long.BYTES).address();
   private final long sendInfo = arena.allocate(ChannelCalls.sendInfoBytes(), Long.BYTES).address();
-  private final End client;
-  private final End server;
+  private final Side client;
+  private final Side server;
 
-  private record End(long address, long receiveInfo) {
-    static End of(QuicConnection connection) {
+  private record Side(long address, long receiveInfo) {
+    static Side of(QuicConnection connection) {
       Object known = QuicheCalls.connection(connection.channel());
-      return new End(
+      return new Side(
           QuicheCalls.address(known), ChannelCalls.address(ChannelCalls.receiveInfo(known)));
     }
   }
 
   BareLoop(QuicConnection client, QuicConnection server) {
-    this.client = End.of(client);
-    this.server = End.of(server);
+    this.client = Side.of(client);
+    this.server = Side.of(server);
   }
 
-  private void carry(End from, End to) {
+  private void transfer(Side from, Side to) {
     int length;
     while ((length = QuicheCalls.sendPacket(from.address, packet, CHUNK_BYTES, sendInfo)) > 0) {
       int taken = QuicheCalls.receivePacket(to.address, packet, length, to.receiveInfo);
@@ -48,15 +48,15 @@ final class BareLoop {
 
   /// Sends `bytes` on a stream from the server, and returns how many the client read.
   long download(long bytes) {
-    long given = 0;
+    long written = 0;
     long read = 0;
     while (read < bytes) {
-      int next = (int) Math.min(CHUNK_BYTES, bytes - given);
+      int next = (int) Math.min(CHUNK_BYTES, bytes - written);
       if (next > 0) {
-        given +=
+        written +=
             Math.max(0, QuicheCalls.send(server.address, STREAM, chunk.address(), next, false));
       }
-      carry(server, client);
+      transfer(server, client);
       int length;
       while ((length =
               QuicheCalls.receive(
@@ -64,7 +64,7 @@ final class BareLoop {
           > 0) {
         read += length;
       }
-      carry(client, server);
+      transfer(client, server);
     }
     return read;
   }
@@ -74,11 +74,11 @@ final class BareLoop {
     long read = 0;
     while (read < count) {
       int _ = QuicheCalls.sendDatagram(client.address, chunk.address(), bytes);
-      carry(client, server);
+      transfer(client, server);
       while (QuicheCalls.receiveDatagram(server.address, chunk.address(), CHUNK_BYTES) >= 0) {
         read++;
       }
-      carry(server, client);
+      transfer(server, client);
     }
     return read;
   }

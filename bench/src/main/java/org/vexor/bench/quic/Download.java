@@ -49,7 +49,7 @@ final class Download {
   /// Counts the received bytes.
   static final class Receiver implements StreamReceiver {
     private final AtomicLong bytes = new AtomicLong();
-    private final CountDownLatch whole = new CountDownLatch(1);
+    private final CountDownLatch complete = new CountDownLatch(1);
 
     @Override
     public void data(QuicStream stream, ByteBuffer chunk) {
@@ -58,7 +58,7 @@ final class Download {
 
     @Override
     public void finished(QuicStream stream) {
-      whole.countDown();
+      complete.countDown();
     }
 
     long bytes() {
@@ -66,7 +66,7 @@ final class Download {
     }
 
     void await() throws InterruptedException {
-      whole.await();
+      complete.await();
     }
   }
 }

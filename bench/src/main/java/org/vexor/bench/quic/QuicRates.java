@@ -134,20 +134,20 @@ public final class QuicRates {
     }
     QuicServer server = server(new Download.Sender(bytes));
     QuicConnection connection = connect(server.localAddress(), Application.sendOnly());
-    last("bytes", () -> fetch(connection));
+    measureAfterWarmUp("bytes", () -> fetch(connection));
   }
 
   /// Repeats a job during the warm-up, and then measures one more run.
-  private void last(String unit, Callable<Long> job) throws Exception {
+  private void measureAfterWarmUp(String unit, Callable<Long> job) throws Exception {
     long warmUpNs = TimeUnit.SECONDS.toNanos(seconds("--warmup", "5"));
     long warmNs = System.nanoTime();
     do {
       Long _ = job.call();
     } while (System.nanoTime() - warmNs < warmUpNs);
-    long beganNs = System.nanoTime();
+    long startNs = System.nanoTime();
     long cpuNs = system.getProcessCpuTime();
     long got = job.call();
-    print(unit, got, System.nanoTime() - beganNs, system.getProcessCpuTime() - cpuNs);
+    print(unit, got, System.nanoTime() - startNs, system.getProcessCpuTime() - cpuNs);
   }
 
   private static long fetch(QuicConnection connection) throws Exception {
@@ -209,7 +209,7 @@ public final class QuicRates {
     Callable<Boolean> all =
         () -> {
           var loop = new BareLoop(connection, other);
-          last(unit, () -> job.applyAsLong(loop));
+          measureAfterWarmUp(unit, () -> job.applyAsLong(loop));
           return true;
         };
     boolean _ = connection.channel().eventLoop().submit(all).get();
@@ -231,13 +231,13 @@ public final class QuicRates {
   private void measure(String unit, LongAdder count) throws InterruptedException {
     TimeUnit.SECONDS.sleep(seconds("--warmup", "5"));
     long before = count.sum();
-    long beganNs = System.nanoTime();
+    long startNs = System.nanoTime();
     long cpuNs = system.getProcessCpuTime();
     TimeUnit.SECONDS.sleep(seconds("--seconds", "5"));
     print(
         unit,
         count.sum() - before,
-        System.nanoTime() - beganNs,
+        System.nanoTime() - startNs,
         system.getProcessCpuTime() - cpuNs);
   }
 

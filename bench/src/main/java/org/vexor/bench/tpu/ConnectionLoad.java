@@ -14,21 +14,21 @@ final class ConnectionLoad implements ConnectionHandler, MessageSender.Outcome<b
   private final LongAdder acknowledged;
   private final LongAdder closed;
   private final SignedPool pool;
-  private final int underWay;
+  private final int maxInFlight;
   private Optional<MessageSender<byte[]>> sender = Optional.empty();
 
   /// @param maxInFlight bounds this connection's unacknowledged transactions, so that many
   ///   connections share the path
-  ConnectionLoad(SignedPool pool, int underWay, LongAdder acknowledged, LongAdder closed) {
+  ConnectionLoad(SignedPool pool, int maxInFlight, LongAdder acknowledged, LongAdder closed) {
     this.pool = pool;
-    this.underWay = underWay;
+    this.maxInFlight = maxInFlight;
     this.acknowledged = acknowledged;
     this.closed = closed;
   }
 
   @Override
   public void opened(QuicConnection connection) {
-    sender = Optional.of(connection.messages(underWay, this));
+    sender = Optional.of(connection.messages(maxInFlight, this));
     connection.onTurn(this::pump);
     pump();
     sender.get().flush();

@@ -20,9 +20,9 @@ final class SignedPool {
   private static final int TRANSFERS = 20_000;
 
   private final List<byte[]> transfers = new ArrayList<>();
-  private final ByteBuffer name = ByteBuffer.allocate(Signature.LENGTH);
+  private final ByteBuffer uniqueSignature = ByteBuffer.allocate(Signature.LENGTH);
   private int next;
-  private long named;
+  private long sequence;
 
   private record Payer(Ed25519Signer signer) implements TransactionSigner {
     @Override
@@ -54,8 +54,8 @@ final class SignedPool {
   }
 
   /// Returns a unique fake signature, because the sender refuses duplicates.
-  Signature name() {
-    name.putLong(0, ++named * 0x9e3779b97f4a7c15L);
-    return Signature.of(name.array());
+  Signature uniqueSignature() {
+    uniqueSignature.putLong(0, ++sequence * 0x9e3779b97f4a7c15L);
+    return Signature.of(uniqueSignature.array());
   }
 }

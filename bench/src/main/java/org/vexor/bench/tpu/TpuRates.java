@@ -63,7 +63,7 @@ import org.vexor.tpu.server.TpuServer;
 public final class TpuRates {
   private static final int PENDING = 16_384;
 
-  private static final int TOGETHER = 10;
+  private static final int CONNECT_BATCH = 10;
   private static final long PAUSE_NS = 50_000;
   private static final long SECOND_NS = 1_000_000_000;
   private static final EngineOptions FRAMES = EngineOptions.DEFAULT.withFrames(8_192, 4_096);
@@ -173,28 +173,29 @@ public final class TpuRates {
     meter.waited.reset();
     meter.took.reset();
     long before = sender.counters().acknowledged();
-    long beganNs = System.nanoTime();
+    long startNs = System.nanoTime();
     long cpuNs = system.getProcessCpuTime();
     TimeUnit.SECONDS.sleep(number("--seconds", 5));
     long amount = sender.counters().acknowledged() - before;
-    print(amount, System.nanoTime() - beganNs, system.getProcessCpuTime() - cpuNs, meter);
+    print(amount, System.nanoTime() - startNs, system.getProcessCpuTime() - cpuNs, meter);
   }
 
   private static void submit(QuicSender sender, SignedPool pool, List<TpuTarget> to, int rate) {
-    long beganNs = System.nanoTime();
+    long startNs = System.nanoTime();
     for (long sent = 0; ; sent++) {
       while (sender.pending() >= PENDING) {
         LockSupport.parkNanos(PAUSE_NS);
       }
       if (rate > 0) {
-        long dueNs = beganNs + sent * SECOND_NS / rate;
+        long dueNs = startNs + sent * SECOND_NS / rate;
         while (System.nanoTime() < dueNs) {
           LockSupport.parkNanos(dueNs - System.nanoTime());
         }
       }
       var _ =
           sender.submit(
-              SendRequest.of(pool.name(), pool.next(), SendRequest.NO_LIMIT).withTargets(to));
+              SendRequest.of(pool.uniqueSignature(), pool.next(), SendRequest.NO_LIMIT)
+                  .withTargets(to));
     }
   }
 
@@ -218,11 +219,11 @@ public final class TpuRates {
     CompletableFuture.allOf(opening.toArray(CompletableFuture[]::new)).join();
     TimeUnit.SECONDS.sleep(number("--warmup", 3));
     long before = acknowledged.sum();
-    long beganNs = System.nanoTime();
+    long startNs = System.nanoTime();
     long cpuNs = system.getProcessCpuTime();
     TimeUnit.SECONDS.sleep(number("--seconds", 5));
     long amount = acknowledged.sum() - before;
-    long tookNs = System.nanoTime() - beganNs;
+    long tookNs = System.nanoTime() - startNs;
     System.out.printf(
         Locale.ROOT,
         "{\"job\":\"clients\",\"connections\":%d,\"closed\":%d,\"per_second\":%.0f,"
@@ -295,8 +296,8 @@ public final class TpuRates {
     QuicSender sender = sender(paths(loops), SendListener.NONE);
     long kilobytes = MeasuredProcess.self().residentKb();
     // Connect in small batches: a thousand concurrent handshakes would time out.
-    for (int from = 0; from < count; from += TOGETHER) {
-      int to = Math.min(count, from + TOGETHER);
+    for (int from = 0; from < count; from += CONNECT_BATCH) {
+      int to = Math.min(count, from + CONNECT_BATCH);
       sender.warm(targets.subList(from, to));
       long deadlineNs = System.nanoTime() + 10 * SECOND_NS;
       while (sender.connections().count(CacheEvent.CONNECTED) < to
@@ -305,7 +306,7 @@ public final class TpuRates {
       }
     }
     TimeUnit.SECONDS.sleep(number("--warmup", 5));
-    long beganNs = System.nanoTime();
+    long startNs = System.nanoTime();
     long cpuNs = system.getProcessCpuTime();
     TimeUnit.SECONDS.sleep(number("--seconds", 20));
     System.out.printf(
@@ -316,7 +317,7 @@ public final class TpuRates {
         sender.connections().count(CacheEvent.LOST),
         kilobytes,
         MeasuredProcess.self().residentKb(),
-        100.0 * (system.getProcessCpuTime() - cpuNs) / (System.nanoTime() - beganNs));
+        100.0 * (system.getProcessCpuTime() - cpuNs) / (System.nanoTime() - startNs));
   }
 
   private static void print(long amount, long tookNs, long cpuNs, Meter meter) {

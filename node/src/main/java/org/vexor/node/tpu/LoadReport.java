@@ -20,12 +20,12 @@ public record LoadReport(
   private static final double NS_PER_MS = 1e6;
   private static final double NS_PER_US = 1e3;
 
-  private long made() {
-    long made = 0;
+  private long submitted() {
+    long submitted = 0;
     for (Submission submission : Submission.values()) {
-      made += counters.submissions(submission);
+      submitted += counters.submissions(submission);
     }
-    return made;
+    return submitted;
   }
 
   private long lost() {
@@ -36,7 +36,7 @@ public record LoadReport(
     return lost;
   }
 
-  private static String word(Enum<?> constant) {
+  private static String label(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT);
   }
 
@@ -45,20 +45,20 @@ public record LoadReport(
     out.printf(
         Locale.ROOT,
         "transactions  %d of %d bytes in %.2f s, %.0f per second%n",
-        made(),
+        submitted(),
         transactionBytes,
         seconds,
-        made() / seconds);
+        submitted() / seconds);
     for (Submission submission : Submission.values()) {
       long count = counters.submissions(submission);
       if (count > 0) {
-        out.printf("  %-15s %d%n", word(submission), count);
+        out.printf("  %-15s %d%n", label(submission), count);
       }
     }
     for (Ending ending : Ending.values()) {
       long count = counters.endings(ending);
       if (count > 0) {
-        out.printf("  %-15s %d%n", word(ending), count);
+        out.printf("  %-15s %d%n", label(ending), count);
       }
     }
     out.printf(
@@ -67,7 +67,7 @@ public record LoadReport(
     for (LossReason reason : LossReason.values()) {
       long count = counters.losses(reason);
       if (count > 0) {
-        out.printf("  %-15s %d%n", word(reason), count);
+        out.printf("  %-15s %d%n", label(reason), count);
       }
     }
     print(out, "waited", meter.waited());
@@ -91,23 +91,23 @@ public record LoadReport(
   public ObjectNode json() {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("event", "final");
-    json.put("transactions", made());
+    json.put("transactions", submitted());
     json.put("bytes_each", transactionBytes);
     json.put("targets", targets);
     json.put("seconds", seconds);
     ObjectNode submissions = json.putObject("submissions");
     for (Submission each : Submission.values()) {
-      submissions.put(word(each), counters.submissions(each));
+      submissions.put(label(each), counters.submissions(each));
     }
     ObjectNode endings = json.putObject("endings");
     for (Ending each : Ending.values()) {
-      endings.put(word(each), counters.endings(each));
+      endings.put(label(each), counters.endings(each));
     }
     json.put("attempts", counters.queued());
     json.put("acknowledged", counters.acknowledged());
     ObjectNode losses = json.putObject("losses");
     for (LossReason each : LossReason.values()) {
-      losses.put(word(each), counters.losses(each));
+      losses.put(label(each), counters.losses(each));
     }
     json.set("waited_us", json(meter.waited()));
     json.set("acknowledged_us", json(meter.acknowledged()));

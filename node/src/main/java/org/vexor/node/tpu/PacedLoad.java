@@ -17,7 +17,7 @@ public final class PacedLoad {
   private static final int SIGNED_AHEAD = 200_000;
 
   /// The limit on pending transactions when no rate is given.
-  private static final int UNDER_WAY = 8_192;
+  private static final int MAX_PENDING = 8_192;
 
   private static final long PAUSE_NS = 100_000;
   private static final double NS_PER_SECOND = 1e9;
@@ -57,29 +57,29 @@ public final class PacedLoad {
   /// Submits all transfers, and then waits for their outcomes.
   ///
   /// @return the seconds from the first to the last submission
-  public double send(TransactionSender sender, long patienceSeconds) {
-    long beganNs = System.nanoTime();
+  public double send(TransactionSender sender, long timeoutSeconds) {
+    long startNs = System.nanoTime();
     for (int sent = 0; sent < count; sent++) {
       SendRequest next = signed.isEmpty() ? request() : signed.remove();
-      await(sender, beganNs, sent);
+      await(sender, startNs, sent);
       var _ = sender.submit(next);
     }
-    double seconds = (System.nanoTime() - beganNs) / NS_PER_SECOND;
-    long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(patienceSeconds);
+    double seconds = (System.nanoTime() - startNs) / NS_PER_SECOND;
+    long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
     while (sender.pending() > 0 && System.nanoTime() < deadlineNs) {
       LockSupport.parkNanos(PAUSE_NS);
     }
     return Math.max(seconds, 1 / NS_PER_SECOND);
   }
 
-  private void await(TransactionSender sender, long beganNs, int sent) {
+  private void await(TransactionSender sender, long startNs, int sent) {
     if (rate == 0) {
-      while (sender.pending() >= UNDER_WAY) {
+      while (sender.pending() >= MAX_PENDING) {
         LockSupport.parkNanos(PAUSE_NS);
       }
       return;
     }
-    long dueNs = beganNs + (long) (sent * (NS_PER_SECOND / rate));
+    long dueNs = startNs + (long) (sent * (NS_PER_SECOND / rate));
     long leftNs = dueNs - System.nanoTime();
     while (leftNs > 0) {
       LockSupport.parkNanos(leftNs);

@@ -12,13 +12,13 @@ public final class SendMeter implements SendListener {
   private static final int DIGITS = 3;
 
   /// Longer than any attempt.
-  private static final long LONGEST_NS = TimeUnit.MINUTES.toNanos(5);
+  private static final long MAX_NS = TimeUnit.MINUTES.toNanos(5);
 
-  private final Histogram waited = new ConcurrentHistogram(LONGEST_NS, DIGITS);
-  private final Histogram acknowledged = new ConcurrentHistogram(LONGEST_NS, DIGITS);
+  private final Histogram waited = new ConcurrentHistogram(MAX_NS, DIGITS);
+  private final Histogram acknowledged = new ConcurrentHistogram(MAX_NS, DIGITS);
 
   private static void record(Histogram histogram, long ns) {
-    histogram.recordValue(Math.clamp(ns, 0, LONGEST_NS));
+    histogram.recordValue(Math.clamp(ns, 0, MAX_NS));
   }
 
   @Override

@@ -14,7 +14,7 @@ public final class ServeReport {
   private final TpuServer server;
   private final Pubkey identity;
   private long seconds;
-  private long before;
+  private long previousTotal;
 
   public ServeReport(TpuServer server, Pubkey identity) {
     this.server = server;
@@ -25,7 +25,7 @@ public final class ServeReport {
     return server.counters().count(event);
   }
 
-  private static String word(ServerEvent event) {
+  private static String label(ServerEvent event) {
     return event.name().toLowerCase(Locale.ROOT);
   }
 
@@ -47,8 +47,8 @@ public final class ServeReport {
   public Optional<Object> second(boolean json) {
     seconds++;
     long total = count(ServerEvent.RECEIVED);
-    long now = total - before;
-    before = total;
+    long now = total - previousTotal;
+    previousTotal = total;
     if (json) {
       return Optional.of(
           JsonNodeFactory.instance
@@ -67,7 +67,7 @@ public final class ServeReport {
   public String end() {
     var line = new StringBuilder();
     for (ServerEvent event : ServerEvent.values()) {
-      line.append(line.isEmpty() ? "" : ", ").append(word(event)).append(' ').append(count(event));
+      line.append(line.isEmpty() ? "" : ", ").append(label(event)).append(' ').append(count(event));
     }
     return line.append(", bytes ").append(server.counters().bytes()).toString();
   }
@@ -79,7 +79,7 @@ public final class ServeReport {
     json.put("bytes", server.counters().bytes());
     json.put("handshakes", server.endpoint().counters().established());
     for (ServerEvent event : ServerEvent.values()) {
-      json.put(word(event), count(event));
+      json.put(label(event), count(event));
     }
     return json;
   }

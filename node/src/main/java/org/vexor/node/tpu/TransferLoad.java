@@ -25,7 +25,7 @@ public final class TransferLoad {
   private static final int LEGACY_BYTES = 1_232;
 
   /// The maximum size of version 1 (SIMD-0385).
-  private static final int LARGEST_BYTES = 4_096;
+  private static final int MAX_BYTES = 4_096;
 
   /// Version 2 of the SPL Memo program.
   private static final Pubkey MEMO =
@@ -36,7 +36,7 @@ public final class TransferLoad {
   private final Hash blockhash;
   private final boolean versionOne;
   private final int memoBytes;
-  private long made;
+  private long generated;
 
   private record Payer(Ed25519Signer signer) implements TransactionSigner {
     @Override
@@ -62,14 +62,9 @@ public final class TransferLoad {
 
   private int memoFor(int bytes) {
     int smallest = transaction(1, -1).lengthBytes();
-    if (bytes < smallest || bytes > LARGEST_BYTES) {
+    if (bytes < smallest || bytes > MAX_BYTES) {
       throw new IllegalArgumentException(
-          "the transaction size must be "
-              + smallest
-              + " to "
-              + LARGEST_BYTES
-              + " bytes, not "
-              + bytes);
+          "the transaction size must be " + smallest + " to " + MAX_BYTES + " bytes, not " + bytes);
     }
     int memo = bytes - transaction(1, 0).lengthBytes();
     // A longer memo may need a longer length prefix.
@@ -96,7 +91,7 @@ public final class TransferLoad {
   }
 
   public Transaction next() {
-    made++;
-    return transaction(made, memoBytes);
+    generated++;
+    return transaction(generated, memoBytes);
   }
 }

@@ -64,20 +64,20 @@ public final class AdmissionControl {
   /// Returns the limit that a new connection from `client` would exceed, if any.
   synchronized Optional<AdmissionOutcome> refusal(InetAddress client) {
     var network = ClientNetwork.of(client);
-    Load own = loads.getOrDefault(network, Load.NONE);
+    Load ofClient = loads.getOrDefault(network, Load.NONE);
     if (!rates.allow(network)) {
       return Optional.of(AdmissionOutcome.TOO_OFTEN);
     }
     if (total.connections >= limits.connections()) {
       return Optional.of(AdmissionOutcome.TOO_MANY_CONNECTIONS);
     }
-    if (own.connections >= limits.connectionsPerAddress()) {
+    if (ofClient.connections >= limits.connectionsPerAddress()) {
       return Optional.of(AdmissionOutcome.TOO_MANY_CONNECTIONS_OF_ADDRESS);
     }
     if (total.handshakes >= limits.handshakes()) {
       return Optional.of(AdmissionOutcome.TOO_MANY_HANDSHAKES);
     }
-    return own.handshakes >= limits.handshakesPerAddress()
+    return ofClient.handshakes >= limits.handshakesPerAddress()
         ? Optional.of(AdmissionOutcome.TOO_MANY_HANDSHAKES_OF_ADDRESS)
         : Optional.empty();
   }
@@ -107,7 +107,7 @@ public final class AdmissionControl {
   public final class Ticket {
     private final ClientNetwork network;
     private boolean established;
-    private boolean returned;
+    private boolean released;
 
     private Ticket(ClientNetwork network) {
       this.network = network;
@@ -118,23 +118,23 @@ public final class AdmissionControl {
     /// @return false if a connection limit has been reached meanwhile; the caller must close it
     public boolean establish() {
       synchronized (AdmissionControl.this) {
-        if (established || returned) {
+        if (established || released) {
           return established;
         }
-        Load own = load();
+        Load ofClient = load();
         if (total.connections >= limits.connections()
-            || own.connections >= limits.connectionsPerAddress()) {
+            || ofClient.connections >= limits.connectionsPerAddress()) {
           add(
-              own.connections >= limits.connectionsPerAddress()
+              ofClient.connections >= limits.connectionsPerAddress()
                   ? AdmissionOutcome.TOO_MANY_CONNECTIONS_OF_ADDRESS
                   : AdmissionOutcome.TOO_MANY_CONNECTIONS);
           return false;
         }
         established = true;
         total.handshakes--;
-        own.handshakes--;
+        ofClient.handshakes--;
         total.connections++;
-        own.connections++;
+        ofClient.connections++;
         add(AdmissionOutcome.ESTABLISHED);
         return true;
       }
@@ -152,20 +152,20 @@ public final class AdmissionControl {
 
     private void giveBack(AdmissionOutcome ifUnfinished) {
       synchronized (AdmissionControl.this) {
-        if (returned) {
+        if (released) {
           return;
         }
-        returned = true;
-        Load own = load();
+        released = true;
+        Load ofClient = load();
         if (established) {
           total.connections--;
-          own.connections--;
+          ofClient.connections--;
         } else {
           total.handshakes--;
-          own.handshakes--;
+          ofClient.handshakes--;
           add(ifUnfinished);
         }
-        if (own.handshakes == 0 && own.connections == 0) {
+        if (ofClient.handshakes == 0 && ofClient.connections == 0) {
           loads.remove(network);
         }
       }

@@ -16,13 +16,13 @@ import java.util.function.LongSupplier;
 /// the next call.
 public final class AdmissionGate implements QuicTokenHandler {
   /// Longer than any token that fits into an Initial, including those of other servers.
-  private static final int LONGEST_TOKEN = 1_200;
+  private static final int MAX_TOKEN_BYTES = 1_200;
 
   private final AdmissionControl control;
   private final RetryTokens tokens;
   private final UsedTokens used;
   private final int connectionIdBytes;
-  private Optional<AdmissionControl.Ticket> waiting = Optional.empty();
+  private Optional<AdmissionControl.Ticket> unclaimed = Optional.empty();
 
   private AdmissionGate(
       AdmissionControl control, RetryTokens tokens, UsedTokens used, int connectionIdBytes) {
@@ -65,26 +65,26 @@ public final class AdmissionGate implements QuicTokenHandler {
   /// Takes the ticket of the connection being created. Call it once, when the connection is
   /// registered.
   public Optional<AdmissionControl.Ticket> claim() {
-    Optional<AdmissionControl.Ticket> claimed = waiting;
-    waiting = Optional.empty();
+    Optional<AdmissionControl.Ticket> claimed = unclaimed;
+    unclaimed = Optional.empty();
     return claimed;
   }
 
   @Override
   public boolean writeToken(ByteBuf out, ByteBuf connectionId, InetSocketAddress address) {
     claim().ifPresent(AdmissionControl.Ticket::giveBack);
-    if (!mustProve(address)) {
-      waiting = control.admit(address.getAddress());
-      if (waiting.isPresent()) {
+    if (!needsRetry(address)) {
+      unclaimed = control.admit(address.getAddress());
+      if (unclaimed.isPresent()) {
         return false;
       }
     }
-    out.writeBytes(tokens.mint(address, ByteBufUtil.getBytes(connectionId)));
+    out.writeBytes(tokens.issue(address, ByteBufUtil.getBytes(connectionId)));
     control.add(AdmissionOutcome.RETRY_SENT);
     return true;
   }
 
-  private boolean mustProve(InetSocketAddress address) {
+  private boolean needsRetry(InetSocketAddress address) {
     return control.limits().retry() == RetryPolicy.ALWAYS
         || control.underLoad()
         || control.refusal(address.getAddress()).isPresent();
@@ -103,8 +103,8 @@ public final class AdmissionGate implements QuicTokenHandler {
       control.add(refusal.get());
       return TokenValidationResult.invalidToken();
     }
-    waiting = control.admit(address.getAddress());
-    return waiting.isPresent()
+    unclaimed = control.admit(address.getAddress());
+    return unclaimed.isPresent()
         ? TokenValidationResult.odcidFromToken(RetryTokens.CONNECTION_ID_OFFSET)
         : TokenValidationResult.invalidToken();
   }
@@ -113,7 +113,7 @@ public final class AdmissionGate implements QuicTokenHandler {
   /// be treated as absent (RFC 9000 §8.1.3).
   public boolean isForeign(ByteBuf token, InetSocketAddress address) {
     TokenVerdict verdict = tokens.check(ByteBufUtil.getBytes(token), address);
-    if (verdict == TokenVerdict.GENUINE || verdict == TokenVerdict.EXPIRED) {
+    if (verdict == TokenVerdict.VALID || verdict == TokenVerdict.EXPIRED) {
       return false;
     }
     control.add(
@@ -128,9 +128,9 @@ public final class AdmissionGate implements QuicTokenHandler {
   private Optional<AdmissionOutcome> refusal(byte[] token, InetSocketAddress address) {
     return switch (tokens.check(token, address)) {
       case MALFORMED -> Optional.of(AdmissionOutcome.TOKEN_MALFORMED);
-      case NOT_OURS -> Optional.of(AdmissionOutcome.TOKEN_NOT_OURS);
+      case BAD_MAC -> Optional.of(AdmissionOutcome.TOKEN_NOT_OURS);
       case EXPIRED -> Optional.of(AdmissionOutcome.TOKEN_EXPIRED);
-      case GENUINE -> {
+      case VALID -> {
         long tag = RetryTokens.tag(token);
         if (used.contains(tag)) {
           yield Optional.of(AdmissionOutcome.TOKEN_REPLAYED);
@@ -155,6 +155,6 @@ public final class AdmissionGate implements QuicTokenHandler {
   /// Netty drops packets with a longer token without calling this handler.
   @Override
   public int maxTokenLength() {
-    return LONGEST_TOKEN;
+    return MAX_TOKEN_BYTES;
   }
 }

@@ -14,7 +14,7 @@ final class ArrivalRates {
 
   /// The table's capacity. Further addresses are refused while all entries are less than a minute
   /// old.
-  private static final int ADDRESSES = 65_536;
+  private static final int MAX_ADDRESSES = 65_536;
 
   private final ConnectionLimits limits;
   private final LongSupplier clockNs;
@@ -36,10 +36,10 @@ final class ArrivalRates {
     if (!perAddress()) {
       return true;
     }
-    FixedWindow own = addresses.get(client);
-    return own == null
-        ? addresses.size() < ADDRESSES || forget(nowNs)
-        : own.used(nowNs) < limits.newPerMinutePerAddress();
+    FixedWindow window = addresses.get(client);
+    return window == null
+        ? addresses.size() < MAX_ADDRESSES || evictExpired(nowNs)
+        : window.used(nowNs) < limits.newPerMinutePerAddress();
   }
 
   /// Counts a handshake.
@@ -47,8 +47,9 @@ final class ArrivalRates {
     long nowNs = clockNs.getAsLong();
     all.tryAdd(1, Long.MAX_VALUE, nowNs);
     if (perAddress()) {
-      FixedWindow own = addresses.computeIfAbsent(client, _ -> new FixedWindow(MINUTE_NS, nowNs));
-      own.tryAdd(1, Long.MAX_VALUE, nowNs);
+      FixedWindow window =
+          addresses.computeIfAbsent(client, _ -> new FixedWindow(MINUTE_NS, nowNs));
+      window.tryAdd(1, Long.MAX_VALUE, nowNs);
     }
   }
 
@@ -56,7 +57,7 @@ final class ArrivalRates {
     return limits.newPerMinutePerAddress() < Integer.MAX_VALUE;
   }
 
-  private boolean forget(long nowNs) {
+  private boolean evictExpired(long nowNs) {
     return addresses.values().removeIf(window -> window.remainingNs(nowNs) == 0);
   }
 }

@@ -25,7 +25,7 @@ final class RetryTokens {
   static final int KEY_LENGTH_BYTES = 32;
 
   private static final byte VERSION = 1;
-  private static final int CODE_OFFSET = 1 + Long.BYTES;
+  private static final int MAC_OFFSET = 1 + Long.BYTES;
   private static final String ALGORITHM = "HmacSHA256";
 
   private final Mac mac;
@@ -46,12 +46,12 @@ final class RetryTokens {
   }
 
   /// Issues a token for an Initial from `address` with the destination `connectionId`.
-  byte[] mint(InetSocketAddress address, byte[] connectionId) {
+  byte[] issue(InetSocketAddress address, byte[] connectionId) {
     long expiryMs = clockMs.getAsLong() + lifetimeMs;
     return ByteBuffer.allocate(CONNECTION_ID_OFFSET + connectionId.length)
         .put(VERSION)
         .putLong(expiryMs)
-        .put(code(expiryMs, address, connectionId))
+        .put(computeMac(expiryMs, address, connectionId))
         .put(connectionId)
         .array();
   }
@@ -63,12 +63,12 @@ final class RetryTokens {
       return TokenVerdict.MALFORMED;
     }
     long expiryMs = expiryMs(token);
-    byte[] claimed = Arrays.copyOfRange(token, CODE_OFFSET, CONNECTION_ID_OFFSET);
+    byte[] claimed = Arrays.copyOfRange(token, MAC_OFFSET, CONNECTION_ID_OFFSET);
     byte[] connectionId = Arrays.copyOfRange(token, CONNECTION_ID_OFFSET, token.length);
-    if (!MessageDigest.isEqual(code(expiryMs, address, connectionId), claimed)) {
-      return TokenVerdict.NOT_OURS;
+    if (!MessageDigest.isEqual(computeMac(expiryMs, address, connectionId), claimed)) {
+      return TokenVerdict.BAD_MAC;
     }
-    return clockMs.getAsLong() > expiryMs ? TokenVerdict.EXPIRED : TokenVerdict.GENUINE;
+    return clockMs.getAsLong() > expiryMs ? TokenVerdict.EXPIRED : TokenVerdict.VALID;
   }
 
   /// Returns the expiry time of a well-formed token.
@@ -78,10 +78,10 @@ final class RetryTokens {
 
   /// Returns the first bytes of the MAC, which identify a valid token.
   static long tag(byte[] token) {
-    return ByteBuffer.wrap(token).getLong(CODE_OFFSET);
+    return ByteBuffer.wrap(token).getLong(MAC_OFFSET);
   }
 
-  private byte[] code(long expiryMs, InetSocketAddress address, byte[] connectionId) {
+  private byte[] computeMac(long expiryMs, InetSocketAddress address, byte[] connectionId) {
     byte[] ip = address.getAddress().getAddress();
     mac.update(VERSION);
     mac.update(ByteBuffer.allocate(Long.BYTES).putLong(0, expiryMs));

@@ -23,7 +23,7 @@ final class UsedTokens {
 
   /// Records a token. Returns false if the table is full; the token must then be refused.
   synchronized boolean add(long tag, long expiryMs) {
-    forgetExpired();
+    removeExpired();
     if (expiryMsByTag.size() >= capacity) {
       return false;
     }
@@ -33,7 +33,7 @@ final class UsedTokens {
 
   /// Tokens are used soon after they are issued, so insertion order is nearly expiry order. An
   /// entry that is out of order only delays the removal of later ones.
-  private void forgetExpired() {
+  private void removeExpired() {
     long nowMs = clockMs.getAsLong();
     Iterator<Long> expiries = expiryMsByTag.values().iterator();
     while (expiries.hasNext() && expiries.next() < nowMs) {

@@ -10,21 +10,21 @@ public final class Backoff {
 
   private final long firstNs;
 
-  private final long longestNs;
+  private final long maxNs;
   private final RandomGenerator random;
 
   /// @param first the maximum delay after one failure
   /// @param longest the maximum delay after any number of failures
   public Backoff(Duration first, Duration longest, RandomGenerator random) {
     this.firstNs = first.toNanos();
-    this.longestNs = longest.toNanos();
+    this.maxNs = longest.toNanos();
     this.random = random;
   }
 
   /// Returns the delay after this many consecutive failures, at least one.
   public Duration pause(int failures) {
-    long wholeNs = ExponentialBackoff.delay(firstNs, longestNs, failures - 1);
-    long halfNs = wholeNs / 2;
-    return Duration.ofNanos(halfNs + random.nextLong(wholeNs - halfNs + 1));
+    long delayNs = ExponentialBackoff.delay(firstNs, maxNs, failures - 1);
+    long halfNs = delayNs / 2;
+    return Duration.ofNanos(halfNs + random.nextLong(delayNs - halfNs + 1));
   }
 }

@@ -28,7 +28,7 @@ public final class ConnectionCache implements AutoCloseable {
   private static final int CLOSED_BY_CACHE = 0;
 
   /// How long a replaced connection stays open, so that its data can be acknowledged.
-  private static final Duration HAND_OVER = Duration.ofSeconds(2);
+  private static final Duration HANDOVER_GRACE = Duration.ofSeconds(2);
 
   private final Connector connector;
   private final Function<Target, Application> applications;
@@ -68,7 +68,7 @@ public final class ConnectionCache implements AutoCloseable {
     for (CacheEvent event : CacheEvent.values()) {
       counts.put(event, new LongAdder());
     }
-    timer.after(options.keepAliveInterval(), this::tend);
+    timer.after(options.keepAliveInterval(), this::maintain);
   }
 
   /// Looks up a target and marks it as used. Starts connecting if it has no entry.
@@ -82,10 +82,10 @@ public final class ConnectionCache implements AutoCloseable {
       entry = entries.get(target);
       if (entry != null) {
         entry.usedNs = timer.nowNs();
-        happened(entry.isOpen() ? CacheEvent.HIT : CacheEvent.MISS, target, "");
+        record(entry.isOpen() ? CacheEvent.HIT : CacheEvent.MISS, target, "");
         return entry.lookup();
       }
-      happened(CacheEvent.MISS, target, "");
+      record(CacheEvent.MISS, target, "");
       entry = new Entry(target, timer.nowNs());
       entries.put(target, entry);
       evicted = evict();
@@ -103,14 +103,14 @@ public final class ConnectionCache implements AutoCloseable {
     while (entries.size() > options.capacity()) {
       Entry entry = oldest.next();
       oldest.remove();
-      happened(CacheEvent.EVICTED, entry.target, "");
+      record(CacheEvent.EVICTED, entry.target, "");
       evicted.addAll(entry.abandon());
     }
     return evicted;
   }
 
   /// Sends keep-alives, closes unused entries and probes for better routes. Reschedules itself.
-  private void tend() {
+  private void maintain() {
     var alive = new ArrayList<QuicConnection>();
     var improvable = new ArrayList<Entry>();
     var unused = new ArrayList<QuicConnection>();
@@ -124,10 +124,10 @@ public final class ConnectionCache implements AutoCloseable {
         Entry entry = all.next();
         if (nowNs - entry.usedNs > options.unusedAfter().toNanos()) {
           all.remove();
-          happened(CacheEvent.UNUSED, entry.target, "");
+          record(CacheEvent.UNUSED, entry.target, "");
           unused.addAll(entry.abandon());
         } else if (entry.isOpen()) {
-          happened(CacheEvent.KEPT_ALIVE, entry.target, "");
+          record(CacheEvent.KEPT_ALIVE, entry.target, "");
           alive.addAll(entry.open);
           improvable.add(entry);
         }
@@ -135,8 +135,8 @@ public final class ConnectionCache implements AutoCloseable {
     }
     unused.forEach(each -> each.close(CLOSED_BY_CACHE, "unused"));
     alive.forEach(keepAlive::send);
-    improvable.forEach(Entry::improve);
-    timer.after(options.keepAliveInterval(), this::tend);
+    improvable.forEach(Entry::tryBetterRoute);
+    timer.after(options.keepAliveInterval(), this::maintain);
   }
 
   /// Returns how often an event has occurred.
@@ -146,7 +146,7 @@ public final class ConnectionCache implements AutoCloseable {
   }
 
   @SuppressWarnings("NullAway") // The constructor adds every event.
-  private void happened(CacheEvent event, Target target, String detail) {
+  private void record(CacheEvent event, Target target, String detail) {
     counts.get(event).increment();
     observer.on(event, target, detail);
   }
@@ -177,7 +177,7 @@ public final class ConnectionCache implements AutoCloseable {
     private String lastFailure = "";
     private int failures;
     private boolean connecting = true;
-    private boolean improving;
+    private boolean tryingBetterRoute;
     private boolean abandoned;
     private CompletableFuture<QuicConnection> next = new CompletableFuture<>();
 
@@ -223,7 +223,7 @@ public final class ConnectionCache implements AutoCloseable {
         if (next.isDone()) {
           next = new CompletableFuture<>();
         }
-        happened(CacheEvent.CONNECT_STARTED, target, "");
+        record(CacheEvent.CONNECT_STARTED, target, "");
       }
       var _ =
           connector
@@ -251,18 +251,18 @@ public final class ConnectionCache implements AutoCloseable {
     }
 
     /// Tries to connect over a better route, unless such an attempt is in progress.
-    private void improve() {
+    private void tryBetterRoute() {
       RouteDecision present;
       synchronized (ConnectionCache.this) {
-        if (abandoned || improving || !isOpen()) {
+        if (abandoned || tryingBetterRoute || !isOpen()) {
           return;
         }
-        improving = true;
+        tryingBetterRoute = true;
         present = decision.getFirst();
       }
       Optional<CompletionStage<RoutedConnection>> better = connector.better(present, request());
       if (better.isEmpty()) {
-        improved();
+        betterRouteAttemptEnded();
         return;
       }
       var _ =
@@ -270,16 +270,16 @@ public final class ConnectionCache implements AutoCloseable {
               .get()
               .whenComplete(
                   (routed, failure) -> {
-                    improved();
+                    betterRouteAttemptEnded();
                     if (failure == null) {
                       replaced(routed);
                     }
                   });
     }
 
-    private void improved() {
+    private void betterRouteAttemptEnded() {
       synchronized (ConnectionCache.this) {
-        improving = false;
+        tryingBetterRoute = false;
       }
     }
 
@@ -288,12 +288,12 @@ public final class ConnectionCache implements AutoCloseable {
       synchronized (ConnectionCache.this) {
         taken = !abandoned && isOpen();
         // Start the old connection's grace period before the observer sees the new one.
-        retire(taken ? open : List.of(routed.connection()), taken ? HAND_OVER : Duration.ZERO);
+        retire(taken ? open : List.of(routed.connection()), taken ? HANDOVER_GRACE : Duration.ZERO);
         if (taken) {
           openedNs = timer.nowNs();
           open = List.of(routed.connection());
           decision = List.of(routed.decision());
-          happened(CacheEvent.REPLACED, target, routed.decision().toString());
+          record(CacheEvent.REPLACED, target, routed.decision().toString());
         }
       }
       if (taken) {
@@ -301,10 +301,11 @@ public final class ConnectionCache implements AutoCloseable {
       }
     }
 
-    private void retire(List<QuicConnection> gone, Duration after) {
+    private void retire(List<QuicConnection> connection, Duration after) {
       timer.after(
           after,
-          () -> gone.forEach(each -> each.close(CLOSED_BY_CACHE, "a better route is in use")));
+          () ->
+              connection.forEach(each -> each.close(CLOSED_BY_CACHE, "a better route is in use")));
     }
 
     private void connected(RoutedConnection routed) {
@@ -318,7 +319,7 @@ public final class ConnectionCache implements AutoCloseable {
           openedNs = timer.nowNs();
           open = List.of(routed.connection());
           decision = List.of(routed.decision());
-          happened(CacheEvent.CONNECTED, target, routed.decision().toString());
+          record(CacheEvent.CONNECTED, target, routed.decision().toString());
         }
       }
       if (late) {
@@ -331,9 +332,9 @@ public final class ConnectionCache implements AutoCloseable {
     }
 
     /// A short-lived connection counts as a failure, because the peer may be refusing this client.
-    private void lost(QuicConnection gone, CloseReason reason) {
+    private void lost(QuicConnection connection, CloseReason reason) {
       synchronized (ConnectionCache.this) {
-        if (!open.contains(gone)) {
+        if (!open.contains(connection)) {
           return; // It was replaced, or the entry was removed.
         }
         if (timer.nowNs() - openedNs >= options.longestPause().toNanos()) {
@@ -343,27 +344,27 @@ public final class ConnectionCache implements AutoCloseable {
       failed(CacheEvent.LOST, reason.toString(), pauses.atLeast(reason));
     }
 
-    private void failed(CacheEvent event, String why, Duration atLeast) {
+    private void failed(CacheEvent event, String why, Duration minBackoff) {
       CompletableFuture<QuicConnection> waiting;
       Duration pause;
-      boolean again;
+      boolean retry;
       synchronized (ConnectionCache.this) {
         waiting = next;
-        again = !abandoned;
+        retry = !abandoned;
         open = List.of();
         decision = List.of();
         connecting = false;
-        if (again) {
+        if (retry) {
           lastFailure = why;
           failures++;
-          happened(event, target, why);
+          record(event, target, why);
         }
         Duration usual = backoff.pause(Math.max(1, failures));
-        pause = usual.compareTo(atLeast) > 0 ? usual : atLeast;
+        pause = usual.compareTo(minBackoff) > 0 ? usual : minBackoff;
         pausedUntilNs = timer.nowNs() + pause.toNanos();
       }
       waiting.completeExceptionally(new IllegalStateException(target.remote() + ": " + why));
-      if (again) {
+      if (retry) {
         timer.after(pause, this::connect);
       }
     }

@@ -28,10 +28,10 @@ public final class DirectConnection {
   final List<Long> idKeys = new ArrayList<>(1);
 
   /// Whether packets arrived in the current read batch.
-  boolean touched;
+  boolean receivedPackets;
 
   /// Whether datagrams arrived in the current read batch.
-  boolean heard;
+  boolean receivedDatagrams;
 
   /// Whether data was passed to quiche since packets were last generated.
   private boolean unsent;
@@ -45,10 +45,10 @@ public final class DirectConnection {
   Optional<Endpoint> destination = Optional.empty();
 
   /// The peer's address during the handshake.
-  private final InetSocketAddress first;
+  private final InetSocketAddress initialAddress;
 
   /// The peer's address after a migration, or null.
-  private volatile @Nullable InetSocketAddress now;
+  private volatile @Nullable InetSocketAddress migratedAddress;
 
   /// Creates the state without attaching it to the channel; see [#establish].
   ///
@@ -57,7 +57,7 @@ public final class DirectConnection {
   public DirectConnection(QuicChannel channel, Optional<DatagramSink> sink) {
     this.channel = channel;
     this.connection = QuicheCalls.connection(channel);
-    this.first = (InetSocketAddress) channel.remoteSocketAddress();
+    this.initialAddress = (InetSocketAddress) channel.remoteSocketAddress();
     this.sink = sink;
   }
 
@@ -76,38 +76,40 @@ public final class DirectConnection {
     return QuicheCalls.address(connection);
   }
 
-  InetSocketAddress first() {
-    return first;
+  InetSocketAddress initialAddress() {
+    return initialAddress;
   }
 
   /// Records a migration; see [MovedPeers].
   void moved(@Nullable InetSocketAddress to) {
-    now = to;
+    migratedAddress = to;
     destination = Optional.empty();
   }
 
   /// Returns the peer's address if it has migrated. Thread-safe.
   Optional<InetSocketAddress> movedTo() {
-    return Optional.ofNullable(now);
+    return Optional.ofNullable(migratedAddress);
   }
 
   /// Maps a packet's source to the address by which quiche knows the peer.
-  InetSocketAddress known(InetSocketAddress sender) {
-    InetSocketAddress place = now;
-    if (place == null) {
+  InetSocketAddress toQuicheAddress(InetSocketAddress sender) {
+    InetSocketAddress toWireAddress = migratedAddress;
+    if (toWireAddress == null) {
       return sender;
     }
-    if (sender.equals(first)) {
+    if (sender.equals(initialAddress)) {
       // The peer has migrated back.
       moved(null);
     }
-    return sender.equals(place) ? first : sender;
+    return sender.equals(toWireAddress) ? initialAddress : sender;
   }
 
   /// Maps a destination chosen by quiche to the peer's actual address.
-  InetSocketAddress place(InetSocketAddress known) {
-    InetSocketAddress place = now;
-    return place != null && known.equals(first) ? place : known;
+  InetSocketAddress toWireAddress(InetSocketAddress toQuicheAddress) {
+    InetSocketAddress toWireAddress = migratedAddress;
+    return toWireAddress != null && toQuicheAddress.equals(initialAddress)
+        ? toWireAddress
+        : toQuicheAddress;
   }
 
   /// Records that quiche has new data to send.

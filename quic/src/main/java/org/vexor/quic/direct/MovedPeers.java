@@ -19,7 +19,7 @@ import java.util.Map;
 public final class MovedPeers {
   /// Maps initial to current addresses for packets sent by Netty, which do not identify their
   /// connection.
-  private final Map<InetSocketAddress, InetSocketAddress> places = new HashMap<>();
+  private final Map<InetSocketAddress, InetSocketAddress> redirects = new HashMap<>();
 
   /// Called when quiche has validated the source of the peer's last packet. The address is read
   /// from the channel, because Netty's event has a byte-swapped port before 4.2.22.
@@ -27,10 +27,10 @@ public final class MovedPeers {
     DirectConnection direct = peer.attr(DirectConnection.KEY).get();
     if (direct != null
         && peer.remoteSocketAddress() instanceof InetSocketAddress now
-        && !now.equals(direct.first())) {
+        && !now.equals(direct.initialAddress())) {
       direct.moved(now);
-      if (places.put(direct.first(), now) == null) {
-        var _ = peer.closeFuture().addListener(_ -> places.remove(direct.first()));
+      if (redirects.put(direct.initialAddress(), now) == null) {
+        var _ = peer.closeFuture().addListener(_ -> redirects.remove(direct.initialAddress()));
       }
     }
   }
@@ -49,22 +49,23 @@ public final class MovedPeers {
 
   /// Stops redirecting packets for an address that is in use again.
   public void heard(InetSocketAddress from) {
-    if (!places.isEmpty()) {
-      places.remove(from);
+    if (!redirects.isEmpty()) {
+      redirects.remove(from);
     }
   }
 
   /// Returns `message`, or a packet to the peer's new address that takes over its content.
   public Object forward(Object message) {
-    if (places.isEmpty() || !(message instanceof DatagramPacket packet)) {
+    if (redirects.isEmpty() || !(message instanceof DatagramPacket packet)) {
       return message;
     }
-    InetSocketAddress now = places.get(packet.recipient());
+    InetSocketAddress now = redirects.get(packet.recipient());
     if (now == null) {
       return message;
     }
-    return packet instanceof SegmentedDatagramPacket joined
-        ? new SegmentedDatagramPacket(joined.content(), joined.segmentSize(), now, joined.sender())
+    return packet instanceof SegmentedDatagramPacket segmented
+        ? new SegmentedDatagramPacket(
+            segmented.content(), segmented.segmentSize(), now, segmented.sender())
         : new DatagramPacket(packet.content(), now, packet.sender());
   }
 }

@@ -25,7 +25,7 @@ public final class PacketIntake {
 
   /// The connection ID follows the first byte, whose top bit is 0 in a short header (RFC 9000
   /// §17.3.1).
-  private static final int FIRST_BYTES = 1;
+  private static final int ID_OFFSET = 1;
 
   /// An upper bound for the size of a datagram.
   private static final int DATAGRAM_BYTES = 64 * 1024;
@@ -50,14 +50,14 @@ public final class PacketIntake {
     ByteBuf bytes = packet.content();
     int length = bytes.readableBytes();
     int from = bytes.readerIndex();
-    if (length <= FIRST_BYTES + ID_BYTES
+    if (length <= ID_OFFSET + ID_BYTES
         || !bytes.isDirect()
         || bytes.nioBufferCount() != 1
         || bytes.isReadOnly()
         || bytes.getByte(from) < 0) {
       return false;
     }
-    DirectConnection known = find(bytes, from + FIRST_BYTES, codec);
+    DirectConnection known = find(bytes, from + ID_OFFSET, codec);
     if (known == null || known.address() == -1) {
       return false;
     }
@@ -95,12 +95,12 @@ public final class PacketIntake {
 
   private void receive(
       DirectConnection to, ChannelHandler codec, long address, int length, DatagramPacket packet) {
-    if (!to.touched) {
-      to.touched = true;
+    if (!to.receivedPackets) {
+      to.receivedPackets = true;
       touched.add(to);
       ChannelCalls.touch(codec, to.channel());
     }
-    InetSocketAddress sender = to.known(packet.sender());
+    InetSocketAddress sender = to.toQuicheAddress(packet.sender());
     ChannelCalls.travelled(to.channel(), to.receiveInfo(), sender, packet.recipient());
     int result = QuicheCalls.receivePacket(to.address(), address, length, to.receiveInfoAddress());
     if (result < 0 && result != QuicheCalls.DONE) {
@@ -129,7 +129,7 @@ public final class PacketIntake {
       if (length < 0) {
         return;
       }
-      from.heard = true;
+      from.receivedDatagrams = true;
       sink.datagram(datagram.setIndex(0, length));
       address = from.address();
     }
@@ -146,8 +146,8 @@ public final class PacketIntake {
       if (next.address() != -1 && ChannelCalls.renewIds(codec, next.channel())) {
         forget(next);
       }
-      if (next.heard && next.sink().isPresent()) {
-        next.heard = false;
+      if (next.receivedDatagrams && next.sink().isPresent()) {
+        next.receivedDatagrams = false;
         next.sink().get().datagramsRead();
       }
     }
@@ -157,7 +157,7 @@ public final class PacketIntake {
   public void send(Optional<PacketOutlet> outlet) {
     for (int i = 0; i < touched.size(); i++) {
       DirectConnection next = touched.get(i);
-      next.touched = false;
+      next.receivedPackets = false;
       if (outlet.isPresent()) {
         outlet.get().send(next);
       }

@@ -25,7 +25,7 @@ public final class PacketOutlet {
   private final PortWriter port;
   private final MemorySegment info =
       Arena.ofAuto().allocate(ChannelCalls.sendInfoBytes(), Long.BYTES);
-  private final long to = ChannelCalls.sendInfoDestination();
+  private final long destinationOffset = ChannelCalls.sendInfoDestination();
 
   public PacketOutlet(PortWriter port) {
     this.port = port;
@@ -40,11 +40,11 @@ public final class PacketOutlet {
       return;
     }
     for (int i = 0; i < MAX_PACKETS; i++) {
-      long room = port.reserve(capacity);
-      if (room == PortWriter.FULL) {
+      long buffer = port.reserve(capacity);
+      if (buffer == PortWriter.FULL) {
         break;
       }
-      int length = QuicheCalls.sendPacket(address, room, capacity, info.address());
+      int length = QuicheCalls.sendPacket(address, buffer, capacity, info.address());
       if (length <= 0) {
         port.cancel();
         break;
@@ -55,11 +55,11 @@ public final class PacketOutlet {
   }
 
   private Endpoint destination(DirectConnection from) {
-    long start = info.get(ValueLayout.JAVA_LONG_UNALIGNED, to);
-    boolean ipv4 = Sockaddr.isIpv4(info, to);
-    long middle = ipv4 ? 0 : info.get(ValueLayout.JAVA_LONG_UNALIGNED, to + MIDDLE);
-    long next = ipv4 ? 0 : info.get(ValueLayout.JAVA_LONG_UNALIGNED, to + NEXT);
-    int end = ipv4 ? 0 : info.get(ValueLayout.JAVA_INT_UNALIGNED, to + END);
+    long start = info.get(ValueLayout.JAVA_LONG_UNALIGNED, destinationOffset);
+    boolean ipv4 = Sockaddr.isIpv4(info, destinationOffset);
+    long middle = ipv4 ? 0 : info.get(ValueLayout.JAVA_LONG_UNALIGNED, destinationOffset + MIDDLE);
+    long next = ipv4 ? 0 : info.get(ValueLayout.JAVA_LONG_UNALIGNED, destinationOffset + NEXT);
+    int end = ipv4 ? 0 : info.get(ValueLayout.JAVA_INT_UNALIGNED, destinationOffset + END);
     if (from.destination.isEmpty()
         || from.destinationStart != start
         || from.destinationMiddle != middle
@@ -69,7 +69,8 @@ public final class PacketOutlet {
       from.destinationMiddle = middle;
       from.destinationNext = next;
       from.destinationEnd = end;
-      from.destination = Optional.of(Endpoint.of(from.place(Sockaddr.read(info, to))));
+      from.destination =
+          Optional.of(Endpoint.of(from.toWireAddress(Sockaddr.read(info, destinationOffset))));
     }
     return from.destination.get();
   }

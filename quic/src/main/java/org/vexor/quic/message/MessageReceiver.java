@@ -11,19 +11,19 @@ import org.vexor.quic.quiche.Scratch;
 /// auto-read must be off. Event loop only.
 public final class MessageReceiver {
   /// The error code of STOP_SENDING, which Solana's clients ignore.
-  private static final int UNWANTED = 0;
+  private static final int STOP_SENDING_CODE = 0;
 
   private final QuicChannel channel;
   private final Object connection;
   private final Scratch scratch;
   private final int maxBytes;
-  private final long patienceNs;
+  private final long timeoutNs;
   private final MessageSink sink;
-  private final LongObjectHashMap<Unfinished> unfinished = new LongObjectHashMap<>(4);
+  private final LongObjectHashMap<PartialMessage> unfinished = new LongObjectHashMap<>(4);
 
   /// @param maxBytes the maximum message size, below 64 KiB
-  /// @param patienceNs the timeout between the first and the last byte of a message
-  public MessageReceiver(QuicChannel channel, int maxBytes, long patienceNs, MessageSink sink) {
+  /// @param timeoutNs the timeout between the first and the last byte of a message
+  public MessageReceiver(QuicChannel channel, int maxBytes, long timeoutNs, MessageSink sink) {
     if (maxBytes < 1 || maxBytes >= Scratch.CAPACITY_BYTES) {
       throw new IllegalArgumentException(
           "the maximum message size "
@@ -36,7 +36,7 @@ public final class MessageReceiver {
     this.connection = QuicheCalls.connection(channel);
     this.scratch = Scratch.ofThread();
     this.maxBytes = maxBytes;
-    this.patienceNs = patienceNs;
+    this.timeoutNs = timeoutNs;
     this.sink = sink;
   }
 
@@ -82,8 +82,8 @@ public final class MessageReceiver {
   }
 
   private void readStream(long address, long stream, long nowNs) {
-    boolean over = false;
-    while (!over) {
+    boolean finished = false;
+    while (!finished) {
       int count =
           QuicheCalls.receive(
               address,
@@ -100,24 +100,24 @@ public final class MessageReceiver {
         sink.refused(MessageSink.Refusal.RESET);
         return;
       }
-      over = take(address, stream, count, scratch.ended(), nowNs);
+      finished = consume(address, stream, count, scratch.ended(), nowNs);
     }
   }
 
   /// Processes the bytes in the scratch buffer, and returns whether the stream is finished.
-  private boolean take(long address, long stream, int count, boolean ended, long nowNs) {
-    Unfinished before = unfinished.isEmpty() ? null : unfinished.get(stream);
+  private boolean consume(long address, long stream, int count, boolean ended, long nowNs) {
+    PartialMessage before = unfinished.isEmpty() ? null : unfinished.get(stream);
     int length = count + (before == null ? 0 : before.length());
     if (length > maxBytes) {
       unfinished.remove(stream);
       if (!ended) {
-        int _ = QuicheCalls.shutdown(address, stream, QuicheCalls.SHUTDOWN_READ, UNWANTED);
+        int _ = QuicheCalls.shutdown(address, stream, QuicheCalls.SHUTDOWN_READ, STOP_SENDING_CODE);
       }
       sink.refused(MessageSink.Refusal.TOO_LARGE);
       return true;
     }
     if (!ended) {
-      Unfinished now = before == null ? new Unfinished(count, nowNs) : before;
+      PartialMessage now = before == null ? new PartialMessage(count, nowNs) : before;
       now.add(scratch, count);
       unfinished.put(stream, now);
       return false;
@@ -129,7 +129,7 @@ public final class MessageReceiver {
     } else {
       unfinished.remove(stream);
       before.add(scratch, count);
-      sink.message(before.whole());
+      sink.message(before.toBuffer());
     }
     return true;
   }
@@ -141,11 +141,13 @@ public final class MessageReceiver {
       return;
     }
     int expired = 0;
-    Iterator<PrimitiveEntry<Unfinished>> all = unfinished.entries().iterator();
+    Iterator<PrimitiveEntry<PartialMessage>> all = unfinished.entries().iterator();
     while (all.hasNext()) {
-      PrimitiveEntry<Unfinished> entry = all.next();
-      if (nowNs - entry.value().sinceNs() > patienceNs) {
-        int _ = QuicheCalls.shutdown(address, entry.key(), QuicheCalls.SHUTDOWN_READ, UNWANTED);
+      PrimitiveEntry<PartialMessage> entry = all.next();
+      if (nowNs - entry.value().sinceNs() > timeoutNs) {
+        int _ =
+            QuicheCalls.shutdown(
+                address, entry.key(), QuicheCalls.SHUTDOWN_READ, STOP_SENDING_CODE);
         all.remove();
         expired++;
       }

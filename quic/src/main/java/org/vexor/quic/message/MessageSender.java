@@ -35,25 +35,25 @@ public final class MessageSender<T> {
   }
 
   /// The initial size of the ring, which is enough for most connections.
-  private static final int FIRST_SLOTS = 16;
+  private static final int INITIAL_SLOTS = 16;
 
   private final QuicChannel channel;
   private final Object connection;
   private final Scratch scratch;
   private final Outcome<T> outcome;
-  private final int limit;
+  private final int maxInFlight;
   private final Runnable sendPackets;
-  private Object[] messages = new Object[FIRST_SLOTS];
-  private long[] streams = new long[FIRST_SLOTS];
-  private long[] takenNs = new long[FIRST_SLOTS];
-  private int mask = FIRST_SLOTS - 1;
+  private Object[] messages = new Object[INITIAL_SLOTS];
+  private long[] streams = new long[INITIAL_SLOTS];
+  private long[] takenNs = new long[INITIAL_SLOTS];
+  private int mask = INITIAL_SLOTS - 1;
   private long head;
   private long tail;
 
   /// The last accepted message; quiche has not yet taken the bytes from `remainderOffset` on.
-  private byte[] rest = {};
+  private byte[] remainder = {};
 
-  private int restFrom;
+  private int remainderOffset;
 
   /// @param underWay the maximum number of unacknowledged messages
   public MessageSender(QuicChannel channel, int underWay, Outcome<T> outcome) {
@@ -70,7 +70,7 @@ public final class MessageSender<T> {
     this.connection = QuicheCalls.connection(channel);
     this.scratch = Scratch.ofThread();
     this.outcome = outcome;
-    this.limit = maxInFlight;
+    this.maxInFlight = maxInFlight;
   }
 
   /// Returns how many more streams the peer allows.
@@ -89,7 +89,7 @@ public final class MessageSender<T> {
     if (address == -1) {
       return Taken.CLOSED;
     }
-    if (tail - head >= limit || !restIsTaken(address)) {
+    if (tail - head >= maxInFlight || !writeRemainder(address)) {
       return Taken.NO_ROOM;
     }
     if (QuicheCalls.streamsLeft(address) <= 0) {
@@ -105,9 +105,9 @@ public final class MessageSender<T> {
     messages[slot] = message;
     takenNs[slot] = nowNs;
     tail++;
-    rest = bytes;
-    restFrom = 0;
-    boolean _ = restIsTaken(address);
+    remainder = bytes;
+    remainderOffset = 0;
+    boolean _ = writeRemainder(address);
     return Taken.YES;
   }
 
@@ -130,21 +130,21 @@ public final class MessageSender<T> {
   }
 
   /// Writes the remainder of the last message, and returns whether quiche has all of it.
-  private boolean restIsTaken(long address) {
-    if (restFrom == rest.length) {
+  private boolean writeRemainder(long address) {
+    if (remainderOffset == remainder.length) {
       return true;
     }
-    int length = rest.length - restFrom;
-    scratch.fill(rest, restFrom, length);
+    int length = remainder.length - remainderOffset;
+    scratch.fill(remainder, remainderOffset, length);
     long stream = streams[(int) (tail - 1) & mask];
     int taken = QuicheCalls.send(address, stream, scratch.address(), length, true);
     if (taken >= 0) {
-      restFrom += taken;
+      remainderOffset += taken;
     } else if (taken != QuicheCalls.DONE) {
       // The peer stopped the stream or the connection is closing; settle() or the close reports it.
-      restFrom = rest.length;
+      remainderOffset = remainder.length;
     }
-    return restFrom == rest.length;
+    return remainderOffset == remainder.length;
   }
 
   /// Reports the outcomes known so far, and continues a partly written message. Call it when
@@ -155,16 +155,16 @@ public final class MessageSender<T> {
       if (address == -1) {
         return;
       }
-      boolean whole = head + 1 != tail || restIsTaken(address);
+      boolean whole = head + 1 != tail || writeRemainder(address);
       int slot = (int) head & mask;
       long capacity = whole ? QuicheCalls.capacity(address, streams[slot]) : 0;
       if (capacity >= 0) {
         // The newest message may be partly written while the oldest is still in flight.
-        boolean _ = restIsTaken(address);
+        boolean _ = writeRemainder(address);
         return;
       }
       long beganNs = takenNs[slot];
-      T message = takeFirst();
+      T message = removeOldest();
       if (capacity == QuicheCalls.STREAM_STOPPED) {
         outcome.stopped(message, beganNs);
       } else {
@@ -177,7 +177,7 @@ public final class MessageSender<T> {
     "unchecked",
     "NullAway"
   }) // The slots from head to tail hold messages of type T.
-  private T takeFirst() {
+  private T removeOldest() {
     int slot = (int) head & mask;
     T message = (T) messages[slot];
     messages[slot] = null;
@@ -204,6 +204,6 @@ public final class MessageSender<T> {
     if (head == tail) {
       throw new IllegalStateException("no message is in flight");
     }
-    return takeFirst();
+    return removeOldest();
   }
 }

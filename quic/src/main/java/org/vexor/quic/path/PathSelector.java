@@ -17,7 +17,7 @@ import org.vexor.quic.path.RouteDecision.Reason;
 public final class PathSelector {
   /// After this many consecutive peers were reachable only through the tunnel, direct traffic is
   /// assumed to be blocked, and new peers skip the direct attempt.
-  private static final int DOWN_AFTER = 3;
+  private static final int BLOCKED_AFTER_PEERS = 3;
 
   private final Route direct;
   private final Supplier<Optional<Route>> tunnel;
@@ -28,9 +28,9 @@ public final class PathSelector {
   private final RecentFailures failures;
 
   /// Peers for which the direct route was tried recently.
-  private final RecentFailures tried;
+  private final RecentFailures recentlyTried;
 
-  private final AtomicInteger reachedByTunnelAlone = new AtomicInteger();
+  private final AtomicInteger consecutiveTunnelOnlyPeers = new AtomicInteger();
 
   /// @param tunnel queried for each connection; empty while no tunnel is available
   /// @param policy queried for each connection
@@ -49,38 +49,38 @@ public final class PathSelector {
     this.timer = timer;
     this.observer = observer;
     this.failures = new RecentFailures(options.failureMemory(), options.rememberedPeers());
-    this.tried = new RecentFailures(options.returnInterval(), options.rememberedPeers());
+    this.recentlyTried = new RecentFailures(options.returnInterval(), options.rememberedPeers());
   }
 
   /// Connects over a route that the policy allows. The stage fails with [NoRouteException].
   public CompletionStage<RoutedConnection> connect(ConnectRequest request) {
     RoutePolicy rule = policy.apply(request.remote());
     Optional<Route> other = tunnel.get();
-    var choice = new Choice(request, rule, timer, observer);
+    var selection = new RouteSelection(request, rule, timer, observer);
     switch (rule) {
-      case DIRECT_ONLY -> choice.only(direct);
-      case TUNNEL_ONLY -> choice.only(other);
+      case DIRECT_ONLY -> selection.only(direct);
+      case TUNNEL_ONLY -> selection.only(other);
       case TUNNEL_IF_DIRECT_FAILS -> {
         if (other.isEmpty()) {
-          choice.preferred(direct);
+          selection.preferred(direct);
         } else if (failures.contains(request.remote(), timer.nowNs())) {
-          choice.instead(other.get(), Reason.DIRECT_FAILED_RECENTLY);
-        } else if (reachedByTunnelAlone.get() >= DOWN_AFTER) {
-          choice.instead(other.get(), Reason.DIRECT_DOWN);
+          selection.skipDirect(other.get(), Reason.DIRECT_FAILED_RECENTLY);
+        } else if (consecutiveTunnelOnlyPeers.get() >= BLOCKED_AFTER_PEERS) {
+          selection.skipDirect(other.get(), Reason.DIRECT_DOWN);
         } else {
-          choice.oneAfterOther(direct, other.get(), options.directTimeout());
+          selection.withFallback(direct, other.get(), options.directTimeout());
         }
       }
       case RACE -> {
         if (other.isEmpty()) {
-          choice.preferred(direct);
+          selection.preferred(direct);
         } else {
-          choice.race(direct, other.get(), options.headStart());
+          selection.race(direct, other.get(), options.headStart());
         }
       }
     }
-    CompletableFuture<RoutedConnection> result = choice.result();
-    var _ = result.whenComplete((_, _) -> remember(choice));
+    CompletableFuture<RoutedConnection> result = selection.result();
+    var _ = result.whenComplete((_, _) -> recordOutcome(selection));
     return result.minimalCompletionStage();
   }
 
@@ -95,34 +95,34 @@ public final class PathSelector {
     boolean isDirect = present.route().equals(Optional.of(direct.name()));
     boolean mayReturn = rule == RoutePolicy.TUNNEL_IF_DIRECT_FAILS || rule == RoutePolicy.RACE;
     long nowNs = timer.nowNs();
-    if (isDirect || !mayReturn || tried.contains(request.remote(), nowNs)) {
+    if (isDirect || !mayReturn || recentlyTried.contains(request.remote(), nowNs)) {
       return Optional.empty();
     }
-    tried.add(request.remote(), nowNs);
+    recentlyTried.add(request.remote(), nowNs);
     // The direct route must be as fast as it had to be to win initially.
     Duration limit = rule == RoutePolicy.RACE ? options.headStart() : options.directTimeout();
-    var choice = new Choice(request.withTimeout(limit), rule, timer, observer);
-    choice.again(direct);
-    CompletableFuture<RoutedConnection> result = choice.result();
-    var _ = result.whenComplete((_, _) -> remember(choice));
+    var selection = new RouteSelection(request.withTimeout(limit), rule, timer, observer);
+    selection.retryDirect(direct);
+    CompletableFuture<RoutedConnection> result = selection.result();
+    var _ = result.whenComplete((_, _) -> recordOutcome(selection));
     return Optional.of(result.minimalCompletionStage());
   }
 
-  private void remember(Choice choice) {
-    InetSocketAddress remote = choice.remote();
-    for (RouteAttempt attempt : choice.attempts()) {
+  private void recordOutcome(RouteSelection selection) {
+    InetSocketAddress remote = selection.remote();
+    for (RouteAttempt attempt : selection.attempts()) {
       if (attempt.route().equals(direct.name())) {
         switch (attempt.outcome()) {
           case CONNECTED -> {
             failures.remove(remote);
-            reachedByTunnelAlone.set(0);
+            consecutiveTunnelOnlyPeers.set(0);
           }
           case FAILED -> {
-            if (isReached(choice)) {
-              reachedByTunnelAlone.incrementAndGet();
+            if (isReached(selection)) {
+              consecutiveTunnelOnlyPeers.incrementAndGet();
             }
             failures.add(remote, timer.nowNs());
-            tried.add(remote, timer.nowNs());
+            recentlyTried.add(remote, timer.nowNs());
           }
           case OVERTAKEN -> {
             // Losing a race is not a failure.
@@ -132,8 +132,8 @@ public final class PathSelector {
     }
   }
 
-  private static boolean isReached(Choice choice) {
-    return choice.attempts().stream()
+  private static boolean isReached(RouteSelection selection) {
+    return selection.attempts().stream()
         .anyMatch(attempt -> attempt.outcome() == RouteAttempt.Outcome.CONNECTED);
   }
 }

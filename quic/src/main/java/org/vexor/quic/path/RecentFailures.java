@@ -8,11 +8,11 @@ import org.vexor.base.BoundedMaps;
 /// A bounded set of peers with a recent direct attempt, whose entries expire. The oldest is evicted
 /// first. Thread-safe.
 final class RecentFailures {
-  private final Duration remembered;
+  private final Duration retention;
   private final Map<InetSocketAddress, Long> failedNs;
 
-  RecentFailures(Duration remembered, int capacity) {
-    this.remembered = remembered;
+  RecentFailures(Duration retention, int capacity) {
+    this.retention = retention;
     this.failedNs = BoundedMaps.fifo(capacity);
   }
 
@@ -27,6 +27,6 @@ final class RecentFailures {
 
   synchronized boolean contains(InetSocketAddress remote, long nowNs) {
     Long since = failedNs.get(remote);
-    return since != null && nowNs - since < remembered.toNanos();
+    return since != null && nowNs - since < retention.toNanos();
   }
 }

@@ -161,9 +161,9 @@ public final class ChannelCalls {
       for (int i = 0; i < retired.size(); i++) {
         REMOVE_ID.invokeExact(codec, channel, (ByteBuffer) retired.get(i));
       }
-      List<?> made = (List<?>) (List) NEW_IDS.invokeExact(channel);
-      for (int i = 0; i < made.size(); i++) {
-        ADD_ID.invokeExact(codec, channel, (ByteBuffer) made.get(i));
+      List<?> issued = (List<?>) (List) NEW_IDS.invokeExact(channel);
+      for (int i = 0; i < issued.size(); i++) {
+        ADD_ID.invokeExact(codec, channel, (ByteBuffer) issued.get(i));
       }
       return !retired.isEmpty();
     } catch (Throwable e) {
@@ -182,8 +182,8 @@ public final class ChannelCalls {
   public static void travelled(
       QuicChannel channel, ByteBuffer info, InetSocketAddress from, InetSocketAddress to) {
     try {
-      if (isOther((InetSocketAddress) REMOTE.invokeExact(channel), from)
-          || isOther((InetSocketAddress) LOCAL.invokeExact(channel), to)) {
+      if (hasChanged((InetSocketAddress) REMOTE.invokeExact(channel), from)
+          || hasChanged((InetSocketAddress) LOCAL.invokeExact(channel), to)) {
         FILL_RECEIVE_INFO.invokeExact(info, from, to);
         SET_REMOTE.invokeExact(channel, from);
         SET_LOCAL.invokeExact(channel, to);
@@ -196,8 +196,8 @@ public final class ChannelCalls {
   /// Compares by identity: the channel's addresses and `info` are updated together, so only the
   /// same object proves that `info` is current.
   @SuppressWarnings("ReferenceEquality")
-  private static boolean isOther(@Nullable InetSocketAddress noted, InetSocketAddress now) {
-    return noted != now;
+  private static boolean hasChanged(@Nullable InetSocketAddress previous, InetSocketAddress now) {
+    return previous != now;
   }
 
   /// Returns the `quiche_recv_info` of a connection, which is the same for its lifetime.

@@ -15,7 +15,7 @@ public final class Scratch {
   public static final int CAPACITY_BYTES = 64 * 1024;
 
   /// The number of stream IDs fetched per call.
-  private static final int STREAMS = 128;
+  private static final int STREAM_ID_BATCH = 128;
 
   private static final int FLAGS_BYTES = 16;
   private static final int RESET_CODE_OFFSET = 8;
@@ -32,7 +32,7 @@ public final class Scratch {
   private final MemorySegment flags;
   private final ByteBuffer bytes;
   private final ByteBuf buffer;
-  private final long[] streams = new long[STREAMS];
+  private final long[] streams = new long[STREAM_ID_BATCH];
 
   private Scratch() {
     memory = Arena.ofAuto().allocate(CAPACITY_BYTES);

@@ -9,10 +9,10 @@ import java.util.Map;
 /// not encode the length of its ID, so there is one candidate per length.
 final class QuotedIds {
   /// A shorter ID could be guessed by an off-path attacker.
-  private static final int UNGUESSABLE_BYTES = 8;
+  private static final int MIN_ID_BYTES = 8;
 
   /// RFC 9000 §17.2.
-  private static final int LONGEST_BYTES = 20;
+  private static final int MAX_ID_BYTES = 20;
 
   /// The header form bit, which is set only during the handshake (RFC 9000 §17.2).
   private static final int LONG_HEADER = 0x80;
@@ -24,8 +24,8 @@ final class QuotedIds {
       return Map.of();
     }
     var ids = new HashMap<QuicConnectionAddress, byte[]>();
-    int longest = Math.min(packet.remaining() - 1, LONGEST_BYTES);
-    for (int length = UNGUESSABLE_BYTES; length <= longest; length++) {
+    int maxLength = Math.min(packet.remaining() - 1, MAX_ID_BYTES);
+    for (int length = MIN_ID_BYTES; length <= maxLength; length++) {
       var id = new byte[length];
       packet.get(packet.position() + 1, id);
       ids.put(new QuicConnectionAddress(id), id);

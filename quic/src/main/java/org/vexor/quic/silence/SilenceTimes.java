@@ -11,9 +11,9 @@ import java.time.Duration;
 public record SilenceTimes(Duration first, Duration longest, Duration lost) {
   /// The first interval just exceeds the 500 ms keep-alive of Vexor's clients, so that live ones
   /// are never probed. The maximum is the shortest common NAT timeout.
-  private static final Duration FIRST = Duration.ofMillis(600);
+  private static final Duration FIRST_INTERVAL = Duration.ofMillis(600);
 
-  private static final Duration LONGEST = Duration.ofSeconds(30);
+  private static final Duration MAX_INTERVAL = Duration.ofSeconds(30);
 
   public SilenceTimes {
     if (first.isNegative() || first.isZero() || longest.compareTo(first) < 0) {
@@ -28,6 +28,6 @@ public record SilenceTimes(Duration first, Duration longest, Duration lost) {
 
   /// Returns the default probe intervals with this timeout.
   public static SilenceTimes lostAfter(Duration lost) {
-    return new SilenceTimes(FIRST, LONGEST, lost);
+    return new SilenceTimes(FIRST_INTERVAL, MAX_INTERVAL, lost);
   }
 }

@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 /// Dead peer detection for the connections of one datagram channel. Event loop only.
 public final class SilenceWatch {
   /// The resolution of silence measurements.
-  private static final long LOOK_MS = 50;
+  private static final long POLL_INTERVAL_MS = 50;
 
   private final LongSupplier clockNs;
 
@@ -25,9 +25,9 @@ public final class SilenceWatch {
 
   /// The peers with an outstanding probe, by destination connection ID. Thousands may share an
   /// address, and each ICMP error concerns only one.
-  private final Map<QuicConnectionAddress, SilentPeer> asked = new HashMap<>();
+  private final Map<QuicConnectionAddress, SilentPeer> probed = new HashMap<>();
 
-  private Optional<Future<?>> looks = Optional.empty();
+  private Optional<Future<?>> pollTask = Optional.empty();
 
   public SilenceWatch(LongSupplier clockNs) {
     this.clockNs = clockNs;
@@ -38,53 +38,54 @@ public final class SilenceWatch {
   /// @param loop the channel's event loop
   public SilentPeer add(EventLoop loop, SilentPeer.Connection connection, SilenceTimes times) {
     var peer = new SilentPeer(connection, times, clockNs.getAsLong());
-    peer.place = peers.size();
+    peer.index = peers.size();
     peers.add(peer);
-    if (looks.isEmpty()) {
-      looks =
+    if (pollTask.isEmpty()) {
+      pollTask =
           Optional.of(
-              loop.scheduleWithFixedDelay(this::look, LOOK_MS, LOOK_MS, TimeUnit.MILLISECONDS));
+              loop.scheduleWithFixedDelay(
+                  this::poll, POLL_INTERVAL_MS, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS));
     }
     return peer;
   }
 
   /// Stops monitoring a peer whose connection has closed.
   public void remove(SilentPeer peer) {
-    if (peer.place < 0) {
+    if (peer.index < 0) {
       return;
     }
     SilentPeer last = peers.removeLast();
     if (!last.equals(peer)) {
-      last.place = peer.place;
-      peers.set(last.place, last);
+      last.index = peer.index;
+      peers.set(last.index, last);
     }
-    peer.place = -1;
-    forget(peer);
-    if (peers.isEmpty() && looks.isPresent()) {
-      looks.get().cancel(false);
-      looks = Optional.empty();
+    peer.index = -1;
+    removeProbe(peer);
+    if (peers.isEmpty() && pollTask.isPresent()) {
+      pollTask.get().cancel(false);
+      pollTask = Optional.empty();
     }
   }
 
-  private void forget(SilentPeer peer) {
-    peer.id.ifPresent(id -> asked.remove(id, peer));
+  private void removeProbe(SilentPeer peer) {
+    peer.id.ifPresent(id -> probed.remove(id, peer));
     peer.id = Optional.empty();
   }
 
-  void look() {
+  void poll() {
     long nowNs = clockNs.getAsLong();
     // Iterate backwards: a peer that is removed meanwhile is replaced by one already visited.
     for (int i = peers.size() - 1; i >= 0; i--) {
       SilentPeer peer = peers.get(i);
       if (peer.hasMoved()) {
-        peer.follow();
+        peer.updateAddress();
       }
-      peer.look(nowNs);
-      if (!peer.isAsked()) {
-        forget(peer);
-      } else if (peer.id.isEmpty() && peer.place >= 0) {
+      peer.poll(nowNs);
+      if (!peer.isProbing()) {
+        removeProbe(peer);
+      } else if (peer.id.isEmpty() && peer.index >= 0) {
         peer.id = peer.connection.peerId();
-        peer.id.ifPresent(id -> asked.put(id, peer));
+        peer.id.ifPresent(id -> probed.put(id, peer));
       }
     }
   }
@@ -96,7 +97,7 @@ public final class SilenceWatch {
   public void undelivered(InetSocketAddress to, ByteBuffer quoted) {
     Map<QuicConnectionAddress, byte[]> ids = QuotedIds.of(quoted);
     for (QuicConnectionAddress id : ids.keySet()) {
-      SilentPeer peer = asked.get(id);
+      SilentPeer peer = probed.get(id);
       if (peer != null) {
         peer.undelivered(to);
         return;
@@ -104,7 +105,7 @@ public final class SilenceWatch {
     }
     for (int i = peers.size() - 1; i >= 0; i--) {
       SilentPeer peer = peers.get(i);
-      if (peer.isAsked()
+      if (peer.isProbing()
           && peer.id.isEmpty()
           && ids.values().stream().anyMatch(peer.connection::isPeerId)) {
         peer.undelivered(to);

@@ -10,12 +10,12 @@ public final class SilentPeer {
   /// A peer is dead after this many consecutive probes, 2 s in all, cause port unreachable errors.
   /// After a NAT rebinding, a packet from its new port arrives sooner: Vexor's clients send every
   /// 500 ms. Probes are counted instead of time, which also passes while this process is paused.
-  private static final int REFUSALS = 9;
+  private static final int MAX_REFUSALS = 9;
 
-  private static final long BETWEEN_REFUSALS_NS = 250_000_000;
+  private static final long REFUSAL_INTERVAL_NS = 250_000_000;
 
   /// The index in the list of [SilenceWatch]; negative after removal.
-  int place;
+  int index;
 
   /// The key in the table of probed peers, while a probe is outstanding.
   Optional<QuicConnectionAddress> id = Optional.empty();
@@ -24,10 +24,10 @@ public final class SilentPeer {
   private final SilenceTimes times;
   private InetSocketAddress address;
   private boolean heard;
-  private long heardNs;
-  private long askedNs;
-  private long pauseNs;
-  private boolean asked;
+  private long lastPacketNs;
+  private long probeSentNs;
+  private long probeIntervalNs;
+  private boolean probing;
 
   /// Whether the last probe caused a port unreachable error.
   private boolean refused;
@@ -58,15 +58,15 @@ public final class SilentPeer {
     this.connection = connection;
     this.times = times;
     address = connection.address();
-    heardNs = nowNs;
-    pauseNs = times.first().toNanos();
+    lastPacketNs = nowNs;
+    probeIntervalNs = times.first().toNanos();
   }
 
   boolean hasMoved() {
     return !connection.address().equals(address);
   }
 
-  void follow() {
+  void updateAddress() {
     address = connection.address();
     refusals = 0;
   }
@@ -77,40 +77,45 @@ public final class SilentPeer {
     refusals = 0;
   }
 
-  void look(long nowNs) {
+  void poll(long nowNs) {
     if (heard) {
       heard = false;
-      heardNs = nowNs;
+      lastPacketNs = nowNs;
       // A mere response to a probe doubles the interval; other traffic resets it.
-      pauseNs = asked ? Math.min(2 * pauseNs, times.longest().toNanos()) : times.first().toNanos();
-      asked = false;
+      probeIntervalNs =
+          probing
+              ? Math.min(2 * probeIntervalNs, times.longest().toNanos())
+              : times.first().toNanos();
+      probing = false;
       return;
     }
-    long silentNs = nowNs - heardNs;
-    if (asked && silentNs >= times.lost().toNanos()) {
+    long silentNs = nowNs - lastPacketNs;
+    if (probing && silentNs >= times.lost().toNanos()) {
       connection.gone("no response for " + Duration.ofNanos(silentNs).toSeconds() + " s");
-    } else if (asked ? refused && nowNs - askedNs >= BETWEEN_REFUSALS_NS : silentNs >= pauseNs) {
+    } else if (probing
+        ? refused && nowNs - probeSentNs >= REFUSAL_INTERVAL_NS
+        : silentNs >= probeIntervalNs) {
       ask(nowNs);
     }
   }
 
   private void ask(long nowNs) {
-    asked = true;
+    probing = true;
     refused = false;
-    askedNs = nowNs;
+    probeSentNs = nowNs;
     connection.ask();
   }
 
-  boolean isAsked() {
-    return asked;
+  boolean isProbing() {
+    return probing;
   }
 
   /// Handles a port unreachable error for a packet to this peer.
   void undelivered(InetSocketAddress to) {
-    if (asked && !heard && !refused && address.equals(to)) {
+    if (probing && !heard && !refused && address.equals(to)) {
       refused = true;
       refusals++;
-      if (refusals == REFUSALS) {
+      if (refusals == MAX_REFUSALS) {
         connection.gone("the peer's port is closed");
       }
     }

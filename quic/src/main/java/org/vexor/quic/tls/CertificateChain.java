@@ -21,13 +21,13 @@ final class CertificateChain {
   /// @param key the private key of the leaf
   /// @param given certificates in any order; those outside the chain are appended
   static Optional<List<X509Certificate>> of(PrivateKey key, List<X509Certificate> given) {
-    Optional<X509Certificate> own = given.stream().filter(each -> belongs(key, each)).findFirst();
-    if (own.isEmpty()) {
+    Optional<X509Certificate> leaf = given.stream().filter(each -> matches(key, each)).findFirst();
+    if (leaf.isEmpty()) {
       return Optional.empty();
     }
     var rest = new ArrayList<>(given);
     var chain = new ArrayList<X509Certificate>();
-    for (Optional<X509Certificate> next = own; next.isPresent(); next = issuer(chain, rest)) {
+    for (Optional<X509Certificate> next = leaf; next.isPresent(); next = issuer(chain, rest)) {
       chain.add(next.get());
       boolean _ = rest.remove(next.get());
     }
@@ -41,7 +41,7 @@ final class CertificateChain {
     return rest.stream().filter(each -> each.getSubjectX500Principal().equals(wanted)).findFirst();
   }
 
-  private static boolean belongs(PrivateKey key, X509Certificate certificate) {
+  private static boolean matches(PrivateKey key, X509Certificate certificate) {
     String algorithm =
         switch (key.getAlgorithm()) {
           case "RSA" -> "SHA256withRSA";

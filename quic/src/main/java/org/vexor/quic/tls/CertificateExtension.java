@@ -34,17 +34,17 @@ final class CertificateExtension {
   private CertificateExtension() {}
 
   /// Returns the extensions of a CA certificate.
-  static byte[][] ofAuthority(PublicKey own) {
+  static byte[][] ofAuthority(PublicKey subjectKey) {
     return new byte[][] {
       critical(BASIC_CONSTRAINTS, value(Der.SEQUENCE, TRUE)),
       critical(KEY_USAGE, value(Der.BIT_STRING, SIGNS_CERTIFICATES)),
-      plain(SUBJECT_KEY, value(Der.OCTET_STRING, identifier(own)))
+      nonCritical(SUBJECT_KEY, value(Der.OCTET_STRING, identifier(subjectKey)))
     };
   }
 
   /// Returns the extensions of a server certificate.
   static byte[][] ofServer(
-      PublicKey own,
+      PublicKey subjectKey,
       PublicKey authority,
       Collection<String> names,
       Collection<InetAddress> addresses) {
@@ -53,10 +53,10 @@ final class CertificateExtension {
     addresses.forEach(each -> all.add(value(Der.CONTEXT_7_PRIMITIVE, each.getAddress())));
     return new byte[][] {
       critical(KEY_USAGE, value(Der.BIT_STRING, SIGNS_HANDSHAKES)),
-      plain(EXTENDED_KEY_USAGE, value(Der.SEQUENCE, SERVER)),
-      plain(ALTERNATIVE_NAMES, value(Der.SEQUENCE, all.toArray(byte[][]::new))),
-      plain(SUBJECT_KEY, value(Der.OCTET_STRING, identifier(own))),
-      plain(
+      nonCritical(EXTENDED_KEY_USAGE, value(Der.SEQUENCE, SERVER)),
+      nonCritical(ALTERNATIVE_NAMES, value(Der.SEQUENCE, all.toArray(byte[][]::new))),
+      nonCritical(SUBJECT_KEY, value(Der.OCTET_STRING, identifier(subjectKey))),
+      nonCritical(
           AUTHORITY_KEY, value(Der.SEQUENCE, value(Der.CONTEXT_0_PRIMITIVE, identifier(authority))))
     };
   }
@@ -77,7 +77,7 @@ final class CertificateExtension {
     return value(Der.SEQUENCE, identifier, TRUE, value(Der.OCTET_STRING, content));
   }
 
-  private static byte[] plain(byte[] identifier, byte[] content) {
+  private static byte[] nonCritical(byte[] identifier, byte[] content) {
     return value(Der.SEQUENCE, identifier, value(Der.OCTET_STRING, content));
   }
 }

@@ -31,10 +31,14 @@ record CertificateSigner(X500Principal issuer, PrivateKey key, SecureRandom rand
   private static final Duration BACKDATED = Duration.ofHours(1);
 
   /// Dates from 2050 on use GeneralizedTime instead of UTCTime (§4.1.2.5).
-  private static final Instant LONG_YEARS = Instant.parse("2050-01-01T00:00:00Z");
+  private static final Instant GENERALIZED_TIME_FROM = Instant.parse("2050-01-01T00:00:00Z");
 
   X509Certificate sign(
-      X500Principal subject, PublicKey about, Instant now, Duration life, byte[]... extensions)
+      X500Principal subject,
+      PublicKey subjectKey,
+      Instant now,
+      Duration validity,
+      byte[]... extensions)
       throws GeneralSecurityException {
     byte[] content =
         value(
@@ -44,23 +48,24 @@ record CertificateSigner(X500Principal issuer, PrivateKey key, SecureRandom rand
                 Der.INTEGER, new BigInteger(SERIAL_BITS, random).add(BigInteger.ONE).toByteArray()),
             ECDSA_WITH_SHA256,
             issuer.getEncoded(),
-            value(Der.SEQUENCE, time(now.minus(BACKDATED)), time(now.plus(life))),
+            value(Der.SEQUENCE, time(now.minus(BACKDATED)), time(now.plus(validity))),
             subject.getEncoded(),
-            about.getEncoded(),
+            subjectKey.getEncoded(),
             value(Der.CONTEXT_3, value(Der.SEQUENCE, extensions)));
     Signature signature = Signature.getInstance("SHA256withECDSA");
     signature.initSign(key, random);
     signature.update(content);
-    byte[] whole = value(Der.SEQUENCE, content, ECDSA_WITH_SHA256, Der.bits(signature.sign()));
+    byte[] certificate =
+        value(Der.SEQUENCE, content, ECDSA_WITH_SHA256, Der.bits(signature.sign()));
     return (X509Certificate)
         CertificateFactory.getInstance("X.509")
-            .generateCertificate(new ByteArrayInputStream(whole));
+            .generateCertificate(new ByteArrayInputStream(certificate));
   }
 
   private static byte[] time(Instant instant) {
-    boolean isLong = !instant.isBefore(LONG_YEARS);
-    String pattern = isLong ? "yyyyMMddHHmmss'Z'" : "yyMMddHHmmss'Z'";
+    boolean generalized = !instant.isBefore(GENERALIZED_TIME_FROM);
+    String pattern = generalized ? "yyyyMMddHHmmss'Z'" : "yyMMddHHmmss'Z'";
     String text = DateTimeFormatter.ofPattern(pattern).withZone(ZoneOffset.UTC).format(instant);
-    return text(isLong ? Der.GENERALIZED_TIME : Der.UTC_TIME, text);
+    return text(generalized ? Der.GENERALIZED_TIME : Der.UTC_TIME, text);
   }
 }

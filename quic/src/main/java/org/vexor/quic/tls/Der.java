@@ -23,7 +23,7 @@ final class Der {
   static final int CONTEXT_0 = 0xa0;
   static final int CONTEXT_3 = 0xa3;
 
-  private static final int LONGEST_SHORT_FORM = 0x7f;
+  private static final int MAX_SHORT_FORM = 0x7f;
   private static final int ONE_LENGTH_BYTE = 0x81;
   private static final int TWO_LENGTH_BYTES = 0x82;
 
@@ -43,7 +43,7 @@ final class Der {
     if (length > 0xff) {
       bytes.write(TWO_LENGTH_BYTES);
       bytes.write(length >>> Byte.SIZE);
-    } else if (length > LONGEST_SHORT_FORM) {
+    } else if (length > MAX_SHORT_FORM) {
       bytes.write(ONE_LENGTH_BYTE);
     }
     bytes.write(length);
@@ -73,8 +73,8 @@ final class Der {
     try {
       int found = from.get() & 0xff;
       int length = from.get() & 0xff;
-      if (length > LONGEST_SHORT_FORM) {
-        int bytes = length & LONGEST_SHORT_FORM;
+      if (length > MAX_SHORT_FORM) {
+        int bytes = length & MAX_SHORT_FORM;
         length = 0;
         for (int i = 0; i < bytes; i++) {
           length = Math.addExact(Math.multiplyExact(length, 1 << Byte.SIZE), from.get() & 0xff);

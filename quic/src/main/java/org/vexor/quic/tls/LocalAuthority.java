@@ -29,17 +29,17 @@ import org.vexor.base.DurableFile;
 /// TLS library supports.
 public final class LocalAuthority {
   private static final X500Principal SERVER = new X500Principal("CN=Vexor proxy");
-  private static final Duration AUTHORITY_LIFE = Duration.ofDays(3_650);
+  private static final Duration AUTHORITY_VALIDITY = Duration.ofDays(3_650);
 
   /// Apple's systems reject server certificates that are valid for more than 825 days.
-  private static final Duration SERVER_LIFE = Duration.ofDays(820);
+  private static final Duration SERVER_VALIDITY = Duration.ofDays(820);
 
   /// A certificate is renewed this long before it expires, because servers run for months.
-  private static final Duration RENEWED = Duration.ofDays(90);
+  private static final Duration RENEWAL_MARGIN = Duration.ofDays(90);
 
   /// Bounds the names, and the addresses, that a renewal keeps. Every handshake carries them, and
   /// temporary IPv6 addresses would accumulate.
-  private static final int MOST_KEPT = 16;
+  private static final int MAX_NAMES = 16;
 
   private static final int LINE_CHARACTERS = 64;
   private static final String AUTHORITY = "ca.pem";
@@ -77,7 +77,7 @@ public final class LocalAuthority {
                   name,
                   root.getPublic(),
                   now,
-                  AUTHORITY_LIFE,
+                  AUTHORITY_VALIDITY,
                   CertificateExtension.ofAuthority(root.getPublic()));
       return of(top, root.getPrivate(), names, addresses, now, random);
     } catch (GeneralSecurityException e) {
@@ -106,7 +106,7 @@ public final class LocalAuthority {
                 SERVER,
                 own.getPublic(),
                 now,
-                SERVER_LIFE,
+                SERVER_VALIDITY,
                 CertificateExtension.ofServer(
                     own.getPublic(), authority.getPublicKey(), names, addresses));
     return new LocalAuthority(
@@ -119,7 +119,7 @@ public final class LocalAuthority {
     CertificateNames known = server.names();
     return known.names().containsAll(names)
         && known.addresses().containsAll(addresses)
-        && now.plus(RENEWED).isBefore(server.validUntil());
+        && now.plus(RENEWAL_MARGIN).isBefore(server.validUntil());
   }
 
   /// Issues a new certificate for these names and addresses, and for a bounded number of the old
@@ -134,8 +134,8 @@ public final class LocalAuthority {
     if (authorityKey.isEmpty()) {
       return Optional.empty();
     }
-    Set<String> allNames = joined(names, server.names().names());
-    Set<InetAddress> allAddresses = joined(addresses, server.names().addresses());
+    Set<String> allNames = merged(names, server.names().names());
+    Set<InetAddress> allAddresses = merged(addresses, server.names().addresses());
     try {
       return Optional.of(of(authority, authorityKey.get(), allNames, allAddresses, now, random));
     } catch (GeneralSecurityException e) {
@@ -143,9 +143,9 @@ public final class LocalAuthority {
     }
   }
 
-  private static <T> Set<T> joined(Collection<T> wanted, Collection<T> before) {
+  private static <T> Set<T> merged(Collection<T> wanted, Collection<T> before) {
     var all = new LinkedHashSet<>(wanted);
-    before.stream().limit(Math.max(0, MOST_KEPT - all.size())).forEach(all::add);
+    before.stream().limit(Math.max(0, MAX_NAMES - all.size())).forEach(all::add);
     return all;
   }
 
@@ -163,16 +163,16 @@ public final class LocalAuthority {
   ///
   /// @return empty if the directory has no such files
   /// @throws IllegalArgumentException if they are damaged
-  public static Optional<LocalAuthority> load(Path folder) {
-    if (!Files.exists(folder.resolve(CERTIFICATE))) {
+  public static Optional<LocalAuthority> load(Path directory) {
+    if (!Files.exists(directory.resolve(CERTIFICATE))) {
       return Optional.empty();
     }
-    Path key = folder.resolve(AUTHORITY_KEY);
+    Path key = directory.resolve(AUTHORITY_KEY);
     return Optional.of(
         new LocalAuthority(
-            PemFiles.certificates(folder.resolve(AUTHORITY)).getFirst(),
+            PemFiles.certificates(directory.resolve(AUTHORITY)).getFirst(),
             Files.exists(key) ? Optional.of(PemFiles.privateKey(key)) : Optional.empty(),
-            TlsIdentity.fromPem(folder.resolve(CERTIFICATE), folder.resolve(KEY))));
+            TlsIdentity.fromPem(directory.resolve(CERTIFICATE), directory.resolve(KEY))));
   }
 
   /// Issues a new server certificate from the CA in a directory, whatever the state of `cert.pem`
@@ -202,21 +202,21 @@ public final class LocalAuthority {
 
   /// Writes `ca.pem`, `cert.pem` and their keys `ca-key.pem` and `key.pem`, which only the owner
   /// can read.
-  public void save(Path folder) throws IOException {
+  public void save(Path directory) throws IOException {
     try {
-      DurableFile.createDirectories(folder);
+      DurableFile.createDirectories(directory);
       if (authorityKey.isPresent()) {
-        write(folder, AUTHORITY_KEY, "PRIVATE KEY", authorityKey.get().getEncoded());
+        write(directory, AUTHORITY_KEY, "PRIVATE KEY", authorityKey.get().getEncoded());
       }
-      write(folder, AUTHORITY, "CERTIFICATE", authority.getEncoded());
-      write(folder, KEY, "PRIVATE KEY", server.privateKey().getEncoded());
-      write(folder, CERTIFICATE, "CERTIFICATE", server.certificates().getFirst().getEncoded());
+      write(directory, AUTHORITY, "CERTIFICATE", authority.getEncoded());
+      write(directory, KEY, "PRIVATE KEY", server.privateKey().getEncoded());
+      write(directory, CERTIFICATE, "CERTIFICATE", server.certificates().getFirst().getEncoded());
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("cannot encode the certificate", e);
     }
   }
 
-  private static void write(Path folder, String name, String label, byte[] encoded)
+  private static void write(Path directory, String name, String label, byte[] encoded)
       throws IOException {
     String lines =
         Base64.getMimeEncoder(LINE_CHARACTERS, "\n".getBytes(StandardCharsets.US_ASCII))
@@ -224,7 +224,7 @@ public final class LocalAuthority {
     String pem = "-----BEGIN " + label + "-----\n" + lines + "\n-----END " + label + "-----\n";
     String permissions = label.endsWith("KEY") ? "rw-------" : "rw-r--r--";
     DurableFile.replace(
-        folder.resolve(name),
+        directory.resolve(name),
         pem.getBytes(StandardCharsets.US_ASCII),
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)));
   }

@@ -23,9 +23,9 @@ public record PeerIdentity(List<X509Certificate> certificates, boolean untrusted
 
   /// Reads the identity of a completed handshake or a resumed session.
   static PeerIdentity of(SSLEngine engine) {
-    boolean asked =
+    boolean requested =
         engine.getUseClientMode() || engine.getNeedClientAuth() || engine.getWantClientAuth();
-    if (!asked) {
+    if (!requested) {
       return new PeerIdentity(List.of());
     }
     try {

@@ -87,9 +87,9 @@ final class PeerKeyCheck extends X509ExtendedTrustManager {
       return Optional.of(new PeerIdentity(peer.certificates(), !trusted));
     }
     Optional<Ed25519Key> pin = keys.flatMap(manager -> manager.pinOf(engine));
-    boolean nobody = !engine.getUseClientMode() && peer.certificates().isEmpty();
-    boolean right = pin.isEmpty() || nobody || pin.equals(peer.ed25519());
-    return right ? Optional.of(peer) : Optional.empty();
+    boolean anonymous = !engine.getUseClientMode() && peer.certificates().isEmpty();
+    boolean accepted = pin.isEmpty() || anonymous || pin.equals(peer.ed25519());
+    return accepted ? Optional.of(peer) : Optional.empty();
   }
 
   void pin(SSLEngine engine, Ed25519Key key) {

@@ -15,7 +15,7 @@ import java.util.Optional;
 /// SEC 1 for EC (acme.sh, lego, Caddy, step, older OpenSSL). The JDK reads only PKCS#8, so the
 /// others are wrapped in it.
 final class PrivateKeys {
-  private static final List<String> KINDS = List.of("Ed25519", "EC", "RSA");
+  private static final List<String> ALGORITHMS = List.of("Ed25519", "EC", "RSA");
   private static final String PKCS8 = "PRIVATE KEY";
   private static final String PKCS1 = "RSA PRIVATE KEY";
   private static final String SEC1 = "EC PRIVATE KEY";
@@ -73,7 +73,7 @@ final class PrivateKeys {
 
   private static PrivateKey decode(byte[] encoded) {
     InvalidKeySpecException last = null;
-    for (String kind : KINDS) {
+    for (String kind : ALGORITHMS) {
       try {
         return KeyFactory.getInstance(kind).generatePrivate(new PKCS8EncodedKeySpec(encoded));
       } catch (InvalidKeySpecException e) {
@@ -83,6 +83,6 @@ final class PrivateKeys {
       }
     }
     throw new IllegalArgumentException(
-        "unsupported private key type; expected one of " + KINDS, last);
+        "unsupported private key type; expected one of " + ALGORITHMS, last);
   }
 }

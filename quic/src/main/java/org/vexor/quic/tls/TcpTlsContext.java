@@ -37,7 +37,9 @@ public final class TcpTlsContext {
     SslContextBuilder builder =
         SslContextBuilder.forClient()
             .endpointIdentificationAlgorithm(keys.isPresent() ? null : CHECK_HOST_NAME);
-    options.identity().ifPresent(own -> builder.keyManager(new SingleIdentity(own)));
+    options
+        .identity()
+        .ifPresent(identity -> builder.keyManager(new SingleIdentityKeyManager(identity)));
     return build(builder, options, keys);
   }
 
@@ -45,7 +47,7 @@ public final class TcpTlsContext {
   ///
   /// @throws IllegalArgumentException if the options are not supported or have no identity
   public static TcpTlsContext server(TlsOptions options) {
-    TlsIdentity own =
+    TlsIdentity identity =
         options
             .identity()
             .orElseThrow(
@@ -53,7 +55,7 @@ public final class TcpTlsContext {
                     new IllegalArgumentException(
                         "a TLS server needs a TLS identity (certificate and key)"));
     return build(
-        SslContextBuilder.forServer(new SingleIdentity(own))
+        SslContextBuilder.forServer(new SingleIdentityKeyManager(identity))
             .clientAuth(options.clientCertificate().netty()),
         options,
         PeerKeyCheck.ofServer(options.trust()));

@@ -56,7 +56,9 @@ public final class TlsContext {
         QuicSslContextBuilder.forClient()
             .endpointIdentificationAlgorithm(keys.isPresent() ? "" : CHECK_HOST_NAME)
             .sessionCacheSize(options.resumption() ? SESSION_CACHE_ENTRIES : 0);
-    options.identity().ifPresent(own -> builder.keyManager(new SingleIdentity(own), null));
+    options
+        .identity()
+        .ifPresent(identity -> builder.keyManager(new SingleIdentityKeyManager(identity), null));
     return build(builder, options, keys);
   }
 
@@ -64,7 +66,7 @@ public final class TlsContext {
   ///
   /// @throws IllegalArgumentException if the options are not supported or have no identity
   public static TlsContext server(TlsOptions options) {
-    TlsIdentity own =
+    TlsIdentity identity =
         options
             .identity()
             .orElseThrow(
@@ -73,7 +75,7 @@ public final class TlsContext {
                         "a QUIC server needs a TLS identity (certificate and key)"));
     Optional<PeerKeyCheck> keys = PeerKeyCheck.ofServer(options.trust());
     QuicSslContextBuilder builder =
-        QuicSslContextBuilder.forServer(new SingleIdentity(own), null)
+        QuicSslContextBuilder.forServer(new SingleIdentityKeyManager(identity), null)
             .clientAuth(options.clientCertificate().netty());
     return build(builder, options, keys);
   }

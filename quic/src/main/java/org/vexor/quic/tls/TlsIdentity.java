@@ -24,17 +24,17 @@ public final class TlsIdentity {
   private static final byte[] PKCS8_PREFIX =
       HexFormat.of().parseHex("302e020100300506032b657004220420");
 
-  private final Supplier<Shown> shown;
+  private final Supplier<Credentials> credentials;
 
   /// A key with its chain, which rotate together.
-  record Shown(PrivateKey key, List<X509Certificate> chain) {}
+  record Credentials(PrivateKey key, List<X509Certificate> chain) {}
 
-  private TlsIdentity(Supplier<Shown> shown) {
-    this.shown = shown;
+  private TlsIdentity(Supplier<Credentials> credentials) {
+    this.credentials = credentials;
   }
 
   TlsIdentity(PrivateKey key, List<X509Certificate> chain) {
-    var fixed = new Shown(key, List.copyOf(chain));
+    var fixed = new Credentials(key, List.copyOf(chain));
     this(() -> fixed);
   }
 
@@ -61,12 +61,12 @@ public final class TlsIdentity {
   ///
   /// @param now queried for each handshake; must be fast and thread-safe
   public static TlsIdentity following(Supplier<TlsIdentity> now) {
-    return new TlsIdentity(() -> now.get().shown());
+    return new TlsIdentity(() -> now.get().credentials());
   }
 
   /// Returns a consistent snapshot for one handshake.
-  Shown shown() {
-    return shown.get();
+  Credentials credentials() {
+    return credentials.get();
   }
 
   /// Returns the identity of a Solana node, with the dummy certificate that all nodes use.
@@ -116,7 +116,7 @@ public final class TlsIdentity {
 
   /// Returns the chain, leaf first.
   public List<X509Certificate> certificates() {
-    return shown().chain();
+    return credentials().chain();
   }
 
   /// Returns the subject alternative names of the leaf certificate.
@@ -136,7 +136,7 @@ public final class TlsIdentity {
 
   /// Returns the private key, for TLS on other transports. Never print or log it.
   public PrivateKey privateKey() {
-    return shown().key();
+    return credentials().key();
   }
 
   @Override

@@ -58,7 +58,7 @@ final class AdmissionControlTest {
   }
 
   @Test
-  void anIpv6ClientIsItsNetwork() throws Exception {
+  void limitsIpv6ClientsByPrefix() throws Exception {
     admit("2001:db8::1");
     admit("2001:db8::ffff:1");
     assertEquals(
@@ -68,14 +68,14 @@ final class AdmissionControlTest {
   }
 
   @Test
-  void loadAsksForProof() throws Exception {
+  void requiresRetryUnderLoad() throws Exception {
     assertFalse(control.underLoad());
     admit("10.0.0.1");
     assertTrue(control.underLoad());
   }
 
   @Test
-  void handshakeMemoryBecomesACount() {
+  void derivesTheHandshakeLimitFromMemory() {
     ConnectionLimits limits = LIMITS.withHandshakeMemory(10 * ConnectionLimits.HANDSHAKE_BYTES);
     assertEquals(10, limits.handshakes());
     assertEquals(2, limits.handshakesPerAddress());

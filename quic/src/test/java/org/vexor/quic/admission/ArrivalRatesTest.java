@@ -18,27 +18,27 @@ final class ArrivalRatesTest {
     return InetAddress.getByAddress(new byte[] {10, 0, 0, (byte) last});
   }
 
-  private boolean enters(int last) throws Exception {
+  private boolean isAdmitted(int last) throws Exception {
     var ticket = control.admit(address(last));
     ticket.ifPresent(AdmissionControl.Ticket::giveBack);
     return ticket.isPresent();
   }
 
   @Test
-  void anAddressComesBackAfterItsMinute() throws Exception {
-    assertTrue(enters(1));
-    assertTrue(enters(1));
+  void perAddressLimitResetsAfterAMinute() throws Exception {
+    assertTrue(isAdmitted(1));
+    assertTrue(isAdmitted(1));
     assertEquals(Optional.of(AdmissionOutcome.TOO_OFTEN), control.refusal(address(1)));
-    assertTrue(enters(2), "others may");
+    assertTrue(isAdmitted(2), "others may");
     nowNs.addAndGet(TimeUnit.MINUTES.toNanos(1));
-    assertTrue(enters(1));
+    assertTrue(isAdmitted(1));
   }
 
   @Test
-  void allTogetherComeBackAfterASecond() throws Exception {
-    assertTrue(enters(1) && enters(2) && enters(3));
+  void totalLimitResetsAfterASecond() throws Exception {
+    assertTrue(isAdmitted(1) && isAdmitted(2) && isAdmitted(3));
     assertEquals(Optional.of(AdmissionOutcome.TOO_OFTEN), control.refusal(address(4)));
     nowNs.addAndGet(TimeUnit.SECONDS.toNanos(1));
-    assertTrue(enters(4));
+    assertTrue(isAdmitted(4));
   }
 }

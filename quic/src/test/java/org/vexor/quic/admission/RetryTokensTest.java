@@ -34,14 +34,14 @@ final class RetryTokensTest {
   }
 
   @Property(tries = 200)
-  void aMintedTokenIsGenuineForItsAddressAlone(
+  void aTokenIsValidOnlyForItsAddress(
       @ForAll @Size(max = 20) byte[] connectionId,
       @ForAll @IntRange(min = 1, max = 100) int host,
       @ForAll @IntRange(min = 1, max = 65_534) int port) {
-    byte[] token = tokens.mint(address(host, port), connectionId);
-    assertEquals(TokenVerdict.GENUINE, tokens.check(token, address(host, port)));
-    assertEquals(TokenVerdict.NOT_OURS, tokens.check(token, address(host + 1, port)));
-    assertEquals(TokenVerdict.NOT_OURS, tokens.check(token, address(host, port + 1)));
+    byte[] token = tokens.issue(address(host, port), connectionId);
+    assertEquals(TokenVerdict.VALID, tokens.check(token, address(host, port)));
+    assertEquals(TokenVerdict.BAD_MAC, tokens.check(token, address(host + 1, port)));
+    assertEquals(TokenVerdict.BAD_MAC, tokens.check(token, address(host, port + 1)));
   }
 
   @Property(tries = 500)
@@ -49,31 +49,30 @@ final class RetryTokensTest {
       @ForAll @Size(20) byte[] connectionId,
       @ForAll @IntRange(max = 60) int at,
       @ForAll @IntRange(max = 7) int bit) {
-    byte[] token = tokens.mint(address(1, 1), connectionId);
+    byte[] token = tokens.issue(address(1, 1), connectionId);
     token[at] ^= (byte) (1 << bit);
-    assertNotEquals(TokenVerdict.GENUINE, tokens.check(token, address(1, 1)));
+    assertNotEquals(TokenVerdict.VALID, tokens.check(token, address(1, 1)));
   }
 
   @Property(tries = 50)
   void aShortenedTokenIsRefused(@ForAll @IntRange(max = 60) int length) {
-    byte[] token = tokens.mint(address(1, 1), new byte[20]);
-    assertNotEquals(
-        TokenVerdict.GENUINE, tokens.check(Arrays.copyOf(token, length), address(1, 1)));
+    byte[] token = tokens.issue(address(1, 1), new byte[20]);
+    assertNotEquals(TokenVerdict.VALID, tokens.check(Arrays.copyOf(token, length), address(1, 1)));
   }
 
   @Test
   void aTokenOfAnotherKeyIsRefused() {
     byte[] key = KEY.clone();
     key[31] = 1;
-    byte[] token = new RetryTokens(key, LIFETIME_MS, nowMs::get).mint(address(1, 1), new byte[8]);
-    assertEquals(TokenVerdict.NOT_OURS, tokens.check(token, address(1, 1)));
+    byte[] token = new RetryTokens(key, LIFETIME_MS, nowMs::get).issue(address(1, 1), new byte[8]);
+    assertEquals(TokenVerdict.BAD_MAC, tokens.check(token, address(1, 1)));
   }
 
   @Test
   void aTokenExpires() {
-    byte[] token = tokens.mint(address(1, 1), new byte[8]);
+    byte[] token = tokens.issue(address(1, 1), new byte[8]);
     nowMs.addAndGet(LIFETIME_MS);
-    assertEquals(TokenVerdict.GENUINE, tokens.check(token, address(1, 1)));
+    assertEquals(TokenVerdict.VALID, tokens.check(token, address(1, 1)));
     nowMs.incrementAndGet();
     assertEquals(TokenVerdict.EXPIRED, tokens.check(token, address(1, 1)));
   }
@@ -93,7 +92,7 @@ final class RetryTokensTest {
   }
 
   @FuzzTest
-  void noBytesPassForAToken(byte[] token) {
-    assertNotEquals(TokenVerdict.GENUINE, tokens.check(token, address(1, 1)));
+  void rejectsArbitraryBytes(byte[] token) {
+    assertNotEquals(TokenVerdict.VALID, tokens.check(token, address(1, 1)));
   }
 }

@@ -40,7 +40,7 @@ final class ConnectionCacheTest {
 
   private final Lab lab = Lab.nio();
   private final ManualTimer timer = new ManualTimer();
-  private final AtomicInteger signs = new AtomicInteger();
+  private final AtomicInteger keepAlives = new AtomicInteger();
   private final List<ConnectRequest> requests = new ArrayList<>();
   private final QuicClient client =
       lab.client(TlsOptions.solana(Lab.CLIENT_IDENTITY), EndpointOptions.DEFAULT);
@@ -49,9 +49,9 @@ final class ConnectionCacheTest {
 
   private final ConnectionCache cache =
       new ConnectionCache(
-          new Ways(),
+          new StubConnector(),
           _ -> Application.sendOnly(),
-          _ -> signs.incrementAndGet(),
+          _ -> keepAlives.incrementAndGet(),
           OPTIONS,
           PauseRule.USUAL,
           timer,
@@ -64,7 +64,7 @@ final class ConnectionCacheTest {
     lab.close();
   }
 
-  private final class Ways implements Connector {
+  private final class StubConnector implements Connector {
     @Override
     public CompletionStage<RoutedConnection> connect(ConnectRequest request) {
       return ConnectionCacheTest.this.connect(request);
@@ -110,7 +110,7 @@ final class ConnectionCacheTest {
   }
 
   @Test
-  void aConnectionIsOpenedOnceAndUsedAgain() throws Exception {
+  void reusesAnOpenConnection() throws Exception {
     Target target = target();
     QuicConnection first = open(target);
     Lookup.Open again = assertInstanceOf(Lookup.Open.class, cache.find(target));
@@ -123,7 +123,7 @@ final class ConnectionCacheTest {
   }
 
   @Test
-  void theLeastRecentlyUsedGivesWay() throws Exception {
+  void evictsTheLeastRecentlyUsed() throws Exception {
     Target first = target();
     Target second = target();
     QuicConnection used = open(first);
@@ -137,7 +137,7 @@ final class ConnectionCacheTest {
   }
 
   @Test
-  void failuresPauseLongerEachTimeAndEndWithSuccess() throws Exception {
+  void backsOffExponentiallyUntilItConnects() throws Exception {
     reachable = false;
     Target target = target();
     cache.find(target);
@@ -146,15 +146,15 @@ final class ConnectionCacheTest {
       Lookup.BackedOff paused = assertInstanceOf(Lookup.BackedOff.class, cache.find(target));
       assertTrue(paused.why().contains("unreachable"));
       pauses.add(paused.pause());
-      timer.pass(paused.pause());
+      timer.advance(paused.pause());
     }
     for (int i = 0; i < pauses.size(); i++) {
-      long wholeMs = 100L << i;
+      long maxMs = 100L << i;
       long pauseMs = pauses.get(i).toMillis();
-      assertTrue(pauseMs >= wholeMs / 2 && pauseMs <= wholeMs, () -> "pauses " + pauses);
+      assertTrue(pauseMs >= maxMs / 2 && pauseMs <= maxMs, () -> "pauses " + pauses);
     }
     reachable = true;
-    timer.pass(Duration.ofSeconds(10));
+    timer.advance(Duration.ofSeconds(10));
     Lab.await("open", () -> cache.find(target) instanceof Lookup.Open);
     assertEquals(6, cache.count(CacheEvent.CONNECT_FAILED));
   }
@@ -172,7 +172,7 @@ final class ConnectionCacheTest {
     Lab.await(
         "open again",
         () -> {
-          timer.pass(
+          timer.advance(
               OPTIONS.firstPause()); // Repeated, because the backoff may not have started yet.
           return cache.find(target) instanceof Lookup.Open;
         });
@@ -180,17 +180,17 @@ final class ConnectionCacheTest {
   }
 
   @Test
-  void aConnectionGivesWayToABetterOneAndLivesUntilItsDataIsAcknowledged() throws Exception {
+  void keepsAReplacedConnectionOpenForAGracePeriod() throws Exception {
     Target target = target();
     QuicConnection first = open(target);
     improvable = true;
-    timer.pass(OPTIONS.keepAliveInterval());
+    timer.advance(OPTIONS.keepAliveInterval());
     Lab.await("replaced", () -> cache.count(CacheEvent.REPLACED) == 1);
     improvable = false;
     QuicConnection second = open(target);
     assertNotSame(first, second);
     assertTrue(first.isOpen());
-    timer.pass(Duration.ofSeconds(3));
+    timer.advance(Duration.ofSeconds(3));
     Lab.await(first.closed());
     assertTrue(second.isOpen());
     assertSame(second, open(target));
@@ -200,11 +200,11 @@ final class ConnectionCacheTest {
   }
 
   @Test
-  void openConnectionsGetSignsOfLifeUntilNobodyUsesThem() throws Exception {
+  void sendsKeepAlivesUntilAConnectionIsUnused() throws Exception {
     QuicConnection connection = open(target());
-    timer.pass(OPTIONS.keepAliveInterval().multipliedBy(3));
-    assertEquals(3, signs.get());
-    timer.pass(OPTIONS.unusedAfter());
+    timer.advance(OPTIONS.keepAliveInterval().multipliedBy(3));
+    assertEquals(3, keepAlives.get());
+    timer.advance(OPTIONS.unusedAfter());
     assertEquals(0, cache.size());
     assertEquals(1, cache.count(CacheEvent.UNUSED));
     assertEquals("unused", Lab.await(connection.closed()).text());
@@ -221,7 +221,7 @@ final class ConnectionCacheTest {
   }
 
   @Property(tries = 200)
-  void pausesStayWithinTheirLimits(@ForAll @IntRange(min = 1, max = 1_000) int failures) {
+  void backoffStaysWithinItsBounds(@ForAll @IntRange(min = 1, max = 1_000) int failures) {
     var backoff =
         new Backoff(Duration.ofMillis(100), Duration.ofSeconds(10), new SplittableRandom(failures));
     long pauseMs = backoff.pause(failures).toMillis();

@@ -24,7 +24,7 @@ public final class ManualTimer implements Timer {
   }
 
   /// Advances by `time`, and runs the due tasks in order.
-  public void pass(Duration time) {
+  public void advance(Duration time) {
     long untilNs;
     synchronized (this) {
       untilNs = nowNs + time.toNanos();

@@ -54,8 +54,8 @@ final class PathSelectorTest {
     }
 
     @Override
-    public CompletionStage<QuicConnection> connect(ConnectRequest asked) {
-      requests.add(asked);
+    public CompletionStage<QuicConnection> connect(ConnectRequest request) {
+      requests.add(request);
       attempts.add(new CompletableFuture<>());
       return attempts.getLast();
     }
@@ -91,7 +91,7 @@ final class PathSelectorTest {
         decisions::add);
   }
 
-  private QuicConnection comeThrough(GatedRoute route) throws Exception {
+  private QuicConnection succeed(GatedRoute route) throws Exception {
     QuicConnection connection = Lab.await(client.connect(request));
     route.attempts.getLast().complete(connection);
     return connection;
@@ -103,9 +103,9 @@ final class PathSelectorTest {
   }
 
   @Test
-  void theRouteOfThePolicyIsTheOnlyOneTried() throws Exception {
+  void triesOnlyTheRouteOfThePolicy() throws Exception {
     var stage = selector(RoutePolicy.DIRECT_ONLY, true).connect(request);
-    QuicConnection connection = comeThrough(direct);
+    QuicConnection connection = succeed(direct);
     RoutedConnection routed = Lab.await(stage);
     assertEquals(connection, routed.connection());
     assertEquals(Optional.of("direct"), routed.decision().route());
@@ -115,20 +115,20 @@ final class PathSelectorTest {
   }
 
   @Test
-  void aTunnelThatIsNotThereIsAReason() {
+  void reportsAMissingTunnel() {
     RouteDecision decision = refused(selector(RoutePolicy.TUNNEL_ONLY, false).connect(request));
     assertEquals(Reason.NO_TUNNEL, decision.reason());
     assertEquals(Optional.empty(), decision.route());
   }
 
   @Test
-  void theTunnelFollowsADirectRouteThatFailedAndIsTakenAtOnceForAWhile() throws Exception {
+  void fallsBackToTheTunnelAndRemembersTheFailure() throws Exception {
     PathSelector selector = selector(RoutePolicy.TUNNEL_IF_DIRECT_FAILS, true);
     var first = selector.connect(request);
     assertEquals(PathOptions.DEFAULT.directTimeout(), direct.requests.getFirst().timeout());
-    timer.pass(Duration.ofSeconds(2));
+    timer.advance(Duration.ofSeconds(2));
     direct.fail();
-    comeThrough(tunnel);
+    succeed(tunnel);
     RouteDecision decision = Lab.await(first).decision();
     assertEquals(Reason.DIRECT_FAILED, decision.reason());
     assertEquals(
@@ -137,13 +137,13 @@ final class PathSelectorTest {
     assertTrue(decision.toString().contains("direct FAILED after 2000 ms, blocked"));
 
     var second = selector.connect(request);
-    comeThrough(tunnel);
+    succeed(tunnel);
     assertEquals(Reason.DIRECT_FAILED_RECENTLY, Lab.await(second).decision().reason());
     assertEquals(1, direct.attempts.size());
 
-    timer.pass(PathOptions.DEFAULT.failureMemory());
+    timer.advance(PathOptions.DEFAULT.failureMemory());
     var third = selector.connect(request);
-    comeThrough(direct);
+    succeed(direct);
     assertEquals(Reason.DIRECT_PREFERRED, Lab.await(third).decision().reason());
   }
 
@@ -151,25 +151,25 @@ final class PathSelectorTest {
   void inARaceTheLoserIsClosed() throws Exception {
     var stage = selector(RoutePolicy.RACE, true).connect(request);
     assertEquals(0, tunnel.attempts.size());
-    timer.pass(PathOptions.DEFAULT.headStart());
-    QuicConnection winner = comeThrough(tunnel);
+    timer.advance(PathOptions.DEFAULT.headStart());
+    QuicConnection winner = succeed(tunnel);
     RouteDecision decision = Lab.await(stage).decision();
     assertEquals(Optional.of("tunnel"), decision.route());
     assertEquals(Reason.WON_RACE, decision.reason());
     assertEquals(
         List.of(Outcome.CONNECTED, Outcome.OVERTAKEN),
         decision.attempts().stream().map(RouteAttempt::outcome).toList());
-    QuicConnection late = comeThrough(direct);
+    QuicConnection late = succeed(direct);
     assertEquals(CloseReason.Kind.LOCAL, Lab.await(late.closed()).kind());
     assertTrue(winner.isOpen());
   }
 
   @Test
-  void aRaceIsOverWhenDirectComesThroughInItsHeadStart() throws Exception {
+  void skipsTheTunnelIfDirectConnectsDuringItsHeadStart() throws Exception {
     var stage = selector(RoutePolicy.RACE, true).connect(request);
-    comeThrough(direct);
+    succeed(direct);
     Lab.await(stage);
-    timer.pass(Duration.ofSeconds(1));
+    timer.advance(Duration.ofSeconds(1));
     assertEquals(0, tunnel.attempts.size());
   }
 
@@ -178,7 +178,7 @@ final class PathSelectorTest {
     var stage = selector(RoutePolicy.RACE, true).connect(request);
     direct.fail();
     assertEquals(1, tunnel.attempts.size());
-    timer.pass(Duration.ofSeconds(1));
+    timer.advance(Duration.ofSeconds(1));
     assertEquals(1, tunnel.attempts.size());
     assertFalse(stage.toCompletableFuture().isDone());
     tunnel.fail();
@@ -189,62 +189,62 @@ final class PathSelectorTest {
   }
 
   @Test
-  void directIsTriedNowAndThenBesideATunnelUntilItIsFreeAgain() throws Exception {
+  void retriesDirectPeriodicallyBesideATunnel() throws Exception {
     PathSelector selector = selector(RoutePolicy.TUNNEL_IF_DIRECT_FAILS, true);
     var first = selector.connect(request);
     direct.fail();
-    comeThrough(tunnel);
+    succeed(tunnel);
     RouteDecision present = Lab.await(first).decision();
     assertEquals(Optional.empty(), selector.better(present, request), "it has failed just now");
 
-    timer.pass(PathOptions.DEFAULT.returnInterval());
+    timer.advance(PathOptions.DEFAULT.returnInterval());
     var blocked = selector.better(present, request).orElseThrow();
     direct.fail();
     refused(blocked);
     assertEquals(List.of(present), decisions, "nothing has changed");
     assertEquals(Optional.empty(), selector.better(present, request));
 
-    timer.pass(PathOptions.DEFAULT.returnInterval());
+    timer.advance(PathOptions.DEFAULT.returnInterval());
     var free = selector.better(present, request).orElseThrow();
-    comeThrough(direct);
+    succeed(direct);
     RouteDecision back = Lab.await(free).decision();
     assertEquals(Reason.DIRECT_AGAIN, back.reason());
     assertEquals(List.of(present, back), decisions);
-    timer.pass(PathOptions.DEFAULT.returnInterval());
+    timer.advance(PathOptions.DEFAULT.returnInterval());
     assertEquals(Optional.empty(), selector.better(back, request), "there is nothing better");
     assertEquals(1, tunnel.attempts.size());
   }
 
   @Test
-  void aRouteThatThePolicyNamesIsNeverLeft() throws Exception {
+  void neverLeavesARequiredTunnel() throws Exception {
     PathSelector selector = selector(RoutePolicy.TUNNEL_ONLY, true);
     var stage = selector.connect(request);
-    comeThrough(tunnel);
+    succeed(tunnel);
     RouteDecision present = Lab.await(stage).decision();
-    timer.pass(PathOptions.DEFAULT.failureMemory());
+    timer.advance(PathOptions.DEFAULT.failureMemory());
     assertEquals(Optional.empty(), selector.better(present, request));
     assertEquals(0, direct.attempts.size());
   }
 
   @Test
-  void whereNothingGetsOutDirectlyNewPeersGetTheTunnelAtOnceUntilOneIsReached() throws Exception {
+  void skipsDirectForNewPeersWhileItIsBlocked() throws Exception {
     PathSelector selector = selector(RoutePolicy.TUNNEL_IF_DIRECT_FAILS, true);
     for (int i = 0; i < 3; i++) {
       var stage = selector.connect(peer(i));
       direct.fail();
-      comeThrough(tunnel);
+      succeed(tunnel);
       assertEquals(Reason.DIRECT_FAILED, Lab.await(stage).decision().reason());
     }
     var next = selector.connect(peer(3));
-    comeThrough(tunnel);
+    succeed(tunnel);
     assertEquals(Reason.DIRECT_DOWN, Lab.await(next).decision().reason());
     assertEquals(3, direct.attempts.size());
-    timer.pass(PathOptions.DEFAULT.returnInterval());
+    timer.advance(PathOptions.DEFAULT.returnInterval());
     var free = selector.better(decisions.get(2), peer(2)).orElseThrow();
-    comeThrough(direct);
+    succeed(direct);
     Lab.await(free);
     var after = selector.connect(peer(4));
-    comeThrough(direct);
+    succeed(direct);
     assertEquals(Reason.DIRECT_PREFERRED, Lab.await(after).decision().reason());
   }
 

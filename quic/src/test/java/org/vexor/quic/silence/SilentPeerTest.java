@@ -37,7 +37,7 @@ final class SilentPeerTest {
         new InetSocketAddress(InetAddress.getLoopbackAddress(), 1_000);
     private byte[] id = ID;
     private boolean known = true;
-    private int asked;
+    private int probes;
     private Optional<String> gone = Optional.empty();
 
     @Override
@@ -57,7 +57,7 @@ final class SilentPeerTest {
 
     @Override
     public void ask() {
-      asked++;
+      probes++;
     }
 
     @Override
@@ -71,9 +71,9 @@ final class SilentPeerTest {
     var _ = loop.shutdownGracefully();
   }
 
-  private void pass(long millis) {
+  private void advance(long millis) {
     nowNs += Duration.ofMillis(millis).toNanos();
-    watch.look();
+    watch.poll();
   }
 
   /// Returns a packet with this first byte, followed by a connection ID.
@@ -86,87 +86,87 @@ final class SilentPeerTest {
   }
 
   @Test
-  void whoIsHeardIsNotAsked() {
+  void doesNotProbeAnActivePeer() {
     for (int i = 0; i < 100; i++) {
-      pass(500);
+      advance(500);
       peer.heard();
     }
-    assertEquals(0, connection.asked);
+    assertEquals(0, connection.probes);
   }
 
   @Test
-  void anIdlePeerIsAskedAtEverLongerIntervals() {
-    int looks = 0;
-    for (int asked = 1; asked <= 6; asked++) {
-      while (connection.asked < asked) {
-        pass(100);
-        looks++;
+  void probesAnIdlePeerAtGrowingIntervals() {
+    int polls = 0;
+    for (int probes = 1; probes <= 6; probes++) {
+      while (connection.probes < probes) {
+        advance(100);
+        polls++;
       }
       peer.heard();
-      pass(0);
+      advance(0);
     }
     // 0.6 + 1.2 + 2.4 + 4.8 + 5 + 5 seconds.
-    assertEquals(190, looks);
-    pass(100);
+    assertEquals(190, polls);
+    advance(100);
     peer.heard();
-    pass(100);
-    pass(600);
-    assertEquals(7, connection.asked, "it was lively, so it is asked early again");
+    advance(100);
+    advance(600);
+    assertEquals(7, connection.probes, "it was lively, so it is asked early again");
   }
 
   /// Answers this many probes with port unreachable errors.
-  private void refusedFor(int questions) {
-    for (int i = 0; i < questions; i++) {
+  private void refusedFor(int probeCount) {
+    for (int i = 0; i < probeCount; i++) {
       refuse(connection.id);
       refuse(connection.id);
-      pass(250);
+      advance(250);
     }
   }
 
   @Test
-  void whosePortStaysClosedIsGone() {
-    pass(600);
+  void closesAPeerWhosePortStaysUnreachable() {
+    advance(600);
     refusedFor(8);
-    assertEquals(9, connection.asked);
+    assertEquals(9, connection.probes);
     assertEquals(Optional.empty(), connection.gone, "a router may have given it another port");
     refuse(ID);
     assertEquals(Optional.of("the peer's port is closed"), connection.gone);
   }
 
   @Test
-  void whoOnlyKnowsItsIdWhenAskedIsFoundToo() {
+  void matchesAPeerThatDoesNotExposeItsId() {
     connection.known = false;
-    pass(600);
+    advance(600);
     refusedFor(9);
     assertEquals(Optional.of("the peer's port is closed"), connection.gone);
   }
 
   @Test
-  void aPeerThatIsHeardFromInBetweenStays() {
-    pass(600);
+  void aPacketResetsTheRefusalCount() {
+    advance(600);
     refusedFor(8);
     peer.heard();
     refuse(ID);
-    pass(0);
-    pass(1_200);
+    advance(0);
+    advance(1_200);
     refusedFor(8);
     assertEquals(Optional.empty(), connection.gone, "it begins anew");
   }
 
   @Test
-  void whileThisSideStandsStillNobodyIsGone() {
-    pass(600);
+  void aLocalPauseDoesNotCountAsRefusals() {
+    advance(600);
     refuse(ID);
-    pass(5_000);
+    advance(5_000);
     refuse(ID);
     assertEquals(Optional.empty(), connection.gone);
   }
 
   @Test
-  void whatDoesNotQuoteTheIdIsForged() {
+  void ignoresErrorsThatDoNotQuoteTheId() {
     byte[] guess = ID.clone();
     guess[8]++;
-    pass(600);
+    advance(600);
     for (int i = 0; i < 10; i++) {
       refuse(guess);
       refuse(new byte[0]);
@@ -175,29 +175,29 @@ final class SilentPeerTest {
       watch.undelivered(connection.address, ByteBuffer.allocate(0));
       watch.undelivered(
           new InetSocketAddress(InetAddress.getLoopbackAddress(), 1_001), packet(0x40, ID));
-      pass(250);
+      advance(250);
     }
     assertEquals(Optional.empty(), connection.gone);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {0, 4, 7})
-  void anIdThatCanBeGuessedProvesNothing(int length) {
+  void ignoresErrorsForShortIds(int length) {
     connection.id = Arrays.copyOf(ID, length);
-    pass(600);
+    advance(600);
     refusedFor(10);
     assertEquals(Optional.empty(), connection.gone);
-    pass(6_900);
+    advance(6_900);
     assertEquals(Optional.of("no response for 10 s"), connection.gone);
   }
 
   @Test
-  void whatItsFormerAddressAnswersIsNoMatter() {
+  void ignoresErrorsForAFormerAddress() {
     InetSocketAddress before = connection.address;
     connection.address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 2_000);
-    pass(600);
+    advance(600);
     watch.undelivered(before, packet(0x40, ID));
-    pass(2_000);
+    advance(2_000);
     watch.undelivered(before, packet(0x40, ID));
     assertEquals(Optional.empty(), connection.gone);
     refusedFor(9);
@@ -205,17 +205,17 @@ final class SilentPeerTest {
   }
 
   @Test
-  void whoIsNoLongerWatchedIsLeftAlone() {
+  void doesNotProbeARemovedPeer() {
     watch.remove(peer);
     watch.remove(peer);
-    pass(20_000);
+    advance(20_000);
     refusedFor(10);
-    assertEquals(0, connection.asked);
+    assertEquals(0, connection.probes);
     assertEquals(Optional.empty(), connection.gone);
   }
 
   @Test
-  void peersThatGoLeaveTheOthersWatched() {
+  void removingPeersKeepsTheOthers() {
     var others = new ArrayList<Recorded>();
     var watched = new ArrayList<SilentPeer>();
     for (int i = 0; i < 5; i++) {
@@ -226,13 +226,13 @@ final class SilentPeerTest {
     watch.remove(watched.get(4));
     watch.remove(peer);
     watch.remove(watched.get(1));
-    pass(600);
-    assertEquals(List.of(1, 0, 1, 1, 0), others.stream().map(each -> each.asked).toList());
-    assertEquals(0, connection.asked);
+    advance(600);
+    assertEquals(List.of(1, 0, 1, 1, 0), others.stream().map(each -> each.probes).toList());
+    assertEquals(0, connection.probes);
   }
 
   @Test
-  void timesThatMakeNoSenseAreRefused() {
+  void rejectsInvalidIntervals() {
     assertThrows(
         IllegalArgumentException.class, () -> SilenceTimes.lostAfter(Duration.ofMillis(100)));
     assertThrows(

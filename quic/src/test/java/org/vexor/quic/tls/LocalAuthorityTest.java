@@ -23,23 +23,23 @@ import org.junit.jupiter.api.io.TempDir;
 final class LocalAuthorityTest {
   private static final int BASIC_CONSTRAINT_NONE = -1;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
   void signsACertificateThatNamesItsServer() throws Exception {
-    LocalAuthority made =
+    LocalAuthority created =
         LocalAuthority.create(
             List.of("localhost"),
             List.of(InetAddress.ofLiteral("127.0.0.1"), InetAddress.ofLiteral("::1")),
             Instant.now(),
             new SecureRandom());
-    X509Certificate server = made.server().certificates().getFirst();
-    server.verify(made.authority().getPublicKey());
-    made.authority().verify(made.authority().getPublicKey());
+    X509Certificate server = created.server().certificates().getFirst();
+    server.verify(created.authority().getPublicKey());
+    created.authority().verify(created.authority().getPublicKey());
     server.checkValidity();
-    assertEquals(made.authority().getSubjectX500Principal(), server.getIssuerX500Principal());
+    assertEquals(created.authority().getSubjectX500Principal(), server.getIssuerX500Principal());
     assertEquals(BASIC_CONSTRAINT_NONE, server.getBasicConstraints());
-    assertTrue(made.authority().getBasicConstraints() >= 0);
+    assertTrue(created.authority().getBasicConstraints() >= 0);
     List<Object> names =
         server.getSubjectAlternativeNames().stream().<Object>map(each -> each.get(1)).toList();
     assertEquals(List.of("localhost", "127.0.0.1", "0:0:0:0:0:0:0:1"), names);
@@ -47,10 +47,10 @@ final class LocalAuthorityTest {
 
   /// Apple's systems require the serverAuth key usage, and at most 825 days of validity.
   @Test
-  void madeForStrictClients() throws Exception {
-    LocalAuthority made =
+  void satisfiesStrictClients() throws Exception {
+    LocalAuthority created =
         LocalAuthority.create(List.of("a"), List.of(), Instant.now(), new SecureRandom());
-    X509Certificate server = made.server().certificates().getFirst();
+    X509Certificate server = created.server().certificates().getFirst();
     assertEquals(List.of("1.3.6.1.5.5.7.3.1"), server.getExtendedKeyUsage());
     assertTrue(
         Duration.between(server.getNotBefore().toInstant(), server.getNotAfter().toInstant())
@@ -58,7 +58,7 @@ final class LocalAuthorityTest {
             <= 825);
     String own = "2.5.29.14";
     String issuer = "2.5.29.35";
-    byte[] authority = made.authority().getExtensionValue(own);
+    byte[] authority = created.authority().getExtensionValue(own);
     byte[] named = server.getExtensionValue(issuer);
     assertArrayEquals(
         Arrays.copyOfRange(authority, authority.length - 20, authority.length),
@@ -71,8 +71,8 @@ final class LocalAuthorityTest {
     Instant now = Instant.now();
     var random = new SecureRandom();
     InetAddress here = InetAddress.ofLiteral("192.0.2.7");
-    LocalAuthority.create(List.of("a"), List.of(), now, random).save(folder);
-    LocalAuthority known = LocalAuthority.load(folder).orElseThrow();
+    LocalAuthority.create(List.of("a"), List.of(), now, random).save(directory);
+    LocalAuthority known = LocalAuthority.load(directory).orElseThrow();
     assertTrue(known.isGoodFor(List.of("a"), List.of(), now));
     assertFalse(known.isGoodFor(List.of("a"), List.of(here), now));
     assertFalse(known.isGoodFor(List.of("a"), List.of(), now.plus(Duration.ofDays(800))));
@@ -80,22 +80,22 @@ final class LocalAuthorityTest {
     assertTrue(renewed.isGoodFor(List.of("a", "b"), List.of(here), now));
     renewed.server().certificates().getFirst().verify(known.authority().getPublicKey());
 
-    Files.delete(folder.resolve("ca-key.pem"));
-    LocalAuthority older = LocalAuthority.load(folder).orElseThrow();
+    Files.delete(directory.resolve("ca-key.pem"));
+    LocalAuthority older = LocalAuthority.load(directory).orElseThrow();
     assertEquals(Optional.empty(), older.renewed(List.of(), List.of(), now, random));
   }
 
   @Test
-  void comesBackAsItWasSaved() throws Exception {
-    assertEquals(Optional.empty(), LocalAuthority.load(folder));
-    LocalAuthority made =
+  void survivesSaveAndLoad() throws Exception {
+    assertEquals(Optional.empty(), LocalAuthority.load(directory));
+    LocalAuthority created =
         LocalAuthority.create(List.of("a"), List.of(), Instant.now(), new SecureRandom());
-    made.save(folder);
-    LocalAuthority again = LocalAuthority.load(folder).orElseThrow();
-    assertEquals(made.authority(), again.authority());
-    assertEquals(made.server().certificates(), again.server().certificates());
+    created.save(directory);
+    LocalAuthority again = LocalAuthority.load(directory).orElseThrow();
+    assertEquals(created.authority(), again.authority());
+    assertEquals(created.server().certificates(), again.server().certificates());
     assertEquals(
         "rw-------",
-        PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve("key.pem"))));
+        PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve("key.pem"))));
   }
 }

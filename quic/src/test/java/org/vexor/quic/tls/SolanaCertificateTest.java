@@ -29,7 +29,7 @@ final class SolanaCertificateTest {
   }
 
   @Test
-  void doesNotPretendToBeSigned() {
+  void hasAnInvalidSignature() {
     X509Certificate certificate =
         TlsIdentity.solanaEphemeral(new SecureRandom()).certificates().getFirst();
     assertThrows(SignatureException.class, () -> certificate.verify(certificate.getPublicKey()));

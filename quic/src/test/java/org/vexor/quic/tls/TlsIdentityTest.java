@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests keys and certificates in the formats that common tools write.
 final class TlsIdentityTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private static Path resource(String name) {
     try {
@@ -54,49 +54,51 @@ final class TlsIdentityTest {
   }
 
   @Test
-  void formsOfKeysAreTheSameKey() {
+  void readsPkcs1AndPkcs8Alike() {
     assertEquals(
         TlsIdentity.fromPem(resource("rsa.pem"), resource("rsa.key")).privateKey(),
         TlsIdentity.fromPem(resource("rsa.pem"), resource("rsa-pkcs1.key")).privateKey());
   }
 
   @Test
-  void editorsOnWindowsDoNoHarm() throws Exception {
+  void readsUtf16WithCrlf() throws Exception {
     String text = Files.readString(resource("one-file.pem")).replace("\n", "\r\n");
     Path file =
-        Files.write(folder.resolve("wide"), ("\ufeff" + text).getBytes(StandardCharsets.UTF_16LE));
+        Files.write(
+            directory.resolve("wide"), ("\ufeff" + text).getBytes(StandardCharsets.UTF_16LE));
     assertEquals(2, TlsIdentity.fromPem(file, file).certificates().size());
   }
 
   @Test
-  void whatDoesNotBelongTogetherIsRefused() {
-    String told = refused(resource("ec.pem"), resource("ed25519.key"));
-    assertTrue(told.contains("does not match any certificate"), told);
-    told = refused(resource("ec.pem"), resource("encrypted.key"));
-    assertTrue(told.contains("encrypted") && told.contains("openssl pkey -in"), told);
-    told = refused(resource("ec.pem"), resource("ec.pem"));
-    assertTrue(told.contains("no private key"), told);
-    told = refused(resource("ec.key"), resource("ec.key"));
-    assertTrue(told.contains("contains no PEM certificate"), told);
+  void explainsMismatchedFiles() {
+    String message = refused(resource("ec.pem"), resource("ed25519.key"));
+    assertTrue(message.contains("does not match any certificate"), message);
+    message = refused(resource("ec.pem"), resource("encrypted.key"));
+    assertTrue(message.contains("encrypted") && message.contains("openssl pkey -in"), message);
+    message = refused(resource("ec.pem"), resource("ec.pem"));
+    assertTrue(message.contains("no private key"), message);
+    message = refused(resource("ec.key"), resource("ec.key"));
+    assertTrue(message.contains("contains no PEM certificate"), message);
   }
 
   @Test
-  void anExchangedIdentityIsShownWhole() {
+  void rotationNeverMixesKeyAndChain() {
     TlsIdentity first = TlsIdentity.solanaEphemeral(new SecureRandom());
     TlsIdentity second = TlsIdentity.solanaEphemeral(new SecureRandom());
     var renewed = new AtomicBoolean();
-    var shown = new SingleIdentity(TlsIdentity.following(() -> renewed.get() ? second : first));
-    String before = shown.chooseEngineServerAlias("any", null, null);
+    var keyManager =
+        new SingleIdentityKeyManager(TlsIdentity.following(() -> renewed.get() ? second : first));
+    String before = keyManager.chooseEngineServerAlias("any", null, null);
     renewed.set(true);
-    assertSame(first.privateKey(), shown.getPrivateKey(before));
-    assertEquals(first.certificates().getFirst(), shown.getCertificateChain(before)[0]);
-    String after = shown.chooseEngineServerAlias("any", null, null);
-    assertSame(second.privateKey(), shown.getPrivateKey(after));
+    assertSame(first.privateKey(), keyManager.getPrivateKey(before));
+    assertEquals(first.certificates().getFirst(), keyManager.getCertificateChain(before)[0]);
+    String after = keyManager.chooseEngineServerAlias("any", null, null);
+    assertSame(second.privateKey(), keyManager.getPrivateKey(after));
   }
 
   @FuzzTest
   void anyBytesAreReadOrRefused(byte[] bytes) throws Exception {
-    Path file = Files.write(folder.resolve("any"), bytes);
+    Path file = Files.write(directory.resolve("any"), bytes);
     try {
       List<PemSection> _ = PemSection.parse(PemSection.bytes(file));
       TlsIdentity _ = TlsIdentity.fromPem(file, file);

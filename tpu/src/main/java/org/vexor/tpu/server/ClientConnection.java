@@ -42,7 +42,7 @@ final class ClientConnection implements MessageHandler {
   @Override
   public void opened(QuicConnection opened, MessageReceiver reader) {
     Optional<Pubkey> identity = opened.peer().ed25519().map(key -> Pubkey.of(key.bytes()));
-    long stake = identity.map(server::usableStake).orElse(0L);
+    long stake = identity.map(server::effectiveStake).orElse(0L);
     origin = new TransactionOrigin(opened.remoteAddress(), identity, stake);
     connection = Optional.of(opened);
     receiver = Optional.of(reader);
@@ -109,13 +109,13 @@ final class ClientConnection implements MessageHandler {
 
   /// Closes the connection, and returns a stage that completes when it has closed. Thread-safe once
   /// the connection is open.
-  CompletionStage<CloseReason> end(ServerClose why) {
+  CompletionStage<CloseReason> closeAsync(ServerClose why) {
     close(why);
     return connection.orElseThrow().closed();
   }
 
   /// Stops timed-out streams on the event loop. Thread-safe once the connection is open.
-  void expireLater() {
+  void scheduleExpiry() {
     if (connection.isPresent()) {
       boolean _ = connection.get().execute(this::expire);
     }
@@ -126,7 +126,7 @@ final class ClientConnection implements MessageHandler {
   }
 
   @Override
-  public void closed(QuicConnection gone, CloseReason reason) {
+  public void closed(QuicConnection closed, CloseReason reason) {
     receiver = Optional.empty();
     server.ended(this);
   }

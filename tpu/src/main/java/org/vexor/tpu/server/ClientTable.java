@@ -12,10 +12,10 @@ import java.util.Set;
 /// Thread-safe; a lock suffices for two calls per connection.
 final class ClientTable {
   /// Agave evicts a tenth of the unstaked connections at a time.
-  private static final double KEPT = 0.9;
+  private static final double RETAINED_FRACTION = 0.9;
 
   private final ServerLimits limits;
-  private final Map<Object, Integer> ofOne = new HashMap<>();
+  private final Map<Object, Integer> countsByPeer = new HashMap<>();
 
   /// In order of arrival.
   private final Set<ClientConnection> staked = new LinkedHashSet<>();
@@ -39,45 +39,46 @@ final class ClientTable {
   /// Admits or refuses a connection. A staked client that cannot evict one with less stake goes
   /// into the unstaked table.
   synchronized Admission admit(ClientConnection client) {
-    if (ofOne.getOrDefault(client.key(), 0) >= limitOfOne(client)) {
+    if (countsByPeer.getOrDefault(client.key(), 0) >= peerLimit(client)) {
       return Admission.refused(ServerEvent.TOO_MANY);
     }
     var evicted = new ArrayList<ClientConnection>();
-    boolean asStaked = client.isStaked() && makeRoomForStake(client, evicted);
+    boolean asStaked = client.isStaked() && evictLowerStake(client, evicted);
     if (!asStaked && limits.unstakedConnections() == 0) {
       return Admission.refused(ServerEvent.DISALLOWED);
     }
     if (!asStaked) {
-      makeRoom(evicted);
+      evictUnstaked(evicted);
     }
     (asStaked ? staked : unstaked).add(client);
-    ofOne.merge(client.key(), 1, Integer::sum);
+    countsByPeer.merge(client.key(), 1, Integer::sum);
     return new Admission(Optional.empty(), evicted);
   }
 
-  private int limitOfOne(ClientConnection client) {
+  private int peerLimit(ClientConnection client) {
     return client.isStaked() ? limits.perIdentity() : limits.perAddress();
   }
 
-  private boolean makeRoomForStake(ClientConnection client, List<ClientConnection> evicted) {
+  private boolean evictLowerStake(ClientConnection client, List<ClientConnection> evicted) {
     if (staked.size() < limits.stakedConnections()) {
       return true;
     }
-    Optional<ClientConnection> least =
+    Optional<ClientConnection> lowestStake =
         staked.stream().min((a, b) -> Long.compare(a.stake(), b.stake()));
-    if (least.isEmpty() || least.get().stake() >= client.stake()) {
+    if (lowestStake.isEmpty() || lowestStake.get().stake() >= client.stake()) {
       return false;
     }
-    remove(least.get());
-    evicted.add(least.get());
+    remove(lowestStake.get());
+    evicted.add(lowestStake.get());
     return true;
   }
 
-  private void makeRoom(List<ClientConnection> evicted) {
+  private void evictUnstaked(List<ClientConnection> evicted) {
     if (unstaked.size() < limits.unstakedConnections()) {
       return;
     }
-    int kept = (int) Math.min(limits.unstakedConnections() - 1, KEPT * unstaked.size());
+    int kept =
+        (int) Math.min(limits.unstakedConnections() - 1, RETAINED_FRACTION * unstaked.size());
     List.copyOf(unstaked).stream()
         .limit(unstaked.size() - kept)
         .forEach(
@@ -89,11 +90,11 @@ final class ClientTable {
 
   /// Removes a connection, and returns whether it was present.
   synchronized boolean remove(ClientConnection client) {
-    boolean was = staked.remove(client) || unstaked.remove(client);
-    if (was) {
-      ofOne.computeIfPresent(client.key(), (_, count) -> count == 1 ? null : count - 1);
+    boolean removed = staked.remove(client) || unstaked.remove(client);
+    if (removed) {
+      countsByPeer.computeIfPresent(client.key(), (_, count) -> count == 1 ? null : count - 1);
     }
-    return was;
+    return removed;
   }
 
   synchronized List<ClientConnection> all() {

@@ -12,14 +12,14 @@ final class Quota {
   private final StakedLoad load;
   private final boolean staked;
   private final int unstakedPerWindow;
-  private final double part;
+  private final double stakeFraction;
   private final FixedWindow window;
 
   /// @param stakeFraction the client's fraction of the total stake; 0 if it is unstaked
-  Quota(StakedLoad load, ServerLimits limits, double part, long nowNs) {
+  Quota(StakedLoad load, ServerLimits limits, double stakeFraction, long nowNs) {
     this.load = load;
-    this.staked = part > 0;
-    this.part = part;
+    this.staked = stakeFraction > 0;
+    this.stakeFraction = stakeFraction;
     this.unstakedPerWindow = Math.max(1, limits.unstakedPerSecond() / WINDOWS_PER_SECOND);
     this.window = new FixedWindow(WINDOW_NS, nowNs);
   }
@@ -29,7 +29,9 @@ final class Quota {
     if (!staked) {
       return unstakedPerWindow - used;
     }
-    return load.isSaturated(nowNs) ? load.share(part, WINDOW_NS) - used : Integer.MAX_VALUE;
+    return load.isSaturated(nowNs)
+        ? load.share(stakeFraction, WINDOW_NS) - used
+        : Integer.MAX_VALUE;
   }
 
   void use() {

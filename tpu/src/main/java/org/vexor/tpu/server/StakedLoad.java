@@ -12,7 +12,7 @@ final class StakedLoad {
   private static final long INTERVAL_NS = 5_000_000;
   private static final int INTERVALS_PER_SECOND = 200;
   private static final double SMOOTHING = 2.0 / (40 + 1);
-  private static final double UNSTAKED_PART = 0.2;
+  private static final double UNSTAKED_FRACTION = 0.2;
   private static final double SATURATED = 0.95;
 
   private final double perInterval;
@@ -21,7 +21,7 @@ final class StakedLoad {
   private volatile double average;
 
   StakedLoad(int perSecond, long nowNs) {
-    this.perInterval = perSecond * (1 - UNSTAKED_PART) / INTERVALS_PER_SECOND;
+    this.perInterval = perSecond * (1 - UNSTAKED_FRACTION) / INTERVALS_PER_SECOND;
     this.updatedNs = new AtomicLong(nowNs);
   }
 
@@ -46,8 +46,8 @@ final class StakedLoad {
   }
 
   /// Returns the transactions per window for this fraction of the stake, at least one.
-  int share(double part, long windowNs) {
+  int share(double stakeFraction, long windowNs) {
     double all = perInterval * windowNs / INTERVAL_NS;
-    return (int) Math.max(1, all * part);
+    return (int) Math.max(1, all * stakeFraction);
   }
 }

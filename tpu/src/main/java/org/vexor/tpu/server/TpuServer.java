@@ -25,7 +25,7 @@ public final class TpuServer implements AutoCloseable {
   /// Agave's CONNECTION_RECEIVE_WINDOW_BYTES.
   private static final long CONNECTION_WINDOW_BYTES = 8 << 20;
 
-  private static final long LONGEST_END_SECONDS = 1;
+  private static final long CLOSE_TIMEOUT_SECONDS = 1;
 
   private final ServerLimits limits;
   private final Stakes stakes;
@@ -93,22 +93,22 @@ public final class TpuServer implements AutoCloseable {
 
   private void tick() {
     if (!closed) {
-      table.all().forEach(ClientConnection::expireLater);
+      table.all().forEach(ClientConnection::scheduleExpiry);
       timer.after(TICK, this::tick);
     }
   }
 
   /// Returns the effective stake. A stake whose share is below one transaction per window counts as
   /// 0.
-  long usableStake(Pubkey identity) {
+  long effectiveStake(Pubkey identity) {
     long stake = stakes.of(identity);
-    long windowsWorth = limits.perSecond() / 10;
-    return stake > 0 && (double) stake / stakes.total() * windowsWorth >= 1 ? stake : 0;
+    long perWindow = limits.perSecond() / 10;
+    return stake > 0 && (double) stake / stakes.total() * perWindow >= 1 ? stake : 0;
   }
 
   Quota quota(long stake) {
-    double part = stake == 0 ? 0 : (double) stake / stakes.total();
-    return new Quota(load, limits, part, System.nanoTime());
+    double stakeFraction = stake == 0 ? 0 : (double) stake / stakes.total();
+    return new Quota(load, limits, stakeFraction, System.nanoTime());
   }
 
   boolean admit(ClientConnection client, QuicConnection connection) {
@@ -168,11 +168,11 @@ public final class TpuServer implements AutoCloseable {
     closed = true;
     CompletableFuture<?>[] ends =
         table.all().stream()
-            .map(client -> client.end(ServerClose.DROPPED).toCompletableFuture())
+            .map(client -> client.closeAsync(ServerClose.DROPPED).toCompletableFuture())
             .toArray(CompletableFuture[]::new);
     var _ =
         CompletableFuture.allOf(ends)
-            .completeOnTimeout(null, LONGEST_END_SECONDS, TimeUnit.SECONDS)
+            .completeOnTimeout(null, CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
             .join();
     endpoint.close();
   }

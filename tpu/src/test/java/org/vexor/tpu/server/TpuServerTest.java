@@ -33,17 +33,17 @@ final class TpuServerTest {
 
   /// At 200 a second in windows of 100 ms, 60 transactions need at least two more windows.
   @Test
-  void aClientWithoutStakeIsHeldToItsRate() {
+  void throttlesAnUnstakedClient() {
     TpuServer server = server(ServerLimits.DEFAULT, false);
     QuicSender sender = lab.sender(ONCE, LeaderSource.NONE);
     sender.warm(List.of(lab.target(server)));
     TpuLab.await("a client", () -> server.connections() == 1);
-    long beganNs = System.nanoTime();
+    long startNs = System.nanoTime();
     for (int i = 0; i < 60; i++) {
       assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(server))));
     }
     TpuLab.await("all of them", () -> lab.received.count.get() == 60);
-    long took = System.nanoTime() - beganNs;
+    long took = System.nanoTime() - startNs;
     assertTrue(took >= Quota.WINDOW_NS, () -> "took " + took + " ns");
     assertTrue(server.counters().count(ServerEvent.THROTTLED) >= 2);
     assertEquals(1, server.counters().count(ServerEvent.UNSTAKED));
@@ -51,7 +51,7 @@ final class TpuServerTest {
   }
 
   @Test
-  void connectionsOfOneAddressAreCounted() {
+  void limitsConnectionsPerAddress() {
     TpuServer server = server(ServerLimits.DEFAULT.withConnectionsOfOne(1, 1), false);
     QuicSender first = lab.sender(ONCE, LeaderSource.NONE);
     first.warm(List.of(lab.target(server)));
@@ -70,7 +70,7 @@ final class TpuServerTest {
   }
 
   @Test
-  void nobodyWithoutStakeIsServedWhereTheLimitSaysSo() {
+  void refusesUnstakedClientsIfTheirLimitIsZero() {
     TpuServer server = server(ServerLimits.DEFAULT.withConnections(10, 0), false);
     QuicSender sender = lab.sender(ONCE.withPatience(Duration.ofMillis(600)), LeaderSource.NONE);
     assertEquals(Submission.ACCEPTED, sender.submit(lab.transfer(lab.target(server))));
@@ -104,7 +104,7 @@ final class TpuServerTest {
   }
 
   @Test
-  void takesTransactionsOfVersionOneWhereItMay() {
+  void acceptsLargeTransactionsIfConfigured() {
     TpuServer server = server(ServerLimits.DEFAULT.withTransactionBytes(4_096), true);
     QuicSender sender = lab.sender(ONCE, LeaderSource.NONE);
     SendRequest small = lab.transfer(lab.target(server));

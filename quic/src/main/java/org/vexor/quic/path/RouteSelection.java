@@ -15,7 +15,7 @@ import org.vexor.quic.path.RouteDecision.Reason;
 
 /// The route attempts of one connection. They complete on different threads, and the first success
 /// wins. Thread-safe.
-final class Choice {
+final class RouteSelection {
   /// The reason phrase for closing a connection that lost the race.
   private static final String OVERTAKEN = "another route was faster";
 
@@ -28,7 +28,7 @@ final class Choice {
   private final List<Running> running = new ArrayList<>();
   private boolean decided;
 
-  Choice(
+  RouteSelection(
       ConnectRequest request, RoutePolicy policy, Timer timer, Consumer<RouteDecision> observer) {
     this.request = request;
     this.policy = policy;
@@ -55,7 +55,7 @@ final class Choice {
   }
 
   void only(Route route) {
-    attempt(route, request, Reason.POLICY, this::nothingLeft);
+    attempt(route, request, Reason.POLICY, this::failIfExhausted);
   }
 
   void only(Optional<Route> route) {
@@ -70,13 +70,13 @@ final class Choice {
     attempt(route, request, Reason.DIRECT_PREFERRED, () -> fail(Reason.NO_TUNNEL));
   }
 
-  void instead(Route tunnel, Reason why) {
-    attempt(tunnel, request, why, this::nothingLeft);
+  void skipDirect(Route tunnel, Reason why) {
+    attempt(tunnel, request, why, this::failIfExhausted);
   }
 
   /// Tries the direct route beside an open tunnelled connection. A failure is not reported to the
   /// observer.
-  void again(Route direct) {
+  void retryDirect(Route direct) {
     attempt(
         direct,
         request,
@@ -84,25 +84,25 @@ final class Choice {
         () -> fail(Reason.NOTHING_CAME_THROUGH, decision -> {}));
   }
 
-  void oneAfterOther(Route first, Route second, Duration firstTimeout) {
+  void withFallback(Route first, Route second, Duration firstTimeout) {
     Duration timeout =
         request.timeout().compareTo(firstTimeout) < 0 ? request.timeout() : firstTimeout;
     attempt(
         first,
         request.withTimeout(timeout),
         Reason.DIRECT_PREFERRED,
-        () -> attempt(second, request, Reason.DIRECT_FAILED, this::nothingLeft));
+        () -> attempt(second, request, Reason.DIRECT_FAILED, this::failIfExhausted));
   }
 
   void race(Route first, Route second, Duration headStart) {
-    var other = new Once(() -> attempt(second, request, Reason.WON_RACE, this::nothingLeft));
+    var other = new Once(() -> attempt(second, request, Reason.WON_RACE, this::failIfExhausted));
     attempt(
         first,
         request,
         Reason.WON_RACE,
         () -> {
           other.run();
-          nothingLeft();
+          failIfExhausted();
         });
     timer.after(headStart, other);
   }
@@ -119,7 +119,7 @@ final class Choice {
 
     @Override
     public void run() {
-      synchronized (Choice.this) {
+      synchronized (RouteSelection.this) {
         if (ran || decided) {
           return;
         }
@@ -129,14 +129,15 @@ final class Choice {
     }
   }
 
-  private void attempt(Route route, ConnectRequest by, Reason ifConnected, Next ifFailed) {
+  private void attempt(
+      Route route, ConnectRequest attemptRequest, Reason ifConnected, Next ifFailed) {
     var started = new Running(route, timer.nowNs());
     synchronized (this) {
       running.add(started);
     }
     var _ =
         route
-            .connect(by)
+            .connect(attemptRequest)
             .whenComplete(
                 (connection, failure) -> {
                   if (failure == null) {
@@ -184,7 +185,7 @@ final class Choice {
     attempts.add(new RouteAttempt(attempt.route().name(), outcome, took, detail));
   }
 
-  private void nothingLeft() {
+  private void failIfExhausted() {
     synchronized (this) {
       if (!running.isEmpty()) {
         return;
@@ -197,7 +198,7 @@ final class Choice {
     fail(reason, observer);
   }
 
-  private void fail(Reason reason, Consumer<RouteDecision> told) {
+  private void fail(Reason reason, Consumer<RouteDecision> listener) {
     synchronized (this) {
       if (decided) {
         return;
@@ -205,7 +206,7 @@ final class Choice {
       decided = true;
     }
     RouteDecision decision = decision(Optional.empty(), reason);
-    told.accept(decision);
+    listener.accept(decision);
     result.completeExceptionally(new NoRouteException(decision));
   }
 

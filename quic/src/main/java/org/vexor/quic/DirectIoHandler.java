@@ -23,7 +23,7 @@ import org.vexor.quic.silence.SilenceWatch;
 /// At the end of a read batch it runs the connections' [TurnListener]s and writes their packets to
 /// the port, before the codec responds. It then resumes blocked datagram senders, because Netty has
 /// no event for acknowledgements that open a congestion window. Event loop only.
-final class ReceivePass extends ChannelDuplexHandler {
+final class DirectIoHandler extends ChannelDuplexHandler {
   private final Queue<DatagramSender> blocked = new ArrayDeque<>();
   private final PacketIntake intake = new PacketIntake();
   private final MovedPeers movedPeers = new MovedPeers();
@@ -34,7 +34,7 @@ final class ReceivePass extends ChannelDuplexHandler {
 
   private final boolean directIo;
 
-  ReceivePass(boolean directIo) {
+  DirectIoHandler(boolean directIo) {
     this.directIo = directIo;
   }
 
@@ -44,8 +44,8 @@ final class ReceivePass extends ChannelDuplexHandler {
 
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
-    if (directIo && context.channel() instanceof PacketDatagramChannel own) {
-      outlet = Optional.of(new PacketOutlet(own.portWriter()));
+    if (directIo && context.channel() instanceof PacketDatagramChannel packetChannel) {
+      outlet = Optional.of(new PacketOutlet(packetChannel.portWriter()));
     }
   }
 
@@ -99,7 +99,7 @@ final class ReceivePass extends ChannelDuplexHandler {
     TurnListener.tellAll(context.pipeline().last());
     intake.send(outlet);
     context.fireChannelReadComplete();
-    feed();
+    resumeBlocked();
   }
 
   @Override
@@ -114,14 +114,14 @@ final class ReceivePass extends ChannelDuplexHandler {
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
     context.fireChannelWritabilityChanged();
-    feed();
+    resumeBlocked();
   }
 
-  private void feed() {
+  private void resumeBlocked() {
     for (int left = blocked.size(); left > 0; left--) {
       DatagramSender next = blocked.poll();
       if (next != null) {
-        next.feedAgain();
+        next.resume();
       }
     }
   }

@@ -11,11 +11,11 @@ import org.vexor.quic.quiche.QuicheCalls;
 
 /// Opens a connection's streams, and closes the channels of those that quiche has freed. Event loop
 /// only.
-final class StreamDesk {
+final class ConnectionStreams {
   private final QuicConnection connection;
   private final QuicChannel channel;
 
-  StreamDesk(QuicConnection connection, QuicChannel channel) {
+  ConnectionStreams(QuicConnection connection, QuicChannel channel) {
     this.connection = connection;
     this.channel = channel;
   }
@@ -58,7 +58,7 @@ final class StreamDesk {
             });
   }
 
-  boolean hasRoom(QuicStreamChannel stream, int bytes) {
+  boolean hasCapacity(QuicStreamChannel stream, int bytes) {
     DirectConnection direct = channel.attr(DirectConnection.KEY).get();
     long address = direct == null ? -1 : direct.address();
     return address != -1 && QuicheCalls.capacity(address, stream.streamId()) >= bytes;

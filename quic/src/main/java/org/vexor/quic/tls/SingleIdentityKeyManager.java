@@ -14,28 +14,28 @@ import org.vexor.base.BoundedMaps;
 /// A key manager that presents one identity for any requested key type. BoringSSL's names for key
 /// types vary by version and side (`EC`, `EdDSA`, `Ed25519`, `ED25519`). The JDK's key managers
 /// would then find no key, and a client would silently send no certificate.
-final class SingleIdentity extends X509ExtendedKeyManager {
+final class SingleIdentityKeyManager extends X509ExtendedKeyManager {
   /// A handshake fetches the key and the chain by alias in two calls. Recent aliases are kept, so
   /// that a rotation between the calls cannot mix two identities.
-  private static final int REMEMBERED = 4;
+  private static final int MAX_ALIASES = 4;
 
   private final TlsIdentity identity;
-  private final Map<String, TlsIdentity.Shown> named =
-      Collections.synchronizedMap(BoundedMaps.fifo(REMEMBERED));
+  private final Map<String, TlsIdentity.Credentials> byAlias =
+      Collections.synchronizedMap(BoundedMaps.fifo(MAX_ALIASES));
 
-  SingleIdentity(TlsIdentity identity) {
+  SingleIdentityKeyManager(TlsIdentity identity) {
     this.identity = identity;
   }
 
   private String alias() {
-    TlsIdentity.Shown now = identity.shown();
+    TlsIdentity.Credentials now = identity.credentials();
     String alias = "identity-" + System.identityHashCode(now);
-    named.put(alias, now);
+    byAlias.put(alias, now);
     return alias;
   }
 
-  private TlsIdentity.Shown shown(String alias) {
-    return named.getOrDefault(alias, identity.shown());
+  private TlsIdentity.Credentials credentials(String alias) {
+    return byAlias.getOrDefault(alias, identity.credentials());
   }
 
   @Override
@@ -74,11 +74,11 @@ final class SingleIdentity extends X509ExtendedKeyManager {
 
   @Override
   public X509Certificate[] getCertificateChain(String alias) {
-    return shown(alias).chain().toArray(X509Certificate[]::new);
+    return credentials(alias).chain().toArray(X509Certificate[]::new);
   }
 
   @Override
   public PrivateKey getPrivateKey(String alias) {
-    return shown(alias).key();
+    return credentials(alias).key();
   }
 }

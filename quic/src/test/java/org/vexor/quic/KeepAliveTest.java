@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.vexor.quic.message.AbandonedStream;
 import org.vexor.quic.tls.TlsOptions;
 
-final class SignOfLifeTest {
+final class KeepAliveTest {
   private static final int WINDOW_BYTES = 20_000;
 
   private final Lab lab = Lab.nio();
@@ -33,7 +33,7 @@ final class SignOfLifeTest {
 
   /// Flow control limits only stream data (RFC 9000 §4.1).
   @Test
-  void getsThroughToAPeerThatGivesNoCredit() throws Exception {
+  void reachesAPeerWhoseFlowControlWindowIsFull() throws Exception {
     var paused = new Paused();
     QuicServer server =
         lab.server(
@@ -52,10 +52,10 @@ final class SignOfLifeTest {
     var _ =
         Lab.await(Lab.on(connection, () -> stream.write(ByteBuffer.allocate(10 * WINDOW_BYTES))));
     assertFalse(stream.isWritable(), "the window is used up");
-    for (int sign = 1; sign <= 3; sign++) {
-      int expected = sign;
+    for (int probe = 1; probe <= 3; probe++) {
+      int expected = probe;
       boolean _ = connection.execute(() -> AbandonedStream.send(connection.channel()));
-      Lab.await("sign " + sign, () -> paused.recorder.resets.size() == expected);
+      Lab.await("sign " + probe, () -> paused.recorder.resets.size() == expected);
     }
   }
 }

@@ -5,15 +5,15 @@ import java.util.Arrays;
 import org.vexor.quic.quiche.Scratch;
 
 /// The bytes received so far on an incomplete stream.
-final class Unfinished {
-  private static final int SMALLEST_BYTES = 64;
+final class PartialMessage {
+  private static final int MIN_CAPACITY = 64;
 
   private final long sinceNs;
   private byte[] bytes;
   private int length;
 
-  Unfinished(int firstBytes, long nowNs) {
-    bytes = new byte[Math.max(firstBytes, SMALLEST_BYTES)];
+  PartialMessage(int firstBytes, long nowNs) {
+    bytes = new byte[Math.max(firstBytes, MIN_CAPACITY)];
     sinceNs = nowNs;
   }
 
@@ -34,7 +34,7 @@ final class Unfinished {
     length += count;
   }
 
-  ByteBuffer whole() {
+  ByteBuffer toBuffer() {
     return ByteBuffer.wrap(bytes, 0, length);
   }
 }

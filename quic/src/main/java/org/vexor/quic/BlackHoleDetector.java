@@ -15,15 +15,15 @@ import org.vexor.quic.quiche.Scratch;
 /// probe that stays unacknowledged while the peer's packets keep arriving reveals the black hole.
 /// Without flow control credit the probe is reset at once; the reset is small, but is stuck too if
 /// it follows lost packets. Event loop only.
-final class PathWatch {
-  private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(500);
+final class BlackHoleDetector {
+  private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /// Allows for several retransmissions; on a slow path, a multiple of the round-trip time is used.
-  private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(4);
+  private static final long PROBE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(4);
 
-  private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(3);
+  private static final long PROBE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(3);
 
-  private static final int PATIENCE_ROUND_TRIPS = 8;
+  private static final int TIMEOUT_ROUND_TRIPS = 8;
 
   /// An upper bound for the packet and frame headers of a probe.
   private static final int OVERHEAD_BYTES = 60;
@@ -34,30 +34,30 @@ final class PathWatch {
   private final QuicChannel channel;
   private final Object connection;
   private final byte[] type;
-  private final Runnable narrowed;
+  private final Runnable onBlackHole;
   private long sentBytes;
 
   /// Whether a full packet's worth of data was sent since the last probe.
-  private boolean due;
+  private boolean probeDue;
 
-  private long asked = NO_STREAM;
-  private long askedNs = System.nanoTime();
-  private int heard;
+  private long probeStream = NO_STREAM;
+  private long probeSentNs = System.nanoTime();
+  private int activePolls;
   private long received;
 
   /// @param type the probe's stream type prefix, which makes the peer discard it
-  PathWatch(QuicChannel channel, byte[] type, Runnable narrowed) {
+  BlackHoleDetector(QuicChannel channel, byte[] type, Runnable onBlackHole) {
     this.channel = channel;
     this.connection = QuicheCalls.connection(channel);
     this.type = type;
-    this.narrowed = narrowed;
+    this.onBlackHole = onBlackHole;
   }
 
-  void begin() {
-    var _ = channel.eventLoop().schedule(this::look, LOOK_NS, TimeUnit.NANOSECONDS);
+  void schedulePoll() {
+    var _ = channel.eventLoop().schedule(this::poll, POLL_INTERVAL_NS, TimeUnit.NANOSECONDS);
   }
 
-  private void look() {
+  private void poll() {
     long address = QuicheCalls.address(connection);
     if (address == -1) {
       return;
@@ -67,47 +67,48 @@ final class PathWatch {
       return;
     }
     QuicConnectionPathStats now = stats.getNow();
-    heard += now.recv() > received ? 1 : 0;
+    activePolls += now.recv() > received ? 1 : 0;
     received = now.recv();
-    if (asked != NO_STREAM && QuicheCalls.capacity(address, asked) < 0) {
+    if (probeStream != NO_STREAM && QuicheCalls.capacity(address, probeStream) < 0) {
       // quiche forgets a stream once it is fully acknowledged.
-      asked = NO_STREAM;
+      probeStream = NO_STREAM;
     }
-    due |= now.sentBytes() - sentBytes > EndpointOptions.SMALLEST_MTU;
+    probeDue |= now.sentBytes() - sentBytes > EndpointOptions.SMALLEST_MTU;
     sentBytes = now.sentBytes();
-    if (asked != NO_STREAM && isLate(now)) {
-      narrowed.run();
+    if (probeStream != NO_STREAM && probeTimedOut(now)) {
+      onBlackHole.run();
       return;
     }
-    if (asked == NO_STREAM
-        && due
+    if (probeStream == NO_STREAM
+        && probeDue
         && now.pmtu() > EndpointOptions.SMALLEST_MTU
-        && System.nanoTime() - askedNs >= PAUSE_NS) {
-      ask(address, Math.toIntExact(now.pmtu()) - OVERHEAD_BYTES);
+        && System.nanoTime() - probeSentNs >= PROBE_INTERVAL_NS) {
+      sendProbe(address, Math.toIntExact(now.pmtu()) - OVERHEAD_BYTES);
     }
-    begin();
+    schedulePoll();
   }
 
   /// Counts only the poll intervals in which packets arrived from the peer.
-  private boolean isLate(QuicConnectionPathStats now) {
-    long patienceNs = Math.max(PATIENCE_NS, PATIENCE_ROUND_TRIPS * now.rtt());
-    return System.nanoTime() - askedNs >= patienceNs && heard >= patienceNs / LOOK_NS - 1;
+  private boolean probeTimedOut(QuicConnectionPathStats now) {
+    long timeoutNs = Math.max(PROBE_TIMEOUT_NS, TIMEOUT_ROUND_TRIPS * now.rtt());
+    return System.nanoTime() - probeSentNs >= timeoutNs
+        && activePolls >= timeoutNs / POLL_INTERVAL_NS - 1;
   }
 
-  private void ask(long address, int length) {
+  private void sendProbe(long address, int length) {
     if (QuicheCalls.streamsLeft(address) <= 0) {
       return;
     }
     Scratch scratch = Scratch.ofThread();
     scratch.fill(Arrays.copyOf(type, length), 0, length);
-    asked = QuicheCalls.nextStream(channel);
-    askedNs = System.nanoTime();
-    heard = 0;
-    due = false;
+    probeStream = QuicheCalls.nextStream(channel);
+    probeSentNs = System.nanoTime();
+    activePolls = 0;
+    probeDue = false;
     // An empty write opens the stream even without flow control credit.
-    int _ = QuicheCalls.send(address, asked, scratch.address(), 0, false);
-    if (QuicheCalls.send(address, asked, scratch.address(), length, true) < length) {
-      int _ = QuicheCalls.shutdown(address, asked, QuicheCalls.SHUTDOWN_WRITE, NO_ERROR);
+    int _ = QuicheCalls.send(address, probeStream, scratch.address(), 0, false);
+    if (QuicheCalls.send(address, probeStream, scratch.address(), length, true) < length) {
+      int _ = QuicheCalls.shutdown(address, probeStream, QuicheCalls.SHUTDOWN_WRITE, NO_ERROR);
     }
     QuicheCalls.sendAndFlush(channel);
   }

@@ -24,7 +24,7 @@ import org.vexor.quic.admission.ConnectionLimits;
 import org.vexor.quic.tls.TlsOptions;
 
 /// Tests that datagrams sent with direct packet I/O arrive intact and in order, and are counted.
-final class DatagramWayTest {
+final class DirectDatagramTest {
   private static final int SEED = 9;
   private static final int CONNECTIONS = 3;
   private static final int DATAGRAMS = 400;
@@ -37,7 +37,7 @@ final class DatagramWayTest {
   }
 
   /// Echoes every datagram.
-  private static final class Mirror implements ConnectionHandler {
+  private static final class Echo implements ConnectionHandler {
     @Override
     public StreamReceiver streamOpened(QuicStream stream) {
       return StreamReceiver.NOTHING;
@@ -51,7 +51,7 @@ final class DatagramWayTest {
 
   /// Sends an initial batch, and then one datagram for each echo.
   private static final class Pump implements ConnectionHandler {
-    final Queue<byte[]> back = new ConcurrentLinkedQueue<>();
+    final Queue<byte[]> echoed = new ConcurrentLinkedQueue<>();
     final CompletableFuture<QuicConnection> opened = new CompletableFuture<>();
     private final List<byte[]> datagrams;
     private int next;
@@ -84,21 +84,21 @@ final class DatagramWayTest {
 
     @Override
     public void datagram(QuicConnection connection, ByteBuffer payload) {
-      back.add(Recorder.bytes(payload));
+      echoed.add(Recorder.bytes(payload));
       send(connection);
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"127.0.0.1", "::1"})
-  void datagramsOfSeveralConnectionsComeBackAsTheyWere(String host) throws Exception {
+  void echoesDatagramsOfSeveralConnectionsUnchanged(String host) throws Exception {
     QuicServer server =
         lab.serverAt(
             at(host),
             TlsOptions.solana(Lab.SERVER_IDENTITY),
             EndpointOptions.DEFAULT,
             ConnectionLimits.DEFAULT,
-            new Application.Callbacks(_ -> new Mirror()));
+            new Application.Callbacks(_ -> new Echo()));
     QuicClient client =
         lab.clientAt(at(host), TlsOptions.solana(Lab.CLIENT_IDENTITY), EndpointOptions.DEFAULT);
     var pumps = new ArrayList<Pump>();
@@ -111,9 +111,9 @@ final class DatagramWayTest {
                   server.localAddress(), Lab.serverKey(), new Application.Callbacks(_ -> pump))));
     }
     for (Pump pump : pumps) {
-      Lab.await("all back", () -> pump.back.size() == DATAGRAMS);
+      Lab.await("all back", () -> pump.echoed.size() == DATAGRAMS);
       for (byte[] sent : pump.datagrams) {
-        assertArrayEquals(sent, pump.back.remove());
+        assertArrayEquals(sent, pump.echoed.remove());
       }
       DatagramCounters counters = pump.opened.join().datagramCounters();
       assertEquals(DATAGRAMS, counters.offered());
@@ -128,12 +128,12 @@ final class DatagramWayTest {
 
   /// Sizes range from dozens per packet to nearly a whole packet.
   private static List<byte[]> datagrams(Random random) {
-    var made = new ArrayList<byte[]>();
+    var result = new ArrayList<byte[]>();
     for (int i = 0; i < DATAGRAMS; i++) {
       var bytes = new byte[1 + random.nextInt(i % 2 == 0 ? 20 : 1_150)];
       random.nextBytes(bytes);
-      made.add(bytes);
+      result.add(bytes);
     }
-    return made;
+    return result;
   }
 }
