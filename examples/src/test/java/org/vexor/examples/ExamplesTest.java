@@ -18,7 +18,7 @@ import org.vexor.node.Main;
 import org.vexor.solana.Pubkey;
 import org.vexor.testkit.Fixtures;
 
-/// Each example as it stands on its page, against the program.
+/// Runs each example in its own JVM, against the `vexor` command where it needs a peer.
 @Timeout(180)
 final class ExamplesTest {
   private static final String ANY = "127.0.0.1:0";

@@ -10,14 +10,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.vexor.node.Main;
 
-/// What is closed says nothing, and leaves no thread, file or memory; while it is open it has the
-/// threads that docs/libraries.md names.
+/// Checks that each entry point logs nothing, runs only the threads listed in docs/libraries.md,
+/// and leaks no threads, descriptors or memory when it is closed.
 @Timeout(180)
 final class LeavesNothingTest {
-  /// An eighth of what an engine has for its frames.
+  /// One eighth of an engine's frame memory.
   private static final int MOST_KB = 1_024;
 
-  /// @param named the threads that it may have
+  /// @param allowedThreads the threads that may run while it is open
   static void assertLeavesNothing(Started opened, String... named)
       throws IOException, InterruptedException {
     String open = opened.line("threads [").replaceAll("^.*\\[|]$", "");
@@ -46,7 +46,7 @@ final class LeavesNothingTest {
     }
   }
 
-  /// Nobody listens there: it is closed while it tries to connect.
+  /// Nothing listens on that port, so the client is closed while it is still connecting.
   @Test
   void nothingOfAClientOfProxiesStays() throws Exception {
     try (var client = Started.start(OpenAndClose.class, "ProxyClient", "https://127.0.0.1:9")) {

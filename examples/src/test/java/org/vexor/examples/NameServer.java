@@ -6,8 +6,8 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 
-/// Answers each question for an IPv4 address with 192.0.2.7, and others with nothing (RFC 1035
-/// §4.1). On a thread of its own until it is closed.
+/// A stub DNS server that answers every A query with 192.0.2.7, and other queries with no records
+/// (RFC 1035 §4.1). Runs on its own thread until it is closed.
 final class NameServer implements AutoCloseable {
   private static final int HEADER = 12;
   private static final int TYPE_A = 1;

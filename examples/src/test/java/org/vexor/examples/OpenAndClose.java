@@ -17,15 +17,16 @@ import org.vexor.tpu.ClusterSender;
 import org.vexor.turbine.Blocks;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// Opens an entry class and closes it, again and again: its name, and what it connects to. Says
-/// which threads it has while it is open, and what is left of them, of files and of memory.
+/// Repeatedly opens and closes a library entry point, then prints its threads and any leaked
+/// threads, descriptors and memory. Arguments: CLASS_NAME and, if it needs one, the address to
+/// connect to.
 final class OpenAndClose {
   private static final int FIRST_ROUNDS = 3;
   private static final int ROUNDS = 8;
   private static final int BATCHES = 6;
   private static final int LITTLE_KB = 512;
 
-  /// What it opens must be open when this returns.
+  /// Opens the entry point, and returns only when it is open.
   private interface Opening {
     AutoCloseable open() throws IOException;
   }
@@ -37,7 +38,7 @@ final class OpenAndClose {
       opening.open().close();
     }
     long files = files();
-    // The JVM grows now and then, by megabytes; what is left behind grows each time.
+    // The JVM occasionally grows by megabytes, but a leak grows in every batch.
     long moreMemoryKb = Long.MAX_VALUE;
     for (int batch = 0; batch < BATCHES && moreMemoryKb > LITTLE_KB; batch++) {
       long memoryKb = memoryKb();
@@ -76,7 +77,7 @@ final class OpenAndClose {
     return now;
   }
 
-  /// A thread lives a moment longer than it is waited for.
+  /// Returns the leaked threads. A joined thread can stay visible for a moment, so this retries.
   private static Set<String> left(Set<String> before) {
     for (int i = 0; i < 100 && !without(before).isEmpty(); i++) {
       LockSupport.parkNanos(50_000_000);
@@ -84,7 +85,7 @@ final class OpenAndClose {
     return without(before);
   }
 
-  /// Those of the JDK, Netty and Corretto come and go as they like.
+  /// Returns the thread names, without those that the JDK, Netty and Corretto manage.
   private static Set<String> threads() {
     return Thread.getAllStackTraces().keySet().stream()
         .map(thread -> thread.getName().replaceAll("-[0-9]+", ""))
@@ -102,8 +103,8 @@ final class OpenAndClose {
     }
   }
 
-  /// Frames may be lent longer than their engine lives: the collector gives them back. The threads
-  /// of a JDK's `HttpClient` end by themselves, on a busy machine after seconds.
+  /// Returns the memory growth per round, once it has settled. Frames are freed by the garbage
+  /// collector, and the JDK's `HttpClient` threads can take seconds to end.
   private static long moreMemoryKb(long before) throws IOException {
     long more = Long.MAX_VALUE;
     for (int i = 0; i < 100 && more > LITTLE_KB; i++) {
@@ -114,8 +115,8 @@ final class OpenAndClose {
     return more;
   }
 
-  /// All that is mapped, whether by the C library or by the kernel; the JVM reserves its own at the
-  /// start.
+  /// Returns the virtual memory size, which covers both malloc and mmap. The JVM reserves its heap
+  /// at startup.
   private static long memoryKb() throws IOException {
     try (Stream<String> lines = Files.lines(Path.of("/proc/self/status"))) {
       String size = lines.filter(line -> line.startsWith("VmSize")).findFirst().orElseThrow();

@@ -27,7 +27,7 @@ import org.vexor.solana.transaction.MessageBuilder;
 import org.vexor.solana.transaction.SystemProgram;
 import org.vexor.solana.transaction.Transaction;
 
-/// Those that send, against a cluster of the program's making.
+/// Runs the examples that send transactions against `vexor localnet`.
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class SendersTest {
@@ -49,7 +49,7 @@ final class SendersTest {
     url = "http://127.0.0.1:" + cluster.port("//127.0.0.1");
     rpc = new ClusterRpc(new RpcClient(URI.create(url), Duration.ofSeconds(20)));
     for (int look = 0; rpc.balance(payer.publicKey()) == 0; look++) {
-      if (look % 200 == 0) { // on a machine that stood still the one before may have expired
+      if (look % 200 == 0) { // retry, since the last airdrop may have expired while the machine was stalled
         rpc.client().call("requestAirdrop", payer.publicKey().toString(), SOL);
       }
       LockSupport.parkNanos(50_000_000);

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// A program on a JVM of its own without any option, as who copies an example starts it.
+/// A program running in its own JVM without any options, as a user would run an example.
 record Started(Process process, BufferedReader out) implements AutoCloseable {
   static Started start(Class<?> program, Object... arguments) throws IOException {
     var command =
@@ -25,12 +25,12 @@ record Started(Process process, BufferedReader out) implements AutoCloseable {
     }
     var builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().remove("JAVA_TOOL_OPTIONS");
-    builder.environment().put("MALLOC_ARENA_MAX", "1"); // else the heap grows with the threads
+    builder.environment().put("MALLOC_ARENA_MAX", "1"); // otherwise malloc arenas grow with the number of threads
     Process process = builder.start();
     return new Started(process, process.inputReader(StandardCharsets.UTF_8));
   }
 
-  /// The first line that has this in it; fails when the program ends without one.
+  /// Reads up to the first line that contains `part`, and fails if the program ends first.
   String line(String part) throws IOException {
     var before = new ArrayList<String>();
     for (String line = out.readLine(); line != null; line = out.readLine()) {
@@ -42,8 +42,8 @@ record Started(Process process, BufferedReader out) implements AutoCloseable {
     throw new AssertionError("no '" + part + "' in " + before);
   }
 
-  /// Fails unless it ends well without another line, on standard output or error, but what the JVM
-  /// says about native access and Netty about machines that have no network interface.
+  /// Asserts that the program exits with 0 and prints nothing more, apart from the JVM's native
+  /// access warnings and Netty's missing MAC address warning.
   void assertEndsQuietly() throws IOException, InterruptedException {
     List<String> said =
         out.lines()
@@ -54,7 +54,7 @@ record Started(Process process, BufferedReader out) implements AutoCloseable {
     assertEquals(0, process.waitFor());
   }
 
-  /// The port number behind the last colon of the first line that has `part` in it.
+  /// Returns the port number after the first colon that follows `part` in the output, or -1.
   int port(String part) throws IOException {
     String line = line(part);
     String behind = line.substring(line.indexOf(part)).replaceFirst("^[^:]*:", "");

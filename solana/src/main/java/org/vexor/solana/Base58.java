@@ -3,14 +3,13 @@ package org.vexor.solana;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// Base58 with Bitcoin's alphabet. Each leading zero byte is one leading `1`.
+/// Base58 with the Bitcoin alphabet, in which each leading zero byte is a leading `1`. Thread-safe.
 ///
-/// Works on limbs of five digits (58^5 < 2^30) against words of 32 bits, so that a 32-byte key
-/// costs about 72 divisions. Cost grows with the square of the length, therefore both ways refuse
-/// more than [#MAX_BYTES]. Stateless.
+/// It converts five digits (58^5 < 2^30) at a time, so a 32-byte key takes about 72 divisions. The
+/// cost is quadratic, so both directions are limited to [#MAX_BYTES].
 public final class Base58 {
-  /// Longest input of [#encode] and output of [#decode]: nothing on Solana that is shown in base58
-  /// is longer than a packet.
+  /// The maximum input of [#encode] and output of [#decode]. Solana never uses base58 for anything
+  /// longer than a packet.
   public static final int MAX_BYTES = 1280;
 
   private static final int MAX_CHARS = 1749; // ceil(1280 * log(256) / log(58))
@@ -32,14 +31,14 @@ public final class Base58 {
     return digits;
   }
 
-  /// The base58 form of `bytes`.
+  /// Encodes `bytes`.
   public static String encode(byte[] bytes) {
     return encode(bytes, 0, bytes.length);
   }
 
-  /// The base58 form of `length` bytes from `offset` on.
+  /// Encodes a range of `bytes`.
   ///
-  /// @throws IllegalArgumentException when they are more than [#MAX_BYTES]
+  /// @throws IllegalArgumentException if `length` exceeds [#MAX_BYTES]
   public static String encode(byte[] bytes, int offset, int length) {
     if (length > MAX_BYTES) {
       throw new IllegalArgumentException(
@@ -75,7 +74,7 @@ public final class Base58 {
     return new String(text, start, text.length - start, StandardCharsets.ISO_8859_1);
   }
 
-  /// Big-endian words; the first is filled up with zeros in front.
+  /// Packs the bytes into big-endian words, padding the first with leading zeros.
   private static int[] words(byte[] bytes, int offset, int length) {
     int[] words = new int[(length + 3) / 4];
     for (int i = 0; i < length; i++) {
@@ -85,19 +84,17 @@ public final class Base58 {
     return words;
   }
 
-  /// The bytes that `text` stands for, as many as it has.
+  /// Decodes text of any length up to the limit.
   ///
-  /// @throws IllegalArgumentException naming text and fault: a character outside the alphabet, too
-  ///   long
+  /// @throws IllegalArgumentException if it has an invalid character or is too long
   public static byte[] decode(String text) {
     return decode(text, -1);
   }
 
-  /// The bytes that `text` stands for.
+  /// Decodes text to a given length.
   ///
-  /// @param length how many bytes it must be; -1: any number
-  /// @throws IllegalArgumentException naming text and fault: a character outside the alphabet,
-  ///   another length
+  /// @param length the required number of bytes, or -1 for any
+  /// @throws IllegalArgumentException if it has an invalid character or another length
   public static byte[] decode(String text, int length) {
     if (text.length() > MAX_CHARS) {
       throw new IllegalArgumentException(
@@ -108,7 +105,7 @@ public final class Base58 {
       zeros++;
     }
     int[] words = new int[text.length() * 6 / 32 + 1]; // a digit is less than 6 bits
-    int used = 0; // words from the end that are not zero
+    int used = 0; // the number of trailing words in use
     for (int at = zeros; at < text.length(); ) {
       int end = Math.min(text.length(), at + LIMB_DIGITS);
       long factor = 1;

@@ -1,23 +1,23 @@
 package org.vexor.solana;
 
-/// Which epoch a slot belongs to. Slots and epochs are `long`, never negative.
+/// A cluster's epoch schedule, which maps slots to epochs. Slots and epochs are never negative.
 ///
-/// With warm-up, epoch 0 has [#WARM_UP_FIRST_SLOTS] slots and each next one twice as many until
-/// `slotsPerEpoch` is reached (agave sdk epoch-schedule). Mainnet has no warm-up.
+/// With warm-up, epoch 0 has [#WARM_UP_FIRST_SLOTS] slots, and the length doubles each epoch until
+/// it reaches `slotsPerEpoch` (agave sdk epoch-schedule). Mainnet has no warm-up.
 ///
-/// @param slotsPerEpoch slots of an epoch after warm-up; at least [#WARM_UP_FIRST_SLOTS]
+/// @param slotsPerEpoch the epoch length after warm-up; at least [#WARM_UP_FIRST_SLOTS]
 /// @param warmUp whether the first epochs are shorter
 public record Epochs(long slotsPerEpoch, boolean warmUp) {
-  /// Slots of epoch 0 under warm-up.
+  /// The length of epoch 0 with warm-up.
   public static final int WARM_UP_FIRST_SLOTS = 32;
 
-  /// Consecutive slots that one draw of the leader schedule covers.
+  /// The number of consecutive slots with the same leader.
   public static final int LEADER_WINDOW_SLOTS = 4;
 
-  /// Mainnet, testnet and devnet today.
+  /// The schedule of mainnet, testnet and devnet.
   public static final Epochs PUBLIC_CLUSTERS = new Epochs(432_000, false);
 
-  /// @throws IllegalArgumentException when `slotsPerEpoch` is too small
+  /// @throws IllegalArgumentException if `slotsPerEpoch` is out of range
   public Epochs {
     if (slotsPerEpoch < WARM_UP_FIRST_SLOTS || slotsPerEpoch > 1L << 62) {
       throw new IllegalArgumentException(
@@ -25,13 +25,13 @@ public record Epochs(long slotsPerEpoch, boolean warmUp) {
     }
   }
 
-  /// First slot of the leader window that `slot` lies in, counted from the start of the ledger;
-  /// right whenever epochs are a multiple of the window, as they are on every cluster.
+  /// Returns the first slot of the leader window that contains `slot`. Assumes that epoch lengths
+  /// are multiples of the window, as on every cluster.
   public static long leaderWindowStart(long slot) {
     return slot & -(long) LEADER_WINDOW_SLOTS;
   }
 
-  /// The epoch of `slot`.
+  /// Returns the epoch of `slot`.
   public long epoch(long slot) {
     if (slot < firstNormalSlot()) {
       return 63L - Long.numberOfLeadingZeros(slot + WARM_UP_FIRST_SLOTS) - warmUpShift();
@@ -39,12 +39,12 @@ public record Epochs(long slotsPerEpoch, boolean warmUp) {
     return (slot - firstNormalSlot()) / slotsPerEpoch + firstNormalEpoch();
   }
 
-  /// How many slots of its epoch come before `slot`.
+  /// Returns the offset of `slot` within its epoch.
   public long slotIndex(long slot) {
     return slot - firstSlot(epoch(slot));
   }
 
-  /// The first slot of `epoch`.
+  /// Returns the first slot of `epoch`.
   public long firstSlot(long epoch) {
     if (epoch < firstNormalEpoch()) {
       return (long) WARM_UP_FIRST_SLOTS * ((1L << epoch) - 1);
@@ -52,17 +52,17 @@ public record Epochs(long slotsPerEpoch, boolean warmUp) {
     return (epoch - firstNormalEpoch()) * slotsPerEpoch + firstNormalSlot();
   }
 
-  /// How many slots `epoch` has.
+  /// Returns the number of slots in `epoch`.
   public long slots(long epoch) {
     return epoch < firstNormalEpoch() ? (long) WARM_UP_FIRST_SLOTS << epoch : slotsPerEpoch;
   }
 
-  /// The first epoch of full length.
+  /// Returns the first epoch after warm-up.
   public long firstNormalEpoch() {
     return warmUp ? 64L - Long.numberOfLeadingZeros(slotsPerEpoch - 1) - warmUpShift() : 0;
   }
 
-  /// The first slot of that one.
+  /// Returns the first slot after warm-up.
   public long firstNormalSlot() {
     return warmUp ? (1L << (firstNormalEpoch() + warmUpShift())) - WARM_UP_FIRST_SLOTS : 0;
   }

@@ -4,12 +4,12 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 
-/// The bytes of a [Pubkey], [Hash] or [Signature]: a fixed number of them, never changed, never
-/// shared. Equality is by type and bytes. Safe for all threads.
+/// The base class of [Pubkey], [Hash] and [Signature]: an immutable byte string of fixed length.
+/// Equality is by type and content.
 public abstract sealed class FixedBytes permits Pubkey, Hash, Signature {
   private final byte[] bytes;
 
-  /// `owned` must not be reachable by anybody else.
+  /// Takes ownership of the array, without copying it.
   FixedBytes(byte[] owned) {
     this.bytes = owned;
   }
@@ -33,27 +33,27 @@ public abstract sealed class FixedBytes permits Pubkey, Hash, Signature {
     return copy;
   }
 
-  /// A copy of the bytes.
+  /// Returns a copy of the bytes.
   public final byte[] bytes() {
     return bytes.clone();
   }
 
-  /// The byte at `index`.
+  /// Returns the byte at `index`.
   public final byte byteAt(int index) {
     return bytes[index];
   }
 
-  /// Writes all bytes to `target` from `offset` on.
+  /// Copies the bytes to `target` at `offset`.
   public final void copyTo(byte[] target, int offset) {
     System.arraycopy(bytes, 0, target, offset, bytes.length);
   }
 
-  /// Writes all bytes to `target` from `offset` on.
+  /// Copies the bytes to `target` at `offset`.
   public final void copyTo(MemorySegment target, long offset) {
     MemorySegment.copy(bytes, 0, target, ValueLayout.JAVA_BYTE, offset, bytes.length);
   }
 
-  /// Whether `source` holds the same bytes from `offset` on; allocates nothing.
+  /// Returns whether `source` has these bytes at `offset`. Does not allocate.
   public final boolean matches(byte[] source, int offset) {
     return source.length - offset >= bytes.length
         && Arrays.equals(bytes, 0, bytes.length, source, offset, offset + bytes.length);
@@ -75,7 +75,7 @@ public abstract sealed class FixedBytes permits Pubkey, Hash, Signature {
     return Arrays.hashCode(bytes);
   }
 
-  /// The base58 form, as every Solana tool prints it.
+  /// Returns the base58 encoding.
   @Override
   public final String toString() {
     return Base58.encode(bytes);

@@ -14,9 +14,9 @@ public final class Hash extends FixedBytes implements Comparable<Hash> {
     super(owned);
   }
 
-  /// A copy of `bytes`.
+  /// Copies `bytes`.
   ///
-  /// @throws IllegalArgumentException when they are not [#LENGTH] bytes
+  /// @throws IllegalArgumentException if its length is not [#LENGTH]
   public static Hash of(byte[] bytes) {
     return new Hash(copy(bytes, LENGTH));
   }

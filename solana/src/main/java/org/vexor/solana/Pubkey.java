@@ -2,21 +2,21 @@ package org.vexor.solana;
 
 import java.lang.foreign.MemorySegment;
 
-/// An Ed25519 public key, or any other 32-byte address (programs, accounts without a key).
+/// An Ed25519 public key, or any other 32-byte account address.
 public final class Pubkey extends FixedBytes implements Comparable<Pubkey> {
   /// The length in bytes.
   public static final int LENGTH = 32;
 
-  /// 32 zero bytes: the system program, and "no key" in several wire formats.
+  /// 32 zero bytes: the system program's address, and "no key" in several wire formats.
   public static final Pubkey ZERO = new Pubkey(new byte[LENGTH]);
 
   private Pubkey(byte[] owned) {
     super(owned);
   }
 
-  /// A copy of `bytes`.
+  /// Copies `bytes`.
   ///
-  /// @throws IllegalArgumentException when they are not [#LENGTH] bytes
+  /// @throws IllegalArgumentException if its length is not [#LENGTH]
   public static Pubkey of(byte[] bytes) {
     return new Pubkey(copy(bytes, LENGTH));
   }

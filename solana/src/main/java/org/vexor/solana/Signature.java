@@ -2,8 +2,7 @@ package org.vexor.solana;
 
 import java.lang.foreign.MemorySegment;
 
-/// An Ed25519 signature: R (32 bytes), then S (32 bytes, little-endian). Holding one says nothing
-/// about its validity.
+/// An unverified Ed25519 signature: R (32 bytes), then S (32 bytes, little-endian).
 public final class Signature extends FixedBytes implements Comparable<Signature> {
   /// The length in bytes.
   public static final int LENGTH = 64;
@@ -12,9 +11,9 @@ public final class Signature extends FixedBytes implements Comparable<Signature>
     super(owned);
   }
 
-  /// A copy of `bytes`.
+  /// Copies `bytes`.
   ///
-  /// @throws IllegalArgumentException when they are not [#LENGTH] bytes
+  /// @throws IllegalArgumentException if its length is not [#LENGTH]
   public static Signature of(byte[] bytes) {
     return new Signature(copy(bytes, LENGTH));
   }

@@ -14,7 +14,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 
-/// One of the programs around Agave's own crates, as a process. It prints JSON lines.
+/// A child process that runs one of the test programs built on Agave's crates (`peers/agave`). The
+/// programs print JSON lines.
 public final class AgavePeer implements AutoCloseable {
   private static final long PATIENCE_SECONDS = 30;
 
@@ -26,7 +27,7 @@ public final class AgavePeer implements AutoCloseable {
     Thread.ofVirtual().start(this::read);
   }
 
-  /// Starts it; the test is skipped where the programs are not built.
+  /// Starts a program, or skips the calling test if it has not been built.
   public static AgavePeer start(String program, String... arguments) throws IOException {
     Path file = Path.of(System.getProperty("vexor.peers", "/nowhere"), program);
     Assumptions.assumeTrue(
@@ -46,12 +47,12 @@ public final class AgavePeer implements AutoCloseable {
             new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
       reader.lines().forEach(lines::add);
     } catch (IOException | UncheckedIOException e) {
-      // Also how it ends when the test closes the peer.
+      // Expected when the test closes the peer.
       lines.add("unreadable: " + e);
     }
   }
 
-  /// The next line that holds `text`.
+  /// Waits for the next line that contains `text`.
   public String await(String text) throws InterruptedException {
     long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
     while (true) {
@@ -65,14 +66,14 @@ public final class AgavePeer implements AutoCloseable {
     }
   }
 
-  /// The text of a field of a JSON line.
+  /// Returns the value of a field of a JSON line, as text.
   public static String field(String line, String name) {
     int start = line.indexOf("\"" + name + "\":") + name.length() + 3;
     String rest = line.substring(start).replaceFirst("[,}].*", "");
     return rest.replace("\"", "").strip();
   }
 
-  /// Ends it without a chance to say goodbye, and returns when it is gone.
+  /// Kills the process, so that it cannot close its connections, and waits for it to exit.
   public void kill() throws InterruptedException {
     process.destroyForcibly().waitFor();
   }

@@ -16,7 +16,7 @@ public final class Fixtures {
 
   private Fixtures() {}
 
-  /// The path of a file below `solana/` of the fixtures; skips the calling test when there is none.
+  /// Returns the path of a Solana fixture, or skips the calling test if it is missing.
   public static Path solana(String name) {
     Path committed = committed().resolve(name);
     if (Files.exists(committed)) {
@@ -29,8 +29,7 @@ public final class Fixtures {
     return file;
   }
 
-  /// The bytes of a file below `solana/` of the fixtures; skips the calling test when there is
-  /// none.
+  /// Returns the content of a Solana fixture, or skips the calling test if it is missing.
   public static byte[] solanaBytes(String name) {
     try {
       return Files.readAllBytes(solana(name));
@@ -39,7 +38,7 @@ public final class Fixtures {
     }
   }
 
-  /// Why tests on external fixtures cannot run; empty when they can.
+  /// Returns the reason why the external fixtures are unavailable, if they are.
   public static Optional<String> missing() {
     Path folder = root().resolve("solana");
     return Files.isDirectory(folder)

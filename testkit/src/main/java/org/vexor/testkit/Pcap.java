@@ -5,9 +5,8 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Reads the captures among the fixtures: classic pcap files of our own making, little-endian,
-/// Ethernet, IPv4 without options, UDP without fragments. What is anything else is a fault of the
-/// fixture and throws.
+/// Reads the fixtures' packet captures. Supports only classic little-endian pcap with Ethernet,
+/// IPv4 without options, and unfragmented UDP.
 public final class Pcap {
   private static final int MAGIC_MICROSECONDS = 0xa1b2c3d4;
   private static final int FILE_HEADER_BYTES = 24;
@@ -18,8 +17,8 @@ public final class Pcap {
 
   private Pcap() {}
 
-  /// The payloads of all datagrams of a fixture below `solana/`, in order; skips the calling test
-  /// when there is none.
+  /// Returns the UDP payloads of a Solana fixture in order, or skips the calling test if it is
+  /// missing.
   public static List<byte[]> solanaDatagrams(String name) {
     ByteBuffer file = ByteBuffer.wrap(Fixtures.solanaBytes(name)).order(ByteOrder.LITTLE_ENDIAN);
     if (file.getInt(0) != MAGIC_MICROSECONDS) {

@@ -1,7 +1,6 @@
-/// The test bed: captured data, virtual hosts in network namespaces, conditions to await.
-///
-/// Used by tests and benchmarks only; no other module depends on it at run time. Entry types:
-/// [Fixtures] for captured data. Knows nothing of the modules it tests.
+/// Support code for tests and benchmarks: captured data ([Fixtures]) and Agave peer processes
+/// ([AgavePeer]). It does not depend on the modules under test, and none of them depends on it at
+/// run time.
 @NullMarked
 package org.vexor.testkit;
 

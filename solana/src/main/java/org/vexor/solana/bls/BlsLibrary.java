@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import supranational.blst.P1;
 
-/// The native part of blst, which comes in its jar for Linux, macOS and Windows.
+/// Loads the native blst library, which its jar provides for Linux, macOS and Windows.
 public final class BlsLibrary {
   private static final String FOLDER = "/blst@";
 
@@ -16,12 +16,12 @@ public final class BlsLibrary {
 
   private BlsLibrary() {}
 
-  /// Why this machine cannot sign and verify by BLS; empty when it can.
+  /// Returns why the library could not be loaded, or empty if BLS is available.
   public static Optional<String> fault() {
     return FAULT;
   }
 
-  /// @throws IllegalStateException naming the fault, when there is one
+  /// @throws IllegalStateException if the library could not be loaded
   static void load() {
     if (FAULT.isPresent()) {
       throw new IllegalStateException("cannot load the BLS library: " + FAULT.get());
@@ -39,8 +39,8 @@ public final class BlsLibrary {
     }
   }
 
-  /// The library unpacks itself into a folder that is deleted when the process ends in order. On
-  /// Linux a loaded file can go at once, so that nothing stays behind whatever ends the process.
+  /// Deletes the extracted library. blst does so only on a clean exit, but Linux allows deleting a
+  /// loaded file at once, so that a crash leaves nothing behind.
   private static void tidy() {
     try (Stream<String> maps = Files.lines(Path.of("/proc/self/maps"))) {
       List<Path> files =
@@ -54,7 +54,7 @@ public final class BlsLibrary {
         }
       }
     } catch (IOException | RuntimeException _) {
-      // Then it goes with the process.
+      // blst then deletes it on exit.
     }
   }
 }

@@ -5,9 +5,9 @@ import java.util.Optional;
 import org.vexor.solana.Base58;
 import supranational.blst.P1_Affine;
 
-/// The key that a validator's votes are checked with, or a sum of such keys.
+/// A validator's BLS public key, or an aggregate of such keys. Immutable.
 public final class BlsPublicKey implements Comparable<BlsPublicKey> {
-  /// Bytes of a key, compressed.
+  /// The length of the compressed encoding.
   public static final int LENGTH = 48;
 
   private static final int COMPRESSED_BIT = 0x80;
@@ -24,9 +24,10 @@ public final class BlsPublicKey implements Comparable<BlsPublicKey> {
     this.bytes = point.compress();
   }
 
-  /// Reads the compressed form.
+  /// Parses the compressed encoding.
   ///
-  /// @return empty when it is no point of the group, or zero, which would verify anything
+  /// @return empty if it is not in the subgroup, or is the point at infinity, which would verify
+  ///   anything
   public static Optional<BlsPublicKey> parse(byte[] compressed) {
     if (compressed.length != LENGTH || (compressed[0] & COMPRESSED_BIT) == 0) {
       return Optional.empty();
@@ -42,16 +43,16 @@ public final class BlsPublicKey implements Comparable<BlsPublicKey> {
         : Optional.of(new BlsPublicKey(point));
   }
 
-  /// Reads base58, as the RPC gives it.
+  /// Parses base58, as returned by RPC.
   ///
-  /// @throws IllegalArgumentException naming the text, when it is no key
+  /// @throws IllegalArgumentException if it is not a valid key
   public static BlsPublicKey fromBase58(String text) {
     return parse(Base58.decode(text, LENGTH))
         .orElseThrow(
             () -> new IllegalArgumentException("\"" + text + "\" is not a valid BLS public key"));
   }
 
-  /// A copy of the compressed form.
+  /// Returns a copy of the compressed encoding.
   public byte[] bytes() {
     return bytes.clone();
   }
@@ -60,7 +61,7 @@ public final class BlsPublicKey implements Comparable<BlsPublicKey> {
     return point;
   }
 
-  /// By the compressed bytes, unsigned: the order in which validators of the same stake are ranked.
+  /// Compares the unsigned compressed bytes, which is how validators with equal stake are ranked.
   @Override
   public int compareTo(BlsPublicKey other) {
     return Arrays.compareUnsigned(bytes, other.bytes);
@@ -76,7 +77,7 @@ public final class BlsPublicKey implements Comparable<BlsPublicKey> {
     return Arrays.hashCode(bytes);
   }
 
-  /// Base58, as the RPC gives it.
+  /// Returns the base58 encoding.
   @Override
   public String toString() {
     return Base58.encode(bytes);

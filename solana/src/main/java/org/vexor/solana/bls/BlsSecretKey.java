@@ -8,9 +8,9 @@ import supranational.blst.P1;
 import supranational.blst.P2;
 import supranational.blst.SecretKey;
 
-/// Signs a validator's votes. Safe for all threads; never printed.
+/// A validator's BLS secret key, which signs its votes. Immutable, and never printed.
 public final class BlsSecretKey {
-  /// Bytes of a secret key.
+  /// The length of a secret key in bytes.
   public static final int LENGTH = 32;
 
   private static final byte[] DERIVATION =
@@ -25,9 +25,9 @@ public final class BlsSecretKey {
     this.publicKey = new BlsPublicKey(new P1(scalar).to_affine());
   }
 
-  /// The key that follows from secret bytes (KeyGen of the draft, without salt and info).
+  /// Derives a key from key material, with the draft's KeyGen and no salt or info.
   ///
-  /// @throws IllegalArgumentException when they are fewer than [#LENGTH]
+  /// @throws IllegalArgumentException if there are fewer than [#LENGTH] bytes
   public static BlsSecretKey generate(byte[] secret) {
     if (secret.length < LENGTH) {
       throw new IllegalArgumentException(
@@ -38,9 +38,10 @@ public final class BlsSecretKey {
     return new BlsSecretKey(scalar);
   }
 
-  /// The key that belongs to a vote account's authorized voter: no file of its own is needed.
+  /// Derives the key of an authorized voter from its Ed25519 keypair, so that it needs no separate
+  /// file.
   ///
-  /// @throws IllegalStateException when `voter` was destroyed
+  /// @throws IllegalStateException if `voter` was destroyed
   public static BlsSecretKey derive(Keypair voter) {
     byte[] secret = voter.sign(DERIVATION).bytes();
     BlsSecretKey key = generate(secret);
@@ -48,7 +49,7 @@ public final class BlsSecretKey {
     return key;
   }
 
-  /// The half that others know.
+  /// Returns the public key.
   public BlsPublicKey publicKey() {
     return publicKey;
   }
@@ -58,7 +59,8 @@ public final class BlsSecretKey {
     return sign(message, BlsSignature.MESSAGES);
   }
 
-  /// Proves to the vote program that this key is the vote account's.
+  /// Creates the proof of possession that the vote program requires to register this key for a vote
+  /// account.
   public BlsSignature provePossession(Pubkey voteAccount) {
     return sign(possessionOf(voteAccount, publicKey), BlsSignature.POSSESSIONS);
   }
@@ -76,7 +78,7 @@ public final class BlsSecretKey {
     return message;
   }
 
-  /// Names the public half only.
+  /// Contains only the public key.
   @Override
   public String toString() {
     return "BlsSecretKey[" + publicKey + "]";

@@ -9,12 +9,12 @@ import supranational.blst.P2;
 import supranational.blst.P2_Affine;
 import supranational.blst.Pairing;
 
-/// What a validator signed, or a sum of such signatures.
+/// A BLS signature, or an aggregate of signatures. Immutable.
 public final class BlsSignature {
-  /// Bytes in the footers of blocks.
+  /// The length of the compressed encoding, used in block footers.
   public static final int COMPRESSED_LENGTH = 96;
 
-  /// Bytes in votor's datagrams.
+  /// The length of the uncompressed encoding, used in Votor messages.
   public static final int LENGTH = 192;
 
   static final String MESSAGES = "BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_POP_";
@@ -36,9 +36,9 @@ public final class BlsSignature {
     this.point = point;
   }
 
-  /// Reads either form; which it is, its length says.
+  /// Parses either encoding, according to its length.
   ///
-  /// @return empty when it is no point of the group
+  /// @return empty if it is not a point of the subgroup
   public static Optional<BlsSignature> parse(byte[] bytes) {
     boolean isCompressed = bytes.length == COMPRESSED_LENGTH;
     if ((!isCompressed && bytes.length != LENGTH)
@@ -53,7 +53,7 @@ public final class BlsSignature {
     }
   }
 
-  /// The sum of signatures; empty of none.
+  /// Aggregates signatures; empty if there are none.
   public static Optional<BlsSignature> sum(Iterable<BlsSignature> signatures) {
     var sum = new P2();
     boolean any = false;
@@ -64,18 +64,18 @@ public final class BlsSignature {
     return any ? Optional.of(new BlsSignature(sum)) : Optional.empty();
   }
 
-  /// Whether the owners of `key` signed `message`.
+  /// Verifies this signature of `message` against a key or aggregate key.
   public boolean verifies(BlsPublicKey key, byte[] message) {
     return equation().of(key, message).holds();
   }
 
-  /// Whether the owners of one key signed one message and those of the other key another.
+  /// Verifies an aggregate over two messages, each with its own key or aggregate key.
   public boolean verifies(BlsPublicKey key, byte[] message, BlsPublicKey other, byte[] second) {
     return equation().of(key, message).of(other, second).holds();
   }
 
-  /// Whether it proves that the owner of `key` has its secret half, and for this vote account: what
-  /// the vote program asks for when a key is registered.
+  /// Verifies a proof of possession of `key` for a vote account, as the vote program does when the
+  /// key is registered.
   public boolean provesPossession(BlsPublicKey key, Pubkey voteAccount) {
     return new Equation(point, POSSESSIONS)
         .of(key, BlsSecretKey.possessionOf(voteAccount, key))
@@ -86,12 +86,12 @@ public final class BlsSignature {
     return new Equation(point, MESSAGES);
   }
 
-  /// All 192 bytes.
+  /// Returns the uncompressed encoding.
   public byte[] bytes() {
     return point.serialize();
   }
 
-  /// The 96 bytes that say the same.
+  /// Returns the compressed encoding.
   public byte[] compressed() {
     return point.compress();
   }
@@ -111,7 +111,8 @@ public final class BlsSignature {
     return HexFormat.of().formatHex(compressed());
   }
 
-  /// e(key, H(message)) of each part, times e(-generator, signature), is one.
+  /// The pairing check: the product of e(key, H(message)) over all messages and e(-generator,
+  /// signature) must be one.
   private static final class Equation {
     private final Pairing product;
     private final String domain;

@@ -4,7 +4,7 @@ import java.util.Optional;
 import supranational.blst.P1;
 import supranational.blst.P1_Affine;
 
-/// Adds up keys whose owners signed the same message. One thread.
+/// Aggregates the public keys of validators that signed the same message. Not thread-safe.
 public final class KeySum {
   private final P1 sum;
 
@@ -12,33 +12,33 @@ public final class KeySum {
     this.sum = sum;
   }
 
-  /// Of no keys.
+  /// Creates an empty aggregate.
   public KeySum() {
     this(new P1());
   }
 
-  /// Adds a key; its possession must have been proved.
+  /// Adds a key, whose proof of possession must have been verified.
   public void add(BlsPublicKey key) {
     sum.add(key.point());
   }
 
-  /// Adds all keys of another sum.
+  /// Adds all keys of another aggregate.
   public void add(KeySum other) {
     sum.add(other.sum);
   }
 
-  /// The sum of this one's keys and another; this one stays as it is.
+  /// Returns a new aggregate with one more key.
   public KeySum with(BlsPublicKey key) {
     return new KeySum(sum.dup().add(key.point()));
   }
 
-  /// The sum of this one's keys without those of `other`, which must be among them. When few are
-  /// missing of many, that is the short way to a sum.
+  /// Returns a new aggregate without the keys of `other`, which must be a subset. This is the fast
+  /// way to aggregate nearly all keys.
   public KeySum without(KeySum other) {
     return new KeySum(sum.dup().add(other.sum.dup().neg()));
   }
 
-  /// The key that the sum of all signatures is checked with; empty when there was none to add.
+  /// Returns the aggregate key, or empty if it is the point at infinity, as it is without any keys.
   public Optional<BlsPublicKey> key() {
     P1_Affine point = sum.to_affine();
     return point.is_inf() ? Optional.empty() : Optional.of(new BlsPublicKey(point));

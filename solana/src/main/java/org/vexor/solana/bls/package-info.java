@@ -1,19 +1,12 @@
-/// BLS12-381 signatures as Alpenglow's validators make them: many of them add up to one that is as
-/// long as each, and is checked against the sum of the keys.
+/// BLS12-381 signatures for Alpenglow votes. Many [BlsSignature]s aggregate into one of the same
+/// size, which is verified against the [KeySum] of the signers' [BlsPublicKey]s.
 ///
-/// ```
-/// Keypair (Ed25519) ─derive─▶ BlsSecretKey ─sign─▶ BlsSignature ─┐ sum
-///                                  └─▶ BlsPublicKey ─▶ KeySum ───┴▶ verifies?
-/// ```
+/// Keys and signatures are subgroup-checked when they are parsed. Aggregate only keys with a
+/// verified proof of possession, as those in a rank map are. All types except [KeySum] are
+/// immutable.
 ///
-/// Invariants: a [BlsPublicKey] is a point of the group and not zero, a [BlsSignature] one of the
-/// other group, from the moment they exist, so nobody checks them again; a secret key is in no
-/// message and no `toString`. All but [KeySum] are immutable and safe for all threads. Keys whose
-/// possession was not proved must not be summed: the vote program sees to that, and the rank map
-/// holds no others.
-///
-/// Form: keys in G1, signatures in G2, ZCash's encoding, the ciphersuite with proofs of possession
-/// of draft-irtf-cfrg-bls-signature. The curve is computed by blst, as in Agave.
+/// Keys are in G1 and signatures in G2, with ZCash's encoding and the proof-of-possession
+/// ciphersuite of draft-irtf-cfrg-bls-signature. The arithmetic is done by blst, as in Agave.
 @NullMarked
 package org.vexor.solana.bls;
 

@@ -2,9 +2,9 @@ package org.vexor.solana.certificate;
 
 import org.vexor.solana.Hash;
 
-/// One block of a slot, which may have several.
+/// Identifies one of the possibly several blocks of a slot.
 ///
-/// @param id Merkle root over the block's shreds and its parent
+/// @param id the block id: a Merkle root over the block's shreds and its parent
 public record BlockRef(long slot, Hash id) {
   @Override
   public String toString() {

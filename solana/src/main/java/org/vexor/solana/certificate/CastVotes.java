@@ -5,12 +5,17 @@ import java.util.Optional;
 import java.util.Set;
 import org.vexor.solana.Hash;
 
-/// All that one validator said about a slot, and what it may still say. In whatever order its votes
-/// come, these exclude each other: two notarized blocks; skip and notarize; finalize and anything
-/// but notarize; the same block notarized at first and as a fallback; skip at first and as a
-/// fallback. One thread.
+/// One validator's votes in one slot, with Alpenglow's rules against equivocation. Not thread-safe.
+///
+/// These pairs conflict, in either order:
+///
+/// - notarize votes for two different blocks
+/// - skip and notarize
+/// - finalize and any vote except notarize
+/// - notarize and notarize-fallback for the same block
+/// - skip and skip-fallback
 public final class CastVotes {
-  /// Blocks of a slot that can be notarized as a fallback.
+  /// The maximum number of notarize-fallback votes per slot.
   public static final int MOST_FALLBACKS = 4;
 
   private Optional<Hash> notarized = Optional.empty();
@@ -19,19 +24,19 @@ public final class CastVotes {
   private boolean skipFallback;
   private boolean finalized;
 
-  /// What became of a vote that was to join the others.
+  /// The result of adding a vote.
   public enum Joining {
-    /// It is new, and agrees with the others.
+    /// Added.
     NEW,
 
-    /// It was said before.
+    /// The same vote was already present.
     REPEATED,
 
-    /// It contradicts another, and was not added.
+    /// Rejected, because it conflicts with an earlier vote.
     CONTRADICTING
   }
 
-  /// Adds a vote, unless it contradicts those before.
+  /// Adds a vote, unless it conflicts with an earlier one.
   public Joining add(Vote vote) {
     return switch (vote.kind()) {
       case NOTARIZE, GENESIS -> notarize(vote.blockId().orElseThrow());
@@ -82,22 +87,22 @@ public final class CastVotes {
     return before ? Joining.REPEATED : now ? Joining.NEW : Joining.CONTRADICTING;
   }
 
-  /// Whether a first vote was cast: one to notarize or to skip.
+  /// Returns whether an initial vote, to notarize or to skip, has been cast.
   public boolean hasVoted() {
     return notarized.isPresent() || skipped;
   }
 
-  /// The block notarized at first.
+  /// Returns the block of the notarize vote, if any.
   public Optional<Hash> notarized() {
     return notarized;
   }
 
-  /// Whether it may no longer be finalized, as something else than notarize was said.
+  /// Returns whether a skip or fallback vote rules out a finalize vote.
   public boolean isBad() {
     return skipped || skipFallback || !fallbacks.isEmpty();
   }
 
-  /// Whether finalize was said: then nothing more is.
+  /// Returns whether a finalize vote has been cast.
   public boolean isFinalized() {
     return finalized;
   }

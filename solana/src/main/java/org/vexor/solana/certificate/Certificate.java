@@ -9,16 +9,17 @@ import org.vexor.solana.bls.BlsPublicKey;
 import org.vexor.solana.bls.BlsSignature;
 import org.vexor.solana.certificate.CertificateCheck.Verdict;
 
-/// Votes of many in one signature. What it says is proved by [#check] only.
+/// An Alpenglow certificate: an aggregate signature over the votes of many validators. It is
+/// unverified until [#check] succeeds.
 ///
-/// @param blockId of the block that it is about, for the kinds that are about one
+/// @param blockId present for the types that refer to a block
 public record Certificate(
     CertificateKind kind,
     long slot,
     Optional<Hash> blockId,
     BlsSignature signature,
     Signers signers) {
-  /// @throws IllegalArgumentException when a block is missing, or named where there is none
+  /// @throws IllegalArgumentException if `blockId` does not match the type
   public Certificate {
     if (kind.isOfBlock() != blockId.isPresent()) {
       throw new IllegalArgumentException(
@@ -26,11 +27,11 @@ public record Certificate(
     }
   }
 
-  /// Adds up votes; whether they are enough, [#check] tells.
+  /// Aggregates votes into a certificate, without checking their stake.
   ///
-  /// @param votes signatures by rank, of the kind's first sort of votes
-  /// @param fallbacks of its second sort, by others
-  /// @throws IllegalArgumentException when there is no vote at all, or somebody gave both
+  /// @param votes the signatures of the primary vote type, by rank
+  /// @param fallbacks the signatures of the fallback vote type, by rank
+  /// @throws IllegalArgumentException if there are no votes, or a rank is in both maps
   public static Certificate sum(
       CertificateKind kind,
       long slot,
@@ -51,15 +52,15 @@ public record Certificate(
     return ranks;
   }
 
-  /// The block that it is about; empty when it is about the slot.
+  /// Returns the certified block, or empty for a type that refers only to the slot.
   public Optional<BlockRef> block() {
     return blockId.map(id -> new BlockRef(slot, id));
   }
 
-  /// Whether enough stake signed it.
+  /// Verifies the stake threshold and the aggregate signature.
   ///
-  /// @param ranks of the epoch of its slot
-  /// @param shredVersion of the cluster
+  /// @param ranks the validator set of the slot's epoch
+  /// @param shredVersion the cluster's shred version
   public CertificateCheck check(RankMap ranks, int shredVersion) {
     BitSet votes = signers.votes();
     BitSet fallbacks = signers.fallbacks();

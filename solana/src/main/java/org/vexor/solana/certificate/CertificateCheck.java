@@ -1,28 +1,28 @@
 package org.vexor.solana.certificate;
 
-/// What a look at a certificate found.
+/// The result of verifying a certificate.
 ///
-/// @param stake behind it, in lamports; 0 when a rank is unknown
+/// @param stake the signers' stake in lamports; 0 if the signer bitmap is invalid
 public record CertificateCheck(Verdict verdict, long stake) {
-  /// Whether it proves what it says.
+  /// Whether the certificate is valid, or why not.
   public enum Verdict {
-    /// It does.
+    /// The certificate is valid.
     VALID,
 
-    /// It names ranks that the map has not: it is of another epoch, or made up.
+    /// The bitmap has more ranks than the validator set, as for another epoch.
     UNKNOWN_RANK,
 
-    /// Two kinds of votes, where its kind has one.
+    /// It has fallback votes, but its type allows none.
     WRONG_VOTES,
 
-    /// Too few have voted.
+    /// The signers' stake is below the threshold.
     TOO_LITTLE_STAKE,
 
-    /// Those that it names did not sign it, or for another cluster.
+    /// The signature is invalid for these signers and this shred version.
     FORGED
   }
 
-  /// Whether it proves what it says.
+  /// Returns whether the verdict is [Verdict#VALID].
   public boolean isValid() {
     return verdict == Verdict.VALID;
   }

@@ -3,24 +3,24 @@ package org.vexor.solana.certificate;
 import java.math.BigInteger;
 import java.util.Optional;
 
-/// What enough votes prove together.
+/// The Alpenglow certificate types, with their vote types and stake thresholds.
 public enum CertificateKind {
-  /// The slot's notarized block is final.
+  /// Finalizes the slot's notarized block.
   FINALIZE(7, 60, VoteKind.FINALIZE),
 
-  /// The block is final after one round of votes.
+  /// Finalizes a block after one round of votes.
   FAST_FINALIZE(8, 80, VoteKind.NOTARIZE),
 
-  /// The slot has this block, if any.
+  /// Notarizes a block; no other block of the slot can be finalized.
   NOTARIZE(9, 60, VoteKind.NOTARIZE),
 
-  /// The block is safe to build on.
+  /// Makes a block a valid parent.
   NOTARIZE_FALLBACK(10, 60, VoteKind.NOTARIZE, VoteKind.NOTARIZE_FALLBACK),
 
-  /// The slot has no final block.
+  /// Skips the slot; none of its blocks can be finalized.
   SKIP(11, 60, VoteKind.SKIP, VoteKind.SKIP_FALLBACK),
 
-  /// The block is the last one of the old consensus.
+  /// Marks the last Tower block, from which Alpenglow starts.
   GENESIS(12, 82, VoteKind.GENESIS);
 
   private static final CertificateKind[] ALL = values();
@@ -46,37 +46,38 @@ public enum CertificateKind {
     this.fallbacks = fallbacks;
   }
 
-  /// The byte on the wire.
+  /// Returns the wire tag.
   public int tag() {
     return tag;
   }
 
-  /// Whether it is about one block; else it is about the slot.
+  /// Returns whether this type refers to a block rather than only a slot.
   public boolean isOfBlock() {
     return votes.isOfBlock();
   }
 
-  /// What was voted.
+  /// Returns the primary vote type.
   public VoteKind votes() {
     return votes;
   }
 
-  /// What also counts.
+  /// Returns the fallback vote type that also counts, if any.
   public Optional<VoteKind> fallbacks() {
     return fallbacks;
   }
 
-  /// The part of all stake that must have voted, in percent.
+  /// Returns the stake threshold in percent.
   public int percent() {
     return percent;
   }
 
-  /// Whether `stake` of `total` is enough.
+  /// Returns whether `stake` out of `total` meets the threshold.
   public boolean isReached(long stake, long total) {
     return isAtLeast(stake, percent, total);
   }
 
-  /// Whether `stake` is at least so many percent of `total`; exact.
+  /// Returns whether `stake` is at least `percent` percent of `total`, without rounding or
+  /// overflow.
   public static boolean isAtLeast(long stake, int percent, long total) {
     if (total <= Long.MAX_VALUE / 100) {
       return stake * 100 >= total * percent;
@@ -87,7 +88,7 @@ public enum CertificateKind {
         >= 0;
   }
 
-  /// The kind of a byte on the wire; empty when it is none.
+  /// Returns the type with this wire tag, or empty if it is unknown.
   public static Optional<CertificateKind> ofTag(int tag) {
     int index = tag - FIRST_TAG;
     return index >= 0 && index < ALL.length ? Optional.of(ALL[index]) : Optional.empty();

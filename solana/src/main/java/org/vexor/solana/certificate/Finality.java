@@ -2,15 +2,14 @@ package org.vexor.solana.certificate;
 
 import java.util.List;
 
-/// A block that is final, and with it all its ancestors, with the proof.
+/// A finalized block with its proof. Its ancestors are finalized too.
 ///
-/// @param isFast after one round of votes; else after two
-/// @param stake of the certificate that made it final, in lamports
-/// @param totalStake of all who vote
-/// @param proof certificates: the fast one, or finalize and notarize
+/// @param isFast whether it took one round of votes rather than two
+/// @param stake the stake of the finalizing certificate, in lamports
+/// @param totalStake the stake of the whole validator set
+/// @param proof the fast-finalize certificate, or the finalize and notarize certificates
 public record Finality(
     BlockRef block, boolean isFast, long stake, long totalStake, List<Certificate> proof) {
-  /// Copies the list.
   public Finality {
     proof = List.copyOf(proof);
   }

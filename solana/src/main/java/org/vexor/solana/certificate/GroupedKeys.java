@@ -5,9 +5,9 @@ import java.util.BitSet;
 import java.util.List;
 import org.vexor.solana.bls.KeySum;
 
-/// Keys in groups of six neighbours, with the sum of every choice of them: at most a sixth of the
-/// additions for each certificate. For 2,000 keys that takes 4 MB and, once an epoch, some 40 ms.
-/// Safe for all threads.
+/// Precomputes the aggregate key of every subset of each six consecutive ranks, so that a
+/// certificate needs one addition per group. For 2,000 keys, the table takes 4 MB and about 40 ms
+/// per epoch. Immutable.
 final class GroupedKeys {
   private static final int KEYS = 6;
   private static final int CHOICES = 1 << KEYS;
@@ -27,7 +27,9 @@ final class GroupedKeys {
     }
   }
 
-  /// @throws IndexOutOfBoundsException when a member is not there
+  /// Aggregates the keys of a set of ranks.
+  ///
+  /// @throws IndexOutOfBoundsException if a rank is out of range
   KeySum sum(BitSet members) {
     var sum = new KeySum();
     for (int first = 0; first < members.length(); first += KEYS) {

@@ -14,7 +14,7 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.bls.BlsPublicKey;
 import org.vexor.solana.bls.KeySum;
 
-/// Who votes in an epoch, in the order by which certificates name them. Safe for all threads.
+/// An epoch's validator set in rank order, which certificate bitmaps index. Immutable.
 public final class RankMap {
   private static final int MOST = 0xffff;
   private static final int MOST_ADMITTED = 2_000;
@@ -47,19 +47,19 @@ public final class RankMap {
     all = keys.sum(everybody);
   }
 
-  /// Of validators in the order of their ranks, as an RPC node tells them.
+  /// Creates a map from validators that are already in rank order, as returned by RPC.
   ///
-  /// @throws IllegalArgumentException when there are none, more than 65,535, or an identity repeats
+  /// @throws IllegalArgumentException if there are none or more than 65,535, or an identity repeats
   public static RankMap ordered(long epoch, List<RankedValidator> validators) {
     return new RankMap(epoch, validators);
   }
 
-  /// Ranks them as the cluster does: the 2,000 with the most stake, without those who have no more
-  /// than the first one cut off (SIMD-357), by stake, then by key; all whose key or identity
-  /// another of them has too are left out.
+  /// Ranks validators as the cluster does (SIMD-357). It admits the 2,000 with the most stake,
+  /// except those tied with the first one excluded, and drops all that share a key or identity. The
+  /// order is by stake, then by key.
   ///
-  /// @param validators who can pay for the epoch; their keys' possession was proved
-  /// @throws IllegalArgumentException when nobody is left
+  /// @param validators those that can pay for the epoch, with verified proofs of possession
+  /// @throws IllegalArgumentException if none remain
   public static RankMap rank(long epoch, Collection<RankedValidator> validators) {
     long floor =
         validators.stream()
@@ -89,39 +89,39 @@ public final class RankMap {
     return validators.stream().collect(Collectors.groupingBy(by, Collectors.counting()));
   }
 
-  /// For whose slots it holds.
+  /// Returns the epoch.
   public long epoch() {
     return epoch;
   }
 
-  /// By rank.
+  /// Returns the validators in rank order.
   public List<RankedValidator> validators() {
     return validators;
   }
 
-  /// In lamports.
+  /// Returns the total stake in lamports.
   public long totalStake() {
     return totalStake;
   }
 
-  /// The rank of a node; empty when it does not vote.
+  /// Returns a node's rank, or empty if it is not in the set.
   public OptionalInt rankOf(Pubkey identity) {
     Integer rank = ranks.get(identity);
     return rank == null ? OptionalInt.empty() : OptionalInt.of(rank);
   }
 
-  /// Lamports of these ranks together.
+  /// Returns the total stake of a set of ranks, in lamports.
   ///
-  /// @throws IndexOutOfBoundsException when one is not in the map
+  /// @throws IndexOutOfBoundsException if a rank is out of range
   public long stakeOf(BitSet members) {
     return members.stream().mapToLong(rank -> validators.get(rank).stake()).sum();
   }
 
-  /// The key that a sum of these ranks' signatures is checked with. Adds up at most half of all
-  /// keys: if more have signed, it takes the others off the sum of all.
+  /// Returns the aggregate key of a set of ranks. If they are the majority, it subtracts the others
+  /// from the total, so it never adds more than half the keys.
   ///
-  /// @return empty when there is none
-  /// @throws IndexOutOfBoundsException when one is not in the map
+  /// @return empty for an empty set
+  /// @throws IndexOutOfBoundsException if a rank is out of range
   public Optional<BlsPublicKey> keyOf(BitSet members) {
     if (members.cardinality() <= validators.size() / 2) {
       return keys.sum(members).key();

@@ -10,22 +10,22 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.bls.BlsPublicKey;
 import org.vexor.solana.internal.JsonInput;
 
-/// Reads rank maps: the answer of RPC getVatActiveSetRankMap, with its envelopes or without.
+/// Parses the response of RPC getVatActiveSetRankMap, with or without its envelopes.
 public final class RankMapJson {
 
   private RankMapJson() {}
 
-  /// Reads a file.
+  /// Reads a saved response.
   ///
-  /// @throws IllegalArgumentException naming the fault
+  /// @throws IllegalArgumentException if it is invalid
   public static RankMap read(Path file) throws IOException {
     return parse(JsonInput.parse(UserFile.CLUSTER_DATA.read(file)));
   }
 
-  /// Reads what the RPC answered.
+  /// Parses a response.
   ///
-  /// @throws IllegalArgumentException naming the fault: another form, ranks with gaps, a key that
-  ///   is none, no stake
+  /// @throws IllegalArgumentException for another format, a gap in the ranks, an invalid key or
+  ///   zero stake
   public static RankMap parse(JsonNode json) {
     JsonNode result = JsonInput.result(json);
     JsonNode map = result.has("value") ? result.path("value") : result;

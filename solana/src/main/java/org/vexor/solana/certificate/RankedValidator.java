@@ -3,12 +3,12 @@ package org.vexor.solana.certificate;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.bls.BlsPublicKey;
 
-/// One who votes in an epoch.
+/// A member of an epoch's validator set.
 ///
-/// @param identity of its node
-/// @param stake in lamports, above 0
+/// @param identity its node identity
+/// @param stake in lamports; positive
 public record RankedValidator(Pubkey voteAccount, Pubkey identity, BlsPublicKey key, long stake) {
-  /// @throws IllegalArgumentException when there is no stake
+  /// @throws IllegalArgumentException if the stake is not positive
   public RankedValidator {
     if (stake <= 0) {
       throw new IllegalArgumentException(

@@ -3,11 +3,12 @@ package org.vexor.solana.certificate;
 import java.util.BitSet;
 import java.util.Optional;
 
-/// Whose votes a certificate holds, by rank; of certificates with two kinds of votes, who gave
-/// which.
+/// A certificate's signer bitmap: the ranks that cast its primary votes and its fallback votes.
+/// Immutable.
 ///
-/// One kind: u8 0, u16 ranks, a bit each, the lowest first. Two kinds: u8 1, u16 ranks, a digit
-/// each (0 no vote, 1 first kind, 2 second kind), five in a byte, the first counting one.
+/// The encoding is a u8 format and a u16 rank count, followed by the ranks in ascending order.
+/// Format 0 has one bit per rank. Format 1 has five base-3 digits per byte, least significant
+/// first: 0 for no vote, 1 for primary and 2 for fallback.
 public final class Signers {
   private static final int HEADER = 3;
   private static final int DIGITS = 5;
@@ -22,14 +23,14 @@ public final class Signers {
     this.fallbacks = fallbacks;
   }
 
-  /// Of one kind of votes.
+  /// Creates a bitmap with only primary votes.
   public static Signers of(BitSet votes) {
     return of(votes, new BitSet());
   }
 
-  /// Of two kinds.
+  /// Creates a bitmap with primary and fallback votes.
   ///
-  /// @throws IllegalArgumentException when somebody is in both, or a rank is above 65,534
+  /// @throws IllegalArgumentException if a rank is in both sets, or exceeds 65,534
   public static Signers of(BitSet votes, BitSet fallbacks) {
     int length = Math.max(votes.length(), fallbacks.length());
     if (votes.intersects(fallbacks) || length > 0xffff) {
@@ -38,10 +39,9 @@ public final class Signers {
     return new Signers(length, (BitSet) votes.clone(), (BitSet) fallbacks.clone());
   }
 
-  /// Reads either form, as leniently as Agave: what the last byte holds beyond the ranks is
-  /// nothing.
+  /// Parses either format. Like Agave, it ignores the unused part of the last byte.
   ///
-  /// @return empty when its length is not what its head says
+  /// @return empty if the format is unknown or the length does not match the header
   public static Optional<Signers> parse(byte[] bytes) {
     if (bytes.length < HEADER) {
       return Optional.empty();
@@ -73,7 +73,7 @@ public final class Signers {
     return Optional.of(new Signers(length, votes, fallbacks));
   }
 
-  /// The shorter form, if there is one kind of votes only.
+  /// Encodes the bitmap, in format 0 unless there are fallback votes.
   public byte[] bytes() {
     boolean two = !fallbacks.isEmpty();
     int perByte = two ? DIGITS : Byte.SIZE;
@@ -89,22 +89,22 @@ public final class Signers {
     return bytes;
   }
 
-  /// One more than the highest rank that it speaks of.
+  /// Returns the number of ranks that the bitmap covers.
   public int length() {
     return length;
   }
 
-  /// How many voted.
+  /// Returns the number of signers.
   public int count() {
     return votes.cardinality() + fallbacks.cardinality();
   }
 
-  /// Ranks that gave the first kind; a copy.
+  /// Returns a copy of the ranks with primary votes.
   public BitSet votes() {
     return (BitSet) votes.clone();
   }
 
-  /// Ranks that gave the second kind; a copy.
+  /// Returns a copy of the ranks with fallback votes.
   public BitSet fallbacks() {
     return (BitSet) fallbacks.clone();
   }

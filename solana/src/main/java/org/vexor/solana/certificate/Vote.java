@@ -4,13 +4,13 @@ import java.util.Optional;
 import org.vexor.solana.Hash;
 import org.vexor.solana.codec.WireWriter;
 
-/// One statement about a slot. Unsigned: a signature is made over its [#payload].
+/// An unsigned Alpenglow vote. A validator signs its [#payload].
 ///
-/// @param blockId of the block that it is about, for the kinds that are about one
+/// @param blockId present for the types that refer to a block
 public record Vote(VoteKind kind, long slot, Optional<Hash> blockId) {
   private static final int SLOT_PAYLOAD = 1 + Long.BYTES + Short.BYTES;
 
-  /// @throws IllegalArgumentException when a block is missing, or named where there is none
+  /// @throws IllegalArgumentException if `blockId` does not match the type
   public Vote {
     if (kind.isOfBlock() != blockId.isPresent()) {
       throw new IllegalArgumentException(
@@ -18,18 +18,18 @@ public record Vote(VoteKind kind, long slot, Optional<Hash> blockId) {
     }
   }
 
-  /// About a block.
+  /// Creates a vote for a block.
   public static Vote of(VoteKind kind, long slot, Hash blockId) {
     return new Vote(kind, slot, Optional.of(blockId));
   }
 
-  /// About a slot.
+  /// Creates a vote that refers only to a slot.
   public static Vote of(VoteKind kind, long slot) {
     return new Vote(kind, slot, Optional.empty());
   }
 
-  /// What is signed: tag u8, slot u64, block id if there is one, shred version u16, so that a vote
-  /// counts in one cluster only.
+  /// Returns the bytes to sign: tag u8, slot u64, the block id if any, and the shred version u16,
+  /// which binds the vote to one cluster.
   public byte[] payload(int shredVersion) {
     byte[] payload = new byte[SLOT_PAYLOAD + (blockId.isPresent() ? Hash.LENGTH : 0)];
     var writer = new WireWriter(payload);

@@ -2,24 +2,24 @@ package org.vexor.solana.certificate;
 
 import java.util.Optional;
 
-/// What a validator can say about a slot; the tag stands in front of all that is signed and sent.
+/// The Alpenglow vote types. The tag is part of both the signed payload and the wire message.
 public enum VoteKind {
-  /// This block is the slot's.
+  /// The initial vote for a block.
   NOTARIZE(1, true),
 
-  /// The slot's notarized block may be final.
+  /// A vote to finalize the slot's notarized block.
   FINALIZE(2, false),
 
-  /// The slot has no block.
+  /// The initial vote to skip the slot.
   SKIP(3, false),
 
-  /// This block may be the slot's, though the validator voted otherwise at first.
+  /// A vote for a block after a different initial vote.
   NOTARIZE_FALLBACK(4, true),
 
-  /// The slot may have no block, though the validator notarized one.
+  /// A vote to skip the slot after an initial notarize vote.
   SKIP_FALLBACK(5, false),
 
-  /// This block is the last one of the old consensus.
+  /// A vote for the last Tower block, from which Alpenglow starts.
   GENESIS(6, true);
 
   private static final VoteKind[] ALL = values();
@@ -32,17 +32,17 @@ public enum VoteKind {
     this.block = block;
   }
 
-  /// The byte on the wire.
+  /// Returns the wire tag.
   public int tag() {
     return tag;
   }
 
-  /// Whether it is about one block; else it is about the slot.
+  /// Returns whether this type refers to a block rather than only a slot.
   public boolean isOfBlock() {
     return block;
   }
 
-  /// The kind of a byte on the wire; empty when it is none.
+  /// Returns the type with this wire tag, or empty if it is unknown.
   public static Optional<VoteKind> ofTag(int tag) {
     return tag >= 1 && tag <= ALL.length ? Optional.of(ALL[tag - 1]) : Optional.empty();
   }

@@ -1,9 +1,4 @@
-/// What Alpenglow's validators vote, and the certificates that enough of them make.
-///
-/// ```
-/// RPC getRankMap, a file, stakes ──▶ RankMap ◀─ whose key, how much stake ─┐
-/// Vote ─payload─▶ signed by many ──▶ Certificate (Signers, one signature) ─┴▶ CertificateCheck
-/// ```
+/// Alpenglow votes, certificates and validator sets. Start with [Certificate] and [RankMap]:
 ///
 /// ```java
 /// RankMap ranks = RankMapJson.read(Path.of("rank-map.json"));
@@ -13,10 +8,11 @@
 /// }
 /// ```
 ///
-/// A block is final when its slot has a [CertificateKind#FAST_FINALIZE], or a
-/// [CertificateKind#FINALIZE] and the block a [CertificateKind#NOTARIZE]; its ancestors are with
-/// it. Invariants: all types are immutable; a certificate proves nothing until it was checked
-/// against the ranks of its slot's epoch. How votes travel is `org.vexor.votor`'s affair.
+/// A block and its ancestors are finalized by a [CertificateKind#FAST_FINALIZE] certificate, or by
+/// [CertificateKind#FINALIZE] with [CertificateKind#NOTARIZE]. A certificate proves nothing until
+/// it is checked against the rank map of its slot's epoch.
+///
+/// All types except [CastVotes] are immutable. The transport is in `org.vexor.votor`.
 @NullMarked
 package org.vexor.solana.certificate;
 

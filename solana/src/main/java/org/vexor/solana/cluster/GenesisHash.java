@@ -8,18 +8,19 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import org.vexor.solana.Hash;
 
-/// The name of a cluster: SHA-256 over its serialised genesis configuration.
+/// Computes the genesis hash that identifies a cluster: the SHA-256 of its serialized genesis
+/// configuration.
 public final class GenesisHash {
   private static final int CHUNK_BYTES = 64 * 1024;
 
   private GenesisHash() {}
 
-  /// The hash of the bytes of a `genesis.bin`.
+  /// Hashes the content of a `genesis.bin`.
   public static Hash of(byte[] genesis) {
     return Hash.of(sha256().digest(genesis));
   }
 
-  /// The hash of the file `genesis.bin`.
+  /// Hashes a `genesis.bin` file.
   public static Hash of(Path genesis) throws IOException {
     MessageDigest digest = sha256();
     byte[] chunk = new byte[CHUNK_BYTES];

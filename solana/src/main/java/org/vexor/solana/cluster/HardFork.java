@@ -1,7 +1,7 @@
 package org.vexor.solana.cluster;
 
-/// A restart of the cluster that all validators agreed upon.
+/// A hard fork, as recorded at a cluster restart.
 ///
-/// @param slot the slot it took effect at; u64
-/// @param count how often it happened at that slot; u64
+/// @param slot the slot at which it took effect; u64
+/// @param count the number of hard forks at that slot; u64
 public record HardFork(long slot, long count) {}

@@ -12,14 +12,14 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.random.ChaCha;
 import org.vexor.solana.random.WeightedIndex;
 
-/// Who leads each slot of one run of slots, mostly an epoch. Immutable.
+/// The leader of each slot in a range, usually an epoch. Immutable.
 public final class LeaderSchedule {
   private static final int NOBODY = 0;
 
   private final long firstSlot;
   private final int[] leaderOfSlot; // index into leaders
   private final List<Optional<Pubkey>>
-      leaders; // the first is "nobody"; made once, handed out often
+      leaders; // preallocated, with the empty value first
 
   private LeaderSchedule(long firstSlot, int[] leaderOfSlot, List<Optional<Pubkey>> leaders) {
     this.firstSlot = firstSlot;
@@ -27,11 +27,11 @@ public final class LeaderSchedule {
     this.leaders = leaders;
   }
 
-  /// Draws the schedule of `epoch` as every validator does (agave ledger/src/leader_schedule.rs).
+  /// Computes the schedule of `epoch` as validators do (agave ledger/src/leader_schedule.rs).
   ///
-  /// @param stakes as fixed at the start of the epoch before; entries without stake are left out
-  /// @param slots how many slots the epoch has
-  /// @throws IllegalArgumentException when nobody has stake
+  /// @param stakes the stakes at the start of the previous epoch; zero stakes are ignored
+  /// @param slots the length of the epoch
+  /// @throws IllegalArgumentException if there is no stake
   public static LeaderSchedule compute(
       long epoch, List<StakedLeader> stakes, long firstSlot, int slots) {
     return compute(epoch, stakes, firstSlot, slots, Epochs.LEADER_WINDOW_SLOTS);
@@ -62,9 +62,9 @@ public final class LeaderSchedule {
     return builder.build();
   }
 
-  /// A schedule that is known slot by slot.
+  /// Creates a schedule from a list of leaders.
   ///
-  /// @param leaders the leader of `firstSlot` and of each slot after it
+  /// @param leaders the leaders of consecutive slots, starting at `firstSlot`
   public static LeaderSchedule of(long firstSlot, List<Pubkey> leaders) {
     Builder builder = new Builder(firstSlot, leaders.size());
     for (int i = 0; i < leaders.size(); i++) {
@@ -73,7 +73,7 @@ public final class LeaderSchedule {
     return builder.build();
   }
 
-  /// The leader of `slot`; empty outside the schedule and in its gaps. Allocates nothing.
+  /// Returns the leader of `slot`, or empty if the schedule does not cover it. Does not allocate.
   public Optional<Pubkey> leader(long slot) {
     long index = slot - firstSlot;
     if (index < 0 || index >= leaderOfSlot.length) {
@@ -82,17 +82,17 @@ public final class LeaderSchedule {
     return leaders.get(leaderOfSlot[(int) index]);
   }
 
-  /// The first slot covered.
+  /// Returns the first slot covered.
   public long firstSlot() {
     return firstSlot;
   }
 
-  /// The number of slots covered, gaps included.
+  /// Returns the number of slots covered, including gaps.
   public int slots() {
     return leaderOfSlot.length;
   }
 
-  /// The slots that `leader` leads, ascending.
+  /// Returns the slots of `leader` in ascending order.
   public long[] slotsOf(Pubkey leader) {
     int wanted = leaders.indexOf(Optional.of(leader));
     long[] slots = new long[leaderOfSlot.length];
@@ -105,7 +105,7 @@ public final class LeaderSchedule {
     return Arrays.copyOf(slots, count);
   }
 
-  /// Collects a schedule in any order of slots.
+  /// Builds a schedule from slots in any order.
   static final class Builder {
     private final long firstSlot;
     private final int[] leaderOfSlot;
@@ -117,7 +117,8 @@ public final class LeaderSchedule {
       this.leaderOfSlot = new int[slots];
     }
 
-    /// False when the slot `index` after the first has another leader already; the first one stays.
+    /// Assigns a leader to the slot at `index`. Returns false, and changes nothing, if it has
+    /// another leader.
     boolean lead(int index, Pubkey leader) {
       int number =
           numbers.computeIfAbsent(

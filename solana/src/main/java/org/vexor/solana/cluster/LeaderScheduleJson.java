@@ -9,20 +9,20 @@ import org.vexor.base.text.UserFile;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.internal.JsonInput;
 
-/// Reads a schedule in the forms that Solana's tools write:
+/// Parses a leader schedule in the formats of Solana's tools:
 ///
-/// - `{"<pubkey>": [index in epoch, ...], ...}`: the answer of RPC getLeaderSchedule, also inside
-///   its envelope `{"jsonrpc": ..., "result": {...}}`
-/// - `{"epoch": ..., "leaderScheduleEntries": [{"slot": absolute, "leader": "<pubkey>"}, ...]}`:
-///   `solana leader-schedule --output json`
+/// - RPC getLeaderSchedule, with or without its envelope: `{"<pubkey>": [index in epoch, ...],
+///   ...}`
+/// - `solana leader-schedule --output json`: `{"epoch": ..., "leaderScheduleEntries": [{"slot":
+///   absolute, "leader": "<pubkey>"}, ...]}`
 ///
-/// Slots that the text does not name stay without leader.
+/// Slots that are not listed have no leader.
 public final class LeaderScheduleJson {
   private static final String ENTRIES = "leaderScheduleEntries";
 
   private LeaderScheduleJson() {}
 
-  /// Reads the file of a schedule; see [#parse].
+  /// Reads a schedule file; see [#parse].
   public static LeaderSchedule read(Path file, long firstSlot, int slots) throws IOException {
     return read(file, _ -> firstSlot, slots);
   }
@@ -53,15 +53,15 @@ public final class LeaderScheduleJson {
         .orElse(0);
   }
 
-  /// Reads the schedule of the epoch that begins at `firstSlot` and has `slots` slots.
+  /// Parses the schedule of the epoch with `slots` slots that starts at `firstSlot`.
   ///
-  /// @throws IllegalArgumentException naming the fault: not JSON, another form, a key that is none,
-  ///   a slot outside the epoch, two leaders for one slot
+  /// @throws IllegalArgumentException for invalid JSON, another format, an invalid key, a slot
+  ///   outside the epoch or two leaders for one slot
   public static LeaderSchedule parse(byte[] json, long firstSlot, int slots) {
     return parse(JsonInput.parse(UserFile.decode(json)), firstSlot, slots);
   }
 
-  /// The same of what was read already.
+  /// Like [#parse(byte[], long, int)], for parsed JSON.
   public static LeaderSchedule parse(JsonNode json, long firstSlot, int slots) {
     JsonNode root = JsonInput.result(json);
     var builder = new LeaderSchedule.Builder(firstSlot, slots);
@@ -96,7 +96,7 @@ public final class LeaderScheduleJson {
   private static void lead(
       LeaderSchedule.Builder builder, JsonNode slot, long first, int slots, Pubkey leader) {
     long index = slot.canConvertToLong() && slot.isIntegralNumber() ? slot.longValue() - first : -1;
-    if (slot.isTextual() && slot.textValue().matches("[0-9]{1,18}")) { // as some providers do
+    if (slot.isTextual() && slot.textValue().matches("[0-9]{1,18}")) { // some providers quote numbers
       index = Long.parseLong(slot.textValue()) - first;
     }
     if (index < 0 || index >= slots) {

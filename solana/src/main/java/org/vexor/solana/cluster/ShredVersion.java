@@ -6,11 +6,12 @@ import java.security.MessageDigest;
 import java.util.List;
 import org.vexor.solana.Hash;
 
-/// The 16 bits in every shred and contact info that keep clusters apart (agave sdk shred-version).
+/// Computes the shred version, which identifies a cluster in every shred and contact info (agave
+/// sdk shred-version).
 public final class ShredVersion {
   private ShredVersion() {}
 
-  /// The version of the cluster with this genesis after these hard forks, in order; 1 to 65535.
+  /// Returns the shred version, 1 to 65535, for a genesis hash and an ordered list of hard forks.
   public static int of(Hash genesis, List<HardFork> hardForks) {
     byte[] hash = genesis.bytes();
     ByteBuffer fork = ByteBuffer.allocate(2 * Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);

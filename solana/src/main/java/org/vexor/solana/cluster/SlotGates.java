@@ -10,12 +10,11 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.vexor.solana.Epochs;
 
-/// The features that shorten slots, and since when each is active: what a cluster's nodes
-/// themselves go by. Immutable.
+/// The activation slots of the feature gates that shorten the slot duration. Immutable.
 ///
-/// @param activeSince by milliseconds of a slot, the slot at which the feature for it was activated
+/// @param activeSince each active feature's activation slot, by its slot duration in milliseconds
 public record SlotGates(Map<Long, Long> activeSince) {
-  /// The features' accounts, in the order in which they are asked for (agave feature-set).
+  /// The feature accounts, in the order that [#parse] expects (agave feature-set).
   public static final List<String> ACCOUNTS =
       List.of(
           "iBRL5RuWhw4yqaAZu96RUULHckHTZAoe2b77qaV38JZ",
@@ -31,9 +30,9 @@ public record SlotGates(Map<Long, Long> activeSince) {
     activeSince = Map.copyOf(activeSince);
   }
 
-  /// Reads the answer of getMultipleAccounts for [#ACCOUNTS], in base64.
+  /// Parses the base64 response of getMultipleAccounts for [#ACCOUNTS].
   ///
-  /// @throws IllegalArgumentException when it is no such answer
+  /// @throws IllegalArgumentException if it is malformed
   public static SlotGates parse(JsonNode answer) {
     JsonNode accounts = answer.path("value");
     if (accounts.size() != ACCOUNTS.size()) {
@@ -49,10 +48,11 @@ public record SlotGates(Map<Long, Long> activeSince) {
     return new SlotGates(active);
   }
 
-  /// u8 1 and the slot u64; u8 0 while the feature is only announced.
+  /// Returns a feature's activation slot. The data is an `Option<u64>`, which is empty while
+  /// activation is pending.
   private static OptionalLong activation(JsonNode account) {
     if (!account.path("owner").asText().equals(FEATURE_PROGRAM)) {
-      return OptionalLong.empty(); // none, or somebody sent lamports there
+      return OptionalLong.empty(); // missing, or only funded by a transfer
     }
     byte[] data = Base64.getDecoder().decode(account.path("data").path(0).asText());
     return data.length < 1 + Long.BYTES || data[0] != 1
@@ -60,8 +60,8 @@ public record SlotGates(Map<Long, Long> activeSince) {
         : OptionalLong.of(ByteBuffer.wrap(data).order(ByteOrder.LITTLE_ENDIAN).getLong(1));
   }
 
-  /// Milliseconds of a slot, as features have set them; empty where none has, and the genesis does.
-  /// A feature counts from the epoch after the one of its activation (agave
+  /// Returns the slot duration in milliseconds at `slot`, or empty if no feature applies and the
+  /// genesis value does. A feature takes effect in the epoch after its activation (agave
   /// runtime/src/slot_params.rs).
   public OptionalLong slotMs(long slot, Epochs epochs) {
     long epoch = epochs.epoch(slot);

@@ -2,10 +2,10 @@ package org.vexor.solana.cluster;
 
 import org.vexor.solana.Pubkey;
 
-/// One entry of the stakes a schedule is drawn from.
+/// An input entry of the leader schedule computation.
 ///
-/// @param identity the node that leads
-/// @param orderKey what equal stakes are ordered by: the vote account (SIMD-0180), before it the
-///   identity
+/// @param identity the leader's node identity
+/// @param orderKey breaks ties between equal stakes: the vote account since SIMD-0180, previously
+///   the identity
 /// @param lamports the stake, unsigned
 public record StakedLeader(Pubkey identity, Pubkey orderKey, long lamports) {}

@@ -10,13 +10,13 @@ import org.vexor.base.text.UserFile;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.internal.JsonInput;
 
-/// Reads the stake behind each identity, in the forms in which it is found:
+/// Parses stakes by node identity from any of these formats:
 ///
-/// - the answer of RPC getVoteAccounts, also inside its envelope: the stakes of all vote accounts
-///   of an identity are added up, delinquent or not
-/// - `solana validators --output json`: likewise
+/// - RPC getVoteAccounts, with or without its envelope; an identity's vote accounts are summed,
+///   including delinquent ones
+/// - `solana validators --output json`, summed in the same way
 /// - `{"<identity>": lamports, ...}`
-/// - in files also a table with a column of identities and one of lamports, such as CSV
+/// - a text table such as CSV, with identity and lamports columns
 public final class StakesJson {
   private static final List<String> ACCOUNTS = List.of("current", "delinquent");
   private static final String VALIDATORS = "validators";
@@ -25,24 +25,23 @@ public final class StakesJson {
 
   /// Reads a file.
   ///
-  /// @throws IllegalArgumentException naming the fault
+  /// @throws IllegalArgumentException if it is invalid
   public static Map<Pubkey, Long> read(Path file) throws IOException {
     return parse(UserFile.CLUSTER_DATA.read(file));
   }
 
-  /// Reads the text of one.
+  /// Parses JSON or a table.
   ///
-  /// @throws IllegalArgumentException naming the fault
+  /// @throws IllegalArgumentException if it is invalid
   public static Map<Pubkey, Long> parse(String text) {
     return text.stripLeading().startsWith("{")
         ? parse(JsonInput.parse(text))
         : StakeLines.parse(text);
   }
 
-  /// Lamports by identity; identities without any are left out.
+  /// Returns lamports by identity. Identities without stake are omitted.
   ///
-  /// @throws IllegalArgumentException naming the fault: another form, a key that is none, a number
-  ///   that is no count of lamports
+  /// @throws IllegalArgumentException for another format, an invalid key or an invalid amount
   public static Map<Pubkey, Long> parse(JsonNode json) {
     JsonNode root = JsonInput.result(json);
     var stakes = new HashMap<Pubkey, Long>();
@@ -71,7 +70,7 @@ public final class StakesJson {
   private static void add(Map<Pubkey, Long> stakes, String identity, JsonNode lamports) {
     Pubkey key = Pubkey.fromBase58(identity);
     boolean isNumber =
-        lamports.isTextual() // as some providers do
+        lamports.isTextual() // some providers quote numbers
             ? lamports.textValue().matches("[0-9]{1,18}")
             : lamports.isIntegralNumber()
                 && lamports.canConvertToLong()

@@ -1,14 +1,7 @@
-/// What tells one cluster from another, and who leads it when.
+/// Cluster parameters: the genesis hash, the [ShredVersion], stakes, the [LeaderSchedule] and the
+/// slot duration, with parsers for the formats of RPC and the Solana CLI.
 ///
-/// ```
-/// genesis.bin --GenesisHash--> Hash --ShredVersion(+ hard forks)--> u16 in shreds and gossip
-/// stakes | JSON of the CLI or RPC ----------------> LeaderSchedule --leader(slot)--> Pubkey
-/// accounts of features ----------------------------> SlotGates --slotMs(slot)--> milliseconds
-/// ```
-///
-/// Invariants: a schedule is immutable, covers one run of slots, and answers without allocation.
-/// Entry types: [LeaderSchedule], [ShredVersion]. Draws come from `org.vexor.solana.random`; knows
-/// nothing of signatures and of the network.
+/// Schedules are immutable, and their lookups do not allocate. All public types are thread-safe.
 @NullMarked
 package org.vexor.solana.cluster;
 

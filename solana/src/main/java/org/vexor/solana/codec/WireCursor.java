@@ -5,7 +5,7 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import java.util.Objects;
 
-/// A place in a range of a segment that moves forwards, and the first reason why it could not.
+/// A forward-only position in a memory range, which remembers its first failure.
 abstract sealed class WireCursor permits WireReader, WireWriter {
   static final ValueLayout.OfShort SHORT =
       ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
@@ -34,22 +34,22 @@ abstract sealed class WireCursor permits WireReader, WireWriter {
     failure = WireFailure.NONE;
   }
 
-  /// Whether everything so far was within its bounds and rules.
+  /// Returns whether no operation has failed.
   public final boolean ok() {
     return failure == WireFailure.NONE;
   }
 
-  /// The first reason why something was not read or written; [WireFailure#NONE] when all was.
+  /// Returns the first failure, or [WireFailure#NONE].
   public final WireFailure failure() {
     return failure;
   }
 
-  /// Bytes left; 0 once failed.
+  /// Returns the number of bytes left, or 0 after a failure.
   public final long remaining() {
     return failure == WireFailure.NONE ? end - position : 0;
   }
 
-  /// Whether so many bytes are left; fails when they are not.
+  /// Returns whether `lengthBytes` remain, and fails the cursor if not.
   final boolean has(long lengthBytes) {
     if (failure != WireFailure.NONE) {
       return false;

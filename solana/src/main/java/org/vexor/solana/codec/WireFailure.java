@@ -1,6 +1,6 @@
 package org.vexor.solana.codec;
 
-/// Why a [WireReader] or [WireWriter] stopped.
+/// The reason why a [WireReader] or [WireWriter] failed.
 public enum WireFailure {
   /// Nothing failed.
   NONE,
@@ -11,12 +11,12 @@ public enum WireFailure {
   NOT_CANONICAL,
   /// A ShortVec length or a varint does not fit its type.
   TOO_LARGE,
-  /// A collection claims more elements than the caller allows or than the remaining bytes can hold.
+  /// A length prefix exceeds the caller's limit or the remaining bytes.
   LENGTH_BEYOND_BOUND,
   /// An option tag is neither 0 nor 1.
   BAD_OPTION_TAG,
   /// Bytes remain after a value that must end its range.
   TRAILING_BYTES,
-  /// The caller's own rule; set by [WireReader#fail].
+  /// Rejected by the caller through [WireReader#fail].
   REJECTED
 }

@@ -4,60 +4,60 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Objects;
 
-/// Reads Solana's encodings from a range of a segment, forwards, without allocating.
+/// Reads bincode with fixed-width integers, ShortVec and varints from a memory range, without
+/// allocating.
 ///
-/// A read that fails does not throw: it gives zero, and the first reason is kept while every later
-/// read gives zero too. So a parser reads straight through and asks [#ok] once, before it believes
-/// what it read. The reader lends the segment until the next [#wrap]. One thread at a time.
-/// Encodings: solana-sdk short-vec, bincode with fixed integers.
+/// Malformed input never throws. The reader records its first failure and returns zero from then
+/// on, so a parser can read straight through and check [#ok] once before using the values. It
+/// borrows the memory until the next [#wrap]. Not thread-safe.
 public final class WireReader extends WireCursor {
-  /// A reader of nothing; [#wrap] gives it bytes.
+  /// Creates an empty reader, for use with [#wrap].
   public WireReader() {}
 
-  /// A reader of all of `bytes`.
+  /// Creates a reader for a whole array.
   public WireReader(byte[] bytes) {
     wrapRange(bytes);
   }
 
-  /// A reader of `lengthBytes` bytes of `segment` from `offset`.
+  /// Creates a reader for a range of a segment.
   ///
-  /// @throws IndexOutOfBoundsException when the range is not within the segment
+  /// @throws IndexOutOfBoundsException if the range is outside the segment
   public WireReader(MemorySegment segment, long offset, long lengthBytes) {
     wrapRange(segment, offset, lengthBytes);
   }
 
-  /// Starts over on all of `bytes`.
+  /// Resets the reader to a whole array.
   public WireReader wrap(byte[] bytes) {
     wrapRange(bytes);
     return this;
   }
 
-  /// Starts over on `lengthBytes` bytes of `segment` from `offset`.
+  /// Resets the reader to a range of a segment.
   ///
-  /// @throws IndexOutOfBoundsException when the range is not within the segment
+  /// @throws IndexOutOfBoundsException if the range is outside the segment
   public WireReader wrap(MemorySegment segment, long offset, long lengthBytes) {
     wrapRange(segment, offset, lengthBytes);
     return this;
   }
 
-  /// Makes the reader fail for the caller's reason; an earlier reason stays.
+  /// Fails the reader, unless it has already failed.
   public void fail(WireFailure reason) {
     if (failure == WireFailure.NONE) {
       failure = reason;
     }
   }
 
-  /// Bytes read so far, relative to the wrapped offset.
+  /// Returns the number of bytes read.
   public long position() {
     return position - start;
   }
 
-  /// Where in the segment the next byte lies.
+  /// Returns the segment offset of the next byte.
   public long segmentOffset() {
     return position;
   }
 
-  /// The wrapped segment.
+  /// Returns the wrapped segment.
   public MemorySegment segment() {
     return segment;
   }
@@ -69,35 +69,34 @@ public final class WireReader extends WireCursor {
     }
   }
 
-  /// An unsigned byte, 0..255.
+  /// Reads an unsigned byte.
   public int u8() {
     return has(1) ? segment.get(ValueLayout.JAVA_BYTE, advance(1)) & 0xff : 0;
   }
 
-  /// An unsigned 16-bit integer, 0..65535.
+  /// Reads an unsigned 16-bit integer.
   public int u16() {
     return has(2) ? segment.get(SHORT, advance(2)) & 0xffff : 0;
   }
 
-  /// A 32-bit integer, its unsigned value in the bits of an int.
+  /// Reads a u32 as the bits of an `int`.
   public int u32() {
     return has(4) ? segment.get(INT, advance(4)) : 0;
   }
 
-  /// A 64-bit integer, its unsigned value in the bits of a long.
+  /// Reads a u64 as the bits of a `long`.
   public long u64() {
     return has(8) ? segment.get(LONG, advance(8)) : 0;
   }
 
-  /// Fills `destination`; leaves it as it is when too few bytes are left.
+  /// Fills `destination`, or leaves it unchanged if too few bytes remain.
   public void bytes(byte[] destination) {
     bytes(destination, 0, destination.length);
   }
 
-  /// Copies `lengthBytes` bytes to `destination` from `offset`; copies nothing when too few are
-  /// left.
+  /// Copies `lengthBytes` bytes into `destination` at `offset`, or nothing if too few remain.
   ///
-  /// @throws IndexOutOfBoundsException when the destination range is outside of the array
+  /// @throws IndexOutOfBoundsException if the range is outside the array
   public void bytes(byte[] destination, int offset, int lengthBytes) {
     Objects.checkFromIndexSize(offset, lengthBytes, destination.length);
     if (has(lengthBytes)) {
@@ -106,30 +105,29 @@ public final class WireReader extends WireCursor {
     }
   }
 
-  /// Steps over `lengthBytes` bytes and gives where in the segment they start, or 0 when they are
-  /// not there.
+  /// Skips `lengthBytes` bytes and returns their segment offset, or 0 if too few remain.
   public long skip(long lengthBytes) {
     return has(lengthBytes) ? advance(lengthBytes) : 0;
   }
 
-  /// A ShortVec length, 0..65535, in its shortest form only.
+  /// Reads a canonical ShortVec length, 0..65535.
   public int shortVec() {
     return (int) leb128(16, 3);
   }
 
-  /// A varint of a u16, 0..65535, in its shortest form only.
+  /// Reads a canonical u16 varint.
   public int varintU16() {
     return (int) leb128(16, 3);
   }
 
-  /// A varint of a u64, in its shortest form only.
+  /// Reads a canonical u64 varint.
   public long varintU64() {
     return leb128(64, 10);
   }
 
-  /// The u64 length of a bincode collection whose elements take at least `minimumElementBytes`
-  /// each; at most `maximum`, and never more than the remaining bytes can hold, so it is safe to
-  /// allocate by it.
+  /// Reads the u64 length of a bincode collection. Fails if it exceeds `maximum`, or if the
+  /// remaining bytes cannot hold that many elements of `minimumElementBytes`, so the result is a
+  /// safe allocation size.
   public int vecLength(int minimumElementBytes, int maximum) {
     long length = u64();
     if (failure != WireFailure.NONE) {
@@ -142,7 +140,7 @@ public final class WireReader extends WireCursor {
     return (int) length;
   }
 
-  /// A ShortVec length, at most `maximum` and never more than the remaining bytes can hold.
+  /// Like [#vecLength], for a ShortVec length.
   public int shortVecLength(int minimumElementBytes, int maximum) {
     int length = shortVec();
     if (failure != WireFailure.NONE) {
@@ -155,7 +153,7 @@ public final class WireReader extends WireCursor {
     return length;
   }
 
-  /// The tag of an option: true when a value follows.
+  /// Reads an `Option` tag, and returns whether a value follows.
   public boolean option() {
     int tag = u8();
     if (tag > 1) {

@@ -4,49 +4,50 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Objects;
 
-/// Writes Solana's encodings into a range of a segment, forwards, without allocating.
+/// Writes bincode with fixed-width integers, ShortVec and varints to a memory range, without
+/// allocating.
 ///
-/// A write beyond the end writes nothing and makes the writer fail with [WireFailure#PAST_END];
-/// later writes do nothing, so a caller asks [#ok] once before it sends. Values that no encoding
-/// holds are faults of the caller and throw. One thread at a time.
+/// A write past the end fails the writer with [WireFailure#PAST_END] and later writes do nothing,
+/// so the caller checks [#ok] once at the end. A value that cannot be encoded throws. Not
+/// thread-safe.
 public final class WireWriter extends WireCursor {
-  /// A writer into nothing; [#wrap] gives it room.
+  /// Creates a writer without space, for use with [#wrap].
   public WireWriter() {}
 
-  /// A writer into all of `bytes`.
+  /// Creates a writer for a whole array.
   public WireWriter(byte[] bytes) {
     wrapRange(bytes);
   }
 
-  /// A writer into `lengthBytes` bytes of `segment` from `offset`.
+  /// Creates a writer for a range of a segment.
   ///
-  /// @throws IndexOutOfBoundsException when the range is not within the segment
+  /// @throws IndexOutOfBoundsException if the range is outside the segment
   public WireWriter(MemorySegment segment, long offset, long lengthBytes) {
     wrapRange(segment, offset, lengthBytes);
   }
 
-  /// Starts over on all of `bytes`.
+  /// Resets the writer to a whole array.
   public WireWriter wrap(byte[] bytes) {
     wrapRange(bytes);
     return this;
   }
 
-  /// Starts over on `lengthBytes` bytes of `segment` from `offset`.
+  /// Resets the writer to a range of a segment.
   ///
-  /// @throws IndexOutOfBoundsException when the range is not within the segment
+  /// @throws IndexOutOfBoundsException if the range is outside the segment
   public WireWriter wrap(MemorySegment segment, long offset, long lengthBytes) {
     wrapRange(segment, offset, lengthBytes);
     return this;
   }
 
-  /// Bytes written so far.
+  /// Returns the number of bytes written.
   public int length() {
     return (int) (position - start);
   }
 
-  /// The bytes written so far, in a new array.
+  /// Returns a copy of the bytes written.
   ///
-  /// @throws IllegalStateException when a write did not fit
+  /// @throws IllegalStateException if a write did not fit
   public byte[] toByteArray() {
     if (failure != WireFailure.NONE) {
       throw new IllegalStateException(
@@ -135,7 +136,7 @@ public final class WireWriter extends WireCursor {
     return leb128(value);
   }
 
-  /// Writes a varint of a u64, given by its bits.
+  /// Writes a varint of `value`, treated as unsigned.
   public WireWriter varintU64(long value) {
     return leb128(value);
   }
@@ -150,12 +151,12 @@ public final class WireWriter extends WireCursor {
     return u64(length);
   }
 
-  /// Writes the tag of an option: 1 when a value follows.
+  /// Writes an `Option` tag.
   public WireWriter option(boolean present) {
     return u8(present ? 1 : 0);
   }
 
-  /// How many bytes [#varintU64] and [#shortVec] take for `value`: 1..10.
+  /// Returns the encoded size of a varint or ShortVec length, 1 to 10 bytes.
   public static int varintLength(long value) {
     return Math.max(1, (Long.SIZE - Long.numberOfLeadingZeros(value) + 6) / 7);
   }

@@ -1,15 +1,9 @@
-/// Solana's common encodings: little-endian integers, ShortVec, varint, bincode lengths and
+/// Solana's basic encodings: little-endian integers, ShortVec, varints, and bincode lengths and
 /// options.
 ///
-/// ```
-/// datagram or frame -> WireReader.wrap -> values ... -> failure()      one check at the end
-/// WireWriter.wrap -> put ... -> failure(), length()
-/// ```
-///
-/// Invariants: no byte outside the wrapped range is read or written; the first failure stays and
-/// every later read gives zero, every later write does nothing; no call throws because of what the
-/// bytes say. Entry types: [WireReader], [WireWriter], [WireFailure]. Knows nothing of
-/// transactions, shreds or gossip.
+/// [WireReader] and [WireWriter] never access bytes outside their range, and never throw on
+/// malformed input. They record the first [WireFailure], which the caller checks once at the end.
+/// Neither is thread-safe.
 @NullMarked
 package org.vexor.solana.codec;
 

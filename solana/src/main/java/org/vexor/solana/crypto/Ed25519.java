@@ -1,16 +1,16 @@
 package org.vexor.solana.crypto;
 
-/// Facts of the Ed25519 in use.
+/// Describes the Ed25519 implementation in use.
 public final class Ed25519 {
   private Ed25519() {}
 
-  /// Which library computes, and why this one.
+  /// Returns the provider's name and version, and the reason for any fallback.
   public static String providerName() {
     return Ed25519Provider.best().name();
   }
 
-  /// Whether [Ed25519Verifier#verifyMany] judges several at once by now. It may begin to do so some
-  /// seconds after it was first asked, or never.
+  /// Returns whether [Ed25519Verifier#verifyMany] currently uses SIMD. That starts a few seconds
+  /// after first use, if at all.
   public static boolean judgesSeveralAtOnce() {
     return LanesTrial.ofProcess().isPassed();
   }

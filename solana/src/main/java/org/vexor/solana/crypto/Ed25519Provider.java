@@ -14,13 +14,13 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.HexFormat;
 
-/// The library that computes on the curve: Corretto's where its native part loads, else the JDK's.
-/// Used as an object; nothing is installed for the rest of the process.
+/// Selects the JCA provider for Ed25519: Corretto's if its native library loads, otherwise the
+/// JDK's. No provider is installed globally.
 final class Ed25519Provider {
   static final String ALGORITHM = "Ed25519";
   static final int KEY_LENGTH = 32;
 
-  // RFC 8410: what stands before the 32 bytes of a key in its DER form.
+  // The DER prefixes of a 32-byte key (RFC 8410).
   private static final byte[] PUBLIC_PREFIX = HexFormat.of().parseHex("302a300506032b6570032100");
   private static final byte[] PRIVATE_PREFIX =
       HexFormat.of().parseHex("302e020100300506032b657004220420");
@@ -28,7 +28,7 @@ final class Ed25519Provider {
   private static final Ed25519Provider JDK =
       new Ed25519Provider(Security.getProvider("SunEC"), "native provider not requested");
 
-  /// Looked for when it is needed: it takes as long as hundreds of signatures.
+  /// A lazy holder, since loading the native provider takes as long as hundreds of signatures.
   private static final class Best {
     private static final Ed25519Provider FOUND = findBest();
   }
@@ -41,17 +41,17 @@ final class Ed25519Provider {
     this.name = provider.getName() + " " + provider.getVersionStr() + " (" + why + ")";
   }
 
-  /// The fastest that works on this machine.
+  /// Returns the fastest available provider.
   static Ed25519Provider best() {
     return Best.FOUND;
   }
 
-  /// The one of the JDK, which works everywhere.
+  /// Returns the JDK's provider, which is always available.
   static Ed25519Provider jdk() {
     return JDK;
   }
 
-  /// Name, version and why this one, for a person to read.
+  /// Returns the provider's name, version and selection reason, for display.
   String name() {
     return name;
   }
@@ -70,7 +70,7 @@ final class Ed25519Provider {
     return new Ed25519Provider(JDK.provider, "slow: the native provider is unavailable, " + fault);
   }
 
-  /// A new signature object of this provider, to be initialised with a key.
+  /// Returns a new, uninitialized signature engine.
   Signature signature() {
     try {
       return Signature.getInstance(ALGORITHM, provider);
@@ -79,9 +79,9 @@ final class Ed25519Provider {
     }
   }
 
-  /// The key of the 32 bytes at `offset`.
+  /// Decodes the 32-byte public key at `offset`.
   ///
-  /// @throws InvalidKeyException when they are no point of the curve, as far as it is looked at yet
+  /// @throws InvalidKeyException if it is invalid; some invalid points are detected only on use
   static PublicKey publicKey(byte[] source, int offset) throws InvalidKeyException {
     try {
       return keyFactory()
@@ -91,7 +91,7 @@ final class Ed25519Provider {
     }
   }
 
-  /// The private key of a 32-byte seed.
+  /// Returns the private key for a 32-byte seed.
   static PrivateKey privateKey(byte[] seed) {
     try {
       return keyFactory()

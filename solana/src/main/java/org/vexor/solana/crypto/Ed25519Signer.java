@@ -6,17 +6,18 @@ import java.util.Objects;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 
-/// Signs again and again with one key. Owned by one thread; allocates only what the provider does.
+/// A reusable signer for one keypair. Not thread-safe.
 public final class Ed25519Signer {
   private final java.security.Signature engine;
   private final Pubkey publicKey;
 
-  /// @throws IllegalStateException when `keypair` was destroyed
+  /// @throws IllegalStateException if `keypair` was destroyed
   public Ed25519Signer(Keypair keypair) {
     this(Ed25519Provider.best(), keypair);
   }
 
-  /// One for few signatures: each takes longer, and the first is there sooner.
+  /// Creates a signer with the JDK's provider, which is slower but avoids loading the native
+  /// library.
   public static Ed25519Signer ofJdk(Keypair keypair) {
     return new Ed25519Signer(Ed25519Provider.jdk(), keypair);
   }
@@ -32,14 +33,14 @@ public final class Ed25519Signer {
     }
   }
 
-  /// The key that verifies what this signs.
+  /// Returns the signer's public key.
   public Pubkey publicKey() {
     return publicKey;
   }
 
-  /// Signs the message and writes the 64 bytes of the signature to `target` at `targetOffset`.
+  /// Signs a range of `message`, and writes the 64-byte signature to `target` at `targetOffset`.
   ///
-  /// @throws IndexOutOfBoundsException when a range is outside its array
+  /// @throws IndexOutOfBoundsException if a range is outside its array
   public void sign(byte[] message, int offset, int length, byte[] target, int targetOffset) {
     Objects.checkFromIndexSize(offset, length, message.length);
     Objects.checkFromIndexSize(targetOffset, Signature.LENGTH, target.length);

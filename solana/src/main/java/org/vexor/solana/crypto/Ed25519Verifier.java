@@ -15,17 +15,17 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.lanes.EquationLanes;
 
-/// Judges signatures as `verify_strict` of ed25519-dalek does; see [StrictRules].
+/// Verifies Ed25519 signatures like `verify_strict` of ed25519-dalek; see [StrictRules]. Not
+/// thread-safe.
 ///
-/// A key that is new costs about 3 kB of objects, on the native provider with a cleaner for native
-/// memory each, besides its check; one that is kept costs none. A node sees the same few thousand
-/// keys all the time, so those used last are kept. Owned by one thread. Once a key is known a check
-/// allocates only what the provider does: nothing with Corretto.
+/// Preparing a key allocates about 3 kB, plus native memory with Corretto. A node sees the same few
+/// thousand keys, so they are kept in an LRU cache. With a cached key, verification allocates only
+/// what the provider does, which is nothing with Corretto.
 public final class Ed25519Verifier implements SignatureVerifier {
-  /// Enough for every staked node of mainnet today.
+  /// Enough for all staked nodes of mainnet.
   public static final int DEFAULT_CACHED_KEYS = 2048;
 
-  /// Empty lanes cost as much as full ones.
+  /// Smaller batches are verified singly, because empty SIMD lanes cost as much as full ones.
   private static final int LEAST_AT_ONCE = 6;
 
   private final LanesTrial trial = LanesTrial.ofProcess();
@@ -36,12 +36,12 @@ public final class Ed25519Verifier implements SignatureVerifier {
   private final byte[] signatureBytes = new byte[Signature.LENGTH];
   private final byte[] keyBytes = new byte[Pubkey.LENGTH];
 
-  /// With room for [#DEFAULT_CACHED_KEYS].
+  /// Creates a verifier that caches [#DEFAULT_CACHED_KEYS] keys.
   public Ed25519Verifier() {
     this(DEFAULT_CACHED_KEYS);
   }
 
-  /// @param cachedKeys how many decoded keys are kept, at least 1
+  /// @param cachedKeys the capacity of the key cache, at least 1
   public Ed25519Verifier(int cachedKeys) {
     this(Ed25519Provider.best(), cachedKeys);
   }
@@ -54,10 +54,10 @@ public final class Ed25519Verifier implements SignatureVerifier {
     this.prepared = BoundedMaps.lru(cachedKeys);
   }
 
-  /// Whether the 64 bytes at `signatureOffset` are a signature of the message by the key in the 32
-  /// bytes at `keyOffset`. Every fault of the three is a plain no.
+  /// Verifies a 64-byte signature of a message against a 32-byte key. Returns false for a malformed
+  /// key or signature.
   ///
-  /// @throws IndexOutOfBoundsException when one of the ranges is outside its array
+  /// @throws IndexOutOfBoundsException if a range is outside its array
   @Override
   public boolean verify(
       byte[] message,
@@ -82,22 +82,22 @@ public final class Ed25519Verifier implements SignatureVerifier {
       engine.update(message, messageOffset, messageLength);
       return engine.verify(signature, signatureOffset, Signature.LENGTH);
     } catch (InvalidKeyException | SignatureException e) {
-      // The providers' way to say that a point is not on the curve. An engine that threw may hold
-      // half a message, so it is not used again.
+      // The providers throw for a point that is not on the curve. The engine may now hold part of a
+      // message, so discard it.
       prepared.remove(probe);
       return false;
     }
   }
 
-  /// Whether `signature` is one of `message` by `signer`.
+  /// Returns whether `signature` is a valid signature of `message` by `signer`.
   public boolean verify(byte[] message, Signature signature, Pubkey signer) {
     signature.copyTo(signatureBytes, 0);
     signer.copyTo(keyBytes, 0);
     return verify(message, 0, message.length, signatureBytes, 0, keyBytes, 0);
   }
 
-  /// Several at a time where JVM and machine can, for about two thirds of what they cost one by
-  /// one. Begins to do so some seconds after the first batch; see [LanesTrial].
+  /// Uses SIMD where available, at about two thirds of the cost of single verification. That starts
+  /// a few seconds after the first batch; see [LanesTrial].
   @Override
   public BitSet verifyMany(List<SignedMessage> batch) {
     BitSet failed = new BitSet(batch.size());
@@ -111,8 +111,8 @@ public final class Ed25519Verifier implements SignatureVerifier {
     return failed;
   }
 
-  /// Judges as many as there are lanes. One that fails is judged once more by the provider: a fault
-  /// of ours that makes us refuse what all others accept is to be noticed.
+  /// Verifies one SIMD batch and returns the next index. Failures are rechecked with the provider,
+  /// so that a bug in the SIMD code cannot reject a valid signature unnoticed.
   private int verifySome(List<SignedMessage> batch, int first, BitSet failed) {
     if (lanes.isEmpty()) {
       lanes = EquationLanes.open().map(SignatureLanes::new);
@@ -144,8 +144,8 @@ public final class Ed25519Verifier implements SignatureVerifier {
     return engine;
   }
 
-  /// A public key as a map key that can be filled anew to ask with. Comparable, so that keys ground
-  /// to share a hash cost a tree's depth and not a list's length.
+  /// A public key as a reusable map key. It is comparable so that the map stays logarithmic when an
+  /// attacker generates colliding keys.
   private static final class KeyWords implements Comparable<KeyWords> {
     private static final VarHandle LONG =
         MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);

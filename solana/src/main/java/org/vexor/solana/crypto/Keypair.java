@@ -26,9 +26,9 @@ public final class Keypair implements Destroyable {
     this.publicKey = publicKey;
   }
 
-  /// The key pair of a seed, which is copied.
+  /// Creates the keypair for a seed, which is copied.
   ///
-  /// @throws IllegalArgumentException when it is not [#SEED_LENGTH] bytes
+  /// @throws IllegalArgumentException if its length is not [#SEED_LENGTH]
   public static Keypair fromSeed(byte[] seed) {
     if (seed.length != SEED_LENGTH) {
       throw new IllegalArgumentException(
@@ -37,7 +37,7 @@ public final class Keypair implements Destroyable {
     return new Keypair(seed.clone(), derive(seed));
   }
 
-  /// A new key pair from the system's secure random source.
+  /// Generates a keypair from `SecureRandom`.
   public static Keypair generate() {
     byte[] seed = new byte[SEED_LENGTH];
     new SecureRandom().nextBytes(seed);
@@ -46,8 +46,8 @@ public final class Keypair implements Destroyable {
     return keypair;
   }
 
-  /// The JDK computes a public key only while it generates a pair; so it is given the seed as its
-  /// randomness.
+  /// Computes the public key. The JDK does that only while generating a pair, so the seed is
+  /// supplied as its random source.
   private static Pubkey derive(byte[] seed) {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance(Ed25519Provider.ALGORITHM, "SunEC");

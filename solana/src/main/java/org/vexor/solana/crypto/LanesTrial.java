@@ -8,19 +8,18 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.vexor.solana.crypto.lanes.EquationLanes;
 
-/// Finds out whether this process is better off judging several signatures at once.
+/// Decides once per process whether to use SIMD signature verification.
 ///
-/// Until the JIT has compiled them, vectors cost a hundred times as much, and on some machines they
-/// are no gain. So a thread of its own tries them on signatures of known worth until they are
-/// faster than one after another, or for so long that they never will be. What the JIT makes of
-/// them is the same for all threads, so there is one trial in a process.
+/// Vector code is about a hundred times slower until the JIT has compiled it, and on some machines
+/// it is never faster. A background thread runs it on known signatures until it beats scalar
+/// verification, or a timeout expires.
 final class LanesTrial {
   private static final System.Logger LOG = System.getLogger(LanesTrial.class.getName());
   private static final LanesTrial PROCESS = new LanesTrial();
 
   private static final long LONGEST_NS = TimeUnit.SECONDS.toNanos(30);
 
-  /// So many make the JIT begin; from then on it is waited for, in turns that take a tenth of a
+  /// This many back-to-back rounds trigger compilation. Later rounds pause, to use a tenth of a
   /// core.
   private static final int ROUNDS_AT_ONCE = 32;
 
@@ -31,14 +30,12 @@ final class LanesTrial {
   private final AtomicBoolean begun = new AtomicBoolean();
   private volatile boolean passed;
 
-  /// The one of this process.
+  /// Returns the process-wide instance.
   static LanesTrial ofProcess() {
     return PROCESS;
   }
 
-  /// Begins, unless it did.
-  ///
-  /// @return whether lanes are to be used from now on
+  /// Returns whether SIMD should be used. The first call starts the calibration.
   boolean isPassed() {
     if (!passed && !begun.getAndSet(true)) {
       EquationLanes.open()
@@ -52,7 +49,7 @@ final class LanesTrial {
     return passed;
   }
 
-  /// The lanes refused what is good: they are not used any more.
+  /// Disables SIMD for good, after it has rejected a valid signature.
   void disprove(String what) {
     passed = false;
     LOG.log(
@@ -95,7 +92,7 @@ final class LanesTrial {
     return fast == FAST_IN_A_ROW;
   }
 
-  /// Every second one is bad.
+  /// Returns a test batch in which every second signature is invalid.
   private static List<SignedMessage> batch(int count) {
     var batch = new ArrayList<SignedMessage>();
     for (int i = 0; i < count; i++) {

@@ -7,8 +7,8 @@ import java.util.List;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.lanes.EquationLanes;
 
-/// Judges several signatures at once by the same rules as [Ed25519Verifier] one. Owned by one
-/// thread.
+/// Verifies several signatures in SIMD lanes, by the same rules as [Ed25519Verifier]. Not
+/// thread-safe.
 final class SignatureLanes {
   private static final int R_BYTES = Signature.LENGTH / 2;
 
@@ -25,14 +25,14 @@ final class SignatureLanes {
     }
   }
 
-  /// How many are judged at once.
+  /// Returns the number of lanes.
   int width() {
     return lanes.width();
   }
 
-  /// Judges those from `first` on, [#width] at most.
+  /// Verifies up to [#width] signatures, starting at `first`.
   ///
-  /// @return bit i when that at `first + i` is good
+  /// @return a mask in which bit `i` is set if signature `first + i` is valid
   int judge(List<SignedMessage> batch, int first) {
     int lawful = 0;
     int count = Math.min(width(), batch.size() - first);

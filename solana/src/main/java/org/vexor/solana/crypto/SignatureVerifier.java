@@ -3,11 +3,12 @@ package org.vexor.solana.crypto;
 import java.util.BitSet;
 import java.util.List;
 
-/// Judges signatures; [Ed25519Verifier] does it as the cluster does. Owned by one thread.
+/// Verifies signatures. [Ed25519Verifier] applies the cluster's rules. Implementations need not be
+/// thread-safe.
 @FunctionalInterface
 public interface SignatureVerifier {
-  /// Whether the 64 bytes at `signatureOffset` are a signature of the message by the key in the 32
-  /// bytes at `keyOffset`.
+  /// Verifies the 64-byte signature at `signatureOffset` against the message and the 32-byte key at
+  /// `keyOffset`.
   boolean verify(
       byte[] message,
       int messageOffset,
@@ -17,7 +18,7 @@ public interface SignatureVerifier {
       byte[] key,
       int keyOffset);
 
-  /// Whether it is signed by whom it says.
+  /// Verifies one signed message.
   default boolean verify(SignedMessage signed) {
     return verify(
         signed.message(),
@@ -29,8 +30,8 @@ public interface SignatureVerifier {
         signed.keyOffset());
   }
 
-  /// Judges each of `batch`, with the same answers as one by one, and returns the indices of those
-  /// that fail.
+  /// Verifies a batch, with the same results as single verification, and returns the indexes that
+  /// failed.
   default BitSet verifyMany(List<SignedMessage> batch) {
     BitSet failed = new BitSet(batch.size());
     for (int i = 0; i < batch.size(); i++) {

@@ -5,14 +5,14 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import org.vexor.solana.Signature;
 
-/// What `verify_strict` of ed25519-dalek asks for beyond the equation: S below the group order, no
-/// point of small order as R or key. Encodings of y that are not reduced are refused too: nobody
-/// can know a secret for the few points that have one, and libraries disagree about them.
+/// The checks that `verify_strict` of ed25519-dalek makes besides the equation: S is below the
+/// group order, and neither R nor the key has small order. Non-canonical encodings of y are also
+/// rejected: no secret key can be known for those points, and libraries disagree about them.
 final class StrictRules {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-  // L = 2^252 + 27742317777372353535851937790883648493, in words from the least
+  // L = 2^252 + 27742317777372353535851937790883648493, least significant word first
   private static final long L0 = 0x5812631a5cf5d3edL;
   private static final long L1 = 0x14def9dea2f79cd6L;
   private static final long L3 = 0x1000000000000000L;
@@ -31,14 +31,14 @@ final class StrictRules {
 
   private StrictRules() {}
 
-  /// Whether signature and key are worth a look at the equation.
+  /// Returns whether a signature and key pass these checks.
   static boolean areKept(byte[] signature, int signatureOffset, byte[] key, int keyOffset) {
     return isScalar(signature, signatureOffset + Signature.LENGTH / 2)
         && isStrongPoint(signature, signatureOffset)
         && isStrongPoint(key, keyOffset);
   }
 
-  /// Whether the 32 bytes are a number below the group order.
+  /// Returns whether 32 bytes encode a number below the group order.
   static boolean isScalar(byte[] bytes, int offset) {
     long high = word(bytes, offset, 3);
     if (high != L3) {
@@ -54,8 +54,8 @@ final class StrictRules {
     return Long.compareUnsigned(word(bytes, offset, 0), L0) < 0;
   }
 
-  /// Whether the 32 bytes can encode a point worth a look: y reduced, order not small. Says nothing
-  /// about being on the curve.
+  /// Returns whether a point encoding is canonical and not of small order. Does not check that it
+  /// is on the curve.
   static boolean isStrongPoint(byte[] bytes, int offset) {
     long y0 = word(bytes, offset, 0);
     long y1 = word(bytes, offset, 1);

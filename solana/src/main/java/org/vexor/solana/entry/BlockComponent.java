@@ -3,41 +3,41 @@ package org.vexor.solana.entry;
 import java.util.Optional;
 import org.vexor.solana.Hash;
 
-/// What the data shreds of a block hold between two ends of data: entries, or a marker that says
-/// something about the block.
+/// One component of a block, ending at a data-complete shred: a batch of entries, or a marker with
+/// block metadata.
 ///
-/// A block of Alpenglow consensus is: header, entries, footer, one tick; between them at most one
-/// [UpdateParent], and in a cluster's first such block the [GenesisCertificate]. A block of Tower
-/// consensus has entries alone. Layout: agave entry/src/block_component.rs.
+/// An Alpenglow block consists of a header, entries, a footer and one tick. It may contain one
+/// [UpdateParent], and the cluster's first such block has the [GenesisCertificate]. A Tower block
+/// has only entries. See agave entry/src/block_component.rs.
 public sealed interface BlockComponent {
   /// A batch of entries, read by [EntryBatchReader].
   ///
-  /// @param entries how many there are
-  /// @param transactions how many they have together
+  /// @param entries the number of entries
+  /// @param transactions their total number of transactions
   record Entries(int entries, int transactions) implements BlockComponent {}
 
-  /// A component without entries whose meaning is known.
+  /// A marker of a known type.
   sealed interface Marker extends BlockComponent {
-    /// The bytes of the component, without padding.
+    /// Serializes the marker, without padding.
     ///
-    /// @throws IllegalArgumentException when a field is longer than the layout allows
+    /// @throws IllegalArgumentException if a field is too long
     default byte[] serialize() {
       return MarkerWriter.write(this);
     }
   }
 
-  /// Begins the block: which one it builds on.
+  /// The block header, which identifies the parent.
   record Header(long parentSlot, Hash parentBlockId) implements Marker {}
 
-  /// The block now builds on another parent: the entries before this are void.
+  /// Switches the block to another parent, and voids the preceding entries.
   record UpdateParent(long parentSlot, Hash parentBlockId) implements Marker {}
 
-  /// Ends the block but for its tick.
+  /// The block footer, which only the final tick follows.
   ///
-  /// @param bankHash state of the bank that the leader reached with an earlier block
-  /// @param producerTimeNs the leader's clock, nanoseconds of Unix time
-  /// @param agent the leader's program, at most 255 bytes of UTF-8
-  /// @param finality the highest final block that the leader knew
+  /// @param bankHash the bank hash of an earlier block
+  /// @param producerTimeNs the leader's Unix time in nanoseconds
+  /// @param agent the leader's user agent, at most 255 bytes of UTF-8
+  /// @param finality the highest finalized block known to the leader
   record Footer(
       Hash bankHash,
       long producerTimeNs,
@@ -52,23 +52,24 @@ public sealed interface BlockComponent {
     }
   }
 
-  /// The last block of Tower consensus, proven in the first one of Alpenglow.
+  /// The certificate for the last Tower block, carried by the first Alpenglow block.
   record GenesisCertificate(long slot, Hash blockId, BlsAggregate votes) implements Marker {}
 
-  /// The leader gave the block up.
+  /// The leader aborted the block.
   record GivenUp() implements Marker {}
 
-  /// A marker of a kind or version not known here, so that a newer cluster's blocks stay readable.
+  /// A marker of an unknown type or version, which is tolerated so that blocks of a newer cluster
+  /// stay readable.
   record Unknown(int kind, int bodyBytes) implements BlockComponent {}
 
-  /// Bytes that are no component.
+  /// A malformed component.
   record Refused(EntryRefusal why) implements BlockComponent {}
 
-  /// Reads the component without entries that starts at `offset`; padding may follow it. Cold: a
-  /// block has few.
+  /// Parses the marker at `offset`, which padding may follow. Allocates, since a block has only a
+  /// few.
   ///
   /// @return a [Marker], [Unknown] or [Refused]
-  /// @throws IndexOutOfBoundsException when `offset..limit` is not within the array
+  /// @throws IndexOutOfBoundsException if `offset..limit` is outside the array
   static BlockComponent readMarker(byte[] bytes, int offset, int limit) {
     return MarkerReader.read(bytes, offset, limit);
   }

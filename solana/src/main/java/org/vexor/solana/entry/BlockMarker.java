@@ -2,32 +2,31 @@ package org.vexor.solana.entry;
 
 import org.vexor.solana.Hash;
 
-/// The markers of a block as they were known before Alpenglow blocks were live.
+/// An earlier, incomplete model of block markers.
 ///
-/// @deprecated it tells neither the parent of a header nor the certificates of a footer; use
-///   [BlockComponent]
+/// @deprecated it omits a header's parent and a footer's certificates; use [BlockComponent]
 @Deprecated
 public sealed interface BlockMarker {
-  /// Who made the block, when: `producerTimeNs` is nanoseconds of Unix time.
+  /// A block footer; `producerTimeNs` is Unix time in nanoseconds.
   record Footer(int version, long producerTimeNs, String agent) implements BlockMarker {}
 
-  /// The block now continues another parent.
+  /// Switches the block to another parent.
   record UpdateParent(long parentSlot, Hash parentBlockId) implements BlockMarker {}
 
-  /// A marker without fields here; among them 1, the block header.
+  /// A marker that this type does not model, including variant 1, the block header.
   record Unknown(int variant, int payloadBytes) implements BlockMarker {}
 
-  /// A marker that cannot be read.
+  /// A malformed marker.
   record Refused(EntryRefusal why) implements BlockMarker {}
 
-  /// Reads the marker batch that starts at `offset`.
+  /// Parses the marker at `offset`.
   ///
-  /// @throws IndexOutOfBoundsException when `offset..limit` is not within the array
+  /// @throws IndexOutOfBoundsException if `offset..limit` is outside the array
   static BlockMarker read(byte[] bytes, int offset, int limit) {
     return of(BlockComponent.readMarker(bytes, offset, limit));
   }
 
-  /// What this type can say of a component.
+  /// Converts a component, dropping the fields that this type lacks.
   static BlockMarker of(BlockComponent component) {
     return switch (component) {
       case BlockComponent.Footer footer ->
@@ -48,14 +47,14 @@ public sealed interface BlockMarker {
     return new Unknown(variant, marker.serialize().length - MarkerReader.PREFIX_BYTES);
   }
 
-  /// The batch bytes of an update of the parent.
+  /// Serializes a parent update.
   static byte[] serialize(UpdateParent marker) {
     return new BlockComponent.UpdateParent(marker.parentSlot(), marker.parentBlockId()).serialize();
   }
 
-  /// The batch bytes of a footer, with a bank hash of zeros and no certificates.
+  /// Serializes a footer with a zero bank hash and no certificates.
   ///
-  /// @throws IllegalArgumentException when the agent's name is longer than 255 bytes
+  /// @throws IllegalArgumentException if the user agent exceeds 255 bytes
   static byte[] serialize(Footer marker) {
     return new BlockComponent.Footer(Hash.ZERO, marker.producerTimeNs(), marker.agent())
         .serialize();

@@ -2,12 +2,10 @@ package org.vexor.solana.entry;
 
 import org.vexor.solana.transaction.Octets;
 
-/// Votes of many validators in one BLS signature, as the bytes that stand in a block; nothing is
-/// checked here.
+/// An aggregate BLS signature and its signer bitmap, as unparsed bytes from a block.
 ///
-/// @param signature a point of G2: 96 bytes compressed, in a genesis certificate 192 uncompressed
-/// @param bitmap who takes part, by rank: u8 form 0, u16 number of bits, bits; or form 1 with
-///   digits of base 3
+/// @param signature a G2 point: 96 bytes compressed, or 192 uncompressed in a genesis certificate
+/// @param bitmap the signers by rank; see [org.vexor.solana.certificate.Signers]
 public record BlsAggregate(Octets signature, Octets bitmap) {
   /// Bytes of a compressed signature.
   public static final int COMPRESSED_BYTES = 96;

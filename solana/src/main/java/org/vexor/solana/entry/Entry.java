@@ -4,18 +4,16 @@ import java.util.List;
 import org.vexor.solana.Hash;
 import org.vexor.solana.transaction.Transaction;
 
-/// Transactions of a block and the place in the hash chain where they were taken in; a tick when
-/// there are none.
+/// A proof-of-history entry: a group of transactions, or a tick if there are none.
 ///
-/// @param numHashes hashes since the entry before, unsigned
-/// @param hash of the chain after this entry
+/// @param numHashes the number of hashes since the previous entry, unsigned
+/// @param hash the PoH hash after this entry
 public record Entry(long numHashes, Hash hash, List<Transaction> transactions) {
-  /// Copies the list.
   public Entry {
     transactions = List.copyOf(transactions);
   }
 
-  /// Whether it only marks time.
+  /// Returns whether the entry has no transactions.
   public boolean isTick() {
     return transactions.isEmpty();
   }

@@ -8,7 +8,7 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionView;
 
-/// Walks the entries and transactions of one batch where they lie, without allocating.
+/// Iterates over the entries and transactions of a serialized batch in place, without allocating.
 ///
 /// ```
 /// if (reader.wrap(bytes, offset, limit) == NONE) {
@@ -19,14 +19,13 @@ import org.vexor.solana.transaction.TransactionView;
 /// if (reader.refusal() != NONE) { … }
 /// ```
 ///
-/// Transactions not asked for are stepped over. After the last entry [#consumedBytes] tells where
-/// the padding begins. A batch of count 0 has no entries; [#isBlockMarker] tells, and
-/// [BlockComponent#readMarker] reads it. The array is lent until the next [#wrap]; one thread at a
-/// time. Layout: agave entry.
+/// [#nextEntry] skips any unread transactions. A batch with a count of 0 is a marker; see
+/// [#isBlockMarker] and [BlockComponent#readMarker]. The reader borrows the array until the next
+/// [#wrap]. Not thread-safe.
 public final class EntryBatchReader {
   static final int COUNT_BYTES = 8;
   static final int ENTRY_HEADER_BYTES = 8 + Hash.LENGTH + 8;
-  // No signature, header, no account, blockhash, no instruction: nothing shorter parses.
+  // The smallest parsable transaction: no signatures, accounts or instructions.
   private static final int MINIMUM_TRANSACTION_BYTES = 1 + 3 + 1 + 32 + 1;
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -44,10 +43,10 @@ public final class EntryBatchReader {
   private EntryRefusal refusal = EntryRefusal.NONE;
   private TransactionRefusal transactionRefusal = TransactionRefusal.NONE;
 
-  /// Starts on the batch that begins at `offset` and ends, with its padding, at `end`.
+  /// Starts reading the batch in `offset..end`, which may include padding.
   ///
-  /// @return [EntryRefusal#NONE], or why there is nothing to walk
-  /// @throws IndexOutOfBoundsException when `offset..end` is not within the array
+  /// @return [EntryRefusal#NONE], or why the batch is invalid
+  /// @throws IndexOutOfBoundsException if the range is outside the array
   public EntryRefusal wrap(byte[] source, int offset, int end) {
     Objects.checkFromToIndex(offset, end, source.length);
     bytes = source;
@@ -73,8 +72,7 @@ public final class EntryBatchReader {
     return EntryRefusal.NONE;
   }
 
-  /// Steps to the next entry; false when there is none or the batch is broken, which [#refusal]
-  /// tells apart.
+  /// Advances to the next entry. Returns false at the end or on malformed input; see [#refusal].
   public boolean nextEntry() {
     while (transactionsLeft > 0) {
       if (!nextTransaction()) {
@@ -101,7 +99,7 @@ public final class EntryBatchReader {
     return true;
   }
 
-  /// Steps to the next transaction of the entry; false when there is none or it is broken.
+  /// Advances to the entry's next transaction. Returns false at the end or on malformed input.
   public boolean nextTransaction() {
     if (transactionsLeft == 0) {
       return false;
@@ -124,12 +122,12 @@ public final class EntryBatchReader {
     return why;
   }
 
-  /// Why the walk ended early; [EntryRefusal#NONE] when it did not.
+  /// Returns why reading stopped early, or [EntryRefusal#NONE].
   public EntryRefusal refusal() {
     return refusal;
   }
 
-  /// What is wrong with the transaction when [#refusal] is [EntryRefusal#TRANSACTION].
+  /// Returns the transaction's error if [#refusal] is [EntryRefusal#TRANSACTION].
   public TransactionRefusal transactionRefusal() {
     return transactionRefusal;
   }
@@ -139,37 +137,37 @@ public final class EntryBatchReader {
     return entryCount == 0 && refusal == EntryRefusal.NONE && limit - start >= COUNT_BYTES;
   }
 
-  /// Entries that the batch announces.
+  /// Returns the batch's declared number of entries.
   public int entryCount() {
     return entryCount;
   }
 
-  /// Hashes from the previous entry to this one, unsigned.
+  /// Returns the number of hashes since the previous entry, unsigned.
   public long numHashes() {
     return (long) LONG.get(bytes, entryOffset);
   }
 
-  /// Where the entry's hash (32 bytes) starts in the array.
+  /// Returns the array offset of the entry's 32-byte hash.
   public int hashOffset() {
     return entryOffset + 8;
   }
 
-  /// Transactions of the entry; 0 makes it a tick.
+  /// Returns the entry's number of transactions; 0 for a tick.
   public int transactionCount() {
     return transactionCount;
   }
 
-  /// The transaction stepped to last; the same object every time.
+  /// Returns the current transaction. The view is reused for each one.
   public TransactionView transaction() {
     return transaction;
   }
 
-  /// Bytes of the batch walked so far; after the last entry what follows is padding.
+  /// Returns the number of bytes read. After the last entry, the rest is padding.
   public int consumedBytes() {
     return at - start;
   }
 
-  /// The array that all offsets index.
+  /// Returns the wrapped array.
   public byte[] bytes() {
     return bytes;
   }

@@ -6,14 +6,14 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.codec.WireWriter;
 import org.vexor.solana.transaction.Transaction;
 
-/// Batches of entries as objects, for those who make blocks and for tests; readers of many use
-/// [EntryBatchReader].
+/// Converts between serialized batches and lists of [Entry], for block producers and tests.
+/// High-volume readers should use [EntryBatchReader].
 public final class EntryBatches {
   private EntryBatches() {}
 
-  /// The bytes of a batch, without padding.
+  /// Serializes a batch, without padding.
   ///
-  /// @throws IllegalArgumentException when there is no entry, which would read as a block marker
+  /// @throws IllegalArgumentException if the list is empty, since that encodes a block marker
   public static byte[] serialize(List<Entry> entries) {
     if (entries.isEmpty()) {
       throw new IllegalArgumentException(
@@ -35,7 +35,8 @@ public final class EntryBatches {
     return writer.toByteArray();
   }
 
-  /// The entries a wrapped reader has before it, copied. What made it stop early is in its refusal.
+  /// Copies the reader's remaining entries. On malformed input it stops early; see
+  /// [EntryBatchReader#refusal].
   public static List<Entry> copy(EntryBatchReader reader) {
     List<Entry> entries = new ArrayList<>();
     while (reader.nextEntry()) {

@@ -5,26 +5,26 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
 import org.vexor.solana.transaction.Transaction;
 
-/// Makes entries, each following from the one before, as a leader does. One thread at a time.
+/// Produces consecutive proof-of-history entries, as a leader does. Not thread-safe.
 public final class EntryChain {
   private final Poh poh;
   private final SignatureMixin mixin = new SignatureMixin();
   private final byte[] root = new byte[Hash.LENGTH];
 
-  /// A chain behind `previous`, the hash of the last entry of the parent block.
+  /// Starts a chain after `previous`, the last entry hash of the parent block.
   public EntryChain(Hash previous) {
     poh = new Poh(previous);
   }
 
-  /// An entry without transactions, `numHashes` further.
+  /// Returns the next tick, after `numHashes` hashes.
   public Entry tick(long numHashes) {
     poh.tick(numHashes);
     return new Entry(numHashes, poh.current(), List.of());
   }
 
-  /// An entry that takes in `transactions` with the last of `numHashes` hashes.
+  /// Returns the next entry, which mixes in `transactions` with the last of `numHashes` hashes.
   ///
-  /// @throws IllegalArgumentException when there is no transaction or no hash to take them in with
+  /// @throws IllegalArgumentException without at least one transaction and one hash
   public Entry record(long numHashes, List<Transaction> transactions) {
     if (transactions.isEmpty() || numHashes < 1) {
       throw new IllegalArgumentException(
@@ -44,7 +44,7 @@ public final class EntryChain {
     return new Entry(numHashes, poh.current(), transactions);
   }
 
-  /// Where the chain stands.
+  /// Returns the hash of the last entry.
   public Hash current() {
     return poh.current();
   }

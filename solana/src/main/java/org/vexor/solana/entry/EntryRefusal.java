@@ -1,17 +1,17 @@
 package org.vexor.solana.entry;
 
-/// Why bytes are not an entry batch.
+/// The reason why an entry batch is invalid.
 public enum EntryRefusal {
-  /// Not refused.
+  /// Valid.
   NONE,
-  /// The bytes end before the batch does.
+  /// The data ends before the batch does.
   TRUNCATED,
-  /// The batch claims more entries, or an entry more transactions, than its bytes can hold.
+  /// The entry count or a transaction count exceeds what the remaining bytes can hold.
   COUNT_BEYOND_BYTES,
-  /// A transaction has not the shape of one; [EntryBatchReader#transactionRefusal] says why.
+  /// A transaction is malformed; see [EntryBatchReader#transactionRefusal].
   TRANSACTION,
   /// A block marker of a version other than 1.
   MARKER_VERSION,
-  /// A block marker whose payload does not hold its fields.
+  /// A block marker's payload is malformed.
   MARKER_PAYLOAD
 }

@@ -3,16 +3,16 @@ package org.vexor.solana.entry;
 import java.util.Optional;
 import org.vexor.solana.Hash;
 
-/// The highest final block that a leader knew of, with the votes that prove it.
+/// The finality proof in a block footer, for the highest finalized block that the leader knew.
 ///
-/// @param slot the slot of that block
-/// @param blockId that block
-/// @param finalized without `notarized`, the votes that finalized the block in one round; with it,
-///   the votes that finalized its slot
-/// @param notarized the votes for the block, where it took two rounds
+/// @param slot the finalized slot
+/// @param blockId the finalized block
+/// @param finalized the fast-finalize aggregate or, if `notarized` is present, the finalize
+///   aggregate
+/// @param notarized the notarize aggregate, if finalization took two rounds
 public record FinalCertificate(
     long slot, Hash blockId, BlsAggregate finalized, Optional<BlsAggregate> notarized) {
-  /// Whether one round of votes was enough.
+  /// Returns whether the block was finalized in one round.
   public boolean isFast() {
     return notarized.isEmpty();
   }

@@ -16,7 +16,7 @@ import org.vexor.solana.entry.BlockComponent.Unknown;
 import org.vexor.solana.entry.BlockComponent.UpdateParent;
 import org.vexor.solana.transaction.Octets;
 
-/// Bytes to markers. [MarkerWriter] is the way back.
+/// Parses block markers; the inverse of [MarkerWriter].
 final class MarkerReader {
   static final int VERSION = 1;
   static final int BODY_VERSION = 1;
@@ -25,10 +25,10 @@ final class MarkerReader {
   static final int UPDATE_PARENT = 2;
   static final int GENESIS_CERTIFICATE = 3;
 
-  /// Before the body: u64 0, u16 version, u8 kind, u16 length.
+  /// The size of the fields before the body: u64 0, u16 version, u8 type and u16 length.
   static final int PREFIX_BYTES = 13;
 
-  /// One bit for each of 4,000 ranks and some.
+  /// One bit for each of 4,096 ranks.
   static final int MAX_GENESIS_BITMAP_BYTES = 512;
 
   private MarkerReader() {}

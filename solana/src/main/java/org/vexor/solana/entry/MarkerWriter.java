@@ -12,12 +12,12 @@ import org.vexor.solana.entry.BlockComponent.Header;
 import org.vexor.solana.entry.BlockComponent.Marker;
 import org.vexor.solana.entry.BlockComponent.UpdateParent;
 
-/// Markers to bytes. [MarkerReader] is the way back.
+/// Serializes block markers; the inverse of [MarkerReader].
 final class MarkerWriter {
   private static final int MAX_BODY_BYTES = 0xffff;
   private static final int MAX_AGENT_BYTES = 0xff;
 
-  /// No kind of the wire: such a component has neither kind nor body.
+  /// Not a wire type: an aborted block's marker has neither type nor body.
   private static final int GIVEN_UP = -1;
 
   private MarkerWriter() {}

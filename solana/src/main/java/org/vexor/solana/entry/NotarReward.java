@@ -2,9 +2,9 @@ package org.vexor.solana.entry;
 
 import org.vexor.solana.Hash;
 
-/// Votes for a block, repeated in a later one so that those who voted are paid.
+/// The notarize votes for an earlier block, included in a footer so that the voters are rewarded.
 ///
-/// @param slot eight before that of the block it stands in
+/// @param slot eight slots before the containing block
 /// @param blockId the block voted for
-/// @param votes who voted so
+/// @param votes the aggregated votes
 public record NotarReward(long slot, Hash blockId, BlsAggregate votes) {}

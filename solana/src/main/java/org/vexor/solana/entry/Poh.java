@@ -6,19 +6,17 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import org.vexor.solana.Hash;
 
-/// The hash chain of proof of history: SHA-256 over itself, now and then over itself and a mixin.
-///
-/// Allocates nothing after construction. One thread at a time. Rules: agave entry/src/poh.rs.
+/// The proof-of-history hash chain: iterated SHA-256 with occasional mixins (agave
+/// entry/src/poh.rs). Hashing does not allocate. Not thread-safe.
 public final class Poh {
   private final MessageDigest sha256 = sha256();
   private final byte[] hash = new byte[Hash.LENGTH];
 
-  /// A chain that stands at `start`.
+  /// Creates a chain at `start`.
   public Poh(Hash start) {
     start.copyTo(hash, 0);
   }
 
-  /// A SHA-256 digest of the JDK.
   static MessageDigest sha256() {
     try {
       return MessageDigest.getInstance("SHA-256");
@@ -27,12 +25,12 @@ public final class Poh {
     }
   }
 
-  /// Sets the chain to the 32 bytes of `source` from `offset`.
+  /// Sets the current hash to the 32 bytes at `offset`.
   public void reset(byte[] source, int offset) {
     System.arraycopy(source, offset, hash, 0, Hash.LENGTH);
   }
 
-  /// Hashes the state `count` times; nothing for 0 or less.
+  /// Hashes the state `count` times; does nothing unless `count` is positive.
   public void hash(long count) {
     try {
       for (long i = 0; i < count; i++) {
@@ -44,13 +42,13 @@ public final class Poh {
     }
   }
 
-  /// An entry without transactions: `numHashes` hashes.
+  /// Advances by a tick of `numHashes` hashes.
   public void tick(long numHashes) {
     hash(numHashes);
   }
 
-  /// An entry with transactions: the last of `numHashes` hashes takes in the 32 bytes of `mixin`
-  /// from `offset`. The mixin costs one hash even when `numHashes` is 0.
+  /// Advances by an entry whose last hash mixes in the 32 bytes at `offset`. This takes one hash
+  /// even if `numHashes` is 0.
   public void record(long numHashes, byte[] mixin, int offset) {
     hash(numHashes - 1);
     try {
@@ -62,17 +60,17 @@ public final class Poh {
     }
   }
 
-  /// Where the chain stands.
+  /// Returns the current hash.
   public Hash current() {
     return Hash.of(hash);
   }
 
-  /// Writes where the chain stands to 32 bytes of `target` from `offset`.
+  /// Copies the current hash to `target` at `offset`.
   public void copyTo(byte[] target, int offset) {
     System.arraycopy(hash, 0, target, offset, Hash.LENGTH);
   }
 
-  /// Whether the chain stands at the 32 bytes of `source` from `offset`.
+  /// Returns whether the current hash equals the 32 bytes at `offset`.
   public boolean isAt(byte[] source, int offset) {
     return Arrays.equals(hash, 0, Hash.LENGTH, source, offset, offset + Hash.LENGTH);
   }

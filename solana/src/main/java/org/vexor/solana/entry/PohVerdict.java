@@ -1,12 +1,11 @@
 package org.vexor.solana.entry;
 
-/// What a [PohVerifier] can say of an entry's hash.
+/// The result of verifying an entry's hash.
 public enum PohVerdict {
-  /// The hash follows from the entry before.
+  /// The hash follows from the previous entry.
   VALID,
-  /// It does not, or the entry claims more hashes than allowed.
+  /// The hash is wrong, or the entry exceeds the hash limit.
   INVALID,
-  /// The hash before is not known, so nothing can be said; the chain goes on from this entry's
-  /// hash.
+  /// The previous hash is unknown. Verification continues from this entry's hash.
   UNKNOWN_START
 }

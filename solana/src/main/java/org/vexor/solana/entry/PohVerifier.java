@@ -2,10 +2,10 @@ package org.vexor.solana.entry;
 
 import org.vexor.solana.Hash;
 
-/// Checks that each entry's hash follows from the one before.
+/// Verifies proof of history entry by entry.
 ///
-/// After each verdict the chain stands at the hash the entry claims, so one wrong entry does not
-/// spoil the verdicts of those behind it. Allocates nothing. One thread at a time.
+/// It always continues from the hash that an entry claims, so one invalid entry does not affect the
+/// later verdicts. Does not allocate. Not thread-safe.
 public final class PohVerifier {
   private final Poh poh = new Poh(Hash.ZERO);
   private final SignatureMixin mixin = new SignatureMixin();
@@ -14,10 +14,10 @@ public final class PohVerifier {
   private boolean started;
   private long hashes;
 
-  /// A verifier without a start.
+  /// Creates a verifier with an unknown start.
   ///
-  /// @param maximumHashes most hashes an entry may claim, so that a forged one costs a bounded
-  ///   time; the hashes of a tick (62,500 on testnet) on a cluster that has them fixed
+  /// @param maximumHashes the limit per entry, which bounds the cost of a forged one; use the
+  ///   cluster's hashes per tick (62,500 on testnet) if that is fixed
   public PohVerifier(long maximumHashes) {
     if (maximumHashes < 1) {
       throw new IllegalArgumentException(
@@ -42,8 +42,8 @@ public final class PohVerifier {
     started = false;
   }
 
-  /// Checks the entry the reader just stepped to, walking its transactions. When one of them is
-  /// broken the verdict is [PohVerdict#INVALID] and the reader's refusal says so.
+  /// Verifies the reader's current entry, consuming its transactions. A malformed transaction gives
+  /// [PohVerdict#INVALID], with the reason in the reader's refusal.
   public PohVerdict verify(EntryBatchReader entry) {
     int hashOffset = entry.hashOffset();
     long numHashes = entry.numHashes();
@@ -74,7 +74,7 @@ public final class PohVerifier {
     return follows ? PohVerdict.VALID : PohVerdict.INVALID;
   }
 
-  /// Hashes computed so far.
+  /// Returns the number of hashes computed.
   public long hashesVerified() {
     return hashes;
   }

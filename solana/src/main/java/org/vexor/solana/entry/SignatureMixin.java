@@ -7,33 +7,34 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
 import org.vexor.solana.transaction.TransactionView;
 
-/// The Merkle root over all signatures of an entry's transactions, which its hash takes in.
+/// Computes an entry's PoH mixin: the Merkle root of all its transactions' signatures (agave
+/// merkle-tree/src/merkle_tree.rs).
 ///
-/// Leaf `sha256(0 ‖ signature)`, node `sha256(1 ‖ left ‖ right)`, the last of an odd level paired
-/// with itself; no leaf gives 32 zero bytes. The leaves' room grows to the largest entry seen. One
-/// thread at a time. Rule: agave merkle-tree/src/merkle_tree.rs.
+/// A leaf is `sha256(0 ‖ signature)` and a node is `sha256(1 ‖ left ‖ right)`. An odd node is
+/// paired with itself, and an empty tree is 32 zero bytes. The buffer grows to the largest entry
+/// seen. Not thread-safe.
 public final class SignatureMixin {
   private static final byte LEAF = 0;
   private static final byte NODE = 1;
 
   private final MessageDigest sha256 = Poh.sha256();
   private byte[] nodes =
-      new byte[64 * Hash.LENGTH]; // entries of 64 signatures are the usual most of a leader
+      new byte[64 * Hash.LENGTH]; // leaders usually put at most 64 transactions in an entry
   private int leaves;
 
-  /// Forgets all signatures.
+  /// Discards all signatures.
   public void clear() {
     leaves = 0;
   }
 
-  /// Takes in every signature of a parsed transaction.
+  /// Adds every signature of a parsed transaction.
   public void add(TransactionView transaction) {
     for (int i = 0; i < transaction.signatureCount(); i++) {
       add(transaction.bytes(), transaction.signatureOffset(i));
     }
   }
 
-  /// Takes in the signature (64 bytes) at `offset`.
+  /// Adds the 64-byte signature at `offset`.
   public void add(byte[] bytes, int offset) {
     if ((leaves + 1) * Hash.LENGTH > nodes.length) {
       nodes = Arrays.copyOf(nodes, 2 * nodes.length);
@@ -43,7 +44,7 @@ public final class SignatureMixin {
     digestTo(leaves++);
   }
 
-  /// Writes the root to 32 bytes of `target` from `offset` and forgets the signatures.
+  /// Writes the 32-byte root to `target` at `offset`, and resets.
   public void root(byte[] target, int offset) {
     if (leaves == 0) {
       Arrays.fill(target, offset, offset + Hash.LENGTH, (byte) 0);
@@ -56,7 +57,7 @@ public final class SignatureMixin {
         sha256.update(NODE);
         sha256.update(nodes, left * Hash.LENGTH, Hash.LENGTH);
         sha256.update(nodes, right * Hash.LENGTH, Hash.LENGTH);
-        digestTo(left / 2); // its children are read already
+        digestTo(left / 2); // in place: this slot has already been read
       }
       width = (width + 1) / 2;
     }

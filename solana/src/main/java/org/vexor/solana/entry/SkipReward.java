@@ -1,7 +1,7 @@
 package org.vexor.solana.entry;
 
-/// Votes to skip a slot, repeated in a later block so that those who voted are paid.
+/// The skip votes for an earlier slot, included in a footer so that the voters are rewarded.
 ///
-/// @param slot eight before that of the block it stands in
-/// @param votes who voted so
+/// @param slot eight slots before the containing block
+/// @param votes the aggregated votes
 public record SkipReward(long slot, BlsAggregate votes) {}

@@ -5,11 +5,11 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
-/// The ChaCha key stream as a random number generator, as Rust's `rand_chacha` gives it: the seed
-/// is the key, the 64-bit block counter starts at 0, the nonce is 0, the stream is taken word by
-/// word. Owned by one thread; [#seed] makes it new without allocation.
+/// A random number generator that matches Rust's `rand_chacha`: the ChaCha key stream with the seed
+/// as key, a zero nonce and a 64-bit block counter from 0. Reseeding does not allocate. Not
+/// thread-safe.
 public final class ChaCha {
-  /// Bytes of a seed.
+  /// The seed length in bytes.
   public static final int SEED_LENGTH = 32;
 
   private static final VarHandle INT =
@@ -29,20 +29,20 @@ public final class ChaCha {
     input[3] = 0x6b206574;
   }
 
-  /// The 8-round generator of the turbine tree, with a seed of zeros until [#seed] is called.
+  /// Returns the 8-round generator used for the turbine tree, with a zero seed.
   public static ChaCha chaCha8() {
     return new ChaCha(8).seed(new byte[SEED_LENGTH], 0);
   }
 
-  /// The 20-round generator of the leader schedule, with a seed of zeros until [#seed] is called.
+  /// Returns the 20-round generator used for the leader schedule, with a zero seed.
   public static ChaCha chaCha20() {
     return new ChaCha(20).seed(new byte[SEED_LENGTH], 0);
   }
 
-  /// Starts the stream of the 32-byte seed at `offset`.
+  /// Restarts the stream with the 32-byte seed at `offset`.
   ///
-  /// @return this
-  /// @throws IndexOutOfBoundsException when `source` ends before
+  /// @return this generator
+  /// @throws IndexOutOfBoundsException if `source` is too short
   public ChaCha seed(byte[] source, int offset) {
     for (int i = 0; i < 8; i++) {
       input[4 + i] = (int) INT.get(source, offset + 4 * i);
@@ -52,7 +52,7 @@ public final class ChaCha {
     return this;
   }
 
-  /// The next 32 bits of the stream.
+  /// Returns the next 32 bits.
   public int nextInt() {
     if (used == WORDS) {
       nextBlock();
@@ -60,7 +60,7 @@ public final class ChaCha {
     return block[used++];
   }
 
-  /// The next 64 bits of the stream, the earlier word in the lower half.
+  /// Returns the next 64 bits, with the earlier word in the low half.
   public long nextLong() {
     long low = Integer.toUnsignedLong(nextInt());
     return low | (long) nextInt() << 32;

@@ -1,17 +1,17 @@
 package org.vexor.solana.random;
 
-/// Draws from `[0, n)` as Rust's rand 0.8 does. It has two ways with different rejection zones, so
-/// the same stream gives different draws; which one is right depends on the caller it has in Agave.
-/// `n` is unsigned and not 0.
+/// Uniform sampling from `[0, n)` that matches Rust's rand 0.8, where `n` is unsigned and not 0.
+/// The crate's two methods have different rejection zones and so give different results; use the
+/// one that Agave uses for the same purpose.
 public final class Uniform {
   private Uniform() {}
 
-  /// As the trait method `gen_range`: the weighted shuffle.
+  /// Samples like `Rng::gen_range`, as the weighted shuffle does.
   public static long single(ChaCha random, long n) {
     return draw(random, n, (n << Long.numberOfLeadingZeros(n)) - 1);
   }
 
-  /// As a `Uniform` instance: the weighted index.
+  /// Samples like a `Uniform` distribution, as the weighted index does.
   public static long instance(ChaCha random, long n) {
     return draw(random, n, instanceZone(n));
   }
@@ -20,7 +20,7 @@ public final class Uniform {
     return -1 - Long.remainderUnsigned(-n, n);
   }
 
-  /// Takes words until the lower half of `word * n` is at most `zone`; its upper half is the draw.
+  /// Draws words until the low half of `word * n` is at most `zone`, and returns the high half.
   static long draw(ChaCha random, long n, long zone) {
     if (n == 0) {
       throw new IllegalArgumentException("cannot sample from the empty range [0, 0)");

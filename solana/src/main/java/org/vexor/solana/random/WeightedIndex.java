@@ -1,7 +1,7 @@
 package org.vexor.solana.random;
 
-/// Draws an index with a chance in proportion to its weight, again and again from the same weights,
-/// as rand 0.8's `WeightedIndex` with integers. Immutable.
+/// Samples indexes with replacement, in proportion to their weights, like rand 0.8's integer
+/// `WeightedIndex`. Immutable.
 public final class WeightedIndex {
   private final long[] sums; // sums[i] = weights[0] + ... + weights[i], unsigned
   private final long total;
@@ -13,9 +13,9 @@ public final class WeightedIndex {
     this.zone = Uniform.instanceZone(total);
   }
 
-  /// Over `weights`, unsigned.
+  /// Creates a sampler for unsigned weights.
   ///
-  /// @throws IllegalArgumentException when all are 0 or their sum is 2^64 or more
+  /// @throws IllegalArgumentException if their sum is 0 or overflows 64 bits
   public static WeightedIndex of(long[] weights) {
     long[] sums = new long[weights.length];
     long sum = 0;
@@ -32,7 +32,7 @@ public final class WeightedIndex {
     return new WeightedIndex(sums);
   }
 
-  /// The smallest index whose sum of weights exceeds the number drawn. Allocates nothing.
+  /// Samples an index. Does not allocate.
   public int sample(ChaCha random) {
     long drawn = Uniform.draw(random, total, zone);
     int low = 0;

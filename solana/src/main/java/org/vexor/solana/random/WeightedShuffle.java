@@ -3,21 +3,20 @@ package org.vexor.solana.random;
 import java.util.Arrays;
 import java.util.Objects;
 
-/// An order of indices at random, heavy ones likely first, as Agave's
-/// gossip/src/weighted_shuffle.rs.
+/// A weighted random permutation of indexes that matches agave gossip/src/weighted_shuffle.rs.
 ///
-/// Each draw picks an index in proportion to the weights still in and takes it out; when only zero
-/// weights are left they follow in uniform order. A draw costs O(log n).
-///
-/// One instance serves many shuffles over the same weights: [#reset] puts everything back by two
-/// array copies. Owned by one thread; only [#weights] may allocate, when it must grow.
+/// Each draw takes O(log n), and removes an index chosen in proportion to the remaining weights.
+/// Indexes of zero weight come last, in uniform order. [#reset] restores all indexes by array
+/// copies, so one instance serves many shuffles:
 ///
 /// ```
 /// shuffle.reset(); shuffle.remove(leader); random.seed(seed, 0);
 /// for (int i; (i = shuffle.next(random)) >= 0; ) ...
 /// ```
+///
+/// Only [#weights] allocates, when it must grow. Not thread-safe.
 public final class WeightedShuffle {
-  /// What [#next] returns when all indices were drawn or removed.
+  /// Returned by [#next] when no index is left.
   public static final int EXHAUSTED = -1;
 
   // A complete binary tree over `leaves` leaves; left[node] is the sum of the node's left half.
@@ -35,10 +34,10 @@ public final class WeightedShuffle {
   private long[] drawWeights = new long[1];
   private int[] drawZeros = new int[1];
 
-  /// Takes over the first `length` of `newWeights`, unsigned, and resets. A weight that would lift
-  /// the sum of those before it to 2^64 counts as 0.
+  /// Copies the first `length` unsigned weights, and resets. A weight that would overflow the
+  /// running sum counts as 0.
   ///
-  /// @throws IndexOutOfBoundsException when there are fewer
+  /// @throws IndexOutOfBoundsException if the array is too short
   public void weights(long[] newWeights, int length) {
     grow(length);
     Arrays.fill(left, 0, leaves, 0);
@@ -59,7 +58,7 @@ public final class WeightedShuffle {
     reset();
   }
 
-  /// Puts all indices back.
+  /// Restores all indexes.
   public void reset() {
     drawTotal = total;
     drawZeroCount = zeroCount;
@@ -68,10 +67,9 @@ public final class WeightedShuffle {
     System.arraycopy(zeros, 0, drawZeros, 0, zeroCount);
   }
 
-  /// Takes `index` out of the draws until the next [#reset]; nothing happens when it is out
-  /// already.
+  /// Excludes `index` until the next [#reset], if it is still present.
   ///
-  /// @throws IndexOutOfBoundsException when there is no such index
+  /// @throws IndexOutOfBoundsException if it is out of range
   public void remove(int index) {
     Objects.checkIndex(index, count);
     if (drawWeights[index] != 0) {
@@ -103,11 +101,11 @@ public final class WeightedShuffle {
     return index;
   }
 
-  /// The smallest index whose sum of weights, itself included, exceeds `drawn`.
+  /// Returns the smallest index whose cumulative weight exceeds `drawn`.
   private int find(long drawn) {
     int node = 1;
     while (node < leaves) {
-      // Without a branch, which would be guessed wrong half the time; so is [#add].
+      // Branch-free, like add: a branch here would be mispredicted half the time.
       long leftSum = drawLeft[node];
       int right = Long.compareUnsigned(drawn, leftSum) >= 0 ? 1 : 0;
       drawn -= leftSum & -(long) right;

@@ -1,13 +1,8 @@
-/// The deterministic draws that every node of a cluster must make alike: who leads, who forwards.
+/// Deterministic sampling that matches Agave bit for bit: [ChaCha] generates the stream,
+/// [WeightedShuffle] orders the turbine tree, and [WeightedIndex] draws the leader schedule.
 ///
-/// ```
-/// 32-byte seed -> ChaCha -> u64 stream -> Uniform.single   -> WeightedShuffle   turbine tree
-///                                      -> Uniform.instance -> WeightedIndex     leader schedule
-/// ```
-///
-/// Invariants: equal seeds give equal draws on every machine; nothing here allocates after it was
-/// built. Weights and sums are unsigned 64-bit. Entry types: [ChaCha], [WeightedShuffle],
-/// [WeightedIndex]. Not for secrets. Depends on nothing but the JDK.
+/// Weights are unsigned 64-bit values, and sampling does not allocate. Not for generating secrets.
+/// Only [WeightedIndex] and [Uniform] are thread-safe.
 @NullMarked
 package org.vexor.solana.random;
 

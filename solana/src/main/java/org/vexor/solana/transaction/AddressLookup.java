@@ -2,8 +2,8 @@ package org.vexor.solana.transaction;
 
 import org.vexor.solana.Pubkey;
 
-/// Accounts of a version 0 message that are named by their index in an address table on chain.
+/// The accounts that a version 0 message loads from an address lookup table.
 ///
-/// @param writableIndexes one byte each
-/// @param readonlyIndexes one byte each
+/// @param writableIndexes table indexes of one byte each
+/// @param readonlyIndexes table indexes of one byte each
 public record AddressLookup(Pubkey table, Octets writableIndexes, Octets readonlyIndexes) {}

@@ -5,15 +5,13 @@ import java.util.List;
 import java.util.Optional;
 import org.vexor.solana.Pubkey;
 
-/// An address table on chain, as the builder of a version 0 message needs to know it.
+/// The content of an address lookup table, for building version 0 messages.
 ///
-/// @param addresses at most 256, as an index is one byte
+/// @param addresses at most 256, since an index is one byte
 public record AddressTable(Pubkey key, List<Pubkey> addresses) {
   private static final int ADDRESSES_AT = 56;
 
-  /// Copies the list.
-  ///
-  /// @throws IllegalArgumentException when it has more than 256 addresses
+  /// @throws IllegalArgumentException if there are more than 256 addresses
   public AddressTable {
     addresses = List.copyOf(addresses);
     if (addresses.size() > 256) {
@@ -26,10 +24,10 @@ public record AddressTable(Pubkey key, List<Pubkey> addresses) {
     }
   }
 
-  /// Reads the data of a table's account: u32 1, what else is known of the table, and from byte 56
-  /// on the addresses (solana address-lookup-table-interface, state.rs).
+  /// Parses a lookup table account: the u32 tag 1, metadata, and the addresses from byte 56 on
+  /// (solana address-lookup-table-interface, state.rs).
   ///
-  /// @return none when it is no table
+  /// @return empty if the data is not a lookup table
   public static Optional<AddressTable> ofAccount(Pubkey key, byte[] data) {
     int size = data.length - ADDRESSES_AT;
     if (size < 0 || size % Pubkey.LENGTH != 0 || size > 256 * Pubkey.LENGTH || data[0] != 1) {

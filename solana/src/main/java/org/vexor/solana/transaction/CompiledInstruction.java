@@ -1,7 +1,7 @@
 package org.vexor.solana.transaction;
 
-/// A call of a program as a message holds it: by indexes into the accounts of the message, static
-/// ones first, then those to write and those to read of all lookup tables.
+/// An instruction in a message, which refers to accounts by index: the static keys, then the
+/// writable and the read-only accounts of all lookup tables.
 ///
 /// @param programIndex 0..255
 /// @param accountIndexes one byte each

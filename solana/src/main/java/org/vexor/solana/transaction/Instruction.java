@@ -5,7 +5,6 @@ import org.vexor.solana.Pubkey;
 
 /// A program invocation with account keys, which [MessageBuilder] compiles to indexes.
 public record Instruction(Pubkey program, List<AccountMeta> accounts, Octets data) {
-  /// Copies the list.
   public Instruction {
     accounts = List.copyOf(accounts);
   }

@@ -1,12 +1,12 @@
 package org.vexor.solana.transaction;
 
-/// Visits the instructions of a parsed [TransactionView], in order, without allocating.
+/// Iterates over the instructions of a parsed [TransactionView], without allocating.
 ///
 /// ```
 /// cursor.wrap(view); while (cursor.next()) { … cursor.dataOffset() … }
 /// ```
 ///
-/// Offsets index the view's array. One thread at a time.
+/// Offsets index the view's array. Not thread-safe.
 public final class InstructionCursor {
   private TransactionView view = new TransactionView();
   private int left;
@@ -18,7 +18,7 @@ public final class InstructionCursor {
   private int dataOffset;
   private int dataLength;
 
-  /// Starts before the first instruction of a view whose parse succeeded.
+  /// Positions the cursor before the first instruction of a successfully parsed view.
   public InstructionCursor wrap(TransactionView transaction) {
     view = transaction;
     left = transaction.instructionCount();
@@ -27,7 +27,7 @@ public final class InstructionCursor {
     return this;
   }
 
-  /// Steps to the next instruction; false when there is none.
+  /// Advances to the next instruction, or returns false at the end.
   public boolean next() {
     if (left == 0) {
       return false;
@@ -53,27 +53,27 @@ public final class InstructionCursor {
     return true;
   }
 
-  /// Index of the program among the accounts.
+  /// Returns the account index of the program.
   public int programIndex() {
     return program;
   }
 
-  /// How many accounts the instruction gets.
+  /// Returns the instruction's number of accounts.
   public int accountCount() {
     return accountCount;
   }
 
-  /// Where the account indexes, one byte each, start.
+  /// Returns the offset of the one-byte account indexes.
   public int accountsOffset() {
     return accountsOffset;
   }
 
-  /// Where the data starts.
+  /// Returns the offset of the instruction data.
   public int dataOffset() {
     return dataOffset;
   }
 
-  /// Bytes of data.
+  /// Returns the length of the instruction data.
   public int dataLength() {
     return dataLength;
   }

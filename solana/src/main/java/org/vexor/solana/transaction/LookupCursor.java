@@ -1,7 +1,7 @@
 package org.vexor.solana.transaction;
 
-/// Visits the address table lookups of a parsed [TransactionView], in order, without allocating.
-/// Offsets index the view's array. One thread at a time.
+/// Iterates over the address table lookups of a parsed [TransactionView], without allocating.
+/// Offsets index the view's array. Not thread-safe.
 public final class LookupCursor {
   private byte[] bytes = new byte[0];
   private int left;
@@ -12,7 +12,7 @@ public final class LookupCursor {
   private int readonlyOffset;
   private int readonlyCount;
 
-  /// Starts before the first lookup of a view whose parse succeeded.
+  /// Positions the cursor before the first lookup of a successfully parsed view.
   public LookupCursor wrap(TransactionView transaction) {
     bytes = transaction.bytes();
     left = transaction.lookupCount();
@@ -20,7 +20,7 @@ public final class LookupCursor {
     return this;
   }
 
-  /// Steps to the next lookup; false when there is none.
+  /// Advances to the next lookup, or returns false at the end.
   public boolean next() {
     if (left == 0) {
       return false;
@@ -36,27 +36,27 @@ public final class LookupCursor {
     return true;
   }
 
-  /// Where the table's key (32 bytes) starts.
+  /// Returns the offset of the table's 32-byte key.
   public int tableOffset() {
     return tableOffset;
   }
 
-  /// Where the table indexes of accounts to write, one byte each, start.
+  /// Returns the offset of the one-byte indexes of writable accounts.
   public int writableOffset() {
     return writableOffset;
   }
 
-  /// How many accounts to write come from the table.
+  /// Returns the number of writable accounts.
   public int writableCount() {
     return writableCount;
   }
 
-  /// Where the table indexes of accounts to read, one byte each, start.
+  /// Returns the offset of the one-byte indexes of read-only accounts.
   public int readonlyOffset() {
     return readonlyOffset;
   }
 
-  /// How many accounts to read come from the table.
+  /// Returns the number of read-only accounts.
   public int readonlyCount() {
     return readonlyCount;
   }

@@ -5,15 +5,15 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.codec.WireWriter;
 
-/// What a transaction's signers agree to. Immutable; any shape the wire can carry, so also one that
-/// [TransactionView#sanitize] refuses.
+/// The signed part of a transaction. Immutable. It can hold anything that the wire format can
+/// encode, including messages that [TransactionView#sanitize] rejects.
 ///
 /// @param version [TransactionView#LEGACY], 0 or 1
-/// @param requiredSignatures how many of the first accounts sign
-/// @param readonlySigned how many of these, the last of them, are only read
-/// @param readonlyUnsigned how many of the other accounts, the last of them, are only read
-/// @param lookups empty but in version 0
-/// @param config [TransactionConfig#NONE] but in version 1
+/// @param requiredSignatures the number of signers, which are the first accounts
+/// @param readonlySigned the number of read-only signers, which are the last signers
+/// @param readonlyUnsigned the number of read-only non-signers, which are the last accounts
+/// @param lookups empty except in version 0
+/// @param config [TransactionConfig#NONE] except in version 1
 public record Message(
     int version,
     int requiredSignatures,
@@ -27,7 +27,7 @@ public record Message(
 
   /// Copies the lists.
   ///
-  /// @throws IllegalArgumentException when the version cannot carry what is given
+  /// @throws IllegalArgumentException if the version cannot encode the given fields
   public Message {
     accounts = List.copyOf(accounts);
     instructions = List.copyOf(instructions);
@@ -54,12 +54,12 @@ public record Message(
     }
   }
 
-  /// The bytes that are signed.
+  /// Returns the serialized message, which is what the signatures cover.
   public byte[] toByteArray() {
     return write(new WireWriter(new byte[lengthBytes()])).toByteArray();
   }
 
-  /// How many bytes are signed.
+  /// Returns the serialized size in bytes.
   public int lengthBytes() {
     int length = (version == TransactionView.LEGACY ? 3 : 4) + 32 * accounts.size() + Hash.LENGTH;
     if (version == 1) {
@@ -82,7 +82,7 @@ public record Message(
     return length;
   }
 
-  /// Writes the bytes that are signed.
+  /// Serializes the message to a writer.
   public WireWriter write(WireWriter to) {
     if (version != TransactionView.LEGACY) {
       to.u8(0x80 | version);

@@ -3,10 +3,9 @@ package org.vexor.solana.transaction;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/// Bytes of any number that never change: an instruction's data, account indexes. Safe for all
-/// threads.
+/// An immutable byte string, such as instruction data or account indexes.
 public final class Octets {
-  /// No bytes.
+  /// The empty byte string.
   public static final Octets EMPTY = new Octets(new byte[0]);
 
   private final byte[] bytes;
@@ -15,36 +14,36 @@ public final class Octets {
     bytes = owned;
   }
 
-  /// A copy of `bytes`.
+  /// Returns a copy of `bytes`.
   public static Octets of(byte... bytes) {
     return bytes.length == 0 ? EMPTY : new Octets(bytes.clone());
   }
 
-  /// A copy of `length` bytes of `source` from `offset`.
+  /// Returns a copy of `length` bytes of `source`, starting at `offset`.
   ///
-  /// @throws IndexOutOfBoundsException when they are not there
+  /// @throws IndexOutOfBoundsException if the range is outside `source`
   public static Octets of(byte[] source, int offset, int length) {
     byte[] copy = new byte[length];
     System.arraycopy(source, offset, copy, 0, length);
     return new Octets(copy);
   }
 
-  /// How many bytes there are.
+  /// Returns the number of bytes.
   public int length() {
     return bytes.length;
   }
 
-  /// The byte at `index`, 0..255.
+  /// Returns the unsigned byte at `index`.
   public int at(int index) {
     return bytes[index] & 0xff;
   }
 
-  /// A copy of the bytes.
+  /// Returns a copy of the bytes.
   public byte[] bytes() {
     return bytes.clone();
   }
 
-  /// The bytes themselves, for reading within the package.
+  /// Returns the backing array, which the caller must not modify.
   byte[] shared() {
     return bytes;
   }

@@ -1,8 +1,10 @@
 package org.vexor.solana.transaction;
 
-/// ShortVec lengths in an array, for walkers that keep their position in a local variable.
+/// Reads ShortVec (compact-u16) lengths from an array, for parsers that keep their position in a
+/// local variable.
 ///
-/// Only the shortest form is taken, so the size of what was read follows from its value.
+/// Only the canonical encoding is accepted, so [#size] of the value is the number of bytes
+/// consumed.
 final class ShortVecs {
   private static final int TRUNCATED = -1;
   private static final int NOT_CANONICAL = -2;
@@ -10,8 +12,7 @@ final class ShortVecs {
 
   private ShortVecs() {}
 
-  /// The length at `at`, or a negative number that [#refusal] explains. `at` may lie beyond
-  /// `limit`.
+  /// Returns the length at `at`, or a negative error code for [#refusal]. `at` may exceed `limit`.
   static int read(byte[] bytes, int at, int limit) {
     if (at >= limit) {
       return TRUNCATED;
@@ -40,7 +41,7 @@ final class ShortVecs {
     return third < 0 || third > 3 ? TOO_LARGE : value | (third << 14);
   }
 
-  /// How many bytes a length takes.
+  /// Returns the encoded size of a length, in bytes.
   static int size(int length) {
     return length < 0x80 ? 1 : length < 0x4000 ? 2 : 3;
   }

@@ -1,11 +1,11 @@
 package org.vexor.solana.transaction;
 
-/// Ed25519 over parts of one array; which of the stricter and looser rules, is the implementation's
-/// choice.
+/// Verifies an Ed25519 signature whose inputs are ranges of one array. The implementation chooses
+/// how strict the verification is.
 @FunctionalInterface
 public interface SignatureCheck {
-  /// Whether the 64 bytes at `signatureOffset` are the signature of the key at `keyOffset` (32
-  /// bytes) over the message.
+  /// Returns whether the 64 bytes at `signatureOffset` are a valid signature of the message by the
+  /// 32-byte key at `keyOffset`.
   boolean verify(
       byte[] bytes, int keyOffset, int signatureOffset, int messageOffset, int messageLength);
 }

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
-/// The configuration of a version 1 message (SIMD-0385): 32-bit words, one for each set bit of a
-/// mask, low bits first.
+/// The configuration of a version 1 message (SIMD-0385): one 32-bit word for each set bit of a
+/// mask, lowest bit first.
 ///
-/// @param mask which words are there
-/// @param words as many as the mask has bits
+/// @param mask which words are present
+/// @param words one per set bit
 public record TransactionConfig(int mask, List<Integer> words) {
-  /// Nothing configured.
+  /// The empty configuration.
   public static final TransactionConfig NONE = new TransactionConfig(0, List.of());
 
   private static final int FEE_LOW = 0;
@@ -22,7 +22,7 @@ public record TransactionConfig(int mask, List<Integer> words) {
 
   /// Copies the list.
   ///
-  /// @throws IllegalArgumentException when mask and words do not agree
+  /// @throws IllegalArgumentException if the number of words does not match the mask
   public TransactionConfig {
     words = List.copyOf(words);
     if (Integer.bitCount(mask) != words.size()) {
@@ -36,7 +36,7 @@ public record TransactionConfig(int mask, List<Integer> words) {
     }
   }
 
-  /// A configuration of what is given.
+  /// Returns a configuration with the values that are present.
   public static TransactionConfig of(
       OptionalLong priorityFeeLamports,
       OptionalInt computeUnitLimit,
@@ -64,7 +64,7 @@ public record TransactionConfig(int mask, List<Integer> words) {
     return new TransactionConfig(mask, words);
   }
 
-  /// What the sender pays for being first, in lamports, unsigned.
+  /// Returns the priority fee in lamports (unsigned).
   public OptionalLong priorityFeeLamports() {
     OptionalInt low = word(FEE_LOW);
     OptionalInt high = word(FEE_HIGH);
@@ -73,17 +73,17 @@ public record TransactionConfig(int mask, List<Integer> words) {
         : OptionalLong.empty();
   }
 
-  /// Most compute units.
+  /// Returns the compute unit limit.
   public OptionalInt computeUnitLimit() {
     return word(COMPUTE_UNITS);
   }
 
-  /// Most bytes of loaded accounts.
+  /// Returns the limit on loaded account data, in bytes.
   public OptionalInt loadedAccountBytes() {
     return word(ACCOUNT_BYTES);
   }
 
-  /// Heap of each program call, bytes.
+  /// Returns the requested heap size in bytes.
   public OptionalInt heapBytes() {
     return word(HEAP_BYTES);
   }

@@ -1,19 +1,18 @@
 package org.vexor.solana.transaction;
 
-/// Why bytes are not a transaction ([TransactionView#parse]) or one no cluster executes
-/// ([TransactionView#sanitize]).
+/// The reason why a transaction failed [TransactionView#parse] or [TransactionView#sanitize].
 public enum TransactionRefusal {
-  /// Not refused.
+  /// Success.
   NONE,
-  /// The bytes end before the transaction does.
+  /// The input ends before the transaction does.
   TRUNCATED,
-  /// A ShortVec length is not in its shortest form.
+  /// A ShortVec length is not canonically encoded.
   LENGTH_NOT_CANONICAL,
   /// A ShortVec length does not fit 16 bits.
   LENGTH_TOO_LARGE,
   /// The message has a version other than legacy, 0 or 1.
   UNKNOWN_VERSION,
-  /// Bytes follow where the transaction must be all there is.
+  /// There are bytes after the transaction.
   TRAILING_BYTES,
   /// The serialized size is over the limit of its version: 1232 bytes, or 4096 for version 1.
   TOO_LONG,
@@ -21,17 +20,17 @@ public enum TransactionRefusal {
   SIGNATURE_COUNT,
   /// More signatures are required, or more accounts declared read-only, than there are accounts.
   TOO_FEW_ACCOUNTS,
-  /// Every signer is read-only, so nobody can pay the fee.
+  /// Every signer is read-only, so there is no fee payer.
   NO_WRITABLE_SIGNER,
-  /// More accounts than an index byte, or version 1's limit of 96, can name.
+  /// There are more than 256 accounts, or more than 96 in version 1.
   TOO_MANY_ACCOUNTS,
-  /// More instructions than version 1's limit of 64.
+  /// There are more than 64 instructions in version 1.
   TOO_MANY_INSTRUCTIONS,
   /// An instruction's program is the fee payer, comes from a lookup table, or does not exist.
   PROGRAM_INDEX,
-  /// An instruction names an account that does not exist.
+  /// An instruction's account index is out of range.
   ACCOUNT_INDEX,
-  /// A lookup table is named that gives no account.
+  /// An address table lookup loads no account.
   EMPTY_LOOKUP,
   /// An account key appears twice.
   DUPLICATE_ACCOUNT,

@@ -2,11 +2,12 @@ package org.vexor.solana.transaction;
 
 import java.util.Arrays;
 
-/// The rules of solana-sdk's message sanitize, and of SIMD-0385 for version 1, over a parsed view.
+/// Applies solana-sdk's message sanitization rules, and those of SIMD-0385 for version 1, to a
+/// parsed view.
 ///
-/// A cold path beside signature checks, so it makes its own cursors.
+/// It allocates its cursors: the cost is negligible next to signature verification.
 final class TransactionSanitizer {
-  private static final int MAXIMUM_ACCOUNTS = 256; // an index is one byte
+  private static final int MAXIMUM_ACCOUNTS = 256; // an account index is one byte
 
   private TransactionSanitizer() {}
 
@@ -58,7 +59,7 @@ final class TransactionSanitizer {
       return TransactionRefusal.TOO_MANY_INSTRUCTIONS;
     }
     int mask = view.configMask();
-    int fee = mask & 0b11; // the priority fee is a u64, so both of its words are there or none
+    int fee = mask & 0b11; // the priority fee is a u64, so it needs both words or neither
     boolean known = (mask & ~TransactionView.V1_KNOWN_CONFIG) == 0 && (fee == 0 || fee == 0b11);
     return known ? TransactionRefusal.NONE : TransactionRefusal.CONFIG_MASK;
   }
@@ -84,7 +85,7 @@ final class TransactionSanitizer {
     byte[] bytes = view.bytes();
     for (int i = 1;
         i < view.accountCount();
-        i++) { // at most 37 keys fit 1232 bytes, 96 in version 1
+        i++) { // quadratic, but at most 37 keys fit in 1232 bytes, and version 1 allows 96
       int key = view.accountOffset(i);
       for (int j = 0; j < i; j++) {
         int other = view.accountOffset(j);

@@ -7,23 +7,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/// Reads one transaction where it lies: [#parse] walks it once and remembers offsets; nothing is
-/// copied or allocated.
+/// A zero-copy view of a serialized transaction. [#parse] records the offsets of its fields without
+/// allocating.
 ///
-/// All offsets are indexes into the parsed array, valid after [#parse] gave
-/// [TransactionRefusal#NONE] and until the next call of it or a change of the array. Versions:
-/// legacy, 0, and 1 (SIMD-0385, signatures last). The bytes are a `byte[]`, not a segment, since
-/// hashing and signature checks of the JDK take arrays. One thread at a time. Layout: solana-sdk
-/// transaction and message, SIMD-0385.
+/// Offsets index the parsed array. They are valid after [#parse] returned
+/// [TransactionRefusal#NONE], until the next parse or until the array is modified. Supports legacy,
+/// version 0 and version 1 (SIMD-0385, signatures last) transactions. It takes a `byte[]` rather
+/// than a segment because the JDK's digest and signature APIs do. Not thread-safe.
 public final class TransactionView {
-  /// [#version] of a transaction without a version byte.
+  /// The [#version] of a transaction without a version byte.
   public static final int LEGACY = -1;
 
-  /// Most bytes of a legacy or version 0 transaction: an IPv6 minimum MTU less headers (1280 - 40 -
-  /// 8).
+  /// The maximum size of a legacy or version 0 transaction: the IPv6 minimum MTU minus headers
+  /// (1280 - 40 - 8).
   public static final int MAXIMUM_BYTES = 1232;
 
-  /// Most bytes of a version 1 transaction (SIMD-0296).
+  /// The maximum size of a version 1 transaction (SIMD-0296).
   public static final int MAXIMUM_BYTES_V1 = 4096;
 
   static final int V1_MARK = 0x81;
@@ -58,11 +57,11 @@ public final class TransactionView {
   private int configOffset;
   private int payloadOffset;
 
-  /// Reads the transaction that starts at `offset`; what lies behind it, before `limit`, is left
-  /// alone.
+  /// Parses the transaction that starts at `offset`, ignoring any bytes between its end and
+  /// `limit`.
   ///
-  /// @return [TransactionRefusal#NONE], or why the bytes have not the shape of a transaction
-  /// @throws IndexOutOfBoundsException when `offset..limit` is not within the array
+  /// @return [TransactionRefusal#NONE], or the reason why the input is malformed
+  /// @throws IndexOutOfBoundsException if `offset..limit` is outside the array
   public TransactionRefusal parse(byte[] source, int offset, int limit) {
     Objects.checkFromToIndex(offset, limit, source.length);
     bytes = source;
@@ -71,8 +70,7 @@ public final class TransactionView {
       return TransactionRefusal.TRUNCATED;
     }
     int first = source[offset] & 0xff;
-    if (first == V1_MARK) { // as a ShortVec it would announce 129 or more signatures: no legacy
-      // transaction can
+    if (first == V1_MARK) { // unambiguous: as a ShortVec, it would mean 129 or more signatures
       return parseV1(source, offset, limit);
     }
     int signatures = ShortVecs.read(source, offset, limit);
@@ -98,7 +96,7 @@ public final class TransactionView {
     return parseMessage(source, at, limit);
   }
 
-  /// As [#parse], but the transaction must fill `offset..limit`.
+  /// Like [#parse], but the transaction must fill `offset..limit`.
   public TransactionRefusal parseExact(byte[] source, int offset, int limit) {
     TransactionRefusal refusal = parse(source, offset, limit);
     return refusal == TransactionRefusal.NONE && end != limit
@@ -194,14 +192,15 @@ public final class TransactionView {
     return end > limit ? TransactionRefusal.TRUNCATED : TransactionRefusal.NONE;
   }
 
-  /// Whether a cluster could execute the parsed transaction as far as its bytes tell; signatures
-  /// are not checked. Rules: solana-sdk message sanitize, SIMD-0385 for version 1.
+  /// Applies solana-sdk's message sanitization rules, and those of SIMD-0385 for version 1. Does
+  /// not verify signatures.
   public TransactionRefusal sanitize() {
     return TransactionSanitizer.check(this);
   }
 
-  /// Whether every signature is by the account of its index over the message. False when the view
-  /// is not sane enough to tell: more signatures than accounts, or none.
+  /// Returns whether each signature is valid for the account with the same index. Returns false if
+  /// there are no signatures, or if their number differs from the header's or exceeds the number of
+  /// accounts.
   public boolean verify(SignatureCheck check) {
     if (signatureCount == 0
         || signatureCount != requiredSignatures()
@@ -218,93 +217,92 @@ public final class TransactionView {
     return true;
   }
 
-  /// The array that all offsets index.
+  /// Returns the array that all offsets index.
   public byte[] bytes() {
     return bytes;
   }
 
-  /// Where the transaction starts.
+  /// Returns the offset of the transaction.
   public int offset() {
     return start;
   }
 
-  /// Bytes of the whole transaction.
+  /// Returns the size of the transaction in bytes.
   public int length() {
     return end - start;
   }
 
-  /// [#LEGACY], 0 or 1.
+  /// Returns [#LEGACY], 0 or 1.
   public int version() {
     return version;
   }
 
-  /// Signatures on the wire.
+  /// Returns the number of signatures present.
   public int signatureCount() {
     return signatureCount;
   }
 
-  /// Where signature `index` (64 bytes, by the account of the same index) starts.
+  /// Returns the offset of the 64-byte signature `index`, which belongs to account `index`.
   public int signatureOffset(int index) {
     return signaturesOffset + 64 * Objects.checkIndex(index, signatureCount);
   }
 
-  /// Where the signed bytes start.
+  /// Returns the offset of the message, which is what the signatures cover.
   public int messageOffset() {
     return messageOffset;
   }
 
-  /// How many bytes are signed.
+  /// Returns the size of the message in bytes.
   public int messageLength() {
     return messageEnd - messageOffset;
   }
 
-  /// How many of the first accounts must sign.
+  /// Returns the number of signers, which are the first accounts.
   public int requiredSignatures() {
     return bytes[headerOffset] & 0xff;
   }
 
-  /// How many of the signing accounts, the last of them, are only read.
+  /// Returns the number of read-only signers, which are the last signers.
   public int readonlySigned() {
     return bytes[headerOffset + 1] & 0xff;
   }
 
-  /// How many of the other accounts, the last of them, are only read.
+  /// Returns the number of read-only non-signers, which are the last accounts.
   public int readonlyUnsigned() {
     return bytes[headerOffset + 2] & 0xff;
   }
 
-  /// Account keys in the message; those of lookup tables are not among them.
+  /// Returns the number of static account keys, excluding those loaded from lookup tables.
   public int accountCount() {
     return accountCount;
   }
 
-  /// Where account key `index` (32 bytes) starts.
+  /// Returns the offset of the 32-byte account key `index`.
   public int accountOffset(int index) {
     return accountsOffset + 32 * Objects.checkIndex(index, accountCount);
   }
 
-  /// Where the recent blockhash (32 bytes) starts.
+  /// Returns the offset of the 32-byte recent blockhash.
   public int blockhashOffset() {
     return blockhashOffset;
   }
 
-  /// Instructions in the message; an [InstructionCursor] visits them.
+  /// Returns the number of instructions. Iterate over them with an [InstructionCursor].
   public int instructionCount() {
     return instructionCount;
   }
 
-  /// Lookup tables named by a version 0 message.
+  /// Returns the number of address table lookups, which only version 0 has.
   public int lookupCount() {
     return lookupCount;
   }
 
-  /// Version 1: which configuration values are there, by bit; 0 in other versions.
+  /// Returns the configuration mask of a version 1 message, or 0 for other versions.
   public int configMask() {
     return configMask;
   }
 
-  /// Version 1: the configuration values, copied, low bits of the mask first; empty in other
-  /// versions.
+  /// Returns a copy of the configuration words, lowest mask bit first. Empty except in version 1.
   List<Integer> configWords() {
     List<Integer> words = new ArrayList<>();
     for (int i = 0; i < Integer.bitCount(configMask); i++) {
@@ -325,8 +323,8 @@ public final class TransactionView {
     return lookupsOffset;
   }
 
-  /// Whether this is a vote as validators send it: legacy, one or two signatures, one instruction,
-  /// to the vote program (agave sdk simple vote check).
+  /// Returns whether this is a simple vote by Agave's definition: a legacy transaction with one or
+  /// two signatures and a single instruction, to the vote program.
   public boolean isSimpleVote() {
     if (version != LEGACY || signatureCount == 0 || signatureCount > 2 || instructionCount != 1) {
       return false;

@@ -1,18 +1,18 @@
 package org.vexor.solana.vector;
 
-/// The JVM's incubator module of vectors.
+/// Detects and loads the incubating Vector API module.
 public final class VectorModule {
   private static final String NAME = "jdk.incubator.vector";
 
   private VectorModule() {}
 
-  /// Whether classes may link against it: the JVM was started with `--add-modules
-  /// jdk.incubator.vector`, or lets us take the module in now. It does where the program's manifest
-  /// or `--add-exports` opens `java.base/jdk.internal.module`; then no warning is printed, and
-  /// archives of class data stay usable. Any thread may ask, as often as it likes.
+  /// Returns whether the Vector API can be used. That is the case if the JVM was started with
+  /// `--add-modules jdk.incubator.vector`, or if the module can be loaded now. Loading requires the
+  /// manifest or `--add-exports` to export `java.base/jdk.internal.module`; it prints no incubator
+  /// warning and keeps CDS archives usable. Thread-safe and idempotent.
   ///
-  /// HotSpot without its second compiler (`-XX:TieredStopAtLevel=1`, `-Xint`) calls a method for
-  /// each vector, a hundred times slower than plain loops: there they are of no use.
+  /// Returns false without the C2 compiler (`-XX:TieredStopAtLevel=1`, `-Xint`), where vector
+  /// operations are not intrinsified and run about 100 times slower than scalar loops.
   public static boolean isUsable() {
     String mode = System.getProperty("java.vm.info", "");
     if (mode.contains("emulated-client") || mode.contains("interpreted mode")) {
@@ -22,14 +22,14 @@ public final class VectorModule {
       return true;
     }
     try {
-      // Finds the module again when it is there already.
+      // Idempotent: returns the module if it is already loaded.
       Object module =
           Class.forName("jdk.internal.module.Modules")
               .getMethod("loadModule", String.class)
               .invoke(null, NAME);
       return module != null;
     } catch (ReflectiveOperationException | RuntimeException _) {
-      return false; // closed to us, or a runtime without the module
+      return false; // the package is not exported, or the runtime lacks the module
     }
   }
 }

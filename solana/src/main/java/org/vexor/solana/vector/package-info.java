@@ -1,5 +1,5 @@
-/// Whether vectors can be computed with: the Vector API is an incubator module, which no JVM takes
-/// in by itself. Invariant: without it everything works, and slower. Entry type: [VectorModule].
+/// Detects whether the Vector API is available ([VectorModule]). It is an incubator module, which
+/// the JVM does not load by default. Everything works without it, only more slowly.
 @NullMarked
 package org.vexor.solana.vector;
 

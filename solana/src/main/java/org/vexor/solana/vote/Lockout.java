@@ -1,6 +1,6 @@
 package org.vexor.solana.vote;
 
-/// A slot voted for and how many later votes confirm it.
+/// A slot that was voted for, and the number of votes that confirm it.
 ///
-/// @param confirmationCount 0..255; a tower holds 31 down to 1
+/// @param confirmationCount 0..255; from 31 down to 1 in a full tower
 public record Lockout(long slot, int confirmationCount) {}

@@ -4,25 +4,25 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.vexor.solana.Hash;
 
-/// A validator's whole tower, as its vote states it.
+/// A validator's complete tower, as carried by a TowerSync vote.
 ///
-/// @param root the last rooted slot; absent before the first
-/// @param lockouts oldest first, slots above the root and rising; at most [#MAXIMUM_LOCKOUTS]
-/// @param bankHash of the state after the last slot voted for
-/// @param timestampSeconds Unix time the validator saw
-/// @param blockId of the last slot voted for
+/// @param root the last rooted slot, if any
+/// @param lockouts in ascending slot order, above the root; at most [#MAXIMUM_LOCKOUTS]
+/// @param bankHash the bank hash of the last slot voted for
+/// @param timestampSeconds the validator's Unix time
+/// @param blockId the block ID of the last slot voted for
 public record TowerSync(
     OptionalLong root,
     List<Lockout> lockouts,
     Hash bankHash,
     OptionalLong timestampSeconds,
     Hash blockId) {
-  /// Votes a tower keeps (agave vote program MAX_LOCKOUT_HISTORY).
+  /// The maximum number of lockouts in a tower (Agave's `MAX_LOCKOUT_HISTORY`).
   public static final int MAXIMUM_LOCKOUTS = 31;
 
   /// Copies the list.
   ///
-  /// @throws IllegalArgumentException when the wire cannot carry it: slots that fall, or too many
+  /// @throws IllegalArgumentException if the slots decrease or there are too many lockouts
   public TowerSync {
     lockouts = List.copyOf(lockouts);
     if (lockouts.size() > MAXIMUM_LOCKOUTS) {

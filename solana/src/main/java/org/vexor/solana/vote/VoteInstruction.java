@@ -9,27 +9,28 @@ import org.vexor.solana.codec.WireFailure;
 import org.vexor.solana.codec.WireReader;
 import org.vexor.solana.codec.WireWriter;
 
-/// The data of a vote: u32 tag 14 (TowerSync) or 15 (TowerSyncSwitch, a hash proving that the
-/// switch of forks is allowed behind it), then root u64, ShortVec of (varint distance to the slot
-/// before, u8 confirmations), bank hash, optional i64 timestamp, block id. Source: solana-sdk
-/// vote-interface, compact serialization.
+/// The instruction data of a vote, in the compact serialization of solana-sdk's vote-interface.
+///
+/// Layout: u32 tag (14 TowerSync, 15 TowerSyncSwitch), u64 root, ShortVec of (varint offset from
+/// the previous slot, u8 confirmation count), bank hash, optional i64 timestamp, block ID and, for
+/// TowerSyncSwitch, the switch proof hash.
 public sealed interface VoteInstruction {
   /// A vote.
   record Vote(TowerSync tower, Optional<Hash> switchProof) implements VoteInstruction {}
 
-  /// Not a vote, or not one that can be read.
+  /// Another instruction, or a malformed vote.
   record Refused(VoteRefusal why) implements VoteInstruction {}
 
-  /// Tag of a vote without proof.
+  /// The tag of a vote without a switch proof.
   int TOWER_SYNC = 14;
 
-  /// Tag of a vote with proof.
+  /// The tag of a vote with a switch proof.
   int TOWER_SYNC_SWITCH = 15;
 
-  /// On the wire: no slot is rooted yet.
+  /// The wire value of an absent root.
   long NO_ROOT = -1L;
 
-  /// Reads the instruction data the reader is wrapped around, to its end.
+  /// Parses the reader's remaining bytes as instruction data.
   static VoteInstruction read(WireReader reader) {
     int tag = reader.u32();
     if (!reader.ok()) {
@@ -65,10 +66,10 @@ public sealed interface VoteInstruction {
     return new Vote(new TowerSync(rooted, lockouts, bankHash, timestamp, blockId), proof);
   }
 
-  /// The instruction data of a vote.
+  /// Serializes a vote as instruction data.
   static byte[] serialize(Vote vote) {
     TowerSync tower = vote.tower();
-    // The longest: tag, root, count, 31 lockouts of 11 bytes, three hashes, timestamp.
+    // Maximum size: tag, root, count, 31 lockouts of 11 bytes, three hashes, timestamp.
     WireWriter writer = new WireWriter(new byte[4 + 8 + 1 + 31 * 11 + 3 * Hash.LENGTH + 9]);
     writer.u32(vote.switchProof().isPresent() ? TOWER_SYNC_SWITCH : TOWER_SYNC);
     writer.u64(tower.root().orElse(NO_ROOT));

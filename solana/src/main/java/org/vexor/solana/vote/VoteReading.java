@@ -2,15 +2,15 @@ package org.vexor.solana.vote;
 
 import org.vexor.solana.Pubkey;
 
-/// What a transaction says when it is read as a vote.
+/// The result of parsing a transaction as a vote.
 public sealed interface VoteReading {
-  /// A vote of `voteAccount`, signed by its voter.
+  /// A vote for `voteAccount`. Its signatures have not been verified.
   record Vote(Pubkey voteAccount, Pubkey authorizedVoter, VoteInstruction.Vote vote)
       implements VoteReading {}
 
-  /// A transaction of another kind.
+  /// A transaction that is not a simple vote.
   record NotAVote() implements VoteReading {}
 
-  /// A simple vote by its shape whose content cannot be read.
+  /// A simple vote whose instruction is unsupported or malformed.
   record Refused(VoteRefusal why) implements VoteReading {}
 }

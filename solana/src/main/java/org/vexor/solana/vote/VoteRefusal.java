@@ -1,15 +1,15 @@
 package org.vexor.solana.vote;
 
-/// Why the data of an instruction to the vote program is not a vote Vexor reads.
+/// The reason why a vote program instruction could not be parsed as a vote.
 public enum VoteRefusal {
-  /// A kind of instruction other than TowerSync and TowerSyncSwitch.
+  /// An instruction other than TowerSync and TowerSyncSwitch.
   OTHER_INSTRUCTION,
-  /// The data ends early, goes on behind the vote, or holds an encoding that is not allowed.
+  /// The data is truncated, has trailing bytes, or is invalidly encoded.
   MALFORMED,
-  /// More lockouts than a tower keeps.
+  /// There are more than [TowerSync#MAXIMUM_LOCKOUTS] lockouts.
   TOO_MANY_LOCKOUTS,
-  /// The distances between slots add up to more than 64 bits.
+  /// The sum of the slot offsets overflows 64 bits.
   SLOT_OVERFLOW,
-  /// The instruction names no vote account or no voter, or one that does not exist.
+  /// The index of the vote account or of the voter is missing or out of range.
   ACCOUNTS
 }

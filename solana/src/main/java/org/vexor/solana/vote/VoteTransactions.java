@@ -14,11 +14,12 @@ import org.vexor.solana.transaction.Octets;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.solana.transaction.WellKnownPrograms;
 
-/// Makes and recognizes vote transactions. The same bytes go to leaders and into gossip.
+/// Builds and parses vote transactions. The TPU and gossip carry the same encoding.
 public final class VoteTransactions {
   private VoteTransactions() {}
 
-  /// The message of a vote, to be signed by the payer (a validator's identity) and the voter.
+  /// Builds the message of a vote, which the payer (the validator's identity) and the voter must
+  /// sign.
   public static Message message(
       Pubkey payer,
       Pubkey voteAccount,
@@ -33,8 +34,8 @@ public final class VoteTransactions {
     return new MessageBuilder(payer).add(instruction).buildLegacy(recentBlockhash);
   }
 
-  /// Reads a parsed transaction as a vote. Cold: it makes objects; [TransactionView#isSimpleVote]
-  /// does not.
+  /// Parses a transaction as a vote. This allocates; on a hot path, use
+  /// [TransactionView#isSimpleVote].
   public static VoteReading read(TransactionView transaction) {
     if (!transaction.isSimpleVote()) {
       return new VoteReading.NotAVote();

@@ -1,13 +1,7 @@
-/// Votes of validators, as transactions carry them to leaders and through gossip.
+/// Tower BFT vote transactions. Start with [VoteTransactions] and [TowerSync].
 ///
-/// ```
-/// TowerSync -> VoteInstruction.serialize -> VoteTransactions.message -> Transaction.sign -> bytes
-/// bytes -> TransactionView -> VoteTransactions.read -> VoteReading (Vote | NotAVote | Refused)
-/// ```
-///
-/// Invariants: reading never throws because of what the bytes say; a vote read and serialized gives
-/// the same bytes. Entry types: [TowerSync], [VoteTransactions]. Knows nothing of consensus:
-/// whether a vote is wise, it cannot tell.
+/// Malformed input yields a [VoteRefusal], never an exception. Parsing and serializing a vote
+/// reproduces its bytes. The package contains no consensus logic.
 @NullMarked
 package org.vexor.solana.vote;
 

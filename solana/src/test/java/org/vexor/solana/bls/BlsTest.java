@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
 
-/// Known answers are of blst 0.3.17, by another program.
+/// The known answers were generated independently with blst 0.3.17.
 final class BlsTest {
   private static final byte[] NOTARIZATION = hex("01010b6b1b00000000" + "aa".repeat(32) + "adc3");
   private static final byte[] FALLBACK = hex("04010b6b1b00000000" + "aa".repeat(32) + "adc3");
@@ -124,7 +124,7 @@ final class BlsTest {
     assertEquals(Optional.empty(), BlsPublicKey.parse(zero), "zero verifies anything");
     byte[] outside = new byte[BlsPublicKey.LENGTH];
     outside[0] = (byte) 0x80;
-    outside[47] = 4; // on the curve, outside the group
+    outside[47] = 4; // on the curve, but outside the subgroup
     assertEquals(Optional.empty(), BlsPublicKey.parse(outside));
     assertEquals(Optional.empty(), BlsPublicKey.parse(new byte[BlsPublicKey.LENGTH]));
     assertEquals(Optional.empty(), BlsPublicKey.parse(new byte[0]));

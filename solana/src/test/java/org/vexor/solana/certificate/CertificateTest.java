@@ -178,7 +178,7 @@ final class CertificateTest {
       byte[] name = new byte[32];
       name[0] = (byte) i;
       name[1] = (byte) (i >> 8);
-      // 1,997 of different stake, then six alike of whom three would be cut.
+      // 1,997 distinct stakes, then six equal ones that straddle the limit of 2,000.
       many.add(
           new RankedValidator(
               Pubkey.of(name),

@@ -55,7 +55,7 @@ final class LeaderScheduleTest {
     LeaderSchedule schedule = LeaderSchedule.compute(3, stakes, 0, 400);
     assertEquals(
         schedule.leader(99), LeaderSchedule.compute(3, stakes.reversed(), 0, 400).leader(99));
-    // The same identities, the order of their vote accounts turned round: other leaders.
+    // Reversing the order of the vote accounts mirrors the leaders.
     List<StakedLeader> turned = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
       turned.add(new StakedLeader(key(i), key(9 - i), 7));
@@ -85,8 +85,8 @@ final class LeaderScheduleTest {
         () -> LeaderSchedule.compute(0, List.of(new StakedLeader(key(1), key(1), 0)), 0, 4));
   }
 
-  /// Schedule, shuffle and seed in one: the first hop of every shred that one node of a recorded
-  /// cluster sends as leader, as Firedancer computes it.
+  /// Tests the schedule, the shuffle and the seed together: the Turbine root of each shred that one
+  /// leader of a recorded cluster sends must match Firedancer's.
   @Test
   void firstHopsOfARecordedClusterAgree() throws Exception {
     Cluster cluster = Cluster.read();

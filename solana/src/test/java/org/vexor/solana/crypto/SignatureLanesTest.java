@@ -12,8 +12,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.vexor.solana.crypto.lanes.EquationLanes;
 
-/// Several at once must be judged as one by one by a library. Needs `--add-modules
-/// jdk.incubator.vector`; runs with as many lanes as the machine has.
+/// Vectorized verification must agree with the scalar provider. Requires `--add-modules
+/// jdk.incubator.vector`, and uses the CPU's lane count.
 final class SignatureLanesTest {
   private static final int SIGNATURES = 96;
 
@@ -47,11 +47,11 @@ final class SignatureLanesTest {
       byte[] key = good.key().clone();
       byte[] changed = i % 2 == 0 ? signature : key;
       switch (i / 2 % 6) {
-        case 0 -> random.nextBytes(key); // every second one is a point
+        case 0 -> random.nextBytes(key); // about half of these are on the curve
         case 1 -> Arrays.fill(changed, 0, 32, (byte) 0);
-        case 2 -> Arrays.fill(changed, 0, 32, (byte) 0xff); // not reduced
-        case 3 -> changed[31] ^= (byte) 0x80; // the other x
-        case 4 -> Arrays.fill(signature, 32, 64, (byte) i); // mostly beyond the order
+        case 2 -> Arrays.fill(changed, 0, 32, (byte) 0xff); // non-canonical
+        case 3 -> changed[31] ^= (byte) 0x80; // negates x
+        case 4 -> Arrays.fill(signature, 32, 64, (byte) i); // usually exceeds the group order
         default -> System.arraycopy(key, 0, signature, 0, 32);
       }
       batch.add(new SignedMessage(good.message(), 0, good.messageLength(), signature, 0, key, 0));
@@ -78,7 +78,7 @@ final class SignatureLanesTest {
     assertEquals(1, lanes.judge(List.of(signed(10)), 0), "one alone");
   }
 
-  /// Compares with one by one, and says how many are good.
+  /// Asserts agreement with the scalar verifier, and returns the number of valid signatures.
   private int judge(List<SignedMessage> batch) {
     int sum = 0;
     for (int first = 0; first < batch.size(); first += lanes.width()) {

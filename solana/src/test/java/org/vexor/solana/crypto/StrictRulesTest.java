@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.vexor.solana.Pubkey;
 
-/// Signatures that fulfil the equation and must be refused all the same.
+/// Signatures that satisfy the verification equation but fail strict verification.
 final class StrictRulesTest {
   private static final BigInteger P = BigInteger.TWO.pow(255).subtract(BigInteger.valueOf(19));
   private static final BigInteger L =
@@ -40,7 +40,7 @@ final class StrictRulesTest {
 
   @Test
   void refusesASmallKeyThoughTheEquationHolds() throws Exception {
-    // With the neutral element as key, R = s B verifies every message.
+    // With the identity point as the key, R = sB verifies every message.
     byte[] signature = new byte[64];
     keypair.publicKey().copyTo(signature, 0);
     System.arraycopy(littleEndian(secretScalar().mod(L)), 0, signature, 32, 32);
@@ -50,7 +50,7 @@ final class StrictRulesTest {
 
   @Test
   void refusesASmallRThoughTheEquationHolds() throws Exception {
-    // With the neutral element as R, S = h a.
+    // With the identity point as R, S = ha.
     byte[] key = keypair.publicKey().bytes();
     MessageDigest digest = MessageDigest.getInstance("SHA-512");
     digest.update(NEUTRAL);

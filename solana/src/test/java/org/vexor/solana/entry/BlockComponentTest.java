@@ -47,7 +47,7 @@ final class BlockComponentTest {
     assertEquals(marker, read(HexFormat.of().parseHex(hex)));
   }
 
-  /// Bytes made by a program of its own from Agave's structs.
+  /// The expected bytes were generated independently from Agave's structs.
   @Test
   void markersHaveTheBytesThatAgaveWrites() {
     assertBytes(
@@ -117,7 +117,7 @@ final class BlockComponentTest {
     int cut = new Random(seed).nextInt(bytes.length);
     BlockComponent less = cut == 8 ? new GivenUp() : new Refused(EntryRefusal.TRUNCATED);
     assertEquals(less, read(Arrays.copyOf(bytes, cut)));
-    // The length is exact: a body that ends before it, or goes on behind it, is none.
+    // The length prefix must match the body exactly.
     for (int change : List.of(-1, 1)) {
       byte[] wrong = Arrays.copyOf(bytes, bytes.length + 1);
       int length = bytes.length - 13 + change;
@@ -158,7 +158,7 @@ final class BlockComponentTest {
     assertThrows(IllegalArgumentException.class, tooLong::serialize);
   }
 
-  /// Programs written against the first form of markers go on.
+  /// The deprecated `BlockMarker` API must keep its behavior.
   @Test
   @SuppressWarnings("deprecation")
   void theFormerTypeTellsWhatItAlwaysCould() {

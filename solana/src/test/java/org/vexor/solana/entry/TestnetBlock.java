@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.zip.GZIPInputStream;
 import org.vexor.testkit.Fixtures;
 
-/// The entry batches of a captured testnet block, cut out of its data shreds, beside what an
-/// independent script found.
+/// The entry batches of a captured testnet block, extracted from its data shreds, with expected
+/// values from an independent script.
 record TestnetBlock(List<byte[]> batches, JsonNode expected, int shreds) {
   private static final int DATA_HEADER_BYTES = 88;
   private static final int FLAGS = 85;

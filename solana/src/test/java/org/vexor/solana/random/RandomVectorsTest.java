@@ -14,7 +14,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.vexor.testkit.Fixtures;
 
-/// The vectors that Agave's own tests hold.
+/// Test vectors from Agave's tests.
 final class RandomVectorsTest {
   @Test
   void streamOfTheZeroKeyIsTheOneOfTheCipher() {

@@ -24,7 +24,7 @@ final class WeightedShuffleTest {
     List<Integer> removed = removals.stream().filter(r -> r < weights.length).toList();
     List<Integer> expected = model(weights, removed, ChaCha.chaCha8().seed(seed, 0));
     WeightedShuffle used = new WeightedShuffle();
-    used.weights(new long[] {1, 2, 3}, 3); // an instance with a past
+    used.weights(new long[] {1, 2, 3}, 3); // leaves stale state, to test reuse
     used.weights(weights, weights.length);
     for (int round = 0; round < 2; round++) {
       used.reset();

@@ -10,7 +10,7 @@ import java.util.HexFormat;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 
-/// A new key, and a signature check, of the JDK alone: a second opinion beside Vexor's own.
+/// A signer and verifier that use only the JDK, as an independent check of Vexor's Ed25519.
 public record TestKey(KeyPair pair, Pubkey pubkey) implements TransactionSigner {
   private static final byte[] X509_PREFIX = HexFormat.of().parseHex("302a300506032b6570032100");
 
@@ -46,7 +46,7 @@ public record TestKey(KeyPair pair, Pubkey pubkey) implements TransactionSigner 
       check.update(bytes, messageOffset, messageLength);
       return check.verify(bytes, signatureOffset, Signature.LENGTH);
     } catch (GeneralSecurityException e) {
-      return false; // not a point, or not a signature: that is the answer
+      return false; // malformed key or signature
     }
   }
 }

@@ -89,10 +89,10 @@ final class TransactionViewTest {
     assertEquals(TransactionRefusal.NONE, view.parse(minimal, 0, minimal.length));
     assertEquals(TransactionRefusal.SIGNATURE_COUNT, view.sanitize());
     minimal[65] = 1;
-    minimal[66] = 1; // of them read-only
+    minimal[66] = 1; // read-only signers
     assertEquals(TransactionRefusal.NO_WRITABLE_SIGNER, view.sanitize());
     minimal[66] = 0;
-    minimal[67] = 1; // read-only beside them
+    minimal[67] = 1; // read-only non-signers
     assertEquals(TransactionRefusal.TOO_FEW_ACCOUNTS, view.sanitize());
   }
 

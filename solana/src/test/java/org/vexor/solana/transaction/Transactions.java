@@ -8,7 +8,7 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 
-/// Transactions of every version and shape from a seed, for round trips and as seeds of fuzzers.
+/// Generates random transactions of every version, for round-trip tests and as fuzzer seeds.
 public final class Transactions {
   private Transactions() {}
 

@@ -6,8 +6,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// Marks tests that need root on Linux with `ip`; elsewhere they are reported as skipped, and the
-/// reason is printed.
+/// Marks tests that require Linux, root and `ip`. Otherwise they are skipped and the reason is
+/// printed.
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(RootCondition.class)

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/// Looks for the capabilities that namespaces, XDP programs and AF_XDP sockets need.
+/// Checks for the capabilities that network namespaces, XDP programs and AF_XDP sockets require.
 final class RootCondition implements ExecutionCondition {
   private static final int CAP_NET_ADMIN = 12;
   private static final int CAP_NET_RAW = 13;

@@ -6,14 +6,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Runs the small administration programs of the lab (`ip`, `ethtool`, `sysctl`).
+/// Runs network administration commands (`ip`, `ethtool`, `sysctl`).
 final class Shell {
-  /// Enough for `ip` on a busy machine; one that takes longer hangs.
+  /// Long enough for `ip` on a busy machine.
   private static final long LIMIT_SECONDS = 30;
 
   private Shell() {}
 
-  /// The output of a command that must succeed.
+  /// Runs a command that must succeed, and returns its output.
   static String run(String... command) {
     Outcome outcome = attempt(command);
     if (outcome.status != 0) {

@@ -5,19 +5,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Two hosts on one cable: network namespaces joined by a veth pair, made and removed by `ip`.
+/// Two network namespaces connected by a veth pair, managed with `ip`.
 ///
 /// ```
 ///   left namespace                      right namespace
 ///   v0  10.77.0.1/24  fd77::1/64  ----  v0  10.77.0.2/24  fd77::2/64
 /// ```
 ///
-/// Names are unique to the process and the call, so any number may live at once. Closing removes
-/// both namespaces; a shutdown hook does so if the test is killed before. Needs root: put
-/// [RequiresRoot] on the test.
+/// Namespace names are unique per process and call, so instances can coexist. [#close] or a
+/// shutdown hook removes both namespaces. Requires root: annotate the test with [RequiresRoot].
 ///
-/// To open sockets in a host from Java, enter [Host#path()] with setns on the calling thread
-/// (`org.vexor.linux.process.NetworkNamespace`).
+/// To open sockets in a host, move the calling thread into [Host#path()] with
+/// `org.vexor.linux.process.NetworkNamespace`.
 public final class VirtualHosts implements AutoCloseable {
   private static final AtomicInteger SERIAL = new AtomicInteger();
 
@@ -33,17 +32,15 @@ public final class VirtualHosts implements AutoCloseable {
     this.hook = new Thread(this::remove, "remove-" + left.namespace);
   }
 
-  /// Makes two hosts with one queue, MTU 1500, IPv4 and IPv6, and checksums filled in by the sender
-  /// (so that AF_XDP sees correct ones).
+  /// Creates two hosts with [Options#standard()].
   public static VirtualHosts create(String prefix) {
     return create(prefix, Options.standard());
   }
 
-  /// Makes two hosts as `options` say.
+  /// Creates two hosts.
   ///
-  /// @param prefix who makes them, up to 20 characters; the namespaces are `prefix-PID-SERIAL-left`
-  ///   and `-right`
-  /// @throws IllegalStateException with the output of the command that failed; nothing is left
+  /// @param prefix up to 20 characters; the namespaces are `prefix-PID-SERIAL-left` and `-right`
+  /// @throws IllegalStateException with the output of the failed command, after cleaning up
   public static VirtualHosts create(String prefix, Options options) {
     String name = prefix + "-" + ProcessHandle.current().pid() + "-" + SERIAL.incrementAndGet();
     VirtualHosts hosts =
@@ -63,15 +60,16 @@ public final class VirtualHosts implements AutoCloseable {
     }
   }
 
-  /// Takes the cable away: `v0` is gone at both ends, as when a driver is unloaded.
+  /// Deletes the veth pair, as if the driver had been unloaded.
   public void cut() {
     left.ip("link", "del", "v0");
   }
 
-  /// Lays a cable again, with the same addresses; index and MAC of `v0` are others.
+  /// Creates the veth pair. After [#cut], `v0` has the same IP addresses but a new index and MAC
+  /// address.
   public void join() {
     String queues = Integer.toString(options.queues);
-    // Made inside the left namespace, so no name of the host's own can clash.
+    // Created inside the left namespace, to avoid clashes with the real host's interface names.
     String mtu = Integer.toString(options.mtu);
     String[] end = {"mtu", mtu, "numrxqueues", queues, "numtxqueues", queues};
     List<String> command =
@@ -89,7 +87,7 @@ public final class VirtualHosts implements AutoCloseable {
       }
       host.ip("addr", "add", host.ipv4 + "/24", "dev", "v0");
       if (options.ipv6) {
-        // nodad: usable at once, not after the second that duplicate detection takes.
+        // nodad skips the second that duplicate address detection takes.
         host.ip("-6", "addr", "add", host.ipv6 + "/64", "dev", "v0", "nodad");
       } else {
         host.run("sysctl", "-qw", "net.ipv6.conf.v0.disable_ipv6=1");
@@ -99,51 +97,51 @@ public final class VirtualHosts implements AutoCloseable {
     }
   }
 
-  /// The first host.
+  /// Returns the first host.
   public Host left() {
     return left;
   }
 
-  /// The second host.
+  /// Returns the second host.
   public Host right() {
     return right;
   }
 
-  /// Removes both hosts; harmless when called again.
+  /// Removes both namespaces. Idempotent.
   @Override
   public void close() {
     remove();
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
-      // The machine is shutting down and the hook runs anyway.
+      // The JVM is shutting down, and the hook runs anyway.
       assert e.getMessage() != null;
     }
   }
 
   private void remove() {
-    // Fails when it was not made or is gone already: then there is nothing to remove.
+    // Fails harmlessly if the namespace does not exist.
     Shell.attempt("ip", "netns", "del", left.namespace);
     Shell.attempt("ip", "netns", "del", right.namespace);
   }
 
-  /// One of the two: its namespace, its interface `v0`, its addresses.
+  /// A namespace with the interface `v0`.
   ///
-  /// @param namespace name for `ip netns`
-  /// @param ipv4 dotted address on `v0`
-  /// @param ipv6 address on `v0`, there only with [Options#ipv6()]
+  /// @param namespace the name for `ip netns`
+  /// @param ipv4 the IPv4 address of `v0`
+  /// @param ipv6 the IPv6 address of `v0`, assigned only with [Options#ipv6()]
   public record Host(String namespace, String ipv4, String ipv6) {
-    /// The interface's name in this host's namespace.
+    /// Returns the interface name within the namespace.
     public String interfaceName() {
       return "v0";
     }
 
-    /// The file that setns(2) takes to enter this host.
+    /// Returns the namespace file for setns(2).
     public Path path() {
       return Path.of("/run/netns", namespace);
     }
 
-    /// The MAC address of `v0`, 6 bytes.
+    /// Returns the MAC address of `v0`.
     public byte[] mac() {
       String[] parts = run("cat", "/sys/class/net/v0/address").strip().split(":", -1);
       byte[] mac = new byte[parts.length];
@@ -153,12 +151,12 @@ public final class VirtualHosts implements AutoCloseable {
       return mac;
     }
 
-    /// The index of `v0`.
+    /// Returns the interface index of `v0`.
     public int interfaceIndex() {
       return Integer.parseInt(run("cat", "/sys/class/net/v0/ifindex").strip());
     }
 
-    /// Runs `ip ARGUMENTS` for this host, which must succeed, and gives its output.
+    /// Runs `ip ARGUMENTS` in this namespace and returns its output. The command must succeed.
     public String ip(String... arguments) {
       String[] command = new String[arguments.length + 3];
       command[0] = "ip";
@@ -168,7 +166,7 @@ public final class VirtualHosts implements AutoCloseable {
       return Shell.run(command);
     }
 
-    /// Runs a program inside this host, which must succeed, and gives its output.
+    /// Runs a program in this namespace and returns its output. The program must succeed.
     public String run(String... program) {
       String[] command = new String[program.length + 4];
       command[0] = "ip";
@@ -180,25 +178,25 @@ public final class VirtualHosts implements AutoCloseable {
     }
   }
 
-  /// How the cable is.
+  /// The configuration of the veth pair.
   ///
-  /// @param queues receive and transmit queues of each end
-  /// @param mtu bytes; over 3506 a native XDP program does not attach
-  /// @param ipv6 whether the ends have IPv6 addresses
-  /// @param transmitChecksumOffload whether senders leave checksums to the cable, as veth does by
-  ///   default; AF_XDP then sees unfinished ones
+  /// @param queues the number of receive and of transmit queues at each end
+  /// @param mtu in bytes; above 3506, a native XDP program cannot be attached
+  /// @param ipv6 whether the interfaces have IPv6 addresses
+  /// @param transmitChecksumOffload whether to keep veth's default checksum offload, with which
+  ///   AF_XDP sees incomplete checksums
   public record Options(int queues, int mtu, boolean ipv6, boolean transmitChecksumOffload) {
-    /// One queue, MTU 1500, IPv6, checksums filled in by the sender.
+    /// Returns options with one queue, MTU 1500, IPv6 and no checksum offload.
     public static Options standard() {
       return new Options(1, 1500, true, false);
     }
 
-    /// The same with another number of queues.
+    /// Returns a copy with the given number of queues.
     public Options withQueues(int number) {
       return new Options(number, mtu, ipv6, transmitChecksumOffload);
     }
 
-    /// The same with another MTU in bytes.
+    /// Returns a copy with the given MTU.
     public Options withMtu(int bytes) {
       return new Options(queues, bytes, ipv6, transmitChecksumOffload);
     }

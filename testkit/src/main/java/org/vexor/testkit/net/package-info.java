@@ -1,7 +1,5 @@
-/// Virtual hosts for tests that need a network of their own and root to make it.
-///
-/// Invariant: what a test makes is gone after it, however it ends. Entry types: [VirtualHosts],
-/// [RequiresRoot]. Works by the program `ip`; makes no system calls itself.
+/// Network namespaces for tests that need an isolated network. Start with [VirtualHosts] and
+/// [RequiresRoot].
 @NullMarked
 package org.vexor.testkit.net;
 

@@ -2,13 +2,13 @@ package org.vexor.solana.crypto.lanes;
 
 import java.math.BigInteger;
 
-/// 0 to 128 times the base point, each as limbs of y + x, y - x, 2 d x y and -2 d x y.
+/// The table of 0 to 128 times the base point, each as the limbs of y + x, y - x, 2dxy and -2dxy.
 final class BaseMultiples {
   static final BigInteger P = BigInteger.TWO.pow(255).subtract(BigInteger.valueOf(19));
   static final BigInteger D =
       BigInteger.valueOf(-121665).multiply(BigInteger.valueOf(121666).modInverse(P)).mod(P);
 
-  /// A root of -1.
+  /// A square root of -1.
   static final BigInteger I = BigInteger.TWO.modPow(P.shiftRight(2), P);
 
   static final int COUNT = 129;
@@ -18,7 +18,7 @@ final class BaseMultiples {
 
   private BaseMultiples() {}
 
-  /// Limb by limb, coordinate by coordinate, multiple by multiple.
+  /// Computes the table, indexed by multiple, then coordinate, then limb.
   static int[] make() {
     BigInteger baseX = evenX(BASE_Y);
     int[] limbs = new int[COUNT * COORDINATES * FieldLanes.LIMBS];

@@ -3,23 +3,22 @@ package org.vexor.solana.crypto.lanes;
 import java.util.Optional;
 import org.vexor.solana.vector.VectorModule;
 
-/// Checks the equation of Ed25519, R = s B - h A, for several signatures at once, each by itself: a
-/// lane's answer does not depend on what is in the others. Owned by one thread.
+/// Checks the Ed25519 equation R = sB - hA for several signatures in SIMD lanes. Each lane's result
+/// is independent of the others. Not thread-safe.
 public interface EquationLanes {
-  /// Those of this JVM: none unless [VectorModule] has vectors and the machine multiplies eight
-  /// words at a time. With four, as AVX2 has them, one signature after another in native code is as
-  /// fast.
+  /// Returns an implementation if the Vector API is usable with eight 64-bit lanes. With the four
+  /// lanes of AVX2, native scalar code is as fast.
   static Optional<EquationLanes> open() {
     return open(8);
   }
 
-  /// Those with so many lanes at least.
+  /// Returns an implementation with at least `minLanes` lanes, if there is one.
   static Optional<EquationLanes> open(int leastLanes) {
     if (!VectorModule.isUsable()) {
       return Optional.empty();
     }
     try {
-      // By name, so that no other class needs the incubator module to link.
+      // Loaded by name, so that no other class links against the incubator module.
       EquationLanes lanes =
           Class.forName("org.vexor.solana.crypto.lanes.VectorEquation")
               .asSubclass(EquationLanes.class)
@@ -31,20 +30,20 @@ public interface EquationLanes {
     }
   }
 
-  /// How many lanes there are.
+  /// Returns the number of lanes.
   int width();
 
-  /// Puts a signature into a lane, and what is needed to judge it.
+  /// Loads a signature into a lane.
   ///
-  /// @param hash SHA-512 of R, key and message: 64 bytes
-  /// @param signature R and s at `signatureOffset`; s is below the order of the group
-  /// @param key at `keyOffset`, with y below the prime and neither 1 nor -1
+  /// @param hash the 64-byte SHA-512 of R, the key and the message
+  /// @param signature R and s at `signatureOffset`; s must be below the group order
+  /// @param key at `keyOffset`; its y must be reduced, and neither 1 nor -1
   void load(
       int lane, byte[] hash, byte[] signature, int signatureOffset, byte[] key, int keyOffset);
 
-  /// Checks what was loaded; lanes that were not may say anything.
+  /// Checks the loaded lanes. The result for other lanes is undefined.
   ///
-  /// @return bit i for lane i: the key is a point of the curve, and R is to the letter what the
-  ///   equation gives
+  /// @return a mask in which bit `i` is set if lane `i`'s key is on the curve and its R has exactly
+  ///   the computed encoding
   int check();
 }

@@ -6,35 +6,35 @@ import static jdk.incubator.vector.VectorOperators.LSHR;
 import jdk.incubator.vector.LongVector;
 import jdk.incubator.vector.VectorSpecies;
 
-/// Numbers modulo 2^255 - 19, one in each lane, all lanes at once.
+/// Arithmetic modulo 2^255 - 19, with one field element per SIMD lane.
 ///
-/// A number is ten limbs of 26 and 25 bits by turns; an array holds the first limbs of all lanes,
-/// then the second ones, and so on. Limbs are never negative and may be greater than their share:
+/// An element has ten limbs of alternately 26 and 25 bits. An array holds limb 0 of all lanes, then
+/// limb 1, and so on. Limbs are never negative, and may exceed their nominal width:
 ///
-/// | called | even limbs below | odd limbs below |
+/// | bound | even limbs below | odd limbs below |
 /// |---|---|---|
 /// | tight | 2^26 + 2^7 | 2^25 + 2^16 |
 /// | loose, a sum of two tight | 2^27 + 2^8 | 2^26 + 2^17 |
 /// | wide, a sum of three tight | 3 * 2^26 + 2^9 | 3 * 2^25 + 2^18 |
 ///
-/// Products are of 32 by 32 bits, which the JIT makes one instruction of when both factors are seen
-/// to be masked; 19 times a wide limb is below 2^32, and the sum of a column below 2^63.
+/// Products are 32 by 32 bits, which the JIT compiles to one instruction if both factors are
+/// visibly masked. 19 times a wide limb is below 2^32, and a column sum is below 2^63.
 ///
-/// Each method is free of calls but to vectors: past a number of nodes the compiler stops inlining
-/// other methods, and a vector that is handed to one is an object. `out` may be an operand.
+/// The methods call only the Vector API: beyond a size limit the JIT stops inlining, and a vector
+/// passed to another method is then boxed. `out` may alias an operand.
 final class FieldLanes {
   static final int LIMBS = 10;
 
   private static final VectorSpecies<Long> SPECIES = LongVector.SPECIES_PREFERRED;
 
-  /// How many lanes there are.
+  /// The number of lanes.
   static final int WIDTH = SPECIES.length();
 
   static final long MASK_26 = (1L << 26) - 1;
   static final long MASK_25 = (1L << 25) - 1;
   private static final long LOW = 0xffff_ffffL;
 
-  // Four times the prime, limb by limb: more than any loose number.
+  // The limbs of four times the prime, which exceed those of any loose element.
   private static final long BIAS_0 = 4 * (MASK_26 - 18);
   private static final long BIAS_EVEN = 4 * MASK_26;
   private static final long BIAS_ODD = 4 * MASK_25;
@@ -45,7 +45,7 @@ final class FieldLanes {
     return new long[LIMBS * WIDTH];
   }
 
-  /// A sum of tight numbers is loose, of a loose and a tight one wide.
+  /// Adds two elements. Two tight ones give a loose sum; a loose and a tight one give a wide sum.
   static void add(long[] a, long[] b, long[] out) {
     for (int at = 0; at < LIMBS * WIDTH; at += WIDTH) {
       LongVector.fromArray(SPECIES, a, at)
@@ -54,7 +54,7 @@ final class FieldLanes {
     }
   }
 
-  /// Of tight or loose numbers; gives a tight one.
+  /// Subtracts tight or loose elements, with a tight result.
   static void subtract(long[] a, long[] b, long[] out) {
     LongVector mask26 = LongVector.broadcast(SPECIES, MASK_26);
     LongVector mask25 = LongVector.broadcast(SPECIES, MASK_25);
@@ -79,7 +79,7 @@ final class FieldLanes {
     }
   }
 
-  /// The square, `times` over.
+  /// Squares an element `times` times.
   static void square(long[] a, int times, long[] out) {
     square(a, out);
     for (int i = 1; i < times; i++) {
@@ -87,7 +87,7 @@ final class FieldLanes {
     }
   }
 
-  /// Of tight, loose or wide numbers; gives a tight one.
+  /// Multiplies tight, loose or wide elements, with a tight result.
   static void multiply(long[] a, long[] b, long[] out) {
     LongVector low = LongVector.broadcast(SPECIES, LOW);
     LongVector mask26 = LongVector.broadcast(SPECIES, MASK_26);
@@ -273,7 +273,7 @@ final class FieldLanes {
     c9.intoArray(out, 9 * WIDTH);
   }
 
-  /// Of a tight or loose number; gives a tight one.
+  /// Squares a tight or loose element, with a tight result.
   static void square(long[] a, long[] out) {
     LongVector low = LongVector.broadcast(SPECIES, LOW);
     LongVector mask26 = LongVector.broadcast(SPECIES, MASK_26);

@@ -1,6 +1,7 @@
 package org.vexor.solana.crypto.lanes;
 
-/// Powers of a number in each lane, by the chain of squarings that everybody uses for this prime.
+/// Fixed exponentiations of a field element per lane, with the standard addition chain for 2^255 -
+/// 19.
 final class FieldPowers {
   private final long[] eleven = FieldLanes.zero();
   private final long[] high = FieldLanes.zero();
@@ -9,21 +10,22 @@ final class FieldPowers {
   private final long[] twenty = FieldLanes.zero();
   private final long[] run = FieldLanes.zero();
 
-  /// a^(p - 2), the inverse; 0 of 0.
+  /// Computes the inverse a^(p - 2), which is 0 for 0.
   void invert(long[] a, long[] out) {
     raise(a);
     FieldLanes.square(high, 5, run);
     FieldLanes.multiply(run, eleven, out);
   }
 
-  /// a^((p - 5) / 8), of which roots are made.
+  /// Computes a^((p - 5) / 8), for square roots.
   void rootPower(long[] a, long[] out) {
     raise(a);
     FieldLanes.square(high, 2, run);
     FieldLanes.multiply(run, a, out);
   }
 
-  /// `high` becomes a^(2^250 - 1), `eleven` a^11. The others are named after n in a^(2^n - 1).
+  /// Sets `high` to a^(2^250 - 1) and `eleven` to a^11. The other fields are named after n in
+  /// a^(2^n - 1).
   private void raise(long[] a) {
     FieldLanes.square(a, 1, high); // a^2
     FieldLanes.square(high, 2, run);

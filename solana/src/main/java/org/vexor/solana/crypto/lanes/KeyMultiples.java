@@ -2,8 +2,7 @@ package org.vexor.solana.crypto.lanes;
 
 import java.math.BigInteger;
 
-/// In each lane 0 to 8 times -A, where A is the key of the lane; each as y + x, y - x, 2 d t, z and
-/// -2 d t.
+/// The table of 0 to 8 times -A for each lane's key A, each as y + x, y - x, 2dt, z and -2dt.
 final class KeyMultiples {
   private static final int COUNT = 9;
   private static final int SUM = 0;
@@ -37,10 +36,10 @@ final class KeyMultiples {
     }
   }
 
-  /// Makes those of the keys with these y.
+  /// Decompresses the keys and computes their tables.
   ///
   /// @param isOdd whether x is odd, by lane
-  /// @return bit i for lane i: there is such a point; without one the lane holds nonsense
+  /// @return a mask of the lanes whose key is on the curve; the other lanes' tables are undefined
   int make(long[] y, boolean[] isOdd) {
     point.reset();
     System.arraycopy(y, 0, point.y, 0, y.length);
@@ -55,7 +54,7 @@ final class KeyMultiples {
     return onCurve;
   }
 
-  /// Copies the multiple by a digit from -8 to 8 into a lane: y + x, y - x, 2 d t, z.
+  /// Copies the multiple for a digit from -8 to 8 into a lane of `to`, as y + x, y - x, 2dt and z.
   void fetch(int digit, int lane, long[][] to) {
     long[][] from = multiples[Math.abs(digit)];
     boolean isNegative = digit < 0;
@@ -80,7 +79,8 @@ final class KeyMultiples {
     System.arraycopy(point.z, 0, to[Z], 0, point.z.length);
   }
 
-  /// x of the negated key: with u = y^2 - 1 and v = d y^2 + 1 a root of u / v. RFC 8032 §5.1.3.
+  /// Recovers x of the negated key as a square root of u / v, where u = y^2 - 1 and v = dy^2 + 1
+  /// (RFC 8032 §5.1.3).
   private int solve(boolean[] isOdd) {
     FieldLanes.square(point.y, a);
     FieldLanes.subtract(a, one, u);
@@ -96,8 +96,8 @@ final class KeyMultiples {
     FieldLanes.multiply(b, u, point.x); // u v^3 (u v^7)^((p - 5) / 8)
     FieldLanes.square(point.x, a);
     FieldLanes.multiply(a, v, a);
-    FieldLanes.add(a, u, b); // 0 where the root is off by a root of -1
-    FieldLanes.subtract(a, u, a); // 0 where it is right
+    FieldLanes.add(a, u, b); // 0 if the root must be multiplied by sqrt(-1)
+    FieldLanes.subtract(a, u, a); // 0 if the root is correct
     FieldLanes.multiply(point.x, rootOfMinusOne, v);
     int onCurve = 0;
     for (int lane = 0; lane < FieldLanes.WIDTH; lane++) {

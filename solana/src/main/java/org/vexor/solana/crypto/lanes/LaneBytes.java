@@ -5,7 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.math.BigInteger;
 import java.nio.ByteOrder;
 
-/// Numbers of [FieldLanes] lane by lane: from and to four words of 64 bits, the least first.
+/// Converts single lanes of a [FieldLanes] element to and from four little-endian 64-bit words.
 final class LaneBytes {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -17,7 +17,7 @@ final class LaneBytes {
     return (long) LONG.get(bytes, offset + index * Long.BYTES);
   }
 
-  /// The number of 255 bits in the 32 bytes; the highest bit is not looked at.
+  /// Sets a lane from 32 bytes, ignoring the top bit.
   static void set(long[] number, int lane, byte[] bytes, int offset) {
     set(
         number,
@@ -28,7 +28,7 @@ final class LaneBytes {
         word(bytes, offset, 3));
   }
 
-  /// In every lane the same.
+  /// Returns an element with `value` in every lane.
   static long[] constant(BigInteger value) {
     long[] number = FieldLanes.zero();
     for (int lane = 0; lane < FieldLanes.WIDTH; lane++) {
@@ -43,7 +43,7 @@ final class LaneBytes {
     return number;
   }
 
-  // Where the limbs begin: 0, 26, 51, 77, 102, 128, 153, 179, 204, 230.
+  // The limbs start at bits 0, 26, 51, 77, 102, 128, 153, 179, 204 and 230.
   private static void set(long[] number, int lane, long w0, long w1, long w2, long w3) {
     int width = FieldLanes.WIDTH;
     number[lane] = w0 & FieldLanes.MASK_26;
@@ -58,13 +58,13 @@ final class LaneBytes {
     number[lane + 9 * width] = (w3 >>> 38) & FieldLanes.MASK_25;
   }
 
-  /// The one number below the prime that is congruent to a tight or loose one.
+  /// Fully reduces a lane of a tight or loose element, and writes it to `words`.
   static void canonical(long[] number, int lane, long[] words) {
     long over = carry(number, lane, 0);
     while (over > 0) {
       over = carry(number, lane, 19 * over);
     }
-    // Now below 2^255. It is the prime or more if 19 more do not fit 255 bits.
+    // Now below 2^255. It is at least the prime if adding 19 overflows 255 bits.
     if (!fits(number, lane)) {
       carry(number, lane, 19);
     }
@@ -84,7 +84,7 @@ final class LaneBytes {
             | (number[lane + 9 * width] << 38);
   }
 
-  /// Brings every limb below its share and gives what is above 2^255.
+  /// Adds `add`, propagates the carries, and returns the overflow above 2^255.
   private static long carry(long[] number, int lane, long add) {
     long carry = add;
     for (int limb = 0; limb < FieldLanes.LIMBS; limb++) {

@@ -2,11 +2,11 @@ package org.vexor.solana.crypto.lanes;
 
 import java.util.Arrays;
 
-/// A point of the curve -x^2 + y^2 = 1 + d x^2 y^2 in each lane, as X, Y, Z, T with x = X / Z, y =
-/// Y / Z and x y = T / Z. Formulas: Hisil, Wong, Carter, Dawson, "Twisted Edwards Curves
-/// Revisited", which are right for every pair of points.
+/// One point of the curve -x^2 + y^2 = 1 + dx^2y^2 per lane, in extended coordinates: x = X/Z, y =
+/// Y/Z and xy = T/Z. The complete formulas are from Hisil, Wong, Carter and Dawson, "Twisted
+/// Edwards Curves Revisited".
 ///
-/// T costs a product and is needed by additions alone, so it is made only when one follows.
+/// T costs a multiplication and only additions use it, so it is computed only when `withT` is set.
 final class PointLanes {
   final long[] x = FieldLanes.zero();
   final long[] y = FieldLanes.zero();
@@ -17,7 +17,7 @@ final class PointLanes {
   private final long[] c = FieldLanes.zero();
   private final long[] d = FieldLanes.zero();
 
-  /// The neutral point in every lane.
+  /// Sets every lane to the identity.
   void reset() {
     Arrays.fill(x, 0);
     Arrays.fill(y, 0);
@@ -27,7 +27,7 @@ final class PointLanes {
     Arrays.fill(z, 0, FieldLanes.WIDTH, 1);
   }
 
-  /// Becomes twice itself; `t` is not needed.
+  /// Doubles the point. Does not read `t`.
   void twice(boolean withT) {
     FieldLanes.add(x, y, a);
     FieldLanes.square(a, a); // (X + Y)^2
@@ -47,13 +47,13 @@ final class PointLanes {
     FieldLanes.multiply(c, y, y);
   }
 
-  /// Adds a point given as Y + X, Y - X, Z and 2 d T; needs `t`.
+  /// Adds a point given as Y + X, Y - X, Z and 2dT. Requires a valid `t`.
   void add(long[] sum, long[] difference, long[] otherZ, long[] doubleDt, boolean withT) {
     FieldLanes.multiply(z, otherZ, d);
     add(sum, difference, doubleDt, withT, d);
   }
 
-  /// Adds a point of which Z is 1; needs `t`.
+  /// Adds a point with Z = 1. Requires a valid `t`.
   void add(long[] sum, long[] difference, long[] doubleDt, boolean withT) {
     add(sum, difference, doubleDt, withT, z);
   }

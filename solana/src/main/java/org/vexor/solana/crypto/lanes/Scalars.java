@@ -1,19 +1,19 @@
 package org.vexor.solana.crypto.lanes;
 
-/// Numbers modulo the order of the group, L = 2^252 + c, and their digits.
+/// Reduction modulo the group order L = 2^252 + c, and signed-digit recoding.
 final class Scalars {
   // c = 27742317777372353535851937790883648493
   private static final long C0 = 0x5812631a5cf5d3edL;
   private static final long C1 = 0x14def9dea2f79cd6L;
-  private static final long TOP = 1L << 60; // of 2^252 in its fourth word
+  private static final long TOP = 1L << 60; // 2^252, within the fourth word
   private static final int HASH_WORDS = 8;
 
   private Scalars() {}
 
-  /// The 64 bytes as a number modulo L, in four words.
+  /// Reduces a 64-byte hash modulo L into four words.
   ///
-  /// By 32 bits at a time, r becomes r * 2^32 + next < 2^285; of its q = r >> 252 times 2^252 that
-  /// are taken away, q times c were too many.
+  /// Each step shifts in 32 bits, so that r < 2^285. With q = r >> 252, it then subtracts q * L by
+  /// masking r to 252 bits and subtracting q * c.
   static void reduce(byte[] hash, long[] words) {
     long r0 = 0;
     long r1 = 0;
@@ -21,7 +21,7 @@ final class Scalars {
     long r3 = 0;
     for (int half = 2 * HASH_WORDS - 1; half >= 0; half--) {
       long next = (LaneBytes.word(hash, 0, half / 2) >>> (32 * (half & 1))) & 0xffff_ffffL;
-      long q = r3 >>> 28; // what the shift by 32 brings above bit 252: at most 33 bits
+      long q = r3 >>> 28; // the bits that the shift moves above bit 252; at most 33
       r3 = ((r3 << 32) | (r2 >>> 32)) & (TOP - 1);
       r2 = (r2 << 32) | (r1 >>> 32);
       r1 = (r1 << 32) | (r0 >>> 32);
@@ -40,11 +40,11 @@ final class Scalars {
       borrow = borrows(r2, product2, borrow);
       r2 = taken2;
       r3 -= borrow;
-      if (r3 < 0) { // q * c < 2^160, so one L is enough
+      if (r3 < 0) { // q * c < 2^160, so adding L once is enough
         long sum0 = r0 + C0;
         long carry = Long.compareUnsigned(sum0, C0) < 0 ? 1 : 0;
         r0 = sum0;
-        long addend = C1 + carry; // C1 is far from the end of its word
+        long addend = C1 + carry; // cannot overflow
         r1 += addend;
         carry = Long.compareUnsigned(r1, addend) < 0 ? 1 : 0;
         r2 += carry;
@@ -62,7 +62,8 @@ final class Scalars {
     return order < 0 || (order == 0 && borrow != 0) ? 1 : 0;
   }
 
-  /// 64 digits from -8 to 8, of which digit i counts 16^i, for a number below 2^253.
+  /// Recodes a number below 2^253 as 64 signed radix-16 digits from -8 to 8, least significant
+  /// first.
   static void digitsOf16(long[] words, byte[] digits) {
     int carry = 0;
     for (int i = 0; i < 64; i++) {
@@ -72,7 +73,8 @@ final class Scalars {
     }
   }
 
-  /// 32 digits from -128 to 128, of which digit i counts 256^i, for a number below 2^253.
+  /// Recodes a number below 2^253 as 32 signed radix-256 digits from -128 to 128, least significant
+  /// first.
   static void digitsOf256(byte[] number, int offset, short[] digits) {
     int carry = 0;
     for (int i = 0; i < 32; i++) {

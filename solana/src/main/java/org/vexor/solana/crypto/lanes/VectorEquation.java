@@ -1,10 +1,11 @@
 package org.vexor.solana.crypto.lanes;
 
-/// [EquationLanes] on [FieldLanes].
+/// The Vector API implementation of [EquationLanes].
 ///
-/// From the highest digit of h, of 16^63, down: the sum is doubled four times, and a multiple of -A
-/// added; at every second digit also one of B, as s has a digit of 256^i where h has one of
-/// 16^(2i). In each step all lanes do the same with other numbers, which are fetched by lane.
+/// It computes sB - hA with fixed windows, from the most significant digit down. Each step doubles
+/// four times and adds a multiple of -A for a radix-16 digit of h; every second step also adds a
+/// multiple of B for a radix-256 digit of s. All lanes run the same operations on their own table
+/// entries.
 final class VectorEquation implements EquationLanes {
   private static final int WIDTH = FieldLanes.WIDTH;
   private static final int HASH_DIGITS = 64;
@@ -47,7 +48,7 @@ final class VectorEquation implements EquationLanes {
     sum.reset();
     for (int i = HASH_DIGITS - 1; i >= 0; i--) {
       boolean isBaseDue = i % 2 == 0;
-      // Long before it is used: a vector read soon after its lanes were written waits for them.
+      // Fetch early: a vector load soon after scalar stores to its lanes would stall.
       fetch(i, isBaseDue);
       if (i < HASH_DIGITS - 1) {
         sum.twice(false);
@@ -86,7 +87,7 @@ final class VectorEquation implements EquationLanes {
     }
   }
 
-  /// Compares y with the sign of x, as R is written, with the R of each lane.
+  /// Returns a mask of the lanes whose compressed result equals their R.
   private int equalToExpected() {
     long[] inverse = ofKey[0];
     long[] x = ofKey[1];

@@ -7,11 +7,11 @@ import java.math.BigInteger;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/// Lane by lane against big numbers, at the ends of what limbs may be.
+/// Compares each lane with `BigInteger` arithmetic, including at the limb bounds.
 final class FieldLanesTest {
   private static final BigInteger P = BaseMultiples.P;
 
-  // How many tight numbers the limbs are a sum of.
+  // Limb bounds, as multiples of the tight bound.
   private static final int TIGHT = 1;
   private static final int LOOSE = 2;
   private static final int WIDE = 3;
