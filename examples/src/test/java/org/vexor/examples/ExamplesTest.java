@@ -29,56 +29,56 @@ final class ExamplesTest {
       socket.setSoTimeout(10_000);
       byte[] hello = "hello".getBytes(StandardCharsets.UTF_8);
       socket.send(new DatagramPacket(hello, hello.length, InetAddress.getLoopbackAddress(), port));
-      var back = new DatagramPacket(new byte[100], 100);
-      socket.receive(back);
+      var reply = new DatagramPacket(new byte[100], 100);
+      socket.receive(reply);
       assertEquals(
-          "hello", new String(back.getData(), 0, back.getLength(), StandardCharsets.UTF_8));
+          "hello", new String(reply.getData(), 0, reply.getLength(), StandardCharsets.UTF_8));
     }
   }
 
   @Test
-  void echoAnswers() throws IOException {
-    try (var echo = Started.start(Echo.class, ANY)) {
+  void echoReplies() throws IOException {
+    try (var echo = ChildProcess.start(Echo.class, ANY)) {
       assertEchoes(echo.port("echo on"));
     }
   }
 
   @Test
-  void nettyEchoAnswers() throws IOException {
-    try (var echo = Started.start(NettyEcho.class, ANY)) {
+  void nettyEchoReplies() throws IOException {
+    try (var echo = ChildProcess.start(NettyEcho.class, ANY)) {
       assertEchoes(echo.port("echo on"));
     }
   }
 
   @Test
-  void nettyFindsAName() throws Exception {
+  void nettyDnsResolvesName() throws Exception {
     try (var server = new NameServer();
-        var client = Started.start(NettyDns.class, ANY, server.address(), "vexor.example")) {
+        var client = ChildProcess.start(NettyDns.class, ANY, server.address(), "vexor.example")) {
       assertTrue(client.line("vexor.example").endsWith("/192.0.2.7"));
       client.assertEndsQuietly();
     }
   }
 
   @Test
-  void aDatagramGoesThroughAProxyAndBack(@TempDir Path folder) throws Exception {
-    try (var echo = Started.start(Echo.class, ANY);
+  void aDatagramGoesThroughAProxyAndBack(@TempDir Path directory) throws Exception {
+    try (var echo = ChildProcess.start(Echo.class, ANY);
         var proxy =
-            Started.start(
+            ChildProcess.start(
                 Main.class,
                 "proxy",
                 "--listen",
                 ANY,
                 "--self-signed",
-                folder,
+                directory,
                 "--allow",
                 "127.0.0.0/8",
                 "--status-socket",
                 "none");
         var client =
-            Started.start(
+            ChildProcess.start(
                 ThroughProxy.class,
                 "https://127.0.0.1:" + proxy.port("proxy on"),
-                folder.resolve("ca.pem"),
+                directory.resolve("ca.pem"),
                 "127.0.0.1:" + echo.port("echo on"))) {
       assertEquals("response: hello", client.line("response"));
       client.assertEndsQuietly();
@@ -88,18 +88,18 @@ final class ExamplesTest {
   @Test
   void nodesOfAClusterAreListed() throws Exception {
     try (var entrypoint =
-            Started.start(
+            ChildProcess.start(
                 Main.class, "gossip", "serve", "--bind", "127.0.0.1:24817", "--shred-version", 7);
         var _ = entrypoint.port("127.0.0.1") > 0 ? entrypoint : null;
-        var nodes = Started.start(ClusterNodes.class, "127.0.0.1:24817", 3)) {
+        var nodes = ChildProcess.start(ClusterNodes.class, "127.0.0.1:24817", 3)) {
       assertTrue(nodes.line("gossips on").endsWith("127.0.0.1:24817"));
       nodes.assertEndsQuietly();
     }
   }
 
   @Test
-  void blocksComeOutOfACapture() throws Exception {
-    try (var blocks = Started.start(CaptureBlocks.class, Fixtures.solana(SHREDS))) {
+  void readsBlocksFromCapture() throws Exception {
+    try (var blocks = ChildProcess.start(CaptureBlocks.class, Fixtures.solana(SHREDS))) {
       assertTrue(blocks.line("slot").contains("1280 transactions, 1280 with valid signatures"));
       blocks.assertEndsQuietly();
     }
@@ -109,9 +109,9 @@ final class ExamplesTest {
   void blocksFlowToASubscriber() throws IOException {
     byte[] key = Files.readAllBytes(Fixtures.solana("firedancer/demo-shreds.key"));
     var leader = Pubkey.of(Arrays.copyOfRange(key, key.length - Pubkey.LENGTH, key.length));
-    try (var flow = Started.start(BlockFlow.class, ANY, 6051, leader);
+    try (var flow = ChildProcess.start(BlockFlow.class, ANY, 6051, leader);
         var _ =
-            Started.start(
+            ChildProcess.start(
                 Main.class,
                 "shreds",
                 "replay",

@@ -37,16 +37,16 @@ final class NameServer implements AutoCloseable {
     }
   }
 
-  private static byte[] answer(ByteBuffer question) {
+  private static byte[] answer(ByteBuffer query) {
     int end = HEADER;
-    while (question.get(end) != 0) {
-      end += 1 + question.get(end);
+    while (query.get(end) != 0) {
+      end += 1 + query.get(end);
     }
-    boolean isKnown = question.getShort(end + 1) == TYPE_A;
-    ByteBuffer answer = ByteBuffer.allocate(end + 5 + (isKnown ? 16 : 0));
-    answer.put(0, question, 0, end + 5).position(end + 5);
-    answer.putShort(2, (short) 0x8180).putShort(6, (short) (isKnown ? 1 : 0)).putInt(8, 0);
-    if (isKnown) {
+    boolean isTypeA = query.getShort(end + 1) == TYPE_A;
+    ByteBuffer answer = ByteBuffer.allocate(end + 5 + (isTypeA ? 16 : 0));
+    answer.put(0, query, 0, end + 5).position(end + 5);
+    answer.putShort(2, (short) 0x8180).putShort(6, (short) (isTypeA ? 1 : 0)).putInt(8, 0);
+    if (isTypeA) {
       answer.putShort((short) 0xc00c).putShort((short) TYPE_A).putShort((short) 1);
       answer.putInt(60).putShort((short) ADDRESS.length).put(ADDRESS);
     }

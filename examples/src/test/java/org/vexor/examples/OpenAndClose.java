@@ -21,42 +21,42 @@ import org.vexor.turbine.verify.SlotLeaders;
 /// threads, descriptors and memory. Arguments: CLASS_NAME and, if it needs one, the address to
 /// connect to.
 final class OpenAndClose {
-  private static final int FIRST_ROUNDS = 3;
+  private static final int WARM_UP_ROUNDS = 3;
   private static final int ROUNDS = 8;
   private static final int BATCHES = 6;
-  private static final int LITTLE_KB = 512;
+  private static final int NEGLIGIBLE_KB = 512;
 
   /// Opens the entry point, and returns only when it is open.
-  private interface Opening {
+  private interface Opener {
     AutoCloseable open() throws IOException;
   }
 
   public static void main(String[] arguments) throws Exception {
-    Opening opening = opening(arguments);
+    Opener opener = opener(arguments);
     Set<String> before = threads();
-    for (int i = 0; i < FIRST_ROUNDS; i++) {
-      opening.open().close();
+    for (int i = 0; i < WARM_UP_ROUNDS; i++) {
+      opener.open().close();
     }
     long files = files();
     // The JVM occasionally grows by megabytes, but a leak grows in every batch.
-    long moreMemoryKb = Long.MAX_VALUE;
-    for (int batch = 0; batch < BATCHES && moreMemoryKb > LITTLE_KB; batch++) {
+    long growthKb = Long.MAX_VALUE;
+    for (int batch = 0; batch < BATCHES && growthKb > NEGLIGIBLE_KB; batch++) {
       long memoryKb = memoryKb();
       for (int i = 0; i < ROUNDS; i++) {
-        opening.open().close();
+        opener.open().close();
       }
-      moreMemoryKb = Math.min(moreMemoryKb, moreMemoryKb(memoryKb));
+      growthKb = Math.min(growthKb, growthKb(memoryKb));
     }
-    long moreFiles = files() - files;
-    try (var _ = opening.open()) {
-      System.out.println("threads " + without(before));
+    long leakedFiles = files() - files;
+    try (var _ = opener.open()) {
+      System.out.println("threads " + threadsSince(before));
     }
-    System.out.println("threads left " + left(before));
-    System.out.println("files left " + moreFiles);
-    System.out.println("KB left by each " + moreMemoryKb);
+    System.out.println("threads left " + leakedThreads(before));
+    System.out.println("files left " + leakedFiles);
+    System.out.println("KB left by each " + growthKb);
   }
 
-  private static Opening opening(String... arguments) {
+  private static Opener opener(String... arguments) {
     return switch (arguments[0]) {
       case "UdpPort" -> () -> UdpPort.open("127.0.0.1:0", (_, _) -> {});
       case "Blocks" ->
@@ -71,18 +71,18 @@ final class OpenAndClose {
     };
   }
 
-  private static Set<String> without(Set<String> before) {
+  private static Set<String> threadsSince(Set<String> before) {
     Set<String> now = threads();
     now.removeAll(before);
     return now;
   }
 
   /// Returns the leaked threads. A joined thread can stay visible for a moment, so this retries.
-  private static Set<String> left(Set<String> before) {
-    for (int i = 0; i < 100 && !without(before).isEmpty(); i++) {
+  private static Set<String> leakedThreads(Set<String> before) {
+    for (int i = 0; i < 100 && !threadsSince(before).isEmpty(); i++) {
       LockSupport.parkNanos(50_000_000);
     }
-    return without(before);
+    return threadsSince(before);
   }
 
   /// Returns the thread names, without those that the JDK, Netty and Corretto manage.
@@ -105,14 +105,14 @@ final class OpenAndClose {
 
   /// Returns the memory growth per round, once it has settled. Frames are freed by the garbage
   /// collector, and the JDK's `HttpClient` threads can take seconds to end.
-  private static long moreMemoryKb(long before) throws IOException {
-    long more = Long.MAX_VALUE;
-    for (int i = 0; i < 100 && more > LITTLE_KB; i++) {
+  private static long growthKb(long before) throws IOException {
+    long perRoundKb = Long.MAX_VALUE;
+    for (int i = 0; i < 100 && perRoundKb > NEGLIGIBLE_KB; i++) {
       System.gc();
       LockSupport.parkNanos(50_000_000);
-      more = (memoryKb() - before) / ROUNDS;
+      perRoundKb = (memoryKb() - before) / ROUNDS;
     }
-    return more;
+    return perRoundKb;
   }
 
   /// Returns the virtual memory size, which covers both malloc and mmap. The JVM reserves its heap

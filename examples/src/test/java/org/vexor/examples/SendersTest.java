@@ -36,20 +36,21 @@ final class SendersTest {
   private final Keypair payer = Keypair.generate();
   private final Pubkey to = Keypair.generate().publicKey();
   private Path key;
-  private Started cluster;
+  private ChildProcess cluster;
   private String url;
   private ClusterRpc rpc;
 
   @BeforeAll
-  void start(@TempDir Path folder) throws Exception {
-    key = folder.resolve("payer.json");
+  void start(@TempDir Path directory) throws Exception {
+    key = directory.resolve("payer.json");
     KeypairFile.write(key, payer, false);
     // Slow enough for busy machines.
-    cluster = Started.start(Main.class, "localnet", "--nodes=2", "--tps=0", "--slot-ms=500");
+    cluster = ChildProcess.start(Main.class, "localnet", "--nodes=2", "--tps=0", "--slot-ms=500");
     url = "http://127.0.0.1:" + cluster.port("//127.0.0.1");
     rpc = new ClusterRpc(new RpcClient(URI.create(url), Duration.ofSeconds(20)));
-    for (int look = 0; rpc.balance(payer.publicKey()) == 0; look++) {
-      if (look % 200 == 0) { // retry, since the last airdrop may have expired while the machine was stalled
+    for (int attempt = 0; rpc.balance(payer.publicKey()) == 0; attempt++) {
+      if (attempt % 200
+          == 0) { // retry, since the last airdrop may have expired while the machine was stalled
         rpc.client().call("requestAirdrop", payer.publicKey().toString(), SOL);
       }
       LockSupport.parkNanos(50_000_000);
@@ -57,14 +58,14 @@ final class SendersTest {
   }
 
   @AfterAll
-  void end() {
+  void stop() {
     rpc.client().close();
     cluster.close();
   }
 
   @Test
   void aTransferLands() throws Exception {
-    try (var sender = Started.start(SendTransfer.class, url, key, to)) {
+    try (var sender = ChildProcess.start(SendTransfer.class, url, key, to)) {
       assertTrue(sender.line("slot").startsWith("landed in slot "));
       sender.assertEndsQuietly();
     }
@@ -74,7 +75,7 @@ final class SendersTest {
   @Test
   void anEmbeddedNodePrintsFinalizedTransactions(@TempDir Path ledger) throws Exception {
     String entrypoint = rpc.client().call("getClusterNodes").path(0).path("gossip").asText();
-    try (var node = Started.start(EmbeddedNode.class, entrypoint, url, ledger)) {
+    try (var node = ChildProcess.start(EmbeddedNode.class, entrypoint, url, ledger)) {
       var line = new FutureTask<>(() -> node.line("["));
       Thread.startVirtualThread(line);
       List<String> sent = new ArrayList<>();
@@ -91,21 +92,21 @@ final class SendersTest {
 
   @Test
   void aTransferOfSavaLands() throws Exception {
-    try (var sender = Started.start(SavaTransfer.class, url, key, to)) {
+    try (var sender = ChildProcess.start(SavaTransfer.class, url, key, to)) {
       assertTrue(sender.line("SEEN").endsWith(" SEEN "));
       sender.assertEndsQuietly();
     }
   }
 
   @Test
-  void nothingOfASenderStays() throws Exception {
-    try (var sender = Started.start(OpenAndClose.class, "ClusterSender", url)) {
-      LeavesNothingTest.assertLeavesNothing(sender, "landing", "tpu-client");
+  void clusterSenderDoesNotLeak() throws Exception {
+    try (var sender = ChildProcess.start(OpenAndClose.class, "ClusterSender", url)) {
+      LeavesNothingTest.assertNoLeaks(sender, "landing", "tpu-client");
     }
   }
 
   @Test
-  void savaReadsAndSignsWhatVexorMakes() {
+  void savaSignsAndParsesVexorTransactions() {
     var signer = Sava.signer(Sava.signer(payer));
     var message =
         new MessageBuilder(payer.publicKey())

@@ -52,18 +52,18 @@ public final class Base58 {
     byte[] text = new byte[zeros + length * 7 / 5 + LIMB_DIGITS];
     int start = text.length;
     for (int first = 0; first < words.length; ) {
-      long rest = 0;
+      long remainder = 0;
       for (int i = first; i < words.length; i++) {
-        long value = rest << 32 | Integer.toUnsignedLong(words[i]);
+        long value = remainder << 32 | Integer.toUnsignedLong(words[i]);
         words[i] = (int) (value / LIMB);
-        rest = value % LIMB;
+        remainder = value % LIMB;
       }
       if (words[first] == 0) {
         first++;
       }
       for (int i = 0; i < LIMB_DIGITS && start > 0; i++) {
-        text[--start] = ALPHABET[(int) (rest % 58)];
-        rest /= 58;
+        text[--start] = ALPHABET[(int) (remainder % 58)];
+        remainder /= 58;
       }
     }
     while (start < text.length && text[start] == '1') {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 final class Base58Test {
   @Test
-  void agreesWithPublishedVectors() {
+  void matchesPublishedVectors() {
     assertEquals("", Base58.encode(new byte[0]));
     assertEquals("2NEpo7TZRRrLZSi2U", Base58.encode(ascii("Hello World!")));
     assertEquals(
@@ -27,7 +27,7 @@ final class Base58Test {
   }
 
   @Property(tries = 500)
-  void encodesAsLongDivisionDoesAndReadsItBack(@ForAll @Size(max = 80) byte[] bytes) {
+  void matchesLongDivisionAndRoundTrips(@ForAll @Size(max = 80) byte[] bytes) {
     String text = Base58.encode(bytes);
     assertEquals(model(bytes), text);
     assertArrayEquals(bytes, Base58.decode(text));
@@ -35,20 +35,20 @@ final class Base58Test {
   }
 
   @Test
-  void readsTheLargestAndTheLongestInput() {
+  void roundTripsLargestValueAndLongestInput() {
     byte[] ones = new byte[64];
     Arrays.fill(ones, (byte) 0xff);
     assertArrayEquals(ones, Base58.decode(Base58.encode(ones), 64));
-    byte[] most = new byte[Base58.MAX_BYTES];
-    Arrays.fill(most, (byte) 0xff);
-    assertArrayEquals(most, Base58.decode(Base58.encode(most)));
+    byte[] longest = new byte[Base58.MAX_BYTES];
+    Arrays.fill(longest, (byte) 0xff);
+    assertArrayEquals(longest, Base58.decode(Base58.encode(longest)));
   }
 
   @Test
-  void refusesForeignCharactersAndOtherLengthsWithTheText() {
+  void rejectsInvalidCharactersAndWrongLengths() {
     for (String bad : new String[] {"0", "O", "I", "l", "ab c", "\u0141", "2NEp+"}) {
-      var fault = assertThrows(IllegalArgumentException.class, () -> Base58.decode(bad));
-      assertTrue(fault.toString().contains(bad), fault.toString());
+      var error = assertThrows(IllegalArgumentException.class, () -> Base58.decode(bad));
+      assertTrue(error.toString().contains(bad), error.toString());
     }
     assertThrows(IllegalArgumentException.class, () -> Base58.decode("1".repeat(31), 32));
     assertThrows(IllegalArgumentException.class, () -> Base58.decode("1".repeat(33), 32));
@@ -56,7 +56,7 @@ final class Base58Test {
   }
 
   @FuzzTest(maxDuration = "10s")
-  void everyTextIsReadExactlyOrRefused(FuzzedDataProvider data) {
+  void anyStringRoundTripsOrIsRejected(FuzzedDataProvider data) {
     String text = data.consumeRemainingAsString();
     byte[] bytes;
     try {

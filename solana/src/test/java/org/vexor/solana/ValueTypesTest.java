@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 final class ValueTypesTest {
   @Test
-  void neitherTheSourceNorAHandedOutArrayReachesTheValue() {
+  void copiesArraysDefensively() {
     byte[] source = new byte[32];
     Pubkey key = Pubkey.of(source);
     source[0] = 1;
@@ -25,7 +25,7 @@ final class ValueTypesTest {
   }
 
   @Property(tries = 100)
-  void everyWayInAndOutGivesTheSameValue(@ForAll @Size(70) byte[] source) {
+  void allConversionsRoundTrip(@ForAll @Size(70) byte[] source) {
     Signature signature = Signature.of(source, 3);
     assertEquals(signature, Signature.of(MemorySegment.ofArray(source), 3));
     assertEquals(signature, Signature.fromBase58(signature.toString()));
@@ -41,7 +41,7 @@ final class ValueTypesTest {
   }
 
   @Test
-  void ordersByUnsignedBytesAndTellsTypesApart() {
+  void comparesUnsignedAndDistinguishesTypes() {
     byte[] high = new byte[32];
     high[0] = (byte) 0x80;
     byte[] low = new byte[32];
@@ -51,14 +51,14 @@ final class ValueTypesTest {
   }
 
   @Test
-  void refusesOtherLengths() {
+  void rejectsWrongLengths() {
     assertThrows(IllegalArgumentException.class, () -> Hash.of(new byte[31]));
     assertThrows(IndexOutOfBoundsException.class, () -> Hash.of(new byte[32], 1));
     assertThrows(IllegalArgumentException.class, () -> Signature.fromBase58("1".repeat(32)));
   }
 
   @Test
-  void epochsWithoutWarmUpDivide() {
+  void epochsWithoutWarmupHaveEqualLength() {
     Epochs epochs = Epochs.PUBLIC_CLUSTERS;
     assertEquals(949, epochs.epoch(410_010_000));
     assertEquals(410_010_000 - 949L * 432_000, epochs.slotIndex(410_010_000));
@@ -66,7 +66,7 @@ final class ValueTypesTest {
   }
 
   @Test
-  void epochsWithWarmUpDoubleUntilFullAndLeaveNoGap() {
+  void warmupEpochsDoubleInLengthAndAreContiguous() {
     for (long perEpoch : new long[] {32, 100, 8192, 432_000}) {
       Epochs epochs = new Epochs(perEpoch, true);
       long next = 0;

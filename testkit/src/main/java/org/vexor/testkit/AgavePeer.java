@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Assumptions;
 /// A child process that runs one of the test programs built on Agave's crates (`peers/agave`). The
 /// programs print JSON lines.
 public final class AgavePeer implements AutoCloseable {
-  private static final long PATIENCE_SECONDS = 30;
+  private static final long TIMEOUT_SECONDS = 30;
 
   private final Process process;
   private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
@@ -54,7 +54,7 @@ public final class AgavePeer implements AutoCloseable {
 
   /// Waits for the next line that contains `text`.
   public String await(String text) throws InterruptedException {
-    long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     while (true) {
       String line = lines.poll(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
       if (line == null) {

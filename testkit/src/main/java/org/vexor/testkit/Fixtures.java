@@ -40,10 +40,10 @@ public final class Fixtures {
 
   /// Returns the reason why the external fixtures are unavailable, if they are.
   public static Optional<String> missing() {
-    Path folder = root().resolve("solana");
-    return Files.isDirectory(folder)
+    Path directory = root().resolve("solana");
+    return Files.isDirectory(directory)
         ? Optional.empty()
-        : Optional.of("no fixtures in " + folder + "; to run this test: -D" + PROPERTY + "=DIR");
+        : Optional.of("no fixtures in " + directory + "; to run this test: -D" + PROPERTY + "=DIR");
   }
 
   /// Tests run in their module's directory, or in the repository root.

@@ -10,28 +10,28 @@ import supranational.blst.P1;
 
 /// Loads the native blst library, which its jar provides for Linux, macOS and Windows.
 public final class BlsLibrary {
-  private static final String FOLDER = "/blst@";
+  private static final String EXTRACTION_DIRECTORY = "/blst@";
 
-  private static final Optional<String> FAULT = tryLoad();
+  private static final Optional<String> LOAD_ERROR = tryLoad();
 
   private BlsLibrary() {}
 
   /// Returns why the library could not be loaded, or empty if BLS is available.
   public static Optional<String> fault() {
-    return FAULT;
+    return LOAD_ERROR;
   }
 
   /// @throws IllegalStateException if the library could not be loaded
   static void load() {
-    if (FAULT.isPresent()) {
-      throw new IllegalStateException("cannot load the BLS library: " + FAULT.get());
+    if (LOAD_ERROR.isPresent()) {
+      throw new IllegalStateException("cannot load the BLS library: " + LOAD_ERROR.get());
     }
   }
 
   private static Optional<String> tryLoad() {
     try {
       var _ = new P1();
-      tidy();
+      deleteExtractedFile();
       return Optional.empty();
     } catch (LinkageError | RuntimeException e) {
       Throwable cause = e.getCause();
@@ -41,10 +41,10 @@ public final class BlsLibrary {
 
   /// Deletes the extracted library. blst does so only on a clean exit, but Linux allows deleting a
   /// loaded file at once, so that a crash leaves nothing behind.
-  private static void tidy() {
+  private static void deleteExtractedFile() {
     try (Stream<String> maps = Files.lines(Path.of("/proc/self/maps"))) {
       List<Path> files =
-          maps.filter(line -> line.contains(FOLDER))
+          maps.filter(line -> line.contains(EXTRACTION_DIRECTORY))
               .map(line -> Path.of(line.substring(line.indexOf('/'))))
               .distinct()
               .toList();

@@ -13,9 +13,9 @@ public final class BlsSecretKey {
   /// The length of a secret key in bytes.
   public static final int LENGTH = 32;
 
-  private static final byte[] DERIVATION =
+  private static final byte[] DERIVATION_MESSAGE =
       "bls-key-derive-alpenglow".getBytes(StandardCharsets.US_ASCII);
-  private static final byte[] POSSESSION = "ALPENGLOW".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] POSSESSION_PREFIX = "ALPENGLOW".getBytes(StandardCharsets.US_ASCII);
 
   private final SecretKey scalar;
   private final BlsPublicKey publicKey;
@@ -43,7 +43,7 @@ public final class BlsSecretKey {
   ///
   /// @throws IllegalStateException if `voter` was destroyed
   public static BlsSecretKey derive(Keypair voter) {
-    byte[] secret = voter.sign(DERIVATION).bytes();
+    byte[] secret = voter.sign(DERIVATION_MESSAGE).bytes();
     BlsSecretKey key = generate(secret);
     Arrays.fill(secret, (byte) 0);
     return key;
@@ -56,25 +56,26 @@ public final class BlsSecretKey {
 
   /// Signs a message.
   public BlsSignature sign(byte[] message) {
-    return sign(message, BlsSignature.MESSAGES);
+    return sign(message, BlsSignature.SIGNATURE_DOMAIN);
   }
 
   /// Creates the proof of possession that the vote program requires to register this key for a vote
   /// account.
   public BlsSignature provePossession(Pubkey voteAccount) {
-    return sign(possessionOf(voteAccount, publicKey), BlsSignature.POSSESSIONS);
+    return sign(possessionMessage(voteAccount, publicKey), BlsSignature.POSSESSION_DOMAIN);
   }
 
   private BlsSignature sign(byte[] message, String domain) {
     return new BlsSignature(new P2().hash_to(message, domain).sign_with(scalar));
   }
 
-  static byte[] possessionOf(Pubkey voteAccount, BlsPublicKey key) {
+  static byte[] possessionMessage(Pubkey voteAccount, BlsPublicKey key) {
     byte[] message =
-        Arrays.copyOf(POSSESSION, POSSESSION.length + Pubkey.LENGTH + BlsPublicKey.LENGTH);
-    voteAccount.copyTo(message, POSSESSION.length);
+        Arrays.copyOf(
+            POSSESSION_PREFIX, POSSESSION_PREFIX.length + Pubkey.LENGTH + BlsPublicKey.LENGTH);
+    voteAccount.copyTo(message, POSSESSION_PREFIX.length);
     System.arraycopy(
-        key.bytes(), 0, message, POSSESSION.length + Pubkey.LENGTH, BlsPublicKey.LENGTH);
+        key.bytes(), 0, message, POSSESSION_PREFIX.length + Pubkey.LENGTH, BlsPublicKey.LENGTH);
     return message;
   }
 

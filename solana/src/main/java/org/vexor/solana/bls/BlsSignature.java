@@ -17,8 +17,8 @@ public final class BlsSignature {
   /// The length of the uncompressed encoding, used in Votor messages.
   public static final int LENGTH = 192;
 
-  static final String MESSAGES = "BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_POP_";
-  static final String POSSESSIONS = "BLS_POP_BLS12381G2_XMD:SHA-256_SSWU_RO_POP_";
+  static final String SIGNATURE_DOMAIN = "BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_POP_";
+  static final String POSSESSION_DOMAIN = "BLS_POP_BLS12381G2_XMD:SHA-256_SSWU_RO_POP_";
 
   private static final int COMPRESSED_BIT = 0x80;
 
@@ -66,24 +66,24 @@ public final class BlsSignature {
 
   /// Verifies this signature of `message` against a key or aggregate key.
   public boolean verifies(BlsPublicKey key, byte[] message) {
-    return equation().of(key, message).holds();
+    return pairingCheck().add(key, message).isValid();
   }
 
   /// Verifies an aggregate over two messages, each with its own key or aggregate key.
   public boolean verifies(BlsPublicKey key, byte[] message, BlsPublicKey other, byte[] second) {
-    return equation().of(key, message).of(other, second).holds();
+    return pairingCheck().add(key, message).add(other, second).isValid();
   }
 
   /// Verifies a proof of possession of `key` for a vote account, as the vote program does when the
   /// key is registered.
   public boolean provesPossession(BlsPublicKey key, Pubkey voteAccount) {
-    return new Equation(point, POSSESSIONS)
-        .of(key, BlsSecretKey.possessionOf(voteAccount, key))
-        .holds();
+    return new PairingCheck(point, POSSESSION_DOMAIN)
+        .add(key, BlsSecretKey.possessionMessage(voteAccount, key))
+        .isValid();
   }
 
-  private Equation equation() {
-    return new Equation(point, MESSAGES);
+  private PairingCheck pairingCheck() {
+    return new PairingCheck(point, SIGNATURE_DOMAIN);
   }
 
   /// Returns the uncompressed encoding.
@@ -113,22 +113,22 @@ public final class BlsSignature {
 
   /// The pairing check: the product of e(key, H(message)) over all messages and e(-generator,
   /// signature) must be one.
-  private static final class Equation {
+  private static final class PairingCheck {
     private final Pairing product;
     private final String domain;
 
-    private Equation(P2_Affine signature, String domain) {
+    private PairingCheck(P2_Affine signature, String domain) {
       this.domain = domain;
       product = new Pairing(true, domain);
       product.raw_aggregate(signature, new P1_Affine(P1_Affine.generator().to_jacobian().neg()));
     }
 
-    private Equation of(BlsPublicKey key, byte[] message) {
+    private PairingCheck add(BlsPublicKey key, byte[] message) {
       product.raw_aggregate(new P2().hash_to(message, domain).to_affine(), key.point());
       return this;
     }
 
-    private boolean holds() {
+    private boolean isValid() {
       product.commit();
       return product.finalverify();
     }

@@ -40,28 +40,28 @@ public final class CastVotes {
   public Joining add(Vote vote) {
     return switch (vote.kind()) {
       case NOTARIZE, GENESIS -> notarize(vote.blockId().orElseThrow());
-      case NOTARIZE_FALLBACK -> fallBack(vote.blockId().orElseThrow());
+      case NOTARIZE_FALLBACK -> notarizeFallback(vote.blockId().orElseThrow());
       case SKIP -> {
-        boolean before = skipped;
-        skipped = before || !(notarized.isPresent() || skipFallback || finalized);
-        yield joining(before, skipped);
+        boolean wasCast = skipped;
+        skipped = wasCast || !(notarized.isPresent() || skipFallback || finalized);
+        yield result(wasCast, skipped);
       }
       case SKIP_FALLBACK -> {
-        boolean before = skipFallback;
-        skipFallback = before || !(skipped || finalized);
-        yield joining(before, skipFallback);
+        boolean wasCast = skipFallback;
+        skipFallback = wasCast || !(skipped || finalized);
+        yield result(wasCast, skipFallback);
       }
       case FINALIZE -> {
-        boolean before = finalized;
-        finalized = before || !isBad();
-        yield joining(before, finalized);
+        boolean wasCast = finalized;
+        finalized = wasCast || !isBad();
+        yield result(wasCast, finalized);
       }
     };
   }
 
   private Joining notarize(Hash block) {
     if (notarized.isPresent()) {
-      return joining(notarized.get().equals(block), false);
+      return result(notarized.get().equals(block), false);
     }
     if (skipped || fallbacks.contains(block)) {
       return Joining.CONTRADICTING;
@@ -70,7 +70,7 @@ public final class CastVotes {
     return Joining.NEW;
   }
 
-  private Joining fallBack(Hash block) {
+  private Joining notarizeFallback(Hash block) {
     if (fallbacks.contains(block)) {
       return Joining.REPEATED;
     }
@@ -83,8 +83,8 @@ public final class CastVotes {
     return Joining.NEW;
   }
 
-  private static Joining joining(boolean before, boolean now) {
-    return before ? Joining.REPEATED : now ? Joining.NEW : Joining.CONTRADICTING;
+  private static Joining result(boolean wasCast, boolean isCast) {
+    return wasCast ? Joining.REPEATED : isCast ? Joining.NEW : Joining.CONTRADICTING;
   }
 
   /// Returns whether an initial vote, to notarize or to skip, has been cast.

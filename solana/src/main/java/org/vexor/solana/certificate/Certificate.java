@@ -74,23 +74,28 @@ public record Certificate(
     if (!kind.isReached(stake, ranks.totalStake())) {
       return new CertificateCheck(Verdict.TOO_LITTLE_STAKE, stake);
     }
-    byte[] first = new Vote(kind.votes(), slot, blockId).payload(shredVersion);
-    byte[] second =
+    byte[] primaryPayload = new Vote(kind.votes(), slot, blockId).payload(shredVersion);
+    byte[] fallbackPayload =
         kind.fallbacks()
             .map(other -> new Vote(other, slot, blockId).payload(shredVersion))
-            .orElse(first);
-    boolean signed = signedBy(ranks.keyOf(votes), first, ranks.keyOf(fallbacks), second);
+            .orElse(primaryPayload);
+    boolean signed =
+        signedBy(ranks.keyOf(votes), primaryPayload, ranks.keyOf(fallbacks), fallbackPayload);
     return new CertificateCheck(signed ? Verdict.VALID : Verdict.FORGED, stake);
   }
 
   private boolean signedBy(
-      Optional<BlsPublicKey> voters, byte[] first, Optional<BlsPublicKey> others, byte[] second) {
-    if (voters.isPresent() && others.isPresent()) {
-      return signature.verifies(voters.get(), first, others.get(), second);
+      Optional<BlsPublicKey> primaryKey,
+      byte[] primaryPayload,
+      Optional<BlsPublicKey> fallbackKey,
+      byte[] fallbackPayload) {
+    if (primaryKey.isPresent() && fallbackKey.isPresent()) {
+      return signature.verifies(
+          primaryKey.get(), primaryPayload, fallbackKey.get(), fallbackPayload);
     }
-    return voters.isPresent()
-        ? signature.verifies(voters.get(), first)
-        : others.isPresent() && signature.verifies(others.get(), second);
+    return primaryKey.isPresent()
+        ? signature.verifies(primaryKey.get(), primaryPayload)
+        : fallbackKey.isPresent() && signature.verifies(fallbackKey.get(), fallbackPayload);
   }
 
   @Override

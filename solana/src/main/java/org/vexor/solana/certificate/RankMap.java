@@ -16,18 +16,18 @@ import org.vexor.solana.bls.KeySum;
 
 /// An epoch's validator set in rank order, which certificate bitmaps index. Immutable.
 public final class RankMap {
-  private static final int MOST = 0xffff;
-  private static final int MOST_ADMITTED = 2_000;
+  private static final int MAX_VALIDATORS = 0xffff;
+  private static final int MAX_ADMITTED = 2_000;
 
   private final long epoch;
   private final List<RankedValidator> validators;
   private final Map<Pubkey, Integer> ranks = new HashMap<>();
   private final long totalStake;
   private final GroupedKeys keys;
-  private final KeySum all;
+  private final KeySum totalKey;
 
   private RankMap(long epoch, List<RankedValidator> validators) {
-    if (validators.isEmpty() || validators.size() > MOST) {
+    if (validators.isEmpty() || validators.size() > MAX_VALIDATORS) {
       throw new IllegalArgumentException(
           "invalid rank map size: " + validators.size() + " validators");
     }
@@ -42,9 +42,9 @@ public final class RankMap {
     }
     totalStake = total;
     keys = new GroupedKeys(this.validators);
-    var everybody = new BitSet(this.validators.size());
-    everybody.set(0, this.validators.size());
-    all = keys.sum(everybody);
+    var allRanks = new BitSet(this.validators.size());
+    allRanks.set(0, this.validators.size());
+    totalKey = keys.sum(allRanks);
   }
 
   /// Creates a map from validators that are already in rank order, as returned by RPC.
@@ -65,7 +65,7 @@ public final class RankMap {
         validators.stream()
             .map(RankedValidator::stake)
             .sorted(Comparator.reverseOrder())
-            .skip(MOST_ADMITTED)
+            .skip(MAX_ADMITTED)
             .findFirst()
             .orElse(0L);
     List<RankedValidator> admitted =
@@ -129,6 +129,6 @@ public final class RankMap {
     var absent = new BitSet(validators.size());
     absent.set(0, validators.size());
     absent.andNot(members);
-    return all.without(keys.sum(absent)).key();
+    return totalKey.without(keys.sum(absent)).key();
   }
 }

@@ -10,8 +10,8 @@ import java.util.Optional;
 /// Format 0 has one bit per rank. Format 1 has five base-3 digits per byte, least significant
 /// first: 0 for no vote, 1 for primary and 2 for fallback.
 public final class Signers {
-  private static final int HEADER = 3;
-  private static final int DIGITS = 5;
+  private static final int HEADER_BYTES = 3;
+  private static final int BASE3_DIGITS_PER_BYTE = 5;
 
   private final int length;
   private final BitSet votes;
@@ -43,25 +43,25 @@ public final class Signers {
   ///
   /// @return empty if the format is unknown or the length does not match the header
   public static Optional<Signers> parse(byte[] bytes) {
-    if (bytes.length < HEADER) {
+    if (bytes.length < HEADER_BYTES) {
       return Optional.empty();
     }
     int length = (bytes[1] & 0xff) | (bytes[2] & 0xff) << 8;
     int perByte =
         switch (bytes[0]) {
           case 0 -> Byte.SIZE;
-          case 1 -> DIGITS;
+          case 1 -> BASE3_DIGITS_PER_BYTE;
           default -> 0;
         };
-    if (perByte == 0 || bytes.length - HEADER != (length + perByte - 1) / perByte) {
+    if (perByte == 0 || bytes.length - HEADER_BYTES != (length + perByte - 1) / perByte) {
       return Optional.empty();
     }
     var votes = new BitSet(length);
     var fallbacks = new BitSet();
     for (int rank = 0; rank < length; ) {
-      int rest = bytes[HEADER + rank / perByte] & 0xff;
+      int rest = bytes[HEADER_BYTES + rank / perByte] & 0xff;
       for (int end = Math.min(length, rank + perByte); rank < end; rank++) {
-        int radix = perByte == DIGITS ? 3 : 2;
+        int radix = perByte == BASE3_DIGITS_PER_BYTE ? 3 : 2;
         switch (rest % radix) {
           case 1 -> votes.set(rank);
           case 2 -> fallbacks.set(rank);
@@ -75,16 +75,16 @@ public final class Signers {
 
   /// Encodes the bitmap, in format 0 unless there are fallback votes.
   public byte[] bytes() {
-    boolean two = !fallbacks.isEmpty();
-    int perByte = two ? DIGITS : Byte.SIZE;
-    byte[] bytes = new byte[HEADER + (length + perByte - 1) / perByte];
-    bytes[0] = (byte) (two ? 1 : 0);
+    boolean base3 = !fallbacks.isEmpty();
+    int perByte = base3 ? BASE3_DIGITS_PER_BYTE : Byte.SIZE;
+    byte[] bytes = new byte[HEADER_BYTES + (length + perByte - 1) / perByte];
+    bytes[0] = (byte) (base3 ? 1 : 0);
     bytes[1] = (byte) length;
     bytes[2] = (byte) (length >> 8);
     for (int rank = length - 1; rank >= 0; rank--) {
-      int at = HEADER + rank / perByte;
+      int at = HEADER_BYTES + rank / perByte;
       int digit = fallbacks.get(rank) ? 2 : votes.get(rank) ? 1 : 0;
-      bytes[at] = (byte) ((bytes[at] & 0xff) * (two ? 3 : 2) + digit);
+      bytes[at] = (byte) ((bytes[at] & 0xff) * (base3 ? 3 : 2) + digit);
     }
     return bytes;
   }

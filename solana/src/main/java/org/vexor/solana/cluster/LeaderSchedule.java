@@ -14,12 +14,11 @@ import org.vexor.solana.random.WeightedIndex;
 
 /// The leader of each slot in a range, usually an epoch. Immutable.
 public final class LeaderSchedule {
-  private static final int NOBODY = 0;
+  private static final int NO_LEADER = 0;
 
   private final long firstSlot;
   private final int[] leaderOfSlot; // index into leaders
-  private final List<Optional<Pubkey>>
-      leaders; // preallocated, with the empty value first
+  private final List<Optional<Pubkey>> leaders; // preallocated, with the empty value first
 
   private LeaderSchedule(long firstSlot, int[] leaderOfSlot, List<Optional<Pubkey>> leaders) {
     this.firstSlot = firstSlot;
@@ -56,7 +55,7 @@ public final class LeaderSchedule {
     for (int slot = 0; slot < slots; slot += window) {
       Pubkey leader = sorted.get(index.sample(random)).identity();
       for (int i = slot; i < Math.min(slots, slot + window); i++) {
-        builder.lead(i, leader);
+        builder.assign(i, leader);
       }
     }
     return builder.build();
@@ -68,7 +67,7 @@ public final class LeaderSchedule {
   public static LeaderSchedule of(long firstSlot, List<Pubkey> leaders) {
     Builder builder = new Builder(firstSlot, leaders.size());
     for (int i = 0; i < leaders.size(); i++) {
-      builder.lead(i, leaders.get(i));
+      builder.assign(i, leaders.get(i));
     }
     return builder.build();
   }
@@ -77,7 +76,7 @@ public final class LeaderSchedule {
   public Optional<Pubkey> leader(long slot) {
     long index = slot - firstSlot;
     if (index < 0 || index >= leaderOfSlot.length) {
-      return leaders.get(NOBODY);
+      return leaders.get(NO_LEADER);
     }
     return leaders.get(leaderOfSlot[(int) index]);
   }
@@ -94,11 +93,11 @@ public final class LeaderSchedule {
 
   /// Returns the slots of `leader` in ascending order.
   public long[] slotsOf(Pubkey leader) {
-    int wanted = leaders.indexOf(Optional.of(leader));
+    int leaderIndex = leaders.indexOf(Optional.of(leader));
     long[] slots = new long[leaderOfSlot.length];
     int count = 0;
     for (int i = 0; i < leaderOfSlot.length; i++) {
-      if (leaderOfSlot[i] == wanted) {
+      if (leaderOfSlot[i] == leaderIndex) {
         slots[count++] = firstSlot + i;
       }
     }
@@ -110,7 +109,7 @@ public final class LeaderSchedule {
     private final long firstSlot;
     private final int[] leaderOfSlot;
     private final List<Optional<Pubkey>> leaders = new ArrayList<>(List.of(Optional.empty()));
-    private final Map<Pubkey, Integer> numbers = new HashMap<>();
+    private final Map<Pubkey, Integer> leaderIndexes = new HashMap<>();
 
     Builder(long firstSlot, int slots) {
       this.firstSlot = firstSlot;
@@ -119,15 +118,15 @@ public final class LeaderSchedule {
 
     /// Assigns a leader to the slot at `index`. Returns false, and changes nothing, if it has
     /// another leader.
-    boolean lead(int index, Pubkey leader) {
+    boolean assign(int index, Pubkey leader) {
       int number =
-          numbers.computeIfAbsent(
+          leaderIndexes.computeIfAbsent(
               leader,
               added -> {
                 leaders.add(Optional.of(added));
                 return leaders.size() - 1;
               });
-      if (leaderOfSlot[index] != NOBODY && leaderOfSlot[index] != number) {
+      if (leaderOfSlot[index] != NO_LEADER && leaderOfSlot[index] != number) {
         return false;
       }
       leaderOfSlot[index] = number;

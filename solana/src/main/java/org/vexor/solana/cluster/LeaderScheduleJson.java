@@ -67,7 +67,7 @@ public final class LeaderScheduleJson {
     var builder = new LeaderSchedule.Builder(firstSlot, slots);
     if (root.has(ENTRIES)) {
       for (JsonNode entry : root.path(ENTRIES)) {
-        lead(builder, entry.path("slot"), firstSlot, slots, key(entry.path("leader").asText()));
+        assign(builder, entry.path("slot"), firstSlot, slots, key(entry.path("leader").asText()));
       }
       return builder.build();
     }
@@ -83,7 +83,7 @@ public final class LeaderScheduleJson {
         throw new IllegalArgumentException("the slots of " + key + " are not an array");
       }
       for (JsonNode index : leader.getValue()) {
-        lead(builder, index, 0, slots, key);
+        assign(builder, index, 0, slots, key);
       }
     }
     return builder.build();
@@ -93,17 +93,18 @@ public final class LeaderScheduleJson {
     return Pubkey.fromBase58(text);
   }
 
-  private static void lead(
+  private static void assign(
       LeaderSchedule.Builder builder, JsonNode slot, long first, int slots, Pubkey leader) {
     long index = slot.canConvertToLong() && slot.isIntegralNumber() ? slot.longValue() - first : -1;
-    if (slot.isTextual() && slot.textValue().matches("[0-9]{1,18}")) { // some providers quote numbers
+    if (slot.isTextual()
+        && slot.textValue().matches("[0-9]{1,18}")) { // some providers quote numbers
       index = Long.parseLong(slot.textValue()) - first;
     }
     if (index < 0 || index >= slots) {
       throw new IllegalArgumentException(
           "slot " + slot + " of " + leader + " is not in " + first + " to " + (first + slots - 1));
     }
-    if (!builder.lead((int) index, leader)) {
+    if (!builder.assign((int) index, leader)) {
       throw new IllegalArgumentException(
           "slot " + slot + " is assigned to both " + leader + " and another leader");
     }

@@ -33,8 +33,8 @@ public record SlotGates(Map<Long, Long> activeSince) {
   /// Parses the base64 response of getMultipleAccounts for [#ACCOUNTS].
   ///
   /// @throws IllegalArgumentException if it is malformed
-  public static SlotGates parse(JsonNode answer) {
-    JsonNode accounts = answer.path("value");
+  public static SlotGates parse(JsonNode response) {
+    JsonNode accounts = response.path("value");
     if (accounts.size() != ACCOUNTS.size()) {
       throw new IllegalArgumentException("the number of accounts differs from the request");
     }

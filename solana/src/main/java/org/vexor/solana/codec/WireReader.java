@@ -171,8 +171,8 @@ public final class WireReader extends WireCursor {
         return 0;
       }
       int shift = 7 * i;
-      int room = bits - shift; // bits that still fit; only the last byte has fewer than 7
-      if (room < 7 && (octet & 0x7f) >>> room != 0) {
+      int remainingBits = bits - shift; // bits that still fit; only the last byte has fewer than 7
+      if (remainingBits < 7 && (octet & 0x7f) >>> remainingBits != 0) {
         break;
       }
       value |= (long) (octet & 0x7f) << shift;

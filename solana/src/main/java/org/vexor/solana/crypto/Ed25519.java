@@ -12,6 +12,6 @@ public final class Ed25519 {
   /// Returns whether [Ed25519Verifier#verifyMany] currently uses SIMD. That starts a few seconds
   /// after first use, if at all.
   public static boolean judgesSeveralAtOnce() {
-    return LanesTrial.ofProcess().isPassed();
+    return SimdCalibration.instance().isEnabled();
   }
 }

@@ -30,20 +30,20 @@ final class Ed25519Provider {
 
   /// A lazy holder, since loading the native provider takes as long as hundreds of signatures.
   private static final class Best {
-    private static final Ed25519Provider FOUND = findBest();
+    private static final Ed25519Provider INSTANCE = findBest();
   }
 
   private final Provider provider;
   private final String name;
 
-  private Ed25519Provider(Provider provider, String why) {
+  private Ed25519Provider(Provider provider, String detail) {
     this.provider = provider;
-    this.name = provider.getName() + " " + provider.getVersionStr() + " (" + why + ")";
+    this.name = provider.getName() + " " + provider.getVersionStr() + " (" + detail + ")";
   }
 
   /// Returns the fastest available provider.
   static Ed25519Provider best() {
-    return Best.FOUND;
+    return Best.INSTANCE;
   }
 
   /// Returns the JDK's provider, which is always available.
@@ -57,17 +57,18 @@ final class Ed25519Provider {
   }
 
   private static Ed25519Provider findBest() {
-    Throwable fault;
+    Throwable loadError;
     try {
       AmazonCorrettoCryptoProvider corretto = AmazonCorrettoCryptoProvider.INSTANCE;
-      fault = corretto.getLoadingError();
-      if (fault == null) {
+      loadError = corretto.getLoadingError();
+      if (loadError == null) {
         return new Ed25519Provider(corretto, corretto.getAwsLcVersionStr());
       }
     } catch (LinkageError e) {
-      fault = e;
+      loadError = e;
     }
-    return new Ed25519Provider(JDK.provider, "slow: the native provider is unavailable, " + fault);
+    return new Ed25519Provider(
+        JDK.provider, "slow: the native provider is unavailable, " + loadError);
   }
 
   /// Returns a new, uninitialized signature engine.

@@ -26,9 +26,9 @@ public final class Ed25519Verifier implements SignatureVerifier {
   public static final int DEFAULT_CACHED_KEYS = 2048;
 
   /// Smaller batches are verified singly, because empty SIMD lanes cost as much as full ones.
-  private static final int LEAST_AT_ONCE = 6;
+  private static final int MIN_SIMD_BATCH = 6;
 
-  private final LanesTrial trial = LanesTrial.ofProcess();
+  private final SimdCalibration calibration = SimdCalibration.instance();
   private final Ed25519Provider provider;
   private final Map<KeyWords, java.security.Signature> prepared;
   private final KeyWords probe = new KeyWords();
@@ -70,7 +70,7 @@ public final class Ed25519Verifier implements SignatureVerifier {
     Objects.checkFromIndexSize(messageOffset, messageLength, message.length);
     Objects.checkFromIndexSize(signatureOffset, Signature.LENGTH, signature.length);
     Objects.checkFromIndexSize(keyOffset, Pubkey.LENGTH, key.length);
-    if (!StrictRules.areKept(signature, signatureOffset, key, keyOffset)) {
+    if (!StrictRules.accepts(signature, signatureOffset, key, keyOffset)) {
       return false;
     }
     probe.read(key, keyOffset);
@@ -97,13 +97,13 @@ public final class Ed25519Verifier implements SignatureVerifier {
   }
 
   /// Uses SIMD where available, at about two thirds of the cost of single verification. That starts
-  /// a few seconds after the first batch; see [LanesTrial].
+  /// a few seconds after the first batch; see [SimdCalibration].
   @Override
   public BitSet verifyMany(List<SignedMessage> batch) {
     BitSet failed = new BitSet(batch.size());
     int next = 0;
-    while (batch.size() - next >= LEAST_AT_ONCE && trial.isPassed()) {
-      next = verifySome(batch, next, failed);
+    while (batch.size() - next >= MIN_SIMD_BATCH && calibration.isEnabled()) {
+      next = verifyLanes(batch, next, failed);
     }
     for (; next < batch.size(); next++) {
       failed.set(next, !verify(batch.get(next)));
@@ -113,20 +113,20 @@ public final class Ed25519Verifier implements SignatureVerifier {
 
   /// Verifies one SIMD batch and returns the next index. Failures are rechecked with the provider,
   /// so that a bug in the SIMD code cannot reject a valid signature unnoticed.
-  private int verifySome(List<SignedMessage> batch, int first, BitSet failed) {
+  private int verifyLanes(List<SignedMessage> batch, int first, BitSet failed) {
     if (lanes.isEmpty()) {
       lanes = EquationLanes.open().map(SignatureLanes::new);
     }
-    SignatureLanes several = lanes.orElseThrow();
-    int good = several.judge(batch, first);
-    int end = Math.min(batch.size(), first + several.width());
+    SignatureLanes simd = lanes.orElseThrow();
+    int validMask = simd.verify(batch, first);
+    int end = Math.min(batch.size(), first + simd.width());
     for (int i = first; i < end; i++) {
-      if (((good >>> (i - first)) & 1) == 0) {
-        boolean isGood = verify(batch.get(i));
-        failed.set(i, !isGood);
-        if (isGood) {
+      if (((validMask >>> (i - first)) & 1) == 0) {
+        boolean isValid = verify(batch.get(i));
+        failed.set(i, !isValid);
+        if (isValid) {
           SignedMessage signed = batch.get(i);
-          trial.disprove(
+          calibration.disable(
               "key="
                   + Pubkey.of(signed.key(), signed.keyOffset())
                   + " signature="

@@ -76,19 +76,19 @@ public final class Keypair implements Destroyable {
   ///
   /// @throws IllegalStateException if the keypair was destroyed
   public synchronized PrivateKey privateKey() {
-    requireAlive();
+    requireNotDestroyed();
     return Ed25519Provider.privateKey(seed);
   }
 
   /// The 64 bytes of a keypair file: the seed, then the public key.
   synchronized byte[] secretBytes() {
-    requireAlive();
+    requireNotDestroyed();
     byte[] bytes = Arrays.copyOf(seed, SEED_LENGTH + Pubkey.LENGTH);
     publicKey.copyTo(bytes, SEED_LENGTH);
     return bytes;
   }
 
-  private void requireAlive() {
+  private void requireNotDestroyed() {
     if (destroyed) {
       throw new IllegalStateException("the key of " + publicKey + " was destroyed");
     }

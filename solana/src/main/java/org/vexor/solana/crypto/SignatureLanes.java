@@ -33,18 +33,18 @@ final class SignatureLanes {
   /// Verifies up to [#width] signatures, starting at `first`.
   ///
   /// @return a mask in which bit `i` is set if signature `first + i` is valid
-  int judge(List<SignedMessage> batch, int first) {
-    int lawful = 0;
+  int verify(List<SignedMessage> batch, int first) {
+    int wellFormed = 0;
     int count = Math.min(width(), batch.size() - first);
     for (int i = 0; i < count; i++) {
       SignedMessage signed = batch.get(first + i);
-      if (StrictRules.areKept(
+      if (StrictRules.accepts(
           signed.signature(), signed.signatureOffset(), signed.key(), signed.keyOffset())) {
         load(i, signed);
-        lawful |= 1 << i;
+        wellFormed |= 1 << i;
       }
     }
-    return lawful & lanes.check();
+    return wellFormed & lanes.check();
   }
 
   private void load(int lane, SignedMessage signed) {

@@ -32,7 +32,7 @@ final class StrictRules {
   private StrictRules() {}
 
   /// Returns whether a signature and key pass these checks.
-  static boolean areKept(byte[] signature, int signatureOffset, byte[] key, int keyOffset) {
+  static boolean accepts(byte[] signature, int signatureOffset, byte[] key, int keyOffset) {
     return isScalar(signature, signatureOffset + Signature.LENGTH / 2)
         && isStrongPoint(signature, signatureOffset)
         && isStrongPoint(key, keyOffset);
@@ -67,10 +67,10 @@ final class StrictRules {
     if (y1 == 0 && y2 == 0 && y3 == 0) {
       return Long.compareUnsigned(y0, 1) > 0; // 0: order 4; 1: the neutral element
     }
-    return !is(ORDER_8, y0, y1, y2, y3) && !is(ORDER_8_NEGATED, y0, y1, y2, y3);
+    return !matches(ORDER_8, y0, y1, y2, y3) && !matches(ORDER_8_NEGATED, y0, y1, y2, y3);
   }
 
-  private static boolean is(long[] y, long y0, long y1, long y2, long y3) {
+  private static boolean matches(long[] y, long y0, long y1, long y2, long y3) {
     return y[0] == y0 && y[1] == y1 && y[2] == y2 && y[3] == y3;
   }
 

@@ -104,9 +104,9 @@ public final class EntryBatchReader {
     if (transactionsLeft == 0) {
       return false;
     }
-    TransactionRefusal why = transaction.parse(bytes, at, limit);
-    if (why != TransactionRefusal.NONE) {
-      transactionRefusal = why;
+    TransactionRefusal reason = transaction.parse(bytes, at, limit);
+    if (reason != TransactionRefusal.NONE) {
+      transactionRefusal = reason;
       refuse(EntryRefusal.TRANSACTION);
       return false;
     }
@@ -115,11 +115,11 @@ public final class EntryBatchReader {
     return true;
   }
 
-  private EntryRefusal refuse(EntryRefusal why) {
-    refusal = why;
+  private EntryRefusal refuse(EntryRefusal reason) {
+    refusal = reason;
     entriesLeft = 0;
     transactionsLeft = 0;
-    return why;
+    return reason;
   }
 
   /// Returns why reading stopped early, or [EntryRefusal#NONE].

@@ -63,7 +63,7 @@ final class MarkerWriter {
 
   private static void footer(Footer footer, WireWriter body) {
     byte[] agent = footer.agent().getBytes(StandardCharsets.UTF_8);
-    require(agent.length, MAX_AGENT_BYTES, "the user agent");
+    requireAtMost(agent.length, MAX_AGENT_BYTES, "the user agent");
     body.u8(BODY_VERSION).bytes(footer.bankHash().bytes()).u64(footer.producerTimeNs());
     body.u8(agent.length).bytes(agent);
     body.option(footer.finality().isPresent());
@@ -88,7 +88,7 @@ final class MarkerWriter {
 
   private static void genesisCertificate(GenesisCertificate certificate, WireWriter body) {
     byte[] bitmap = certificate.votes().bitmap().bytes();
-    require(bitmap.length, MAX_GENESIS_BITMAP_BYTES, "the bitmap of a genesis certificate");
+    requireAtMost(bitmap.length, MAX_GENESIS_BITMAP_BYTES, "the bitmap of a genesis certificate");
     body.u64(certificate.slot()).bytes(certificate.blockId().bytes());
     signature(certificate.votes(), BlsAggregate.UNCOMPRESSED_BYTES, body);
     body.vecLength(bitmap.length).bytes(bitmap);
@@ -96,13 +96,13 @@ final class MarkerWriter {
 
   private static void aggregate(BlsAggregate votes, WireWriter body) {
     signature(votes, BlsAggregate.COMPRESSED_BYTES, body);
-    require(votes.bitmap().length(), MAX_BODY_BYTES, "a bitmap");
+    requireAtMost(votes.bitmap().length(), MAX_BODY_BYTES, "a bitmap");
     body.u16(votes.bitmap().length()).bytes(votes.bitmap().bytes());
   }
 
   private static void reward(BlsAggregate votes, WireWriter body) {
     signature(votes, BlsAggregate.COMPRESSED_BYTES, body);
-    require(votes.bitmap().length(), MAX_BODY_BYTES, "a bitmap");
+    requireAtMost(votes.bitmap().length(), MAX_BODY_BYTES, "a bitmap");
     body.shortVec(votes.bitmap().length()).bytes(votes.bitmap().bytes());
   }
 
@@ -117,10 +117,10 @@ final class MarkerWriter {
     body.bytes(votes.signature().bytes());
   }
 
-  private static void require(int length, int most, String what) {
-    if (length > most) {
+  private static void requireAtMost(int length, int max, String description) {
+    if (length > max) {
       throw new IllegalArgumentException(
-          what + " must not exceed " + most + " bytes, got " + length);
+          description + " must not exceed " + max + " bytes, got " + length);
     }
   }
 }

@@ -9,7 +9,7 @@ import org.vexor.solana.Pubkey;
 ///
 /// @param addresses at most 256, since an index is one byte
 public record AddressTable(Pubkey key, List<Pubkey> addresses) {
-  private static final int ADDRESSES_AT = 56;
+  private static final int ADDRESSES_OFFSET = 56;
 
   /// @throws IllegalArgumentException if there are more than 256 addresses
   public AddressTable {
@@ -29,12 +29,12 @@ public record AddressTable(Pubkey key, List<Pubkey> addresses) {
   ///
   /// @return empty if the data is not a lookup table
   public static Optional<AddressTable> ofAccount(Pubkey key, byte[] data) {
-    int size = data.length - ADDRESSES_AT;
+    int size = data.length - ADDRESSES_OFFSET;
     if (size < 0 || size % Pubkey.LENGTH != 0 || size > 256 * Pubkey.LENGTH || data[0] != 1) {
       return Optional.empty();
     }
     List<Pubkey> addresses = new ArrayList<>();
-    for (int at = ADDRESSES_AT; at < data.length; at += Pubkey.LENGTH) {
+    for (int at = ADDRESSES_OFFSET; at < data.length; at += Pubkey.LENGTH) {
       addresses.add(Pubkey.of(data, at));
     }
     return Optional.of(new AddressTable(key, addresses));

@@ -9,7 +9,7 @@ package org.vexor.solana.transaction;
 /// Offsets index the view's array. Not thread-safe.
 public final class InstructionCursor {
   private TransactionView view = new TransactionView();
-  private int left;
+  private int remaining;
   private int at;
   private int payload;
   private int program;
@@ -21,7 +21,7 @@ public final class InstructionCursor {
   /// Positions the cursor before the first instruction of a successfully parsed view.
   public InstructionCursor wrap(TransactionView transaction) {
     view = transaction;
-    left = transaction.instructionCount();
+    remaining = transaction.instructionCount();
     at = transaction.instructionsOffset();
     payload = transaction.payloadOffset();
     return this;
@@ -29,10 +29,10 @@ public final class InstructionCursor {
 
   /// Advances to the next instruction, or returns false at the end.
   public boolean next() {
-    if (left == 0) {
+    if (remaining == 0) {
       return false;
     }
-    left--;
+    remaining--;
     byte[] bytes = view.bytes();
     program = bytes[at] & 0xff;
     if (view.version() == 1) {

@@ -4,7 +4,7 @@ package org.vexor.solana.transaction;
 /// Offsets index the view's array. Not thread-safe.
 public final class LookupCursor {
   private byte[] bytes = new byte[0];
-  private int left;
+  private int remaining;
   private int at;
   private int tableOffset;
   private int writableOffset;
@@ -15,17 +15,17 @@ public final class LookupCursor {
   /// Positions the cursor before the first lookup of a successfully parsed view.
   public LookupCursor wrap(TransactionView transaction) {
     bytes = transaction.bytes();
-    left = transaction.lookupCount();
+    remaining = transaction.lookupCount();
     at = transaction.lookupsOffset();
     return this;
   }
 
   /// Advances to the next lookup, or returns false at the end.
   public boolean next() {
-    if (left == 0) {
+    if (remaining == 0) {
       return false;
     }
-    left--;
+    remaining--;
     tableOffset = at;
     writableCount = ShortVecs.read(bytes, at + 32, bytes.length);
     writableOffset = at + 32 + ShortVecs.size(writableCount);

@@ -71,12 +71,18 @@ public record Message(
     }
     length += ShortVecs.size(accounts.size()) + ShortVecs.size(instructions.size());
     for (CompiledInstruction instruction : instructions) {
-      length += 1 + sized(instruction.accountIndexes()) + sized(instruction.data());
+      length +=
+          1
+              + lengthPrefixedSize(instruction.accountIndexes())
+              + lengthPrefixedSize(instruction.data());
     }
     if (version == 0) {
       length += ShortVecs.size(lookups.size());
       for (AddressLookup lookup : lookups) {
-        length += 32 + sized(lookup.writableIndexes()) + sized(lookup.readonlyIndexes());
+        length +=
+            32
+                + lengthPrefixedSize(lookup.writableIndexes())
+                + lengthPrefixedSize(lookup.readonlyIndexes());
       }
     }
     return length;
@@ -97,15 +103,15 @@ public record Message(
     to.shortVec(instructions.size());
     for (CompiledInstruction instruction : instructions) {
       to.u8(instruction.programIndex());
-      writeSized(to, instruction.accountIndexes());
-      writeSized(to, instruction.data());
+      writeLengthPrefixed(to, instruction.accountIndexes());
+      writeLengthPrefixed(to, instruction.data());
     }
     if (version == 0) {
       to.shortVec(lookups.size());
       for (AddressLookup lookup : lookups) {
         to.bytes(lookup.table().bytes());
-        writeSized(to, lookup.writableIndexes());
-        writeSized(to, lookup.readonlyIndexes());
+        writeLengthPrefixed(to, lookup.writableIndexes());
+        writeLengthPrefixed(to, lookup.readonlyIndexes());
       }
     }
     return to;
@@ -134,11 +140,11 @@ public record Message(
     return to;
   }
 
-  private static int sized(Octets octets) {
+  private static int lengthPrefixedSize(Octets octets) {
     return ShortVecs.size(octets.length()) + octets.length();
   }
 
-  private static void writeSized(WireWriter to, Octets octets) {
+  private static void writeLengthPrefixed(WireWriter to, Octets octets) {
     to.shortVec(octets.length()).bytes(octets.shared());
   }
 }

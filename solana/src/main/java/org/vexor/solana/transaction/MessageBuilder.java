@@ -62,22 +62,22 @@ public final class MessageBuilder {
 
   private Message build(
       int version, Hash blockhash, List<AddressTable> usedTables, TransactionConfig config) {
-    Map<Pubkey, AccountMeta> fixed = new LinkedHashMap<>(metas);
+    Map<Pubkey, AccountMeta> staticAccounts = new LinkedHashMap<>(metas);
     List<Pubkey> loadedWritable = new ArrayList<>();
     List<Pubkey> loadedReadonly = new ArrayList<>();
     List<AddressLookup> lookups = new ArrayList<>();
     for (AddressTable table : usedTables) {
-      Octets writable = take(table, fixed, true, loadedWritable);
-      Octets readonly = take(table, fixed, false, loadedReadonly);
+      Octets writable = moveToLookup(table, staticAccounts, true, loadedWritable);
+      Octets readonly = moveToLookup(table, staticAccounts, false, loadedReadonly);
       if (writable.length() + readonly.length() > 0) {
         lookups.add(new AddressLookup(table.key(), writable, readonly));
       }
     }
     List<Pubkey> accounts = new ArrayList<>();
-    int writableSigners = append(accounts, fixed, true, true);
-    int readonlySigners = append(accounts, fixed, true, false);
-    append(accounts, fixed, false, true);
-    int readonlyOthers = append(accounts, fixed, false, false);
+    int writableSigners = append(accounts, staticAccounts, true, true);
+    int readonlySigners = append(accounts, staticAccounts, true, false);
+    append(accounts, staticAccounts, false, true);
+    int readonlyOthers = append(accounts, staticAccounts, false, false);
 
     Map<Pubkey, Integer> indexes = new LinkedHashMap<>();
     for (List<Pubkey> part : List.of(accounts, loadedWritable, loadedReadonly)) {
@@ -104,15 +104,18 @@ public final class MessageBuilder {
         config);
   }
 
-  private Octets take(
-      AddressTable table, Map<Pubkey, AccountMeta> fixed, boolean writable, List<Pubkey> loaded) {
+  private Octets moveToLookup(
+      AddressTable table,
+      Map<Pubkey, AccountMeta> staticAccounts,
+      boolean writable,
+      List<Pubkey> loaded) {
     ByteArrayOutputStream indexes = new ByteArrayOutputStream();
     for (int i = 0; i < table.addresses().size(); i++) {
       Pubkey key = table.addresses().get(i);
-      AccountMeta meta = fixed.get(key);
+      AccountMeta meta = staticAccounts.get(key);
       boolean movable = meta != null && !meta.signer() && meta.writable() == writable;
       if (movable && instructions.stream().noneMatch(call -> call.program().equals(key))) {
-        fixed.remove(key);
+        staticAccounts.remove(key);
         loaded.add(key);
         indexes.write(i);
       }
@@ -121,9 +124,12 @@ public final class MessageBuilder {
   }
 
   private static int append(
-      List<Pubkey> accounts, Map<Pubkey, AccountMeta> fixed, boolean signer, boolean writable) {
+      List<Pubkey> accounts,
+      Map<Pubkey, AccountMeta> staticAccounts,
+      boolean signer,
+      boolean writable) {
     int before = accounts.size();
-    for (AccountMeta meta : fixed.values()) {
+    for (AccountMeta meta : staticAccounts.values()) {
       if (meta.signer() == signer && meta.writable() == writable) {
         accounts.add(meta.pubkey());
       }

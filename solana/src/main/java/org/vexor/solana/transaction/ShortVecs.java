@@ -18,10 +18,10 @@ final class ShortVecs {
       return TRUNCATED;
     }
     int first = bytes[at];
-    return first >= 0 ? first : readLong(bytes, at, limit);
+    return first >= 0 ? first : readMultiByte(bytes, at, limit);
   }
 
-  private static int readLong(byte[] bytes, int at, int limit) {
+  private static int readMultiByte(byte[] bytes, int at, int limit) {
     if (limit - at < 2) {
       return TRUNCATED;
     }
@@ -46,12 +46,12 @@ final class ShortVecs {
     return length < 0x80 ? 1 : length < 0x4000 ? 2 : 3;
   }
 
-  static TransactionRefusal refusal(int failed) {
-    return switch (failed) {
+  static TransactionRefusal refusal(int errorCode) {
+    return switch (errorCode) {
       case TRUNCATED -> TransactionRefusal.TRUNCATED;
       case NOT_CANONICAL -> TransactionRefusal.LENGTH_NOT_CANONICAL;
       case TOO_LARGE -> TransactionRefusal.LENGTH_TOO_LARGE;
-      default -> throw new IllegalArgumentException(failed + " is a length, not a failure");
+      default -> throw new IllegalArgumentException(errorCode + " is a length, not a failure");
     };
   }
 }

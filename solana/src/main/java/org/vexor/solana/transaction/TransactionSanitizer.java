@@ -7,7 +7,7 @@ import java.util.Arrays;
 ///
 /// It allocates its cursors: the cost is negligible next to signature verification.
 final class TransactionSanitizer {
-  private static final int MAXIMUM_ACCOUNTS = 256; // an account index is one byte
+  private static final int MAX_ACCOUNTS = 256; // an account index is one byte
 
   private TransactionSanitizer() {}
 
@@ -41,7 +41,7 @@ final class TransactionSanitizer {
       }
       accounts += loaded;
     }
-    if (accounts > MAXIMUM_ACCOUNTS) {
+    if (accounts > MAX_ACCOUNTS) {
       return TransactionRefusal.TOO_MANY_ACCOUNTS;
     }
     TransactionRefusal indexes = checkIndexes(view, accounts);
@@ -49,13 +49,13 @@ final class TransactionSanitizer {
   }
 
   private static TransactionRefusal checkV1(TransactionView view) {
-    if (view.requiredSignatures() > TransactionView.V1_MAXIMUM_SIGNATURES) {
+    if (view.requiredSignatures() > TransactionView.V1_MAX_SIGNATURES) {
       return TransactionRefusal.SIGNATURE_COUNT;
     }
-    if (view.accountCount() > TransactionView.V1_MAXIMUM_ACCOUNTS) {
+    if (view.accountCount() > TransactionView.V1_MAX_ACCOUNTS) {
       return TransactionRefusal.TOO_MANY_ACCOUNTS;
     }
-    if (view.instructionCount() > TransactionView.V1_MAXIMUM_INSTRUCTIONS) {
+    if (view.instructionCount() > TransactionView.V1_MAX_INSTRUCTIONS) {
       return TransactionRefusal.TOO_MANY_INSTRUCTIONS;
     }
     int mask = view.configMask();

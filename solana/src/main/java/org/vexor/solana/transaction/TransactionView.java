@@ -25,10 +25,10 @@ public final class TransactionView {
   /// The maximum size of a version 1 transaction (SIMD-0296).
   public static final int MAXIMUM_BYTES_V1 = 4096;
 
-  static final int V1_MARK = 0x81;
-  static final int V1_MAXIMUM_SIGNATURES = 12;
-  static final int V1_MAXIMUM_ACCOUNTS = 96; // SIMD-0596
-  static final int V1_MAXIMUM_INSTRUCTIONS = 64;
+  static final int V1_PREFIX = 0x81;
+  static final int V1_MAX_SIGNATURES = 12;
+  static final int V1_MAX_ACCOUNTS = 96; // SIMD-0596
+  static final int V1_MAX_INSTRUCTIONS = 64;
   static final int V1_KNOWN_CONFIG =
       0b1_1111; // priority fee (2 words), compute units, data size, heap
   private static final int V1_FIXED_BYTES = 1 + 3 + 4 + 32 + 1 + 1;
@@ -70,7 +70,7 @@ public final class TransactionView {
       return TransactionRefusal.TRUNCATED;
     }
     int first = source[offset] & 0xff;
-    if (first == V1_MARK) { // unambiguous: as a ShortVec, it would mean 129 or more signatures
+    if (first == V1_PREFIX) { // unambiguous: as a ShortVec, it would mean 129 or more signatures
       return parseV1(source, offset, limit);
     }
     int signatures = ShortVecs.read(source, offset, limit);

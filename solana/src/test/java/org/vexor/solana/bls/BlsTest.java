@@ -22,8 +22,8 @@ final class BlsTest {
   private final BlsSecretKey first = BlsSecretKey.generate(filled(32, 1));
   private final BlsSecretKey second = BlsSecretKey.generate(filled(32, 2));
 
-  private static byte[] hex(String text) {
-    return HexFormat.of().parseHex(text);
+  private static byte[] hex(String toHex) {
+    return HexFormat.of().parseHex(toHex);
   }
 
   private static byte[] filled(int length, int value) {
@@ -32,54 +32,54 @@ final class BlsTest {
     return bytes;
   }
 
-  private static String text(byte[] bytes) {
+  private static String toHex(byte[] bytes) {
     return HexFormat.of().formatHex(bytes);
   }
 
   @Test
-  void keysFollowFromSecretBytesAsInAgave() {
+  void keyDerivationMatchesAgave() {
     assertEquals(
         "95a254501b7733239ed3cec4d56737977bd09ede881d8a234560e83e5525017add3b1dcc3eabfb85e12a4131b19c253b",
-        text(first.publicKey().bytes()));
+        toHex(first.publicKey().bytes()));
     assertEquals(
         "ac80a5e08c712d5f08f0306ad743f7d8c215d982489b84a1d6ba805733d94c006e8938f9089a75db3ffa135af33bc69a",
-        text(second.publicKey().bytes()));
+        toHex(second.publicKey().bytes()));
     assertEquals(
         "8e4ce731bda5098e8cf11dc19d4f2bf263b3a3a5e18364a918842dd31131d55edc991d9351a5c24de207ad9ac7de7b0e",
-        text(BlsSecretKey.derive(Keypair.fromSeed(filled(32, 3))).publicKey().bytes()));
+        toHex(BlsSecretKey.derive(Keypair.fromSeed(filled(32, 3))).publicKey().bytes()));
     assertThrows(
         IllegalArgumentException.class, () -> BlsSecretKey.generate(new byte[31]), "too short");
   }
 
   @Test
-  void signaturesAreThoseOfAgave() {
+  void signaturesMatchAgave() {
     BlsSignature signature = first.sign(NOTARIZATION);
     assertEquals(
         "93ac48897948988d577b10d7802ca7ecc7cceb3601f33febb5612329f3fca5c169a9da462711dc00cdc532cf2a6483940dae7e784bed77ef5c6661f2c24abe62e39a0a1320fcdc4b75a868d5f8d3250c6377eea1a81f493a2916406e1524e6b5",
-        text(signature.compressed()));
+        toHex(signature.compressed()));
     assertTrue(signature.verifies(first.publicKey(), NOTARIZATION));
     assertFalse(signature.verifies(second.publicKey(), NOTARIZATION), "another's key");
     assertFalse(signature.verifies(first.publicKey(), FALLBACK), "another message");
   }
 
   @Test
-  void possessionIsProvedForOneVoteAccount() {
+  void proofOfPossessionIsBoundToVoteAccount() {
     Pubkey account = Pubkey.of(filled(32, 7));
     BlsSignature proof = first.provePossession(account);
     assertEquals(
         "8dee7fb629e33cc64f1f57f0a2c578cf67a4e8a7db978f359c7416a9897ed7bf36d79671ce68f9d921f9e2da93a365580528f05797701be7061fc0189fc36199dcfc5364b98ee993df0c19d017389aa9ba2ee416cea0d6cc1a917c924a019790",
-        text(proof.compressed()));
+        toHex(proof.compressed()));
     assertTrue(proof.provesPossession(first.publicKey(), account));
     assertFalse(proof.provesPossession(first.publicKey(), Pubkey.of(filled(32, 8))));
     assertFalse(proof.provesPossession(second.publicKey(), account));
   }
 
   @Test
-  void sumsAreCheckedAgainstSumsOfKeys() {
+  void aggregateSignatureVerifiesAgainstAggregateKey() {
     BlsSignature sum = sum(first.sign(NOTARIZATION), second.sign(NOTARIZATION));
     assertEquals(
         "83b84ae7713639953e4324643f74d2189c2672d9361fef27dec82ee72389b1ac7133d2616bbdff4dc3ea888c1104c9bc199de125e4ab2ae9692177827a63abd12915a49f6fead621052e41c7275cbf8746379b232c8025b7f7f8a53a529eeade",
-        text(sum.compressed()));
+        toHex(sum.compressed()));
     var keys = new KeySum();
     keys.add(first.publicKey());
     keys.add(second.publicKey());
@@ -96,11 +96,11 @@ final class BlsTest {
   }
 
   @Test
-  void twoMessagesShareOneSignature() {
+  void aggregateSignatureCoversTwoMessages() {
     BlsSignature sum = sum(first.sign(NOTARIZATION), second.sign(FALLBACK));
     assertEquals(
         "aa62aabc7e216c2721fb844af81df8861415c8aabbddd74f6b1a7f5a152b898836ca489cc0e9626af3a306cd19cb4c2f03d54ebfa7033a3f5ecc38fd3817985e0b0e2a35dbd5f3f3a2d20bc49ec4a12edafe2abc876630a7d85d07a8b2df1de6",
-        text(sum.compressed()));
+        toHex(sum.compressed()));
     assertTrue(sum.verifies(first.publicKey(), NOTARIZATION, second.publicKey(), FALLBACK));
     assertFalse(sum.verifies(second.publicKey(), NOTARIZATION, first.publicKey(), FALLBACK));
   }
@@ -110,7 +110,7 @@ final class BlsTest {
   }
 
   @Test
-  void bothFormsOfASignatureAreRead() {
+  void parsesCompressedAndUncompressedSignatures() {
     BlsSignature signature = first.sign(NOTARIZATION);
     assertEquals(Optional.of(signature), BlsSignature.parse(signature.bytes()));
     assertEquals(Optional.of(signature), BlsSignature.parse(signature.compressed()));
@@ -118,7 +118,7 @@ final class BlsTest {
   }
 
   @Test
-  void whatIsNoPointIsNoKeyAndNoSignature() {
+  void rejectsInvalidPoints() {
     byte[] zero = new byte[BlsPublicKey.LENGTH];
     zero[0] = (byte) 0xc0;
     assertEquals(Optional.empty(), BlsPublicKey.parse(zero), "zero verifies anything");
@@ -134,16 +134,16 @@ final class BlsTest {
   }
 
   @FuzzTest
-  void anyBytesAreAPointOrNot(byte[] bytes) {
+  void anyInputRoundTripsOrIsRejected(byte[] bytes) {
     for (int length : new int[] {BlsPublicKey.LENGTH, BlsSignature.COMPRESSED_LENGTH, 192}) {
       byte[] sized = Arrays.copyOf(bytes, length);
-      BlsPublicKey.parse(sized).ifPresent(key -> assertEquals(text(sized), text(key.bytes())));
+      BlsPublicKey.parse(sized).ifPresent(key -> assertEquals(toHex(sized), toHex(key.bytes())));
       BlsSignature.parse(sized)
           .ifPresent(
               signature ->
                   assertEquals(
-                      text(sized),
-                      text(length == 192 ? signature.bytes() : signature.compressed())));
+                      toHex(sized),
+                      toHex(length == 192 ? signature.bytes() : signature.compressed())));
     }
   }
 }

@@ -74,7 +74,7 @@ final class CertificateTest {
   }
 
   @Test
-  void payloadIsWhatAgaveSigns() {
+  void votePayloadMatchesAgave() {
     assertEquals(
         "01010b6b1b00000000" + "aa".repeat(32) + "adc3",
         HexFormat.of()
@@ -87,7 +87,7 @@ final class CertificateTest {
   }
 
   @Test
-  void bitmapsAreThoseOfAgave() {
+  void signerBitmapsMatchAgave() {
     var three = new BitSet();
     three.set(0);
     three.set(2);
@@ -105,7 +105,7 @@ final class CertificateTest {
   }
 
   @Test
-  void enoughStakeThatSignedIsAProof() {
+  void certificateIsValidAtStakeThreshold() {
     assertVerdict(Verdict.VALID, 65, notarized(CertificateKind.NOTARIZE, 0, 1));
     assertVerdict(Verdict.VALID, 60, notarized(CertificateKind.NOTARIZE, 0, 3, 4));
     assertVerdict(Verdict.VALID, 80, notarized(CertificateKind.FAST_FINALIZE, 0, 1, 2));
@@ -114,7 +114,7 @@ final class CertificateTest {
   }
 
   @Test
-  void fallbacksCountWhereTheKindHasThem() {
+  void fallbackVotesCountOnlyForKindsThatAllowThem() {
     Vote skip = Vote.of(VoteKind.SKIP, 9);
     Vote fallback = Vote.of(VoteKind.SKIP_FALLBACK, 9);
     Certificate both =
@@ -134,7 +134,7 @@ final class CertificateTest {
   }
 
   @Test
-  void whatWasNotSignedSoIsForged() {
+  void rejectsModifiedCertificates() {
     Certificate good = notarized(CertificateKind.NOTARIZE, 0, 1);
     assertEquals(Verdict.FORGED, good.check(ranks(), SHRED_VERSION + 1).verdict());
     assertVerdict(
@@ -155,13 +155,13 @@ final class CertificateTest {
   }
 
   @Test
-  void ranksFollowFromStakeAndKeyAndLeaveOutWhatRepeats() {
+  void ranksByStakeAndKeyAndExcludesDuplicates() {
     List<RankedValidator> validators = ranks().validators();
-    RankedValidator twin =
+    RankedValidator duplicate =
         new RankedValidator(
             Pubkey.of(filled(32, 1)), validators.get(1).identity(), secret(9).publicKey(), 99);
     List<RankedValidator> mixed = new ArrayList<>(validators.reversed());
-    mixed.add(twin);
+    mixed.add(duplicate);
     RankMap ranks = RankMap.rank(7, mixed);
     assertEquals(
         List.of(validators.get(0), validators.get(2), validators.get(3), validators.get(4)),
@@ -172,7 +172,7 @@ final class CertificateTest {
   }
 
   @Test
-  void ofMoreThanTwoThousandThePoorestDoNotVote() {
+  void excludesLowestStakesBeyondTwoThousandValidators() {
     List<RankedValidator> many = new ArrayList<>();
     for (int i = 0; i < 2_003; i++) {
       byte[] name = new byte[32];
@@ -191,21 +191,24 @@ final class CertificateTest {
   }
 
   @Test
-  void certificatesOfAgavesFootersAreValid() throws IOException {
+  void verifiesCertificatesFromAgaveFooters() throws IOException {
     JsonNode lines = new JsonMapper().readTree(Fixtures.solanaBytes("alpenglow/certificates.json"));
     RankMap ranks = RankMapJson.parse(lines.get(0).path("rank_map"));
     int shredVersion = lines.get(0).path("shred_version").asInt();
     int checked = 0;
     for (JsonNode slot : lines) {
       for (JsonNode component : slot.path("components")) {
-        JsonNode last = component.path("final");
-        if (last.isObject()) {
-          boolean fast = last.path("fast").asBoolean();
-          Optional<Hash> block = Optional.of(Hash.fromBase58(last.path("block_id").asText()));
-          checked += check(last, "notar", CertificateKind.NOTARIZE, block, ranks, shredVersion);
+        JsonNode finalCertificate = component.path("final");
+        if (finalCertificate.isObject()) {
+          boolean fast = finalCertificate.path("fast").asBoolean();
+          Optional<Hash> block =
+              Optional.of(Hash.fromBase58(finalCertificate.path("block_id").asText()));
           checked +=
               check(
-                  last,
+                  finalCertificate, "notar", CertificateKind.NOTARIZE, block, ranks, shredVersion);
+          checked +=
+              check(
+                  finalCertificate,
                   "final",
                   fast ? CertificateKind.FAST_FINALIZE : CertificateKind.FINALIZE,
                   fast ? block : Optional.empty(),
@@ -218,30 +221,33 @@ final class CertificateTest {
   }
 
   private static int check(
-      JsonNode last,
+      JsonNode finalCertificate,
       String name,
       CertificateKind kind,
       Optional<Hash> block,
       RankMap ranks,
       int shredVersion) {
-    JsonNode sum = last.path(name);
+    JsonNode sum = finalCertificate.path(name);
     if (!sum.isObject()) {
       return 0;
     }
     var certificate =
         new Certificate(
             kind,
-            last.path("slot").asLong(),
+            finalCertificate.path("slot").asLong(),
             block,
             BlsSignature.parse(HexFormat.of().parseHex(sum.path("signature").asText()))
                 .orElseThrow(),
             Signers.parse(HexFormat.of().parseHex(sum.path("bitmap").asText())).orElseThrow());
-    assertEquals(Verdict.VALID, certificate.check(ranks, shredVersion).verdict(), last::toString);
+    assertEquals(
+        Verdict.VALID,
+        certificate.check(ranks, shredVersion).verdict(),
+        finalCertificate::toString);
     return 1;
   }
 
   @Property(tries = 200)
-  void signersComeBackFromTheirBytes(
+  void signersRoundTrip(
       @ForAll long seed, @ForAll @IntRange(max = 2_100) int length, @ForAll boolean two) {
     var random = new Random(seed);
     var votes = new BitSet();
@@ -258,7 +264,7 @@ final class CertificateTest {
   }
 
   @FuzzTest
-  void anyBytesAreSignersOrNot(byte[] bytes) {
+  void anyBitmapRoundTripsOrIsRejected(byte[] bytes) {
     Signers.parse(bytes)
         .ifPresent(
             signers -> {

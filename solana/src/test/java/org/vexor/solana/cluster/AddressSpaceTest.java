@@ -32,7 +32,7 @@ final class AddressSpaceTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"172.15.255.255", "172.32.0.0", "100.128.0.0", "192.0.2.1", "2001:db8::1"})
-  void theirNeighboursAre(String text) {
+  void addressesAdjacentToPrivateRangesAreGlobal(String text) {
     assertTrue(AddressSpace.GLOBAL.contains(InetAddress.ofLiteral(text)));
   }
 }

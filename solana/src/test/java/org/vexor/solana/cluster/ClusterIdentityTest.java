@@ -10,7 +10,7 @@ import org.vexor.testkit.Fixtures;
 
 final class ClusterIdentityTest {
   @Test
-  void genesisOfDevnetHasItsHashAndVersion() throws IOException {
+  void computesDevnetGenesisHashAndShredVersion() throws IOException {
     Hash hash = GenesisHash.of(Fixtures.solana("sig/devnet_genesis.bin"));
     assertEquals(hash, GenesisHash.of(Fixtures.solanaBytes("sig/devnet_genesis.bin")));
     assertEquals("EtWTRABZaYq6iMfeYKouRu166VU2xqa1wcaWoxPkrZBG", hash.toString());
@@ -18,7 +18,7 @@ final class ClusterIdentityTest {
   }
 
   @Test
-  void versionsOfThePublicClusters() {
+  void computesShredVersionsOfPublicClusters() {
     assertEquals(54208, version("5eykt4UsFv8P8NJdTREpY1vzqKqZKvdpKuc147dw2N9d"));
     assertEquals(16135, version("4uhcVJyU9pJkvQyS88uRDiswHXSCkY3zQawwpjk2NsNY"));
   }

@@ -23,7 +23,7 @@ final class LeaderScheduleJsonTest {
   private static final String B = "Stake11111111111111111111111111111111111111";
 
   @Test
-  void readsEveryForm() {
+  void parsesAllSupportedFormats() {
     String map = "{\"" + A + "\":[0,1,3],\"" + B + "\":[2]}";
     check(map);
     check("{\"jsonrpc\":\"2.0\",\"result\":" + map + ",\"id\":1}");
@@ -68,14 +68,14 @@ final class LeaderScheduleJsonTest {
           {"leaderScheduleEntries":[{"slot":99,"leader":"@A"}]} | slot 99
           {"leaderScheduleEntries":[{"slot":100}]} | decodes to
           """)
-  void refusesWithTheFault(String json, String fault) {
+  void rejectsInvalidScheduleWithReason(String json, String expectedMessage) {
     String text = json.replace("@A", A).replace("@B", B);
-    var refused = assertThrows(IllegalArgumentException.class, () -> parse(text));
-    assertTrue(refused.toString().contains(fault), refused.toString());
+    var error = assertThrows(IllegalArgumentException.class, () -> parse(text));
+    assertTrue(error.toString().contains(expectedMessage), error.toString());
   }
 
   @Property(tries = 50)
-  void everyScheduleIsReadBack(
+  void scheduleRoundTrips(
       @ForAll @Size(min = 1, max = 40) List<@IntRange(max = 5) Integer> leaders) {
     List<String> entries = new ArrayList<>();
     for (int i = 0; i < leaders.size(); i++) {
@@ -89,11 +89,11 @@ final class LeaderScheduleJsonTest {
   }
 
   @FuzzTest(maxDuration = "10s")
-  void anyBytesAreReadOrRefused(byte[] json) {
+  void anyInputIsParsedOrRejected(byte[] json) {
     try {
       assertEquals(8, LeaderScheduleJson.parse(json, 100, 8).slots());
-    } catch (IllegalArgumentException refused) {
-      assertTrue(refused.toString().length() > 0);
+    } catch (IllegalArgumentException error) {
+      assertTrue(error.toString().length() > 0);
     }
   }
 

@@ -21,7 +21,7 @@ import org.vexor.testkit.Fixtures;
 
 final class LeaderScheduleTest {
   @Test
-  void drawsTheSmallSchedulesOfAgave() throws IOException {
+  void matchesAgaveVectors() throws IOException {
     JsonNode vectors =
         new JsonMapper()
             .readTree(Fixtures.solanaBytes("agave/kat-random.json"))
@@ -56,11 +56,11 @@ final class LeaderScheduleTest {
     assertEquals(
         schedule.leader(99), LeaderSchedule.compute(3, stakes.reversed(), 0, 400).leader(99));
     // Reversing the order of the vote accounts mirrors the leaders.
-    List<StakedLeader> turned = new ArrayList<>();
+    List<StakedLeader> reversed = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
-      turned.add(new StakedLeader(key(i), key(9 - i), 7));
+      reversed.add(new StakedLeader(key(i), key(9 - i), 7));
     }
-    LeaderSchedule other = LeaderSchedule.compute(3, turned, 0, 400);
+    LeaderSchedule other = LeaderSchedule.compute(3, reversed, 0, 400);
     for (long slot = 0; slot < 400; slot++) {
       int mirrored = 4 - schedule.leader(slot).orElseThrow().byteAt(0);
       assertEquals(Optional.of(key(mirrored)), other.leader(slot));
@@ -68,7 +68,7 @@ final class LeaderScheduleTest {
   }
 
   @Test
-  void answersOnlyInsideItsSlots() {
+  void hasNoLeaderOutsideItsSlotRange() {
     LeaderSchedule schedule = LeaderSchedule.of(100, List.of(key(1), key(2), key(1)));
     assertEquals(Optional.of(key(2)), schedule.leader(101));
     assertEquals(Optional.empty(), schedule.leader(99));
@@ -79,7 +79,7 @@ final class LeaderScheduleTest {
   }
 
   @Test
-  void refusesStakesOfNobody() {
+  void rejectsZeroTotalStake() {
     assertThrows(
         IllegalArgumentException.class,
         () -> LeaderSchedule.compute(0, List.of(new StakedLeader(key(1), key(1), 0)), 0, 4));
@@ -88,7 +88,7 @@ final class LeaderScheduleTest {
   /// Tests the schedule, the shuffle and the seed together: the Turbine root of each shred that one
   /// leader of a recorded cluster sends must match Firedancer's.
   @Test
-  void firstHopsOfARecordedClusterAgree() throws Exception {
+  void turbineRootsOfRecordedClusterMatchFiredancer() throws Exception {
     Cluster cluster = Cluster.read();
     Pubkey self = Pubkey.of(Fixtures.solanaBytes("firedancer/cluster_info_pubkey.bin"));
     byte[] peers = Fixtures.solanaBytes("firedancer/broadcast_peers.bin");

@@ -23,7 +23,7 @@ final class WireCodecTest {
   }
 
   @Property(tries = 200)
-  void readsBackWhatItWrote(
+  void roundTrips(
       @ForAll byte[] bytes,
       @ForAll int u32,
       @ForAll long u64,
@@ -31,13 +31,13 @@ final class WireCodecTest {
       @ForAll @IntRange(max = 0xffff) int u16,
       @ForAll boolean option) {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment room = arena.allocate(64 + bytes.length);
-      WireWriter writer = new WireWriter(room, 3, room.byteSize() - 3);
+      MemorySegment buffer = arena.allocate(64 + bytes.length);
+      WireWriter writer = new WireWriter(buffer, 3, buffer.byteSize() - 3);
       writer.u8(u16).u16(u16).u32(u32).u64(u64).varintU64(varint).varintU16(u16).shortVec(u16);
       writer.option(option).vecLength(bytes.length).bytes(bytes);
       assertTrue(writer.ok());
 
-      WireReader reader = new WireReader(room, 3, writer.length());
+      WireReader reader = new WireReader(buffer, 3, writer.length());
       assertEquals(u16 & 0xff, reader.u8());
       assertEquals(u16, reader.u16());
       assertEquals(u32, reader.u32());
@@ -65,7 +65,7 @@ final class WireCodecTest {
     "16384,808001",
     "65535,ffff03"
   })
-  void shortVecHasTheBytesOfTheSdk(int value, String encoded) {
+  void shortVecEncodingMatchesSdk(int value, String encoded) {
     assertArrayEquals(hex(encoded), new WireWriter(new byte[3]).shortVec(value).toByteArray());
     assertEquals(value, new WireReader(hex(encoded)).shortVec());
   }
@@ -82,14 +82,14 @@ final class WireCodecTest {
     "80,PAST_END",
     "8080,PAST_END"
   })
-  void refusesOtherFormsOfAShortVec(String encoded, WireFailure reason) {
+  void rejectsInvalidShortVecs(String encoded, WireFailure reason) {
     WireReader reader = new WireReader(hex(encoded));
     assertEquals(0, reader.shortVec());
     assertEquals(reason, reader.failure());
   }
 
   @Test
-  void holdsTheLargestVarintAndRefusesOneMore() {
+  void acceptsLargestVarintAndRejectsOverflow() {
     assertEquals(-1L, new WireReader(hex("ffffffffffffffffff01")).varintU64());
     WireReader reader = new WireReader(hex("ffffffffffffffffff02"));
     reader.varintU64();
@@ -97,7 +97,7 @@ final class WireCodecTest {
   }
 
   @Test
-  void staysFailedForTheFirstReason() {
+  void firstFailureIsSticky() {
     WireReader reader = new WireReader(new byte[] {1, 2, 3});
     assertEquals(0, reader.u32());
     assertEquals(0, reader.u8());
@@ -110,7 +110,7 @@ final class WireCodecTest {
   }
 
   @Test
-  void boundsALengthBeforeAnyoneAllocatesByIt() {
+  void rejectsLengthThatExceedsInput() {
     byte[] huge = new WireWriter(new byte[8]).u64(Long.MAX_VALUE).toByteArray();
     WireReader reader = new WireReader(huge);
     assertEquals(0, reader.vecLength(8, Integer.MAX_VALUE));
@@ -119,15 +119,16 @@ final class WireCodecTest {
 
   @Test
   void writesNothingBeyondItsRange() {
-    byte[] room = new byte[8];
-    WireWriter writer = new WireWriter(MemorySegment.ofArray(room), 2, 3).u16(0x0101).u32(-1).u8(1);
+    byte[] buffer = new byte[8];
+    WireWriter writer =
+        new WireWriter(MemorySegment.ofArray(buffer), 2, 3).u16(0x0101).u32(-1).u8(1);
     assertEquals(WireFailure.PAST_END, writer.failure());
-    assertArrayEquals(new byte[] {0, 0, 1, 1, 0, 0, 0, 0}, room);
+    assertArrayEquals(new byte[] {0, 0, 1, 1, 0, 0, 0, 0}, buffer);
     assertThrows(IllegalStateException.class, writer::toByteArray);
   }
 
   @FuzzTest
-  void neverThrowsWhateverTheBytes(byte[] data) {
+  void neverThrowsOnArbitraryInput(byte[] data) {
     WireReader reader = new WireReader(data);
     while (reader.remaining() > 0) {
       switch (reader.u8() & 7) {

@@ -36,14 +36,13 @@ final class Ed25519Test {
         + "fc51cd8e6218a1a38da47ed00230f0580816ed13ba3303ac5deb911548908025,af82,"
         + "6291d657deec24024827e69c3abe01a30ce548a284743a445e3680d7db5ac3ac18ff9b538d16f290ae67f760984dc6594a7c15e9716ed28dc027beceea1ec40a"
   })
-  void signsAndVerifiesAsTheStandardShows(
-      String seed, String key, String message, String signature) {
+  void matchesRfc8032Vectors(String seed, String key, String message, String signature) {
     Keypair keypair = Keypair.fromSeed(hex(seed));
     assertEquals(Pubkey.of(hex(key)), keypair.publicKey());
     for (Ed25519Provider provider : PROVIDERS) {
-      Signature made = new Ed25519Signer(provider, keypair).sign(hex(message));
-      assertEquals(Signature.of(hex(signature)), made, provider.name());
-      assertTrue(verifier(provider).verify(hex(message), made, keypair.publicKey()));
+      Signature actual = new Ed25519Signer(provider, keypair).sign(hex(message));
+      assertEquals(Signature.of(hex(signature)), actual, provider.name());
+      assertTrue(verifier(provider).verify(hex(message), actual, keypair.publicKey()));
     }
   }
 
@@ -59,7 +58,7 @@ final class Ed25519Test {
   }
 
   @Property(tries = 60)
-  void acceptsItsOwnAndRefusesEveryFlippedBitWhateverTheProvider(
+  void everyProviderRejectsFlippedBit(
       @ForAll @Size(32) byte[] seed,
       @ForAll @Size(min = 1, max = 200) byte[] message,
       @ForAll @IntRange(max = 10_000) int bit) {
@@ -79,7 +78,7 @@ final class Ed25519Test {
   }
 
   @Test
-  void namesTheOnesOfABatchThatFail() {
+  void batchVerificationReportsFailedIndexes() {
     List<SignedMessage> batch = new ArrayList<>();
     Keypair[] keys = {Keypair.generate(), Keypair.generate()};
     for (int i = 0; i < 10; i++) {
@@ -92,7 +91,7 @@ final class Ed25519Test {
   }
 
   @Test
-  void keepsItsAnswersWhenKeysFallOutOfTheCache() {
+  void verifiesAfterKeyCacheEviction() {
     Ed25519Verifier verifier = new Ed25519Verifier(2);
     for (int round = 0; round < 3; round++) {
       for (int k = 0; k < 4; k++) {
@@ -105,7 +104,7 @@ final class Ed25519Test {
   }
 
   @Test
-  void refusesKeysThatAreNoPointAndThrowsForRangesOnly() {
+  void rejectsOffCurveKeyAndThrowsOnlyForInvalidRanges() {
     byte[] key = new byte[32];
     key[0] = 2; // y = 2 has no x
     Signature any = Keypair.generate().sign(key);
@@ -118,7 +117,7 @@ final class Ed25519Test {
   }
 
   @Test
-  void aDestroyedKeySignsNoMoreAndAKeyIsNeverPrinted() {
+  void destroyedKeyCannotSignAndToStringHidesSecret() {
     byte[] seed = new byte[32];
     Arrays.fill(seed, (byte) 7);
     Keypair keypair = Keypair.fromSeed(seed);

@@ -24,69 +24,69 @@ import org.vexor.solana.Pubkey;
 
 final class KeypairFileTest {
   @Test
-  void aWrittenKeyIsReadBackAndOnlyItsOwnersToRead(@TempDir Path folder) throws IOException {
-    Path file = folder.resolve("id.json");
+  void roundTripsWithOwnerOnlyPermissions(@TempDir Path directory) throws IOException {
+    Path file = directory.resolve("id.json");
     Keypair keypair = KeypairFile.generate(file, false);
     assertEquals(keypair.publicKey(), KeypairFile.read(file).publicKey());
     assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
     assertTrue(Files.readString(file).matches("\\[(\\d+,){63}\\d+]"));
-    assertOnlyFile(folder, file);
+    assertOnlyFile(directory, file);
   }
 
   @Test
-  void aKeyIsReplacedOnlyWhenAsked(@TempDir Path folder) throws IOException {
-    Path file = folder.resolve("id.json");
+  void overwritesOnlyOnRequest(@TempDir Path directory) throws IOException {
+    Path file = directory.resolve("id.json");
     Pubkey first = KeypairFile.generate(file, false).publicKey();
     assertThrows(FileAlreadyExistsException.class, () -> KeypairFile.generate(file, false));
     assertEquals(first, KeypairFile.read(file).publicKey());
     Pubkey second = KeypairFile.generate(file, true).publicKey();
     assertNotEquals(first, second);
     assertEquals(second, KeypairFile.read(file).publicKey());
-    assertOnlyFile(folder, file);
+    assertOnlyFile(directory, file);
   }
 
-  private static void assertOnlyFile(Path folder, Path file) throws IOException {
-    try (var files = Files.list(folder)) {
+  private static void assertOnlyFile(Path directory, Path file) throws IOException {
+    try (var files = Files.list(directory)) {
       assertEquals(List.of(file), files.toList(), "no draft is left");
     }
   }
 
   @Test
-  void refusesWhatIsNoKeyAndNeverQuotesIt() {
+  void rejectsInvalidFileWithoutEchoingContent() {
     List<Integer> good = numbers(Keypair.generate().secretBytes());
-    List<Integer> foreignHalf = new ArrayList<>(good);
-    foreignHalf.set(63, foreignHalf.get(63) ^ 1);
-    assertFault("does not match", foreignHalf.toString());
-    assertFault("got 63", good.subList(0, 63).toString());
-    assertFault("not JSON", good.toString().replace("]", ""));
-    assertFault("not JSON", good + " 1");
-    assertFault("expected an array", "{\"key\":1}");
+    List<Integer> wrongPublicKey = new ArrayList<>(good);
+    wrongPublicKey.set(63, wrongPublicKey.get(63) ^ 1);
+    assertRejected("does not match", wrongPublicKey.toString());
+    assertRejected("got 63", good.subList(0, 63).toString());
+    assertRejected("not JSON", good.toString().replace("]", ""));
+    assertRejected("not JSON", good + " 1");
+    assertRejected("expected an array", "{\"key\":1}");
     for (String bad : new String[] {"256", "-1", "1.0", "\"1\"", "null", "4294967296"}) {
       String text = "[" + bad + good.toString().substring(good.toString().indexOf(','));
-      assertFault("element 0 is not", text);
+      assertRejected("element 0 is not", text);
     }
-    assertFault("larger than", " ".repeat(5000));
+    assertRejected("larger than", " ".repeat(5000));
     var fault = assertThrows(IllegalArgumentException.class, () -> parse("[secret123]"));
     assertFalse(fault.toString().contains("secret123"));
     assertEquals(null, fault.getCause());
   }
 
   @Test
-  void aFaultNamesTheFile(@TempDir Path folder) throws IOException {
-    Path file = Files.writeString(folder.resolve("id.json"), "[1,2]");
+  void errorMessageNamesFile(@TempDir Path directory) throws IOException {
+    Path file = Files.writeString(directory.resolve("id.json"), "[1,2]");
     var fault = assertThrows(IllegalArgumentException.class, () -> KeypairFile.read(file));
     assertTrue(fault.toString().contains("id.json"), fault.toString());
   }
 
   @Property(tries = 30)
-  void everySeedSurvivesTheText(@ForAll @Size(32) byte[] seed) {
+  void anySeedRoundTrips(@ForAll @Size(32) byte[] seed) {
     Keypair keypair = Keypair.fromSeed(seed);
     Keypair read = parse(numbers(keypair.secretBytes()).toString());
     assertEquals(numbers(keypair.secretBytes()), numbers(read.secretBytes()));
   }
 
   @FuzzTest(maxDuration = "10s")
-  void anyBytesAreAKeyOrRefused(byte[] json) {
+  void anyInputIsParsedOrRejected(byte[] json) {
     try {
       assertEquals(64, KeypairFile.parse(json).secretBytes().length);
     } catch (IllegalArgumentException refused) {
@@ -94,7 +94,7 @@ final class KeypairFileTest {
     }
   }
 
-  private static void assertFault(String fault, String json) {
+  private static void assertRejected(String fault, String json) {
     var refused = assertThrows(IllegalArgumentException.class, () -> parse(json));
     assertTrue(refused.toString().contains(fault), refused.toString());
   }

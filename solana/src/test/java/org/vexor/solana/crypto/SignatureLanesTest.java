@@ -17,7 +17,7 @@ import org.vexor.solana.crypto.lanes.EquationLanes;
 final class SignatureLanesTest {
   private static final int SIGNATURES = 96;
 
-  private final Ed25519Verifier oneByOne = new Ed25519Verifier();
+  private final Ed25519Verifier scalarVerifier = new Ed25519Verifier();
   private final Random random = new Random(8032);
   private SignatureLanes lanes;
 
@@ -29,17 +29,17 @@ final class SignatureLanesTest {
   }
 
   @Test
-  void judgesGoodAndDamagedOnesAsOneByOne() {
+  void matchesScalarVerifierOnValidAndCorruptSignatures() {
     var batch = new ArrayList<SignedMessage>();
     for (int i = 0; i < SIGNATURES; i++) {
       SignedMessage good = signed(random.nextInt(300));
-      batch.add(i % 2 == 0 ? good : damaged(good, i));
+      batch.add(i % 2 == 0 ? good : corrupt(good, i));
     }
-    assertTrue(judge(batch) >= SIGNATURES / 2);
+    assertTrue(verifyAndCompare(batch) >= SIGNATURES / 2);
   }
 
   @Test
-  void judgesKeysAndRsOfEverySortAsOneByOne() {
+  void matchesScalarVerifierOnEdgeCasePoints() {
     var batch = new ArrayList<SignedMessage>();
     for (int i = 0; i < 2 * SIGNATURES; i++) {
       SignedMessage good = signed(40);
@@ -56,35 +56,35 @@ final class SignatureLanesTest {
       }
       batch.add(new SignedMessage(good.message(), 0, good.messageLength(), signature, 0, key, 0));
     }
-    judge(batch);
+    verifyAndCompare(batch);
   }
 
   @Test
   void usesTheCofactorlessEquationForMixedOrderPoints() throws Exception {
     List<SignedMessage> valid = MixedOrderSignatures.generate(true);
-    assertEquals(valid.size(), judge(valid));
-    assertEquals(0, judge(MixedOrderSignatures.generate(false)));
+    assertEquals(valid.size(), verifyAndCompare(valid));
+    assertEquals(0, verifyAndCompare(MixedOrderSignatures.generate(false)));
   }
 
   @Test
-  void aLaneDoesNotCareWhatIsInTheOthers() {
+  void lanesAreIndependent() {
     for (int good = 0; good < lanes.width(); good++) {
       var batch = new ArrayList<SignedMessage>();
       for (int i = 0; i < lanes.width(); i++) {
-        batch.add(i == good ? signed(10) : damaged(signed(10), i));
+        batch.add(i == good ? signed(10) : corrupt(signed(10), i));
       }
-      assertEquals(1 << good, lanes.judge(batch, 0));
+      assertEquals(1 << good, lanes.verify(batch, 0));
     }
-    assertEquals(1, lanes.judge(List.of(signed(10)), 0), "one alone");
+    assertEquals(1, lanes.verify(List.of(signed(10)), 0), "one alone");
   }
 
   /// Asserts agreement with the scalar verifier, and returns the number of valid signatures.
-  private int judge(List<SignedMessage> batch) {
+  private int verifyAndCompare(List<SignedMessage> batch) {
     int sum = 0;
     for (int first = 0; first < batch.size(); first += lanes.width()) {
-      int good = lanes.judge(batch, first);
+      int good = lanes.verify(batch, first);
       for (int i = first; i < Math.min(batch.size(), first + lanes.width()); i++) {
-        boolean expected = oneByOne.verify(batch.get(i));
+        boolean expected = scalarVerifier.verify(batch.get(i));
         assertEquals(expected, ((good >>> (i - first)) & 1) == 1, "signature " + i);
         sum += expected ? 1 : 0;
       }
@@ -101,7 +101,7 @@ final class SignatureLanesTest {
     return SignedMessage.of(message, keypair.sign(message), keypair.publicKey());
   }
 
-  private SignedMessage damaged(SignedMessage good, int which) {
+  private SignedMessage corrupt(SignedMessage good, int which) {
     byte[] message = Arrays.copyOf(good.message(), good.messageLength() + 1);
     byte[] signature = good.signature().clone();
     byte[] key = good.key().clone();

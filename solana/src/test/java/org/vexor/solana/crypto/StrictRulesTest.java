@@ -18,18 +18,18 @@ final class StrictRulesTest {
       BigInteger.TWO.pow(252).add(new BigInteger("27742317777372353535851937790883648493"));
   private static final BigInteger D =
       BigInteger.valueOf(-121665).multiply(BigInteger.valueOf(121666).modInverse(P)).mod(P);
-  private static final byte[] NEUTRAL = littleEndian(BigInteger.ONE);
+  private static final byte[] IDENTITY = littleEndian(BigInteger.ONE);
   private static final byte[] MESSAGE = {1, 2, 3};
   private static final byte[] SEED = new byte[32];
 
   private final Keypair keypair = Keypair.fromSeed(SEED);
 
   @Test
-  void refusesSThatIsNotReduced() {
+  void rejectsNonCanonicalS() {
     byte[] signature = keypair.sign(MESSAGE).bytes();
     BigInteger s = number(signature, 32).add(L);
     System.arraycopy(littleEndian(s), 0, signature, 32, 32);
-    refused(signature, keypair.publicKey().bytes());
+    assertRejected(signature, keypair.publicKey().bytes());
     assertTrue(StrictRules.isScalar(littleEndian(L.subtract(BigInteger.ONE)), 0));
     assertTrue(StrictRules.isScalar(new byte[32], 0));
     assertFalse(StrictRules.isScalar(littleEndian(L), 0));
@@ -39,32 +39,32 @@ final class StrictRulesTest {
   }
 
   @Test
-  void refusesASmallKeyThoughTheEquationHolds() throws Exception {
+  void rejectsSmallOrderKey() throws Exception {
     // With the identity point as the key, R = sB verifies every message.
     byte[] signature = new byte[64];
     keypair.publicKey().copyTo(signature, 0);
     System.arraycopy(littleEndian(secretScalar().mod(L)), 0, signature, 32, 32);
-    assertTrue(equationHolds(signature, NEUTRAL), "the provider alone lets it through");
-    refused(signature, NEUTRAL);
+    assertTrue(equationHolds(signature, IDENTITY), "the provider alone lets it through");
+    assertRejected(signature, IDENTITY);
   }
 
   @Test
-  void refusesASmallRThoughTheEquationHolds() throws Exception {
+  void rejectsSmallOrderR() throws Exception {
     // With the identity point as R, S = ha.
     byte[] key = keypair.publicKey().bytes();
     MessageDigest digest = MessageDigest.getInstance("SHA-512");
-    digest.update(NEUTRAL);
+    digest.update(IDENTITY);
     digest.update(key);
     BigInteger h = number(digest.digest(MESSAGE), 0, 64);
     byte[] signature = new byte[64];
-    System.arraycopy(NEUTRAL, 0, signature, 0, 32);
+    System.arraycopy(IDENTITY, 0, signature, 0, 32);
     System.arraycopy(littleEndian(h.multiply(secretScalar()).mod(L)), 0, signature, 32, 32);
     assertTrue(equationHolds(signature, key), "the provider alone lets it through");
-    refused(signature, key);
+    assertRejected(signature, key);
   }
 
   @Test
-  void knowsEveryPointOfSmallOrderAndOnlyThose() {
+  void detectsExactlyTheSmallOrderPoints() {
     List<BigInteger> small = new ArrayList<>();
     small.add(BigInteger.ZERO);
     small.add(BigInteger.ONE);
@@ -84,16 +84,16 @@ final class StrictRulesTest {
       assertFalse(StrictRules.isStrongPoint(littleEndian(y.setBit(255)), 0), y.toString());
       for (int step : new int[] {-1, 1}) {
         BigInteger near = y.add(BigInteger.valueOf(step));
-        boolean sound = near.signum() >= 0 && near.compareTo(P) < 0 && !small.contains(near);
+        boolean expected = near.signum() >= 0 && near.compareTo(P) < 0 && !small.contains(near);
         if (near.signum() >= 0) {
-          assertEquals(sound, StrictRules.isStrongPoint(littleEndian(near), 0), near.toString());
+          assertEquals(expected, StrictRules.isStrongPoint(littleEndian(near), 0), near.toString());
         }
       }
     }
   }
 
   @Test
-  void refusesEveryYThatIsNotReduced() {
+  void rejectsEveryNonCanonicalY() {
     for (int i = 0; i < 19; i++) {
       BigInteger y = P.add(BigInteger.valueOf(i));
       assertFalse(StrictRules.isStrongPoint(littleEndian(y), 0));
@@ -101,7 +101,7 @@ final class StrictRulesTest {
     }
   }
 
-  private static void refused(byte[] signature, byte[] key) {
+  private static void assertRejected(byte[] signature, byte[] key) {
     for (Ed25519Provider provider : List.of(Ed25519Provider.best(), Ed25519Provider.jdk())) {
       assertFalse(
           new Ed25519Verifier(provider, 1)

@@ -49,7 +49,7 @@ final class BlockComponentTest {
 
   /// The expected bytes were generated independently from Agave's structs.
   @Test
-  void markersHaveTheBytesThatAgaveWrites() {
+  void markerEncodingMatchesAgave() {
     assertBytes(
         "00000000000000000100" + "01290001" + PARENT_AND_ID, new Header(PARENT, filled(0xaa)));
     assertBytes(
@@ -66,9 +66,9 @@ final class BlockComponentTest {
     assertBytes("0000000000000000", new GivenUp());
   }
 
-  private static BlsAggregate votes(Random random, int signatureBytes, int mostBitmapBytes) {
+  private static BlsAggregate votes(Random random, int signatureBytes, int maxBitmapBytes) {
     byte[] signature = new byte[signatureBytes];
-    byte[] bitmap = new byte[random.nextInt(mostBitmapBytes + 1)];
+    byte[] bitmap = new byte[random.nextInt(maxBitmapBytes + 1)];
     random.nextBytes(signature);
     random.nextBytes(bitmap);
     return new BlsAggregate(Octets.of(signature), Octets.of(bitmap));
@@ -106,7 +106,7 @@ final class BlockComponentTest {
   }
 
   @Property(tries = 300)
-  void readsBackWhatItWroteAndRefusesLessAndMore(@ForAll long seed) {
+  void roundTripsAndRejectsTruncationAndWrongLength(@ForAll long seed) {
     Marker marker = random(seed);
     byte[] bytes = marker.serialize();
     assertEquals(marker, read(bytes));
@@ -115,8 +115,8 @@ final class BlockComponentTest {
     }
     assertEquals(marker, read(Arrays.copyOf(bytes, bytes.length + 700)), "padding behind it");
     int cut = new Random(seed).nextInt(bytes.length);
-    BlockComponent less = cut == 8 ? new GivenUp() : new Refused(EntryRefusal.TRUNCATED);
-    assertEquals(less, read(Arrays.copyOf(bytes, cut)));
+    BlockComponent expected = cut == 8 ? new GivenUp() : new Refused(EntryRefusal.TRUNCATED);
+    assertEquals(expected, read(Arrays.copyOf(bytes, cut)));
     // The length prefix must match the body exactly.
     for (int change : List.of(-1, 1)) {
       byte[] wrong = Arrays.copyOf(bytes, bytes.length + 1);
@@ -128,7 +128,7 @@ final class BlockComponentTest {
   }
 
   @Test
-  void keepsWhatIsNewerThanThisCodeApart() {
+  void reportsUnknownVariantsAndVersions() {
     byte[] header = new Header(PARENT, Hash.ZERO).serialize();
     header[10] = 77;
     assertEquals(new Unknown(77, 41), read(header));
@@ -140,20 +140,20 @@ final class BlockComponentTest {
   }
 
   @Test
-  void refusesToWriteWhatNobodyCouldRead() {
+  void serializeRejectsInvalidMarkers() {
     Footer longAgent = new Footer(Hash.ZERO, 1, "x".repeat(256));
     assertThrows(IllegalArgumentException.class, longAgent::serialize);
     BlsAggregate noSignature = new BlsAggregate(Octets.EMPTY, Octets.EMPTY);
     GenesisCertificate unsigned = new GenesisCertificate(1, Hash.ZERO, noSignature);
     assertThrows(IllegalArgumentException.class, unsigned::serialize);
-    BlsAggregate most = new BlsAggregate(Octets.of(new byte[96]), Octets.of(new byte[65_535]));
+    BlsAggregate largest = new BlsAggregate(Octets.of(new byte[96]), Octets.of(new byte[65_535]));
     Footer tooLong =
         new Footer(
             Hash.ZERO,
             1,
             "",
             Optional.empty(),
-            Optional.of(new SkipReward(1, most)),
+            Optional.of(new SkipReward(1, largest)),
             Optional.empty());
     assertThrows(IllegalArgumentException.class, tooLong::serialize);
   }
@@ -161,7 +161,7 @@ final class BlockComponentTest {
   /// The deprecated `BlockMarker` API must keep its behavior.
   @Test
   @SuppressWarnings("deprecation")
-  void theFormerTypeTellsWhatItAlwaysCould() {
+  void deprecatedBlockMarkerStillWorks() {
     BlockMarker.Footer footer = new BlockMarker.Footer(1, 1_790_000_000_000_000_000L, "vexor");
     byte[] bytes = BlockMarker.serialize(footer);
     assertEquals(footer, BlockMarker.read(bytes, 0, bytes.length));
@@ -176,7 +176,7 @@ final class BlockComponentTest {
 
   @MethodSource("seeds")
   @FuzzTest
-  void anyBytesAreAMarkerOrRefused(byte[] data) {
+  void anyInputRoundTripsOrIsRejected(byte[] data) {
     if (data == null) {
       return;
     }

@@ -35,7 +35,7 @@ final class EntryBatchReaderTest {
   }
 
   @Test
-  void readsAWholeTestnetBlockAndItsChainOfHashes() throws IOException {
+  void parsesTestnetBlockAndVerifiesPoh() throws IOException {
     TestnetBlock block = TestnetBlock.load();
     JsonNode expected = block.expected();
     assertEquals(expected.get("batches").size(), block.batches().size());
@@ -79,7 +79,7 @@ final class EntryBatchReaderTest {
   }
 
   @Test
-  void findsTheEntryThatDoesNotFollow() throws IOException {
+  void detectsEntryWithInvalidPoh() throws IOException {
     TestnetBlock block = TestnetBlock.load();
     byte[] before = block.batches().get(0);
     PohVerifier poh = new PohVerifier(62_500);
@@ -126,7 +126,7 @@ final class EntryBatchReaderTest {
   }
 
   @Test
-  void refusesToHashMoreThanAllowed() {
+  void rejectsEntryAboveHashLimit() {
     byte[] batch = tickAndOneTransaction();
     PohVerifier poh = new PohVerifier(4);
     poh.start(Hash.ZERO);
@@ -138,7 +138,7 @@ final class EntryBatchReaderTest {
   }
 
   @Test
-  void stepsOverTransactionsNobodyAskedForAndIgnoresPadding() {
+  void skipsUnreadTransactionsAndIgnoresPadding() {
     byte[] batch = tickAndOneTransaction();
     byte[] padded = Arrays.copyOf(batch, batch.length + 500);
     EntryBatchReader reader = new EntryBatchReader();
@@ -155,7 +155,7 @@ final class EntryBatchReaderTest {
   }
 
   @Test
-  void refusesEveryTruncationByName() {
+  void rejectsEveryTruncation() {
     byte[] batch = tickAndOneTransaction();
     assertEquals(EntryRefusal.NONE, walk(batch));
     for (int length = 0; length < batch.length; length++) {
@@ -165,7 +165,7 @@ final class EntryBatchReaderTest {
 
   @MethodSource("org.vexor.solana.entry.EntryBatchesTest#seeds")
   @FuzzTest
-  void neverThrowsWhateverTheBytes(byte[] data) {
+  void neverThrowsOnArbitraryInput(byte[] data) {
     if (data.length > 0) {
       EntryRefusal refusal = walk(data);
       assertEquals(refusal, walk(data));

@@ -40,7 +40,7 @@ final class EntryBatchesTest {
   }
 
   @Property(tries = 100)
-  void readsBackWhatItSerializedAndTheChainHolds(@ForAll long seed) {
+  void roundTripsWithValidPoh(@ForAll long seed) {
     List<Entry> entries = random(seed);
     byte[] bytes = EntryBatches.serialize(entries);
     EntryBatchReader reader = new EntryBatchReader();
@@ -58,7 +58,7 @@ final class EntryBatchesTest {
   }
 
   @Property(tries = 20)
-  void refusesEveryTruncation(@ForAll long seed) {
+  void rejectsEveryTruncation(@ForAll long seed) {
     byte[] bytes = EntryBatches.serialize(random(seed));
     EntryBatchReader reader = new EntryBatchReader();
     for (int length = 0; length < bytes.length; length++) {
@@ -70,7 +70,7 @@ final class EntryBatchesTest {
   }
 
   @Test
-  void aCapturedBlockSerializesToItsBytes() throws IOException {
+  void capturedBlockRoundTrips() throws IOException {
     EntryBatchReader reader = new EntryBatchReader();
     for (byte[] batch : TestnetBlock.load().batches()) {
       reader.wrap(batch, 0, batch.length);
@@ -80,7 +80,7 @@ final class EntryBatchesTest {
   }
 
   @Test
-  void makesNoBatchThatWouldReadAsAMarker() {
+  void rejectsEmptyBatchWhichWouldParseAsMarker() {
     assertThrows(IllegalArgumentException.class, () -> EntryBatches.serialize(List.of()));
   }
 }

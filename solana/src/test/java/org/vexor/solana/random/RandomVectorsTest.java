@@ -17,7 +17,7 @@ import org.vexor.testkit.Fixtures;
 /// Test vectors from Agave's tests.
 final class RandomVectorsTest {
   @Test
-  void streamOfTheZeroKeyIsTheOneOfTheCipher() {
+  void zeroKeyStreamMatchesChaCha20Vector() {
     // draft-agl-tls-chacha20poly1305, key and nonce zero, block 0 and the start of block 1
     ChaCha random = ChaCha.chaCha20();
     byte[] stream = new byte[80];
@@ -35,7 +35,7 @@ final class RandomVectorsTest {
   }
 
   @Test
-  void streamOfWordsAgrees() {
+  void longStreamMatchesAgave() {
     JsonNode vector = vectors().get("u64_stream");
     ChaCha random = random(vector);
     for (JsonNode value : vector.get("values")) {
@@ -44,7 +44,7 @@ final class RandomVectorsTest {
   }
 
   @Test
-  void bothRangeSamplersAgree() {
+  void bothRangeSamplersMatchAgave() {
     JsonNode single = vectors().get("sample_trait");
     ChaCha random = random(single);
     for (JsonNode value : single.get("values")) {
@@ -58,7 +58,7 @@ final class RandomVectorsTest {
   }
 
   @Test
-  void weightedIndexAgrees() {
+  void weightedIndexMatchesAgave() {
     JsonNode vectors = vectors().get("weighted_index");
     long[][] weights = {
       LongStream.range(0, 100).map(i -> 1).toArray(), LongStream.range(0, 1000).toArray()
@@ -74,7 +74,7 @@ final class RandomVectorsTest {
   }
 
   @Test
-  void weightedShuffleAgreesAlsoWithRemovals() {
+  void weightedShuffleWithRemovalsMatchesAgave() {
     WeightedShuffle shuffle = new WeightedShuffle();
     for (JsonNode vector : vectors().get("weighted_shuffle")) {
       long[] weights = longs(vector.get("weights"));
@@ -91,7 +91,7 @@ final class RandomVectorsTest {
   }
 
   @Test
-  void refusesToDrawFromNothing() {
+  void rejectsZeroWeightsAndEmptyRange() {
     assertThrows(IllegalArgumentException.class, () -> WeightedIndex.of(new long[3]));
     assertThrows(IllegalArgumentException.class, () -> WeightedIndex.of(new long[] {-1, 1}));
     assertThrows(IllegalArgumentException.class, () -> Uniform.single(ChaCha.chaCha8(), 0));

@@ -15,7 +15,7 @@ final class WeightedShuffleTest {
   private final WeightedShuffle shuffle = new WeightedShuffle();
 
   @Property(tries = 300)
-  void drawsAsTheNaiveModelAndAgainAfterReset(
+  void matchesNaiveModelBeforeAndAfterReset(
       @ForAll @Size(max = 70) List<@IntRange(min = 0, max = 5) Integer> small,
       @ForAll @IntRange(max = 62) int scale,
       @ForAll @Size(max = 5) List<@IntRange(max = 69) Integer> removals,
@@ -34,7 +34,7 @@ final class WeightedShuffleTest {
   }
 
   @Test
-  void fewerWeightsThanBeforeAreTheOnlyOnesDrawn() {
+  void reuseWithFewerWeightsIgnoresOldOnes() {
     shuffle.weights(new long[] {5, 0, 7, 9, 0, 3, 4, 4, 8}, 9);
     shuffle.weights(new long[] {0, 6, 99}, 2);
     assertEquals(List.of(1, 0), drain(shuffle, ChaCha.chaCha20()));
@@ -53,30 +53,30 @@ final class WeightedShuffleTest {
   private static List<Integer> model(long[] weights, List<Integer> removed, ChaCha random) {
     BigInteger limit = BigInteger.ONE.shiftLeft(64);
     BigInteger sum = BigInteger.ZERO;
-    List<Integer> heavy = new ArrayList<>();
+    List<Integer> nonZero = new ArrayList<>();
     List<Integer> zeros = new ArrayList<>();
     for (int i = 0; i < weights.length; i++) {
       BigInteger weight = new BigInteger(Long.toUnsignedString(weights[i]));
       if (weight.signum() > 0 && sum.add(weight).compareTo(limit) < 0) {
         sum = sum.add(weight);
-        heavy.add(i);
+        nonZero.add(i);
       } else {
         zeros.add(i);
       }
     }
-    heavy.removeAll(removed);
+    nonZero.removeAll(removed);
     zeros.removeAll(removed);
     List<Integer> order = new ArrayList<>();
-    while (!heavy.isEmpty()) {
-      long rest = heavy.stream().mapToLong(i -> weights[i]).sum();
+    while (!nonZero.isEmpty()) {
+      long rest = nonZero.stream().mapToLong(i -> weights[i]).sum();
       long drawn = Uniform.single(random, rest);
       long prefix = 0;
       int at = 0;
-      while (Long.compareUnsigned(prefix + weights[heavy.get(at)], drawn) <= 0) {
-        prefix += weights[heavy.get(at++)];
+      while (Long.compareUnsigned(prefix + weights[nonZero.get(at)], drawn) <= 0) {
+        prefix += weights[nonZero.get(at++)];
       }
-      order.add(heavy.get(at));
-      heavy.subList(at, at + 1).clear();
+      order.add(nonZero.get(at));
+      nonZero.subList(at, at + 1).clear();
     }
     while (!zeros.isEmpty()) {
       int at = (int) Uniform.single(random, zeros.size());

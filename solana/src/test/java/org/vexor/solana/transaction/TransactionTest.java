@@ -51,7 +51,7 @@ final class TransactionTest {
         "txn3",
         "sample_vote"
       })
-  void capturedTransactionsVerifyAndSerializeToTheirBytes(String name) {
+  void capturedTransactionsVerifyAndRoundTrip(String name) {
     byte[] bytes = Fixtures.solanaBytes("firedancer/" + name + ".bin");
     TransactionView view = view(bytes);
     assertEquals(TransactionRefusal.NONE, view.sanitize());
@@ -69,8 +69,7 @@ final class TransactionTest {
   }
 
   @Property(tries = 300)
-  void readsBackWhatItSerialized(
-      @ForAll long seed, @ForAll @IntRange(min = -1, max = 1) int version) {
+  void roundTrips(@ForAll long seed, @ForAll @IntRange(min = -1, max = 1) int version) {
     Transaction transaction = Transactions.random(seed, version);
     byte[] bytes = transaction.toByteArray();
     assertEquals(bytes.length, transaction.lengthBytes());
@@ -78,8 +77,7 @@ final class TransactionTest {
   }
 
   @Property(tries = 30)
-  void refusesEveryTruncationByName(
-      @ForAll long seed, @ForAll @IntRange(min = -1, max = 1) int version) {
+  void reportsEveryTruncation(@ForAll long seed, @ForAll @IntRange(min = -1, max = 1) int version) {
     byte[] bytes = Transactions.random(seed, version).toByteArray();
     TransactionView view = new TransactionView();
     for (int length = 0; length < bytes.length; length++) {
@@ -89,7 +87,7 @@ final class TransactionTest {
   }
 
   @Property(tries = 20)
-  void signsWhatVerifies(@ForAll @IntRange(min = -1, max = 1) int version) {
+  void signedTransactionVerifies(@ForAll @IntRange(min = -1, max = 1) int version) {
     TestKey payer = TestKey.generate();
     TestKey other = TestKey.generate();
     MessageBuilder builder =
@@ -123,7 +121,7 @@ final class TransactionTest {
   }
 
   @Test
-  void aReferenceMarksATransferAndIsOnlyRead() {
+  void transferReferenceIsReadonly() {
     Pubkey from = Pubkey.of(filled(1));
     Pubkey reference = Pubkey.of(filled(3));
     Message message =
@@ -138,7 +136,7 @@ final class TransactionTest {
   }
 
   @Test
-  void laysOutATransferAsTheSdkDoes() {
+  void transferEncodingMatchesSdk() {
     Pubkey from = Pubkey.of(filled(1));
     Pubkey to = Pubkey.of(filled(2));
     Message message =
@@ -208,7 +206,7 @@ final class TransactionTest {
   }
 
   @Test
-  void namesWhatNoClusterExecutes() {
+  void sanitizeReportsEachViolation() {
     Pubkey from = Pubkey.of(filled(1));
     Message good =
         new MessageBuilder(from)
@@ -234,15 +232,15 @@ final class TransactionTest {
   }
 
   private static TransactionRefusal sanitize(
-      Message like, List<Pubkey> accounts, CompiledInstruction instruction) {
+      Message template, List<Pubkey> accounts, CompiledInstruction instruction) {
     Message message =
         new Message(
             TransactionView.LEGACY,
-            like.requiredSignatures(),
-            like.readonlySigned(),
-            like.readonlyUnsigned(),
+            template.requiredSignatures(),
+            template.readonlySigned(),
+            template.readonlyUnsigned(),
             accounts,
-            like.recentBlockhash(),
+            template.recentBlockhash(),
             List.of(instruction),
             List.of(),
             TransactionConfig.NONE);

@@ -43,7 +43,7 @@ final class TransactionViewTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"transaction1", "transaction2", "txn1", "sample_vote"})
-  void refusesEveryTruncationByName(String name) {
+  void reportsEveryTruncationAndTrailingBytes(String name) {
     byte[] bytes = Fixtures.solanaBytes("firedancer/" + name + ".bin");
     for (int length = 0; length < bytes.length; length++) {
       assertEquals(TransactionRefusal.TRUNCATED, parse(Arrays.copyOf(bytes, length)));
@@ -52,7 +52,7 @@ final class TransactionViewTest {
   }
 
   @Test
-  void readsWhereItLiesAmongOtherBytes() {
+  void parsesInPlaceAtOffset() {
     byte[] bytes = Fixtures.solanaBytes("firedancer/transaction2.bin");
     byte[] surrounded = new byte[bytes.length + 20];
     Arrays.fill(surrounded, (byte) 0xff);
@@ -70,7 +70,7 @@ final class TransactionViewTest {
   }
 
   @Test
-  void namesWhatIsWrong() {
+  void reportsEachParseAndSanitizeError() {
     byte[] bytes = new byte[136];
     bytes[0] = 1;
     bytes[65] = (byte) 0x82;
@@ -98,7 +98,7 @@ final class TransactionViewTest {
 
   @MethodSource("org.vexor.solana.transaction.Transactions#seeds")
   @FuzzTest
-  void neverThrowsWhateverTheBytes(byte[] data) {
+  void neverThrowsOnArbitraryInput(byte[] data) {
     TransactionView view = new TransactionView();
     if (view.parse(data, 0, data.length) != TransactionRefusal.NONE) {
       return;

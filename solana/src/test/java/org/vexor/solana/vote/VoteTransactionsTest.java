@@ -61,13 +61,13 @@ final class VoteTransactionsTest {
   }
 
   @Property(tries = 200)
-  void readsBackWhatItSerialized(@ForAll long seed) {
+  void roundTrips(@ForAll long seed) {
     VoteInstruction.Vote vote = random(seed);
     assertEquals(vote, VoteInstruction.read(new WireReader(VoteInstruction.serialize(vote))));
   }
 
   @Property(tries = 30)
-  void refusesEveryTruncation(@ForAll long seed) {
+  void rejectsEveryTruncation(@ForAll long seed) {
     byte[] bytes = VoteInstruction.serialize(random(seed));
     for (int length = 0; length < bytes.length; length++) {
       assertInstanceOf(
@@ -103,7 +103,7 @@ final class VoteTransactionsTest {
   }
 
   @Test
-  void anOlderKindOfVoteIsRefusedByName() {
+  void reportsLegacyVoteInstructionAndNonVote() {
     TransactionView view = view(Fixtures.solanaBytes("firedancer/sample_vote.bin"));
     assertEquals(
         new VoteReading.Refused(VoteRefusal.OTHER_INSTRUCTION), VoteTransactions.read(view));
@@ -113,7 +113,7 @@ final class VoteTransactionsTest {
   }
 
   @Test
-  void aVoteMadeHereIsRecognized() {
+  void builtVoteParsesAndVerifies() {
     TestKey identity = TestKey.generate();
     Pubkey voteAccount = Pubkey.of(hash(new Random(5)).bytes());
     VoteInstruction.Vote vote = random(3);
@@ -130,7 +130,7 @@ final class VoteTransactionsTest {
   }
 
   @Test
-  void namesAnOverflowAndTooManyLockouts() {
+  void reportsSlotOverflowAndTooManyLockouts() {
     byte[] overflow =
         new WireWriter(new byte[25]).u32(14).u64(5).shortVec(1).varintU64(-3).u8(1).toByteArray();
     assertEquals(
@@ -141,12 +141,12 @@ final class VoteTransactionsTest {
     assertEquals(
         new VoteInstruction.Refused(VoteRefusal.TOO_MANY_LOCKOUTS),
         VoteInstruction.read(new WireReader(many)));
-    List<Lockout> falling = List.of(new Lockout(9, 2), new Lockout(8, 1));
+    List<Lockout> decreasing = List.of(new Lockout(9, 2), new Lockout(8, 1));
     assertThrows(
         IllegalArgumentException.class,
         () ->
             new TowerSync(
-                OptionalLong.empty(), falling, Hash.ZERO, OptionalLong.empty(), Hash.ZERO));
+                OptionalLong.empty(), decreasing, Hash.ZERO, OptionalLong.empty(), Hash.ZERO));
   }
 
   static Stream<byte[]> seeds() {
@@ -155,7 +155,7 @@ final class VoteTransactionsTest {
 
   @MethodSource("seeds")
   @FuzzTest
-  void neverThrowsAndKeepsTheBytesOfWhatItReads(byte[] data) {
+  void anyInputRoundTripsOrIsRejected(byte[] data) {
     switch (VoteInstruction.read(new WireReader(data))) {
       case VoteInstruction.Vote vote -> assertArrayEquals(data, VoteInstruction.serialize(vote));
       case VoteInstruction.Refused(VoteRefusal why) -> assertNotEquals(VoteRefusal.ACCOUNTS, why);

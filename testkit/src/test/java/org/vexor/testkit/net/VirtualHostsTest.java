@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 @RequiresRoot
 final class VirtualHostsTest {
   @Test
-  void hostsReachEachOtherAndAreGoneAfterwards() {
+  void hostsAreConnectedAndRemovedOnClose() {
     Path left;
     VirtualHosts hosts = VirtualHosts.create("testkit");
     try (hosts) {
@@ -28,7 +28,7 @@ final class VirtualHostsTest {
   }
 
   @Test
-  void cableIsAsAsked() {
+  void appliesOptions() {
     var options = VirtualHosts.Options.standard().withQueues(2).withMtu(1400);
     try (VirtualHosts hosts = VirtualHosts.create("testkit", options)) {
       assertTrue(hosts.left().ip("link", "show", "v0").contains("mtu 1400"));
@@ -38,7 +38,7 @@ final class VirtualHostsTest {
   }
 
   @Test
-  void failedCommandTellsWhatItSaid() {
+  void failedCommandReportsItsOutput() {
     try (VirtualHosts hosts = VirtualHosts.create("testkit")) {
       var e =
           assertThrows(

@@ -19,7 +19,7 @@ final class BaseMultiples {
   private BaseMultiples() {}
 
   /// Computes the table, indexed by multiple, then coordinate, then limb.
-  static int[] make() {
+  static int[] compute() {
     BigInteger baseX = evenX(BASE_Y);
     int[] limbs = new int[COUNT * COORDINATES * FieldLanes.LIMBS];
     BigInteger x = BigInteger.ZERO;

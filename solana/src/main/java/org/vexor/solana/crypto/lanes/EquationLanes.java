@@ -13,7 +13,7 @@ public interface EquationLanes {
   }
 
   /// Returns an implementation with at least `minLanes` lanes, if there is one.
-  static Optional<EquationLanes> open(int leastLanes) {
+  static Optional<EquationLanes> open(int minLanes) {
     if (!VectorModule.isUsable()) {
       return Optional.empty();
     }
@@ -24,7 +24,7 @@ public interface EquationLanes {
               .asSubclass(EquationLanes.class)
               .getDeclaredConstructor()
               .newInstance();
-      return lanes.width() >= leastLanes ? Optional.of(lanes) : Optional.empty();
+      return lanes.width() >= minLanes ? Optional.of(lanes) : Optional.empty();
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("cannot load the SIMD Ed25519 classes", e);
     }

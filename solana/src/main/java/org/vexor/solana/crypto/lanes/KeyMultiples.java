@@ -40,10 +40,10 @@ final class KeyMultiples {
   ///
   /// @param isOdd whether x is odd, by lane
   /// @return a mask of the lanes whose key is on the curve; the other lanes' tables are undefined
-  int make(long[] y, boolean[] isOdd) {
+  int compute(long[] y, boolean[] isOdd) {
     point.reset();
     System.arraycopy(y, 0, point.y, 0, y.length);
-    int onCurve = solve(isOdd);
+    int onCurve = recoverX(isOdd);
     FieldLanes.multiply(point.x, point.y, point.t);
     store(1);
     for (int i = 2; i < COUNT; i++) {
@@ -81,7 +81,7 @@ final class KeyMultiples {
 
   /// Recovers x of the negated key as a square root of u / v, where u = y^2 - 1 and v = dy^2 + 1
   /// (RFC 8032 §5.1.3).
-  private int solve(boolean[] isOdd) {
+  private int recoverX(boolean[] isOdd) {
     FieldLanes.square(point.y, a);
     FieldLanes.subtract(a, one, u);
     FieldLanes.multiply(a, d, v);

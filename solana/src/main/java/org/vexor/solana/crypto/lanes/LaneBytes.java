@@ -60,12 +60,12 @@ final class LaneBytes {
 
   /// Fully reduces a lane of a tight or loose element, and writes it to `words`.
   static void canonical(long[] number, int lane, long[] words) {
-    long over = carry(number, lane, 0);
-    while (over > 0) {
-      over = carry(number, lane, 19 * over);
+    long overflow = carry(number, lane, 0);
+    while (overflow > 0) {
+      overflow = carry(number, lane, 19 * overflow);
     }
     // Now below 2^255. It is at least the prime if adding 19 overflows 255 bits.
-    if (!fits(number, lane)) {
+    if (!isBelowPrime(number, lane)) {
       carry(number, lane, 19);
     }
     int width = FieldLanes.WIDTH;
@@ -97,7 +97,7 @@ final class LaneBytes {
     return carry;
   }
 
-  private static boolean fits(long[] number, int lane) {
+  private static boolean isBelowPrime(long[] number, int lane) {
     long carry = 19;
     for (int limb = 0; limb < FieldLanes.LIMBS; limb++) {
       carry = (number[limb * FieldLanes.WIDTH + lane] + carry) >>> (26 - (limb & 1));

@@ -28,7 +28,7 @@ final class PointLanes {
   }
 
   /// Doubles the point. Does not read `t`.
-  void twice(boolean withT) {
+  void doublePoint(boolean withT) {
     FieldLanes.add(x, y, a);
     FieldLanes.square(a, a); // (X + Y)^2
     FieldLanes.square(x, b);

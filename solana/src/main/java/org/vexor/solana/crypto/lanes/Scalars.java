@@ -33,12 +33,12 @@ final class Scalars {
           Math.unsignedMultiplyHigh(q, C1) + (Long.compareUnsigned(product1, carry0) < 0 ? 1 : 0);
       long borrow = Long.compareUnsigned(r0, product0) < 0 ? 1 : 0;
       r0 -= product0;
-      long taken1 = r1 - product1 - borrow;
+      long difference1 = r1 - product1 - borrow;
       borrow = borrows(r1, product1, borrow);
-      r1 = taken1;
-      long taken2 = r2 - product2 - borrow;
+      r1 = difference1;
+      long difference2 = r2 - product2 - borrow;
       borrow = borrows(r2, product2, borrow);
-      r2 = taken2;
+      r2 = difference2;
       r3 -= borrow;
       if (r3 < 0) { // q * c < 2^160, so adding L once is enough
         long sum0 = r0 + C0;
@@ -57,8 +57,8 @@ final class Scalars {
     words[3] = r3;
   }
 
-  private static long borrows(long from, long take, long borrow) {
-    int order = Long.compareUnsigned(from, take);
+  private static long borrows(long minuend, long subtrahend, long borrow) {
+    int order = Long.compareUnsigned(minuend, subtrahend);
     return order < 0 || (order == 0 && borrow != 0) ? 1 : 0;
   }
 

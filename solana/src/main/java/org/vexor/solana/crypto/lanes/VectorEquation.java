@@ -19,10 +19,10 @@ final class VectorEquation implements EquationLanes {
 
   private final FieldPowers powers = new FieldPowers();
   private final KeyMultiples keys = new KeyMultiples(powers);
-  private final int[] base = BaseMultiples.make();
+  private final int[] base = BaseMultiples.compute();
   private final PointLanes sum = new PointLanes();
-  private final long[][] ofKey = new long[4][FieldLanes.LIMBS * WIDTH];
-  private final long[][] ofBase = new long[3][FieldLanes.LIMBS * WIDTH];
+  private final long[][] keyTerm = new long[4][FieldLanes.LIMBS * WIDTH];
+  private final long[][] baseTerm = new long[3][FieldLanes.LIMBS * WIDTH];
 
   @Override
   public int width() {
@@ -44,21 +44,21 @@ final class VectorEquation implements EquationLanes {
 
   @Override
   public int check() {
-    int onCurve = keys.make(keyY, isKeyOdd);
+    int onCurve = keys.compute(keyY, isKeyOdd);
     sum.reset();
     for (int i = HASH_DIGITS - 1; i >= 0; i--) {
       boolean isBaseDue = i % 2 == 0;
       // Fetch early: a vector load soon after scalar stores to its lanes would stall.
       fetch(i, isBaseDue);
       if (i < HASH_DIGITS - 1) {
-        sum.twice(false);
-        sum.twice(false);
-        sum.twice(false);
-        sum.twice(true);
+        sum.doublePoint(false);
+        sum.doublePoint(false);
+        sum.doublePoint(false);
+        sum.doublePoint(true);
       }
-      sum.add(ofKey[0], ofKey[1], ofKey[3], ofKey[2], isBaseDue);
+      sum.add(keyTerm[0], keyTerm[1], keyTerm[3], keyTerm[2], isBaseDue);
       if (isBaseDue) {
-        sum.add(ofBase[0], ofBase[1], ofBase[2], false);
+        sum.add(baseTerm[0], baseTerm[1], baseTerm[2], false);
       }
     }
     return onCurve & equalToExpected();
@@ -66,7 +66,7 @@ final class VectorEquation implements EquationLanes {
 
   private void fetch(int digit, boolean isBaseDue) {
     for (int lane = 0; lane < WIDTH; lane++) {
-      keys.fetch(hashDigits[lane][digit], lane, ofKey);
+      keys.fetch(hashDigits[lane][digit], lane, keyTerm);
     }
     for (int lane = 0; lane < WIDTH && isBaseDue; lane++) {
       fetchBase(scalarDigits[lane][digit / 2], lane);
@@ -76,9 +76,9 @@ final class VectorEquation implements EquationLanes {
   private void fetchBase(int digit, int lane) {
     int from = Math.abs(digit) * BaseMultiples.COORDINATES * FieldLanes.LIMBS;
     boolean isNegative = digit < 0;
-    copyBase(from + (isNegative ? FieldLanes.LIMBS : 0), ofBase[0], lane);
-    copyBase(from + (isNegative ? 0 : FieldLanes.LIMBS), ofBase[1], lane);
-    copyBase(from + (isNegative ? 3 : 2) * FieldLanes.LIMBS, ofBase[2], lane);
+    copyBase(from + (isNegative ? FieldLanes.LIMBS : 0), baseTerm[0], lane);
+    copyBase(from + (isNegative ? 0 : FieldLanes.LIMBS), baseTerm[1], lane);
+    copyBase(from + (isNegative ? 3 : 2) * FieldLanes.LIMBS, baseTerm[2], lane);
   }
 
   private void copyBase(int from, long[] to, int lane) {
@@ -89,9 +89,9 @@ final class VectorEquation implements EquationLanes {
 
   /// Returns a mask of the lanes whose compressed result equals their R.
   private int equalToExpected() {
-    long[] inverse = ofKey[0];
-    long[] x = ofKey[1];
-    long[] y = ofKey[2];
+    long[] inverse = keyTerm[0];
+    long[] x = keyTerm[1];
+    long[] y = keyTerm[2];
     powers.invert(sum.z, inverse);
     FieldLanes.multiply(sum.x, inverse, x);
     FieldLanes.multiply(sum.y, inverse, y);

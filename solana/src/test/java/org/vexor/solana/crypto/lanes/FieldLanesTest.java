@@ -20,7 +20,7 @@ final class FieldLanesTest {
   private final long[] out = FieldLanes.zero();
 
   @Test
-  void multipliesWhateverTheLimbs() {
+  void multiplyMatchesBigInteger() {
     for (int round = 0; round < 200; round++) {
       long[] a = number(1 + round % WIDE, round < 10);
       long[] b = number(1 + round / 2 % WIDE, round < 10);
@@ -28,24 +28,24 @@ final class FieldLanesTest {
       for (int lane = 0; lane < FieldLanes.WIDTH; lane++) {
         check(value(a, lane).multiply(value(b, lane)), out, lane);
       }
-      requireTight(out);
+      assertTight(out);
     }
   }
 
   @Test
-  void squaresWhateverTheLimbs() {
+  void squareMatchesBigInteger() {
     for (int round = 0; round < 200; round++) {
       long[] a = number(1 + round % LOOSE, round < 10);
       FieldLanes.square(a, out);
       for (int lane = 0; lane < FieldLanes.WIDTH; lane++) {
         check(value(a, lane).pow(2), out, lane);
       }
-      requireTight(out);
+      assertTight(out);
     }
   }
 
   @Test
-  void subtractsWhateverTheLimbs() {
+  void subtractMatchesBigInteger() {
     for (int round = 0; round < 200; round++) {
       long[] a = number(1 + round % LOOSE, round < 10);
       long[] b = number(1 + round / 2 % LOOSE, round % 20 < 10);
@@ -53,14 +53,14 @@ final class FieldLanesTest {
       for (int lane = 0; lane < FieldLanes.WIDTH; lane++) {
         check(value(a, lane).subtract(value(b, lane)), out, lane);
       }
-      requireTight(out);
+      assertTight(out);
       FieldLanes.subtract(a, a, out);
       check(BigInteger.ZERO, out, 0);
     }
   }
 
   @Test
-  void invertsAndMakesRoots() {
+  void inverseAndRootPowerMatchBigInteger() {
     var powers = new FieldPowers();
     long[] a = number(TIGHT, false);
     powers.invert(a, out);
@@ -75,8 +75,8 @@ final class FieldLanesTest {
   }
 
   @Test
-  void givesTheOneNumberBelowThePrime() {
-    BigInteger[] ends = {
+  void reducesToCanonicalForm() {
+    BigInteger[] edgeCases = {
       BigInteger.ZERO,
       BigInteger.ONE,
       P.subtract(BigInteger.ONE),
@@ -84,16 +84,16 @@ final class FieldLanesTest {
       P.add(BigInteger.ONE),
       P.add(BigInteger.valueOf(18)),
     };
-    for (BigInteger end : ends) {
-      check(end, LaneBytes.constant(end), FieldLanes.WIDTH - 1);
+    for (BigInteger edgeCase : edgeCases) {
+      check(edgeCase, LaneBytes.constant(edgeCase), FieldLanes.WIDTH - 1);
     }
-    long[] most = number(LOOSE, true);
-    check(value(most, 0), most, 0);
+    long[] max = number(LOOSE, true);
+    check(value(max, 0), max, 0);
   }
 
   @Test
-  void basePointsAreOnTheCurveAndTheirMultiplesOfOneAnother() {
-    int[] limbs = BaseMultiples.make();
+  void basePointMultiplesAreOnTheCurve() {
+    int[] limbs = BaseMultiples.compute();
     assertEquals(BaseMultiples.COUNT * BaseMultiples.COORDINATES * FieldLanes.LIMBS, limbs.length);
     for (int multiple = 0; multiple < BaseMultiples.COUNT; multiple++) {
       BigInteger sum = base(limbs, multiple, 0);
@@ -129,17 +129,17 @@ final class FieldLanesTest {
     return value(number, 0);
   }
 
-  private long[] number(int times, boolean isFull) {
+  private long[] number(int times, boolean maxLimbs) {
     long[] number = FieldLanes.zero();
     for (int at = 0; at < number.length; at++) {
       boolean isOdd = at / FieldLanes.WIDTH % 2 == 1;
       long bound = times * ((isOdd ? 1L << 25 : 1L << 26) + (isOdd ? 1 << 16 : 1 << 7));
-      number[at] = isFull ? bound - 1 : random.nextLong(bound);
+      number[at] = maxLimbs ? bound - 1 : random.nextLong(bound);
     }
     return number;
   }
 
-  private static void requireTight(long[] number) {
+  private static void assertTight(long[] number) {
     for (int at = 0; at < number.length; at++) {
       boolean isOdd = at / FieldLanes.WIDTH % 2 == 1;
       long bound = isOdd ? (1L << 25) + (1 << 16) : (1L << 26) + (1 << 7);

@@ -17,53 +17,53 @@ final class ScalarsTest {
 
   @Property(tries = 500)
   void reducesAnyHash(@ForAll @Size(64) byte[] hash) {
-    reduces(number(hash));
+    assertReduces(number(hash));
   }
 
   @Test
-  void reducesTheEnds() {
-    BigInteger most = BigInteger.TWO.pow(512).subtract(BigInteger.ONE);
+  void reducesEdgeCases() {
+    BigInteger max = BigInteger.TWO.pow(512).subtract(BigInteger.ONE);
     BigInteger[] quotients = {
       BigInteger.ZERO,
       BigInteger.ONE,
       BigInteger.TWO.pow(32),
       BigInteger.TWO.pow(259),
-      most.divide(L),
-      most.divide(L).subtract(BigInteger.ONE)
+      max.divide(L),
+      max.divide(L).subtract(BigInteger.ONE)
     };
     for (BigInteger quotient : quotients) {
       for (int step = -2; step <= 2; step++) {
         BigInteger number = L.multiply(quotient).add(BigInteger.valueOf(step));
         if (number.signum() >= 0) {
-          reduces(number);
+          assertReduces(number);
         }
       }
     }
-    reduces(most);
+    assertReduces(max);
     for (int bit = 0; bit < 512; bit++) {
-      reduces(BigInteger.ONE.shiftLeft(bit));
-      reduces(most.shiftRight(bit));
+      assertReduces(BigInteger.ONE.shiftLeft(bit));
+      assertReduces(max.shiftRight(bit));
     }
   }
 
   @Property(tries = 200)
-  void digitsAddUp(@ForAll @Size(32) byte[] bytes) {
+  void signedDigitsSumToScalar(@ForAll @Size(32) byte[] bytes) {
     bytes[31] &= 0x1f; // below 2^253
-    digits(bytes);
+    assertDigitsSumToScalar(bytes);
   }
 
   @Test
-  void digitsOfTheEndsAddUp() {
-    digits(new byte[32]);
-    digits(bytes(L.subtract(BigInteger.ONE), 32));
-    digits(bytes(BigInteger.TWO.pow(253).subtract(BigInteger.ONE), 32));
+  void signedDigitsSumToScalarForEdgeCases() {
+    assertDigitsSumToScalar(new byte[32]);
+    assertDigitsSumToScalar(bytes(L.subtract(BigInteger.ONE), 32));
+    assertDigitsSumToScalar(bytes(BigInteger.TWO.pow(253).subtract(BigInteger.ONE), 32));
     byte[] eights = new byte[32];
     java.util.Arrays.fill(eights, (byte) 0x88);
     eights[31] = 0x08;
-    digits(eights);
+    assertDigitsSumToScalar(eights);
   }
 
-  private void digits(byte[] bytes) {
+  private void assertDigitsSumToScalar(byte[] bytes) {
     for (int i = 0; i < LaneBytes.WORDS; i++) {
       words[i] = LaneBytes.word(bytes, 0, i);
     }
@@ -85,7 +85,7 @@ final class ScalarsTest {
     assertEquals(number(bytes), sum);
   }
 
-  private void reduces(BigInteger number) {
+  private void assertReduces(BigInteger number) {
     Scalars.reduce(bytes(number, 64), words);
     assertEquals(number.mod(L), value(words));
   }

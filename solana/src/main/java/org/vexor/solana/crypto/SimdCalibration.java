@@ -13,72 +13,72 @@ import org.vexor.solana.crypto.lanes.EquationLanes;
 /// Vector code is about a hundred times slower until the JIT has compiled it, and on some machines
 /// it is never faster. A background thread runs it on known signatures until it beats scalar
 /// verification, or a timeout expires.
-final class LanesTrial {
-  private static final System.Logger LOG = System.getLogger(LanesTrial.class.getName());
-  private static final LanesTrial PROCESS = new LanesTrial();
+final class SimdCalibration {
+  private static final System.Logger LOG = System.getLogger(SimdCalibration.class.getName());
+  private static final SimdCalibration INSTANCE = new SimdCalibration();
 
-  private static final long LONGEST_NS = TimeUnit.SECONDS.toNanos(30);
+  private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
 
   /// This many back-to-back rounds trigger compilation. Later rounds pause, to use a tenth of a
   /// core.
-  private static final int ROUNDS_AT_ONCE = 32;
+  private static final int WARM_UP_ROUNDS = 32;
 
-  private static final int REST_PER_ROUND = 9;
-  private static final int FAST_IN_A_ROW = 8;
-  private static final double FASTER = 0.9;
+  private static final int PAUSE_FACTOR = 9;
+  private static final int REQUIRED_FAST_ROUNDS = 8;
+  private static final double MAX_TIME_RATIO = 0.9;
 
-  private final AtomicBoolean begun = new AtomicBoolean();
-  private volatile boolean passed;
+  private final AtomicBoolean started = new AtomicBoolean();
+  private volatile boolean enabled;
 
   /// Returns the process-wide instance.
-  static LanesTrial ofProcess() {
-    return PROCESS;
+  static SimdCalibration instance() {
+    return INSTANCE;
   }
 
   /// Returns whether SIMD should be used. The first call starts the calibration.
-  boolean isPassed() {
-    if (!passed && !begun.getAndSet(true)) {
+  boolean isEnabled() {
+    if (!enabled && !started.getAndSet(true)) {
       EquationLanes.open()
           .ifPresent(
               lanes ->
                   Thread.ofPlatform()
                       .name("ed25519-lanes-trial")
                       .daemon()
-                      .start(() -> passed = run(new SignatureLanes(lanes))));
+                      .start(() -> enabled = run(new SignatureLanes(lanes))));
     }
-    return passed;
+    return enabled;
   }
 
   /// Disables SIMD for good, after it has rejected a valid signature.
-  void disprove(String what) {
-    passed = false;
+  void disable(String details) {
+    enabled = false;
     LOG.log(
         System.Logger.Level.WARNING,
         "SIMD Ed25519 verification returned a wrong result; falling back to scalar"
             + " verification, {0}",
-        what);
+        details);
   }
 
   private static boolean run(SignatureLanes lanes) {
     List<SignedMessage> batch = batch(lanes.width());
     double single = singleNs(batch);
-    long endNs = System.nanoTime() + LONGEST_NS;
+    long endNs = System.nanoTime() + TIMEOUT_NS;
     int fast = 0;
     int round = 0;
-    for (; fast < FAST_IN_A_ROW && System.nanoTime() < endNs; round++) {
+    for (; fast < REQUIRED_FAST_ROUNDS && System.nanoTime() < endNs; round++) {
       long startNs = System.nanoTime();
-      int good = lanes.judge(batch, 0);
+      int validMask = lanes.verify(batch, 0);
       long tookNs = System.nanoTime() - startNs;
-      boolean isFast = tookNs < FASTER * single * batch.size();
-      if (round >= ROUNDS_AT_ONCE && !isFast) {
-        LockSupport.parkNanos(REST_PER_ROUND * tookNs);
+      boolean isFast = tookNs < MAX_TIME_RATIO * single * batch.size();
+      if (round >= WARM_UP_ROUNDS && !isFast) {
+        LockSupport.parkNanos(PAUSE_FACTOR * tookNs);
       }
-      if (good != 0b0101_0101) {
+      if (validMask != 0b0101_0101) {
         LOG.log(
             System.Logger.Level.WARNING,
             "SIMD Ed25519 verification failed its self-test; using scalar verification,"
                 + " good={0}",
-            Integer.toBinaryString(good));
+            Integer.toBinaryString(validMask));
         return false;
       }
       fast = isFast ? fast + 1 : 0;
@@ -86,10 +86,10 @@ final class LanesTrial {
     LOG.log(
         System.Logger.Level.DEBUG,
         "Ed25519 verification: {0}, rounds={1} single={2} ns",
-        fast == FAST_IN_A_ROW ? "SIMD" : "scalar",
+        fast == REQUIRED_FAST_ROUNDS ? "SIMD" : "scalar",
         round,
         Math.round(single));
-    return fast == FAST_IN_A_ROW;
+    return fast == REQUIRED_FAST_ROUNDS;
   }
 
   /// Returns a test batch in which every second signature is invalid.
@@ -108,7 +108,7 @@ final class LanesTrial {
   private static double singleNs(List<SignedMessage> batch) {
     var verifier = new Ed25519Verifier();
     long ns = Long.MAX_VALUE;
-    for (int round = 0; round < ROUNDS_AT_ONCE; round++) {
+    for (int round = 0; round < WARM_UP_ROUNDS; round++) {
       long startNs = System.nanoTime();
       batch.forEach(verifier::verify);
       ns = Math.min(ns, System.nanoTime() - startNs);

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// A program running in its own JVM without any options, as a user would run an example.
-record Started(Process process, BufferedReader out) implements AutoCloseable {
-  static Started start(Class<?> program, Object... arguments) throws IOException {
+record ChildProcess(Process process, BufferedReader out) implements AutoCloseable {
+  static ChildProcess start(Class<?> program, Object... arguments) throws IOException {
     var command =
         new ArrayList<>(
             List.of(
@@ -25,9 +25,11 @@ record Started(Process process, BufferedReader out) implements AutoCloseable {
     }
     var builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().remove("JAVA_TOOL_OPTIONS");
-    builder.environment().put("MALLOC_ARENA_MAX", "1"); // otherwise malloc arenas grow with the number of threads
+    builder
+        .environment()
+        .put("MALLOC_ARENA_MAX", "1"); // otherwise malloc arenas grow with the number of threads
     Process process = builder.start();
-    return new Started(process, process.inputReader(StandardCharsets.UTF_8));
+    return new ChildProcess(process, process.inputReader(StandardCharsets.UTF_8));
   }
 
   /// Reads up to the first line that contains `part`, and fails if the program ends first.
@@ -45,21 +47,23 @@ record Started(Process process, BufferedReader out) implements AutoCloseable {
   /// Asserts that the program exits with 0 and prints nothing more, apart from the JVM's native
   /// access warnings and Netty's missing MAC address warning.
   void assertEndsQuietly() throws IOException, InterruptedException {
-    List<String> said =
+    List<String> output =
         out.lines()
             .filter(line -> !line.startsWith("WARNING: ") && !line.contains("MacAddressUtil"))
             .filter(line -> !line.isEmpty())
             .toList();
-    assertEquals(List.of(), said);
+    assertEquals(List.of(), output);
     assertEquals(0, process.waitFor());
   }
 
   /// Returns the port number after the first colon that follows `part` in the output, or -1.
   int port(String part) throws IOException {
     String line = line(part);
-    String behind = line.substring(line.indexOf(part)).replaceFirst("^[^:]*:", "");
+    String afterColon = line.substring(line.indexOf(part)).replaceFirst("^[^:]*:", "");
     return Integer.parseInt(
-        Optional.of(behind.replaceFirst("[^0-9].*", "")).filter(s -> !s.isEmpty()).orElse("-1"));
+        Optional.of(afterColon.replaceFirst("[^0-9].*", ""))
+            .filter(s -> !s.isEmpty())
+            .orElse("-1"));
   }
 
   @Override
