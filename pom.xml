@@ -15,7 +15,7 @@
     </license>
   </licenses>
 
-  <!-- Order and arrows: docs/architecture.md, enforced by node/src/test/java/org/vexor/ArchitectureTest.java. -->
+  <!-- Dependencies between modules: docs/architecture.md, enforced by node/src/test/java/org/vexor/ArchitectureTest.java. -->
   <modules>
     <module>bom</module>
     <module>testkit</module>
@@ -78,14 +78,14 @@
     <zstd.version>1.5.7-6</zstd.version>
     <zstd.classifier>linux_amd64</zstd.classifier>
 
-    <!-- What the program and its tests need of the JVM; the launcher passes the same. -->
+    <!-- JVM options of the tests. -->
     <vexor.jvm.arguments>--enable-native-access=ALL-UNNAMED --add-modules jdk.incubator.vector -XX:+EnableDynamicAgentLoading -Xshare:auto</vexor.jvm.arguments>
-    <!-- What a library is called on a module path; each says its own. -->
+    <!-- The Automatic-Module-Name; each library overrides it. -->
     <module.name>org.vexor</module.name>
     <format.mode>check</format.mode>
     <vexor.useJdk>Never</vexor.useJdk>
     <vexor.labs>${maven.multiModuleProjectDirectory}/build-tools/labs.txt</vexor.labs>
-    <vexor.test.patience>5 m</vexor.test.patience>
+    <vexor.test.timeout>5 m</vexor.test.timeout>
     <vexor.fixtures>${maven.multiModuleProjectDirectory}/../shared/fixtures</vexor.fixtures>
   </properties>
 
@@ -257,7 +257,7 @@
         <classifier>${corretto.classifier}</classifier>
       </dependency>
       <dependency>
-        <!-- The guava of its pom is used by none of its classes. -->
+        <!-- Its POM declares Guava, which none of its classes use. -->
         <groupId>tech.pegasys</groupId>
         <artifactId>jblst</artifactId>
         <version>${jblst.version}</version>
@@ -317,7 +317,7 @@
         <version>${jazzer.version}</version>
       </dependency>
       <dependency>
-        <!-- Its own poms bring half of Netty; what its datagram tests need is named where they run. -->
+        <!-- It depends on most of Netty; the module that runs its datagram tests declares what they need. -->
         <groupId>io.netty</groupId>
         <artifactId>netty-testsuite</artifactId>
         <version>${netty.testsuite.version}</version>
@@ -428,7 +428,7 @@
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Parameters,picocli.CommandLine.Option,picocli.CommandLine.Mixin -XepExcludedPaths:.*/target/generated-.* -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:InvalidBlockTag:OFF -Xep:EnumOrdinal:OFF</arg>
-              <!-- A compiler lives for seconds, each module its own: with the JIT's first tier alone it takes 40 % less CPU. -->
+              <!-- Each module forks a short-lived javac, which takes 40 % less CPU without the C2 compiler. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
@@ -459,7 +459,7 @@
             <execution>
               <id>default-testCompile</id>
               <configuration>
-                <!-- Tests keep the lint and Error Prone but not the null proofs: they fail by themselves. -->
+                <!-- Test fixtures may let "this" escape from a constructor. -->
                 <compilerArgs combine.children="append">
                   <arg>-Xlint:-this-escape</arg>
                 </compilerArgs>
@@ -475,10 +475,10 @@
             <argLine>${vexor.jvm.arguments} -Xmx3g</argLine>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
-            <!-- A test that hangs says where, and does not take the build with it. -->
+            <!-- A hanging test fails with a thread dump instead of blocking the build. -->
             <forkedProcessTimeoutInSeconds>1500</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
-              <junit.jupiter.execution.timeout.default>${vexor.test.patience}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.default>${vexor.test.timeout}</junit.jupiter.execution.timeout.default>
               <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
               <vexor.fixtures>${vexor.fixtures}</vexor.fixtures>
               <java.util.logging.config.file>${maven.multiModuleProjectDirectory}/testkit/src/main/resources/logging.properties</java.util.logging.config.file>
@@ -520,7 +520,7 @@
     </pluginManagement>
     <plugins>
       <plugin>
-        <!-- Maven may run on an older Java, and so may the first one on the path: the JDK that compiles and tests is found here. -->
+        <!-- Finds the JDK 25 that compiles and tests; Maven itself may run on an older Java. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
         <version>3.2.0</version>
@@ -537,8 +537,8 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- One pass over the whole tree, on the JDK 25, as the formatter parses with that JDK's compiler.
-             Check: any build of the whole tree. Mend: mvn -N process-sources -Pformat -->
+        <!-- Checks the format of the whole tree once, on JDK 25, whose parser the formatter uses.
+             To reformat: mvn -N process-sources -Pformat -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <inherited>false</inherited>
@@ -597,7 +597,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Jars and sources for other projects: no test is compiled, nothing is checked. docs/libraries.md -->
+      <!-- Builds jars and sources for other projects, without tests or static analysis; see docs/libraries.md. -->
       <id>libraries</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
@@ -725,7 +725,7 @@
     <profile>
       <id>format</id>
       <properties>
-        <format.mode>mend</format.mode>
+        <format.mode>fix</format.mode>
       </properties>
     </profile>
   </profiles>

@@ -42,7 +42,7 @@
       <artifactId>vexor-node</artifactId>
     </dependency>
     <dependency>
-      <!-- What QUIC programs in Java use otherwise. -->
+      <!-- Netty's native transports, as baselines. -->
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-classes-epoll</artifactId>
     </dependency>
@@ -61,7 +61,7 @@
       <classifier>${netty.classifier}</classifier>
     </dependency>
     <dependency>
-      <!-- What validators keep shreds in. -->
+      <!-- The store of Agave's blockstore, as a baseline. -->
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
       <classifier>linux64</classifier>
@@ -89,7 +89,7 @@
           <execution>
             <id>default-compile</id>
             <configuration>
-              <!-- JMH and jcstress write the loops around each benchmark and race while the compiler runs. -->
+              <!-- JMH and jcstress generate their harnesses with annotation processors. -->
               <annotationProcessorPaths combine.children="append">
                 <path>
                   <groupId>org.openjdk.jmh</groupId>

@@ -1,5 +1,5 @@
 # Two network namespaces $left (10.87.0.1 on v0) and $right (10.87.0.2 on v1), joined by a veth pair, until the script ends.
-# Sourced by the scripts beside it, which have fail() and $work, a folder that goes with them.
+# The script that sources this file defines fail() and the temporary directory $work.
 [[ $(id -u) == 0 ]] || fail "network namespaces need root"
 left=vexor-$$-left right=vexor-$$-right
 remove() {
@@ -22,11 +22,11 @@ for each in "$left v0" "$right v1"; do
   ip -n "$name" link set lo up
   ip -n "$name" link set "$device" up
 done
-# Known neighbours: no ARP in between.
+# Static neighbours keep ARP out of the measurement.
 ip -n "$left" neigh replace 10.87.0.2 lladdr "$(ip netns exec "$right" cat /sys/class/net/v1/address)" dev v0 nud permanent
 ip -n "$right" neigh replace 10.87.0.1 lladdr "$(ip netns exec "$left" cat /sys/class/net/v0/address)" dev v1 nud permanent
 
-# await_line FILE TEXT PID: until the file of a program's output has a line with the text.
+# await_line FILE TEXT PID: waits until a program's output contains the text.
 await_line() {
   local turns=0
   until grep -q -- "$2" "$1"; do

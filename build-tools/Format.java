@@ -10,27 +10,26 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 
-/// Holds every Java file of the tree against google-java-format: `check` names the files that
-/// differ and fails, `mend` rewrites them. A single-file program, run by the build with the JDK
-/// that compiles.
+/// Runs google-java-format on every Java file of the tree: `check` lists the files that differ and
+/// fails, and `fix` rewrites them. The build runs this source file on the JDK that compiles.
 final class Format {
   private static final Formatter FORMATTER =
       new Formatter(
           JavaFormatterOptions.builder().style(JavaFormatterOptions.Style.GOOGLE).build());
 
   public static void main(String[] arguments) throws IOException {
-    boolean mend = arguments[0].equals("mend");
+    boolean fix = arguments[0].equals("fix");
     Path root = Path.of(arguments[1]);
     var different = new ConcurrentLinkedQueue<Path>();
-    sources(root).parallelStream().forEach(file -> process(file, mend, different));
-    if (!different.isEmpty() && !mend) {
+    sources(root).parallelStream().forEach(file -> process(file, fix, different));
+    if (!different.isEmpty() && !fix) {
       different.stream()
           .sorted()
           .forEach(file -> System.err.println("not formatted: " + root.relativize(file)));
-      System.err.println("to mend: mvn -N process-sources -Pformat");
+      System.err.println("to fix it: mvn -N process-sources -Pformat");
       System.exit(1);
     }
-    System.out.println((mend ? "formatted: " : "differing from the format: ") + different.size());
+    System.out.println((fix ? "formatted: " : "differing from the format: ") + different.size());
   }
 
   private static List<Path> sources(Path root) throws IOException {
@@ -42,7 +41,7 @@ final class Format {
     }
   }
 
-  private static void process(Path file, boolean mend, ConcurrentLinkedQueue<Path> different) {
+  private static void process(Path file, boolean fix, ConcurrentLinkedQueue<Path> different) {
     try {
       String source = Files.readString(file);
       String formatted =
@@ -51,7 +50,7 @@ final class Format {
                   ImportOrderer.reorderImports(source, JavaFormatterOptions.Style.GOOGLE)));
       if (!formatted.equals(source)) {
         different.add(file);
-        if (mend) {
+        if (fix) {
           Files.writeString(file, formatted);
         }
       }

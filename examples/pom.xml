@@ -42,7 +42,7 @@
       <artifactId>sava-core</artifactId>
     </dependency>
     <dependency>
-      <!-- The programs that the examples talk to. -->
+      <!-- The servers that the examples are tested against. -->
       <groupId>org.vexor</groupId>
       <artifactId>vexor-node</artifactId>
       <scope>test</scope>

@@ -25,7 +25,7 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http3</artifactId>
       <exclusions>
-        <!-- The natives of five platforms; the one we need comes with vexor-quic. -->
+        <!-- Exclude the native libraries of five platforms; vexor-quic provides the right one. -->
         <exclusion>
           <groupId>io.netty</groupId>
           <artifactId>netty-codec-native-quic</artifactId>

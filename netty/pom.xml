@@ -58,7 +58,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <!-- Every buffer is followed until it is released; LeakCheck fails the tests that lose one. -->
+            <!-- Tracks every buffer; LeakCheck fails a test that leaks one. -->
             <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
             <io.netty.customResourceLeakDetector>org.vexor.netty.LeakCheck</io.netty.customResourceLeakDetector>
           </systemPropertyVariables>

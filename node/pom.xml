@@ -77,8 +77,8 @@
     <finalName>vexor</finalName>
     <plugins>
       <plugin>
-        <!-- What the launcher starts: java -jar target/vexor.jar, with everything it needs in target/lib.
-             Jars, not folders, as class-data archives take nothing else. -->
+        <!-- The launcher runs target/vexor.jar, whose dependencies are in target/lib.
+             They must be jars, because CDS archives do not support class directories. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
@@ -91,7 +91,7 @@
             <manifestEntries>
               <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
               <Add-Opens>java.base/jdk.internal.misc</Add-Opens>
-              <!-- To take in the incubator module of vectors when shreds are to be recovered. -->
+              <!-- Allows loading the Vector API module on demand. -->
               <Add-Exports>java.base/jdk.internal.module</Add-Exports>
             </manifestEntries>
           </archive>
@@ -119,7 +119,7 @@
 
   <profiles>
     <profile>
-      <!-- Most of these tests wait, and no other module is left to build beside them: two JVMs. Surefire then reads the
+      <!-- These tests mostly wait, and no other module builds beside them, so use two JVMs. Surefire then reads the
            classes itself, so Maven has to run on their Java. -->
       <id>two-jvms</id>
       <activation>

@@ -10,7 +10,7 @@
 
   <artifactId>vexor-testkit</artifactId>
   <name>Vexor testkit</name>
-  <description>Test bed: fixtures, virtual hosts in network namespaces, fault injection.</description>
+  <description>Test support: fixtures, virtual hosts in network namespaces, fault injection.</description>
 
   <dependencies>
     <dependency>
