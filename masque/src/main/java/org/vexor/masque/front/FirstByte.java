@@ -1,14 +1,17 @@
 package org.vexor.masque.front;
 
+import java.nio.charset.StandardCharsets;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
 
-/// Tells programs that speak HTTP from those that speak SOCKS, whose first byte is a number.
+/// Selects the protocol from a connection's first bytes: SOCKS, HTTP CONNECT or HTTP forwarding.
 final class FirstByte extends ByteToMessageDecoder {
-  private final SocksServices services;
+  private static final String CONNECT = "CONNECT ";
+
+private final SocksServices services;
 
   FirstByte(SocksServices services) {
     this.services = services;
@@ -19,10 +22,18 @@ final class FirstByte extends ByteToMessageDecoder {
     byte first = bytes.getByte(bytes.readerIndex());
     ChannelPipeline pipeline = context.pipeline();
     if (first >= 'A' && first <= 'Z') {
+      if (bytes.readableBytes() < CONNECT.length()) {
+        return;
+      }
       pipeline.remove(FrontConnection.DECODER);
       pipeline.remove(FrontConnection.ENCODER);
       pipeline.remove(SocksConnection.class);
-      HttpConnection.begin(pipeline, services);
+      String start = bytes.toString(bytes.readerIndex(), CONNECT.length(), StandardCharsets.US_ASCII);
+      if (start.equals(CONNECT)) {
+        HttpConnection.begin(pipeline, services);
+      } else {
+        HttpForwarding.begin(context.channel(), services);
+      }
     }
     pipeline.remove(this);
   }

@@ -121,16 +121,12 @@ final class ForeignDatagrams implements AutoCloseable {
   }
 
   private void send(int i, Pair pair) {
-    Optional<UdpTunnel> tunnel = tunnels.get(pair, () -> open(pair));
-    if (tunnel.isPresent()) {
-      int length = batch.length(i);
-      ByteBuf payload =
-          PooledByteBufAllocator.DEFAULT
-              .directBuffer(Math.max(1, length))
-              .writeBytes(batch.payload().asSlice(batch.offset(i), length).asByteBuffer());
-      boolean queued = tunnel.get().send(payload);
-      (queued ? counters.payloadsOut : counters.droppedOut).increment();
-    }
+    int length = batch.length(i);
+    ByteBuf payload =
+        PooledByteBufAllocator.DEFAULT
+            .directBuffer(Math.max(1, length))
+            .writeBytes(batch.payload().asSlice(batch.offset(i), length).asByteBuffer());
+    tunnels.send(pair, () -> open(pair), payload);
   }
 
   private UdpTunnel open(Pair pair) {

@@ -19,7 +19,7 @@ abstract class FrontConnection extends ChannelInboundHandlerAdapter {
   static final String ENCODER = "encoder";
 
   /// For a client to say what it wants; the proxy's answer has its own time.
-  private static final long PATIENCE_SECONDS = 10;
+  static final long PATIENCE_SECONDS = 10;
 
   final SocksServices services;
   private @Nullable Future<?> patience;
@@ -74,11 +74,6 @@ abstract class FrontConnection extends ChannelInboundHandlerAdapter {
   final void asked(ChannelHandlerContext context) {
     endPatience();
     context.channel().config().setAutoRead(false);
-  }
-
-  /// To be sent to the target in front of what waits already.
-  final void first(ByteBuf bytes) {
-    early.addFirst(bytes);
   }
 
   /// From now on bytes pass, and this is out of their way.

@@ -9,7 +9,11 @@ import java.util.concurrent.atomic.LongAdder;
 public final class FrontCounters {
   final LongAdder tunnelsOpened = new LongAdder();
   final LongAdder tunnelsClosed = new LongAdder();
-  final LongAdder tunnelsRefused = new LongAdder();
+  final LongAdder tunnelsEvicted = new LongAdder();
+
+/// Evicted while the sender was still waiting for its first response.
+final LongAdder tunnelsEvictedEarly = new LongAdder();
+
   final LongAdder payloadsOut = new LongAdder();
   final LongAdder payloadsIn = new LongAdder();
   final LongAdder droppedOut = new LongAdder();
@@ -40,9 +44,12 @@ public final class FrontCounters {
     return payloadsIn.sum();
   }
 
-  /// Payloads of local programs that were dropped as there could be no further tunnel.
+  /// Always 0.
+  ///
+  /// @deprecated a full table evicts its least recently used tunnel; see `tunnels_evicted` in [#figures]
+  @Deprecated
   public long tunnelsRefused() {
-    return tunnelsRefused.sum();
+    return 0;
   }
 
   /// All counts by name; those that can also fall end in `_now`.
@@ -52,7 +59,9 @@ public final class FrontCounters {
     figures.put("tunnels_now", tunnels());
     figures.put("payloads_out", payloadsOut.sum());
     figures.put("payloads_in", payloadsIn.sum());
-    figures.put("dropped_no_tunnel_left", tunnelsRefused.sum());
+    figures.put("dropped_no_tunnel_left", 0L); // a released name
+figures.put("tunnels_evicted", tunnelsEvicted.sum());
+figures.put("tunnels_evicted_early", tunnelsEvictedEarly.sum());
     figures.put("dropped_out", droppedOut.sum());
     figures.put("dropped_in", droppedIn.sum());
     some(figures, "dropped_too_large", tooLarge);

@@ -95,12 +95,10 @@ final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket>
     if (tunnels == null) {
       tunnels = new TunnelTable<>(port.eventLoop(), services.limits(), services.counters());
     }
-    Optional<UdpTunnel> tunnel =
-        tunnels.get(pair, () -> services.client().open(pair.target(), new Answers(port, pair)));
-    if (tunnel.isPresent()) {
-      boolean queued = tunnel.get().send(LocalPort.copy(port, payload));
-      (queued ? services.counters().payloadsOut : services.counters().droppedOut).increment();
-    }
+    tunnels.send(
+        pair,
+        () -> services.client().open(pair.target(), new Answers(port, pair)),
+        LocalPort.copy(port, payload));
   }
 
   /// An ICMP error for an answer.

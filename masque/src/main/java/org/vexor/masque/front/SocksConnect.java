@@ -1,5 +1,7 @@
 package org.vexor.masque.front;
 
+import java.util.function.Consumer;
+import java.util.function.Function;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.socksx.v5.Socks5CommandStatus;
@@ -28,7 +30,8 @@ final class SocksConnect implements ResponseHandler {
   private final Channel channel;
   private final String target;
   private final FrontListener listener;
-  private final Outcome outcome;
+  private final Function<RequestStream, StreamListener> onGranted;
+private final Consumer<Socks5CommandStatus> onRefused;
 
   /// Is told one thing, on the channel's event loop.
   interface Outcome {
@@ -42,14 +45,21 @@ final class SocksConnect implements ResponseHandler {
   /// @param target `HOST:PORT`
   /// @param listener told when the proxy does not want us, which SOCKS cannot say
   SocksConnect(Channel channel, String target, FrontListener listener, Outcome outcome) {
+    this(channel, target, listener, stream -> relay(stream, channel, outcome), outcome::refused);
+  }
+
+  /// @param onGranted called on the stream's event loop
+  /// @param onRefused called on the channel's event loop
+  SocksConnect(Channel channel, String target, FrontListener listener, Function<RequestStream, StreamListener> onGranted, Consumer<Socks5CommandStatus> onRefused) {
     this.channel = channel;
     this.target = target;
     this.listener = listener;
-    this.outcome = outcome;
+    this.onGranted = onGranted;
+this.onRefused = onRefused;
   }
 
-  private void tell(Runnable task) {
-    EventLoop loop = channel.eventLoop();
+  /// Runs a task on a loop: at once if this is its thread.
+  static void runOn(EventLoop loop, Runnable task) {
     if (loop.inEventLoop()) {
       task.run();
       return;
@@ -68,12 +78,15 @@ final class SocksConnect implements ResponseHandler {
       if (head.status() == UNAUTHORIZED || head.status() == PROXY_UNAUTHORIZED) {
         unwanted(head);
       }
-      tell(() -> outcome.refused(status(head)));
+      runOn(channel.eventLoop(), () -> onRefused.accept(status(head)));
       return Unheard.STREAM;
     }
-    var relay =
-        new TcpRelay(stream, channel, StreamError.CANCELLED, (how, byConnection, out, in) -> {});
-    tell(() -> outcome.granted(relay));
+    return onGranted.apply(stream);
+}
+
+private static TcpRelay relay(RequestStream stream, Channel channel, Outcome outcome) {
+var relay = new TcpRelay(stream, channel, StreamError.CANCELLED, (how, byConnection, out, in) -> {});
+    runOn(channel.eventLoop(), () -> outcome.granted(relay));
     return relay;
   }
 
@@ -89,9 +102,7 @@ final class SocksConnect implements ResponseHandler {
   @Override
   public void failed(RequestFailure failure) {
     boolean connection = failure.kind() == RequestFailure.Kind.CONNECTION;
-    tell(
-        () ->
-            outcome.refused(
+    runOn(channel.eventLoop(), () -> onRefused.accept(
                 connection
                     ? Socks5CommandStatus.NETWORK_UNREACHABLE
                     : Socks5CommandStatus.FAILURE));

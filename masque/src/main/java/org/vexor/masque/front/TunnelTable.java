@@ -1,5 +1,7 @@
 package org.vexor.masque.front;
 
+import java.util.SequencedMap;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
@@ -10,74 +12,102 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.vexor.masque.client.UdpTunnel;
 
-/// The tunnels of a front by whom they serve; bounded, and rid of those that nobody uses. On one
-/// event loop.
+/// The UDP tunnels of a listener, by flow. Closes idle tunnels, and evicts the least recently used one
+/// when full: DNS resolvers use a new port for every query (RFC 5452 §9.2). Confined to one event
+/// loop.
 ///
-/// @param <K> whom a tunnel serves
+/// @param <K> identifies a flow
 final class TunnelTable<K> {
-  /// Looks for idle tunnels in the time in which one becomes idle.
-  private static final int LOOKS = 4;
+  private static final int SWEEPS_PER_IDLE_TIMEOUT = 4;
 
-  private final EventLoop loop;
+  /// How long a sender is assumed to wait for its first response, as a resolver does.
+  private static final long RESPONSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
+
   private final FrontLimits limits;
   private final FrontCounters counters;
-  private final Map<K, Entry> entries = new LinkedHashMap<>();
-  private final Future<?> looks;
 
-  /// A tunnel and when it was used last; that it was used in the other direction is told by its own
-  /// count.
+  /// In access order.
+  private final SequencedMap<K, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+
+  private final Future<?> sweeps;
+
   private static final class Entry {
     private final UdpTunnel tunnel;
     private long usedNs;
+    private long sent;
     private long received;
 
     private Entry(UdpTunnel tunnel) {
       this.tunnel = tunnel;
     }
+
+    /// Whether datagrams have arrived since the last call, which counts as use.
+    private boolean pollReceived(long nowNs) {
+      long before = received;
+      received = tunnel.counters().received();
+      if (received != before) {
+        usedNs = nowNs;
+      }
+      return received != before;
+    }
   }
 
   TunnelTable(EventLoop loop, FrontLimits limits, FrontCounters counters) {
-    this.loop = loop;
     this.limits = limits;
     this.counters = counters;
-    long pauseNs = Math.max(1, limits.idle().toNanos() / LOOKS);
-    looks = loop.scheduleWithFixedDelay(this::look, pauseNs, pauseNs, TimeUnit.NANOSECONDS);
+    long periodNs = Math.max(1, limits.idle().toNanos() / SWEEPS_PER_IDLE_TIMEOUT);
+    sweeps = loop.scheduleWithFixedDelay(this::closeIdle, periodNs, periodNs, TimeUnit.NANOSECONDS);
   }
 
-  /// The tunnel of this one; made, when there is none. Empty when there is room for no more, which
-  /// is counted.
-  Optional<UdpTunnel> get(K whose, Supplier<UdpTunnel> open) {
-    Entry entry = entries.get(whose);
+  /// Sends a payload through the flow's tunnel, which is opened if necessary.
+  ///
+  /// @param payload released by the tunnel
+  void send(K flow, Supplier<UdpTunnel> open, ByteBuf payload) {
+    long nowNs = System.nanoTime();
+    Entry entry = entries.get(flow);
     if (entry == null) {
       if (entries.size() >= limits.tunnels()) {
-        counters.tunnelsRefused.increment();
-        return Optional.empty();
+        evict(nowNs);
       }
       entry = new Entry(open.get());
-      entries.put(whose, entry);
+      entries.put(flow, entry);
       counters.tunnelsOpened.increment();
     }
-    entry.usedNs = System.nanoTime();
-    return Optional.of(entry.tunnel);
+    entry.usedNs = nowNs;
+    entry.sent++;
+    (entry.tunnel.send(payload) ? counters.payloadsOut : counters.droppedOut).increment();
   }
 
-  private void look() {
+  private void evict(long nowNs) {
+    // A flow that mostly receives is in use although it sends nothing, so it gets a second chance.
+    for (int i = entries.size(); i > 0; i--) {
+      Map.Entry<K, Entry> oldest = entries.firstEntry();
+      Entry entry = oldest.getValue();
+      if (!entry.pollReceived(nowNs) || entry.received <= entry.sent) {
+        break;
+      }
+      entries.putLast(oldest.getKey(), entry);
+    }
+    Entry victim = entries.pollFirstEntry().getValue();
+    counters.tunnelsEvicted.increment();
+    if (victim.received == 0 && nowNs - victim.usedNs < RESPONSE_TIMEOUT_NS) {
+      counters.tunnelsEvictedEarly.increment();
+    }
+    close(victim);
+  }
+
+  private void closeIdle() {
     long nowNs = System.nanoTime();
-    Duration idle = limits.idle();
     entries
         .values()
         .removeIf(
             entry -> {
-              long received = entry.tunnel.counters().received();
-              if (received != entry.received) {
-                entry.received = received;
-                entry.usedNs = nowNs;
-              }
-              boolean unused = nowNs - entry.usedNs > idle.toNanos();
-              if (unused) {
+              boolean isIdle =
+                  !entry.pollReceived(nowNs) && nowNs - entry.usedNs > limits.idle().toNanos();
+              if (isIdle) {
                 close(entry);
               }
-              return unused;
+              return isIdle;
             });
   }
 
@@ -86,14 +116,10 @@ final class TunnelTable<K> {
     counters.tunnelsClosed.increment();
   }
 
-  /// Ends all of them. On the event loop.
+  /// Closes all tunnels.
   void close() {
-    looks.cancel(false);
+    sweeps.cancel(false);
     entries.values().forEach(this::close);
     entries.clear();
-  }
-
-  EventLoop loop() {
-    return loop;
   }
 }

@@ -79,16 +79,10 @@ public final class UdpFront implements AutoCloseable {
 
   private void received(DatagramPacket packet) {
     InetSocketAddress program = packet.sender();
-    Optional<UdpTunnel> tunnel =
-        tunnels.get(
-            program,
-            () ->
-                client.open(
-                    target, new ProgramAnswers(channel, program, target, counters, listener)));
-    if (tunnel.isPresent()) {
-      boolean queued = tunnel.get().send(LocalPort.copy(channel, packet.content()));
-      (queued ? counters.payloadsOut : counters.droppedOut).increment();
-    }
+    tunnels.send(
+        program,
+        () -> client.open(target, new ProgramAnswers(channel, program, target, counters, listener)),
+        LocalPort.copy(channel, packet.content()));
   }
 
   @Override

@@ -1,5 +1,9 @@
 package org.vexor.masque.http1;
 
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpDecoderConfig;
@@ -29,16 +33,27 @@ public final class Http1Connection {
     client.send();
   }
 
-  /// Answers the request of a channel whose TLS handshake is done.
+  /// Answers one request on a plain channel, or on one whose TLS handshake is done.
   public static void server(Channel channel, RequestHandler requests) {
-    // Where it is in doubt where a request ends, it is none.
-    var codec =
-        new HttpServerCodec(
-            new HttpDecoderConfig()
-                .setMaxInitialLineLength(LINE_BYTES)
-                .setMaxHeaderSize(HEAD_BYTES)
-                .setStrictLineParsing(true)
-                .setUseRfc9112TransferEncoding(true));
+    var codec = new HttpServerCodec(decoderConfig());
     channel.pipeline().addLast(codec, new ServerHandler(codec, channel, requests));
+  }
+
+  /// The limits of a request head. Parsing is strict, which prevents request smuggling.
+  public static HttpDecoderConfig decoderConfig() {
+    return new HttpDecoderConfig()
+        .setMaxInitialLineLength(LINE_BYTES)
+        .setMaxHeaderSize(HEAD_BYTES)
+        .setStrictLineParsing(true)
+        .setUseRfc9112TransferEncoding(true);
+  }
+
+  /// The status with which to reject a request head: 414 or 431 if it exceeds a limit, else 400.
+  public static HttpResponseStatus rejection(HttpRequest request) {
+    return switch (request.decoderResult().cause()) {
+      case TooLongHttpLineException _ -> HttpResponseStatus.REQUEST_URI_TOO_LONG;
+      case TooLongHttpHeaderException _ -> HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE;
+      case null, default -> HttpResponseStatus.BAD_REQUEST;
+    };
   }
 }

@@ -133,13 +133,12 @@ class Http1Stream implements RequestStream {
   public final void abort(StreamError error) {
     sending = false;
     ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
-    if (tls == null || !channel.isOpen()) {
-      var _ = channel.close();
-    } else {
-      // Past TLS, which would say goodbye as if this were all.
+    if (channel.isOpen()) {
+      // A reset, so that a truncated message does not look complete.
       boolean _ = channel.config().setOption(ChannelOption.SO_LINGER, 0);
-      var _ = tls.close();
     }
+    // Closing from the TLS handler's context skips close_notify.
+    var _ = tls == null || !channel.isOpen() ? channel.close() : tls.close();
   }
 
   /// The peer's goodbye is not waited for.

@@ -1,5 +1,6 @@
 package org.vexor.masque.http1;
 
+import io.netty.handler.ssl.SslHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -56,10 +57,16 @@ abstract class TunnelHandler extends ChannelInboundHandlerAdapter {
     context.fireChannelReadComplete();
   }
 
-  /// The peer's TLS said goodbye: what came was all. Without it, something may be missing.
+  /// With TLS only `close_notify` ends the input: a bare FIN may be a truncation.
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    if (event instanceof SslCloseCompletionEvent close && close.isSuccess() && !ended) {
+    boolean isEnd =
+        event instanceof SslCloseCompletionEvent close
+            ? close.isSuccess()
+            : event instanceof ChannelInputShutdownEvent
+                && context.pipeline().get(SslHandler.class) == null
+                && stream.listener().isPresent();
+    if (isEnd && !ended) {
       ended = true;
       stream.received();
       stream.listener().ifPresentOrElse(this::finished, this::endedUnheard);

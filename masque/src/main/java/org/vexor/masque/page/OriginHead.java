@@ -39,6 +39,10 @@ public final class OriginHead {
             .toList());
   }
 
+  static FieldLines withVia(FieldLines fields, String via) {
+    return via.isEmpty() ? fields : fields.with("via", via);
+  }
+
   /// In HTTP/1.1, as the only request of its connection.
   ///
   /// @param fields all of them, but `Host` and `Connection`

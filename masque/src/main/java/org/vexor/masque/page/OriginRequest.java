@@ -57,7 +57,7 @@ final class OriginRequest {
 
   private void begin(Body how, String name, String value) {
     body = how;
-    FieldLines fields = OriginHead.endToEnd(head.fields()).with("via", via);
+    FieldLines fields = OriginHead.withVia(OriginHead.endToEnd(head.fields()), via);
     write(
         OriginHead.text(
             head.method(),

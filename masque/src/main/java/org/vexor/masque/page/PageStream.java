@@ -32,7 +32,7 @@ public final class PageStream implements ServerStream {
   /// @param client who asked
   /// @param head without an [OriginHead#obstacle]
   /// @param proxy the name by which the proxy speaks of itself
-  /// @param via its entry in that field
+  /// @param via its entry in the `Via` field; empty for none
   /// @param status is told that of the answer
   public PageStream(
       ServerStream client, RequestHead head, String proxy, String via, IntConsumer status) {
@@ -132,7 +132,7 @@ public final class PageStream implements ServerStream {
     public void head(ResponseHead said) {
       answered = true;
       status.accept(said.status());
-      client.respond(new ResponseHead(said.status(), said.fields().with("via", via)), false);
+      client.respond(new ResponseHead(said.status(), OriginHead.withVia(said.fields(), via)), false);
     }
 
     @Override

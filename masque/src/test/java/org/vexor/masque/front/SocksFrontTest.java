@@ -133,16 +133,57 @@ final class SocksFrontTest {
           connect(lab, front),
           "CONNECT " + target + " HTTP/1.1\r\nHost: " + target + "\r\n\r\nbytes");
       answers(
-          "POST /a?b=c HTTP/1.1\r\nHost: "
-              + target
-              + "\r\nContent-Length: 2\r\nConnection: close\r\n\r\n{}",
-          connect(lab, front),
-          "POST http://"
-              + target
-              + "/a?b=c HTTP/1.1\r\nHost: other\r\nProxy-Connection: keep-alive\r\n"
-              + "Content-Length: 2\r\n\r\n{}");
-      answers(
           "HTTP/1.1 400 ", connect(lab, front), "GET / HTTP/1.1\r\nHost: " + target + "\r\n\r\n");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void forwardsExactlyOneHttpRequestWithoutProxyCredentials(HttpVersion version) throws Exception {
+    try (var lab = new FrontLab(options -> options.withVersions(version));
+        var origin = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      SocksFront front = front(lab, Optional.of(new SocksLogin("me", "pw")));
+      String host = "localhost:" + origin.getLocalPort();
+      String path = "/?q=" + "a".repeat(8_000);
+      String fields = "Cookie: " + "b".repeat(9_000) + "\r\nContent-Length: 2\r\n";
+      String request =
+          "POST http://%s%s HTTP/1.1\r\nHost: other\r\nProxy-Authorization: Basic bWU6cHc=\r\n%s\r\n{}"
+              .formatted(host, path, fields);
+      Socket client = connect(lab, front);
+      send(client, request.repeat(2).getBytes(StandardCharsets.US_ASCII));
+      client.shutdownOutput();
+      origin.setSoTimeout(client.getSoTimeout());
+      try (Socket accepted = origin.accept()) {
+        accepted.setSoTimeout(client.getSoTimeout());
+        String expected =
+            "POST %s HTTP/1.1\r\nHost: %s\r\n%sConnection: close\r\n\r\n{}".formatted(path, host, fields);
+        assertEquals(
+            expected,
+            new String(accepted.getInputStream().readNBytes(expected.length()), StandardCharsets.US_ASCII));
+        // This origin ignores `Connection: close`.
+        send(accepted, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok".getBytes(StandardCharsets.US_ASCII));
+        assertEquals(
+            "HTTP/1.1 200 OK\r\ncontent-length: 2\r\nconnection: close\r\n\r\nok",
+            new String(client.getInputStream().readAllBytes(), StandardCharsets.US_ASCII));
+        assertEquals(-1, accepted.getInputStream().read());
+      }
+    }
+  }
+
+  @Test
+  void rejectsHttpRequestsWithTheMatchingStatus() throws Exception {
+    try (var lab = new FrontLab()) {
+      SocksFront front = front(lab, Optional.of(new SocksLogin("me", "pw")));
+      String get = "GET http://localhost:1/";
+      String version = " HTTP/1.1\r\nHost: localhost:1\r\n";
+      answers("HTTP/1.1 407 ", connect(lab, front), get + version + "\r\n");
+      answers("HTTP/1.1 414 ", connect(lab, front), get + "a".repeat(17_000) + version + "\r\n");
+      answers(
+          "HTTP/1.1 431 ", connect(lab, front), get + version + "X: " + "a".repeat(33_000) + "\r\n\r\n");
+      answers(
+          "HTTP/1.1 502 ",
+          connect(lab, front),
+          get + version + "Proxy-Authorization: Basic bWU6cHc=\r\n\r\n");
     }
   }
 

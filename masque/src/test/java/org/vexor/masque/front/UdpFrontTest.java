@@ -58,14 +58,17 @@ final class UdpFrontTest {
   }
 
   @Test
-  void aProgramTooManyIsCountedAndTheOthersGoOn() throws Exception {
+  void aFullTableEvictsTheLeastRecentlyUsedTunnel() throws Exception {
     try (var lab = new FrontLab()) {
-      UdpFront front = front(lab, target(lab), FrontLimits.DEFAULT.withTunnels(1));
-      DatagramSocket program = lab.program();
-      assertEquals(3, FrontLab.ask(program, front.address(), new byte[3]).length);
-      lab.program().send(new DatagramPacket(new byte[1], 1, front.address()));
-      MasqueLab.await("the refusal", () -> front.counters().tunnelsRefused() == 1);
-      assertEquals(4, FrontLab.ask(program, front.address(), new byte[4]).length);
+      UdpFront front = front(lab, target(lab), FrontLimits.DEFAULT.withTunnels(2));
+      DatagramSocket steady = lab.program();
+      for (int i = 0; i < 10; i++) {
+        assertEquals(3, FrontLab.ask(steady, front.address(), new byte[3]).length);
+        assertEquals(4, FrontLab.ask(lab.program(), front.address(), new byte[4]).length);
+      }
+      assertEquals(11L, front.counters().figures().get("tunnels_opened"), "one for the steady flow");
+      assertEquals(9L, front.counters().figures().get("tunnels_evicted"));
+      MasqueLab.await("evicted tunnels to close", () -> lab.proxy.gate().ledger().tunnels() == 2);
     }
   }
 

@@ -107,7 +107,7 @@ final class ProxyRawRequestTest {
         refused, path + "Host: a\r\nTransfer-Encoding: chunked\r\n" + UPGRADE + "\r\n0\r\n\r\n");
     answers(refused, path.replace("1.1\r", "1.0\r") + "Host: a\r\n" + UPGRADE + "\r\n");
     answers(refused, "\0\1\2\r\n\r\n");
-    answers(refused, "GET /" + "a".repeat(20_000) + " HTTP/1.1\r\n\r\n");
+    answers("HTTP/1.1 414 ", "GET /" + "a".repeat(20_000) + " HTTP/1.1\r\n\r\n");
     for (String port : new String[] {"0", "65536", "abc", "", "+53", "053", "5 3"}) {
       answers(refused, get("127.0.0.1", port) + "Host: a\r\n" + UPGRADE + "\r\n");
     }

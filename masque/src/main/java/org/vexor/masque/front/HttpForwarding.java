@@ -1,0 +1,182 @@
+package org.vexor.masque.front;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.socksx.v5.Socks5CommandStatus;
+import io.netty.util.concurrent.Future;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.vexor.masque.http.FieldLines;
+import org.vexor.masque.http.RequestHandler;
+import org.vexor.masque.http.RequestHead;
+import org.vexor.masque.http.RequestStream;
+import org.vexor.masque.http.ResponseHead;
+import org.vexor.masque.http.ServerStream;
+import org.vexor.masque.http.StreamError;
+import org.vexor.masque.http.StreamListener;
+import org.vexor.masque.http.Unheard;
+import org.vexor.masque.http1.Http1Connection;
+import org.vexor.masque.page.OriginHead;
+import org.vexor.masque.page.PageStream;
+import org.vexor.masque.page.PageUrl;
+import org.vexor.masque.relay.StreamRelay;
+
+/// Forwards one absolute-form HTTP request (RFC 9112 §3.2.2) from the SOCKS port through a CONNECT
+/// tunnel, and then closes the connection. Parsing and framing are the proxy's own:
+/// [Http1Connection] and [PageStream]. Confined to the channel's event loop.
+final class HttpForwarding implements RequestHandler {
+  /// How long an origin server may keep its connection open after a complete exchange.
+  private static final long LINGER_SECONDS = 2;
+
+  private final Channel channel;
+  private final SocksServices services;
+  private final Future<?> headTimeout;
+
+  private HttpForwarding(Channel channel, SocksServices services) {
+    this.channel = channel;
+    this.services = services;
+    headTimeout =
+        channel
+            .eventLoop()
+            .schedule(() -> { var _ = channel.close(); }, FrontConnection.PATIENCE_SECONDS, TimeUnit.SECONDS);
+  }
+
+  static void begin(Channel channel, SocksServices services) {
+    Http1Connection.server(channel, new HttpForwarding(channel, services));
+  }
+
+  @Override
+  public StreamListener request(ServerStream stream, RequestHead head) {
+    boolean _ = headTimeout.cancel(false);
+    String authorization = head.fields().single("proxy-authorization").orElse("");
+    if (!HttpRequests.authenticate(services, authorization)) {
+      return reject(
+          stream,
+          HttpResponseStatus.PROXY_AUTHENTICATION_REQUIRED,
+          FieldLines.EMPTY.with("proxy-authenticate", HttpRequests.CHALLENGE));
+    }
+    String target = PageUrl.target(head.authority());
+    if (!head.isPage() || !HttpRequests.isTarget(target) || OriginHead.obstacle(head).isPresent()) {
+      services.counters().malformed.increment();
+      return reject(stream, HttpResponseStatus.BAD_REQUEST, FieldLines.EMPTY);
+    }
+    var page = new PageStream(stream, head, "vexor", "", _ -> {});
+    var tunnel = new Tunnel(page);
+    page.setReading(false);
+    StreamListener upload = page.begin(tunnel);
+    var connect =
+        new SocksConnect(channel, target, services.listener(), tunnel::onGranted, tunnel::onRefused);
+    // The stream has no listener before this method returns.
+    channel.eventLoop().execute(() -> services.client().connectTcp(target, connect));
+    return upload;
+  }
+
+  private static StreamListener reject(
+      ServerStream stream, HttpResponseStatus status, FieldLines fields) {
+    stream.respond(new ResponseHead(status.code(), fields), true);
+    return Unheard.STREAM;
+  }
+
+  /// The tunnel to the origin server. Until it is granted, reading is paused and the bytes of the
+  /// first read wait here.
+  private final class Tunnel implements StreamListener {
+    private final PageStream page;
+    private final Queue<ByteBuf> early = new ArrayDeque<>();
+    private StreamListener relay = Unheard.STREAM;
+    private @Nullable RequestStream origin;
+    private boolean isOver;
+
+    private Tunnel(PageStream page) {
+      this.page = page;
+    }
+
+    /// Called on the event loop of `granted`.
+    private StreamListener onGranted(RequestStream granted) {
+      var both = new StreamRelay(page, granted, (_, _, _, _) -> {});
+      SocksConnect.runOn(channel.eventLoop(), () -> attach(granted, both.near()));
+      return both.far();
+    }
+
+    private void attach(RequestStream granted, StreamListener near) {
+      if (isOver) {
+        near.closed();
+        return;
+      }
+      origin = granted;
+      relay = near;
+      while (!early.isEmpty()) {
+        ByteBuf bytes = early.remove();
+        near.data(bytes);
+        bytes.release();
+      }
+      page.setReading(true);
+      near.dataRead();
+    }
+
+    private void onRefused(Socks5CommandStatus failure) {
+      services.counters().requestsFailed.increment();
+      if (!isOver) {
+        discard();
+        var _ = reject(page, HttpRequests.status(failure), FieldLines.EMPTY);
+      }
+    }
+
+    private void discard() {
+      isOver = true;
+      early.forEach(ByteBuf::release);
+      early.clear();
+    }
+
+    @Override
+    public void data(ByteBuf bytes) {
+      if (origin != null) {
+        relay.data(bytes);
+      } else if (!isOver) {
+        early.add(bytes.retainedSlice());
+      }
+    }
+
+    @Override
+    public void dataRead() {
+      relay.dataRead();
+    }
+
+    @Override
+    public void writable() {
+      relay.writable();
+    }
+
+    @Override
+    public void finished() {
+      relay.finished();
+    }
+
+    @Override
+    public void stopped() {
+      relay.stopped();
+    }
+
+    @Override
+    public void aborted(long code) {
+      discard();
+      relay.aborted(code);
+    }
+
+    @Override
+    public void closed() {
+      discard();
+      relay.closed();
+      RequestStream stream = origin;
+      if (stream != null && !stream.eventLoop().isShuttingDown()) {
+        var _ =
+            stream
+                .eventLoop()
+                .schedule(
+                    () -> stream.abort(StreamError.CANCELLED), LINGER_SECONDS, TimeUnit.SECONDS);
+      }
+    }
+  }
+}

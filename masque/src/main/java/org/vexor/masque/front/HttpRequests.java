@@ -1,0 +1,58 @@
+package org.vexor.masque.front;
+
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.socksx.v5.Socks5CommandStatus;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Optional;
+
+/// Checks that CONNECT and forwarded requests on the local HTTP port have in common.
+final class HttpRequests {
+  static final String CHALLENGE = "Basic realm=\"vexor\"";
+
+  private HttpRequests() {}
+
+  /// Whether a `Proxy-Authorization` value admits the client. Counts a failure.
+  static boolean authenticate(SocksServices services, String authorization) {
+    boolean isAdmitted =
+        services.login().isEmpty()
+            || parseBasic(authorization)
+                .filter(given -> services.login().get().isRight(given.user(), given.password()))
+                .isPresent();
+    if (!isAdmitted) {
+      services.counters().logInsRefused.increment();
+    }
+    return isAdmitted;
+  }
+
+  private static Optional<SocksLogin> parseBasic(String field) {
+    if (!field.regionMatches(true, 0, "Basic ", 0, 6)) {
+      return Optional.empty();
+    }
+    try {
+      byte[] pair = Base64.getDecoder().decode(field.substring(6).strip());
+      String[] parts = new String(pair, StandardCharsets.UTF_8).split(":", 2);
+      return parts.length < 2 ? Optional.empty() : Optional.of(new SocksLogin(parts[0], parts[1]));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+
+  /// Whether the text has the form `HOST:PORT`.
+  static boolean isTarget(String text) {
+    int colon = text.lastIndexOf(':');
+    return colon > 0
+        && colon < text.length() - 1
+        && text.chars().allMatch(c -> c == '[' || c == ']' || SocksConnection.fits(c));
+  }
+
+  /// The HTTP status for a tunnel that could not be opened.
+  static HttpResponseStatus status(Socks5CommandStatus failure) {
+    if (failure.equals(Socks5CommandStatus.FORBIDDEN)) {
+      return HttpResponseStatus.FORBIDDEN;
+    }
+    return failure.equals(Socks5CommandStatus.NETWORK_UNREACHABLE)
+        ? HttpResponseStatus.SERVICE_UNAVAILABLE
+        : HttpResponseStatus.BAD_GATEWAY;
+  }
+}
