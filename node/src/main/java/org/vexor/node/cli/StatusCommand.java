@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
       "Show the state of each component of a running node, proxy or tunnel.",
       "Example: vexor status",
       "Example: vexor status --check --socket /run/vexor/status.sock",
-      "Run it as the same user as that process."
+      "Run it as the same user as that process, or as root."
     },
     exitCodeList = {
       "1:With --check, a component is degraded, or off although it is needed",

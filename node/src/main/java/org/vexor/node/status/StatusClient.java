@@ -1,5 +1,6 @@
 package org.vexor.node.status;
 
+import java.util.ArrayList;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -28,11 +29,22 @@ public final class StatusClient {
   ///
   /// @throws StatusException when none runs, or several do
   public static Path find() throws StatusException {
-    return find(StatusFolder.ofThisUser());
+    StatusFolder own = StatusFolder.ofThisUser();
+    return find(own, StatusFolder.alternatives());
   }
 
   static Path find(StatusFolder folder) throws StatusException {
-    List<Path> alive = folder.alive();
+    return find(folder, List.of());
+  }
+
+  /// @param alternatives searched only if `folder` has no socket
+  static Path find(StatusFolder folder, List<StatusFolder> alternatives) throws StatusException {
+    List<Path> alive = new ArrayList<>(folder.alive());
+    if (alive.isEmpty()) {
+      for (StatusFolder other : alternatives) {
+        other.alive().stream().filter(StatusClient::answers).forEach(alive::add);
+      }
+    }
     if (alive.size() > 1) {
       // Of sockets with names of their own only an answer tells.
       alive = alive.stream().filter(StatusClient::answers).toList();

@@ -1,5 +1,6 @@
 package org.vexor.node.status;
 
+import java.util.stream.Stream;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -37,6 +38,32 @@ final class StatusFolder {
   /// That of the user of this process.
   static StatusFolder ofThisUser() {
     return new StatusFolder(place(uid(), System.getenv(), Path.of("/")));
+  }
+
+  /// The other directories in which a node may have its socket: a process started with `--user` has no
+  /// `XDG_RUNTIME_DIR`, and root may query the nodes of all users.
+  static List<StatusFolder> alternatives() {
+    return alternatives(uid(), Path.of("/"));
+  }
+
+  static List<StatusFolder> alternatives(long uid, Path root) {
+    String user = uid == 0 ? "[0-9]*" : Long.toString(uid);
+    return Stream.concat(
+            list(root.resolve("tmp"), "vexor-" + user).stream(),
+            list(root.resolve("run/user"), user).stream().map(each -> each.resolve("vexor")))
+        .filter(each -> Files.isDirectory(each, LinkOption.NOFOLLOW_LINKS) && Files.isReadable(each))
+        .map(StatusFolder::new)
+        .toList();
+  }
+
+  private static List<Path> list(Path directory, String glob) {
+    var found = new ArrayList<Path>();
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, glob)) {
+      entries.forEach(found::add);
+    } catch (IOException | DirectoryIteratorException _) {
+      return List.of(); // a location that this host does not have
+    }
+    return found;
   }
 
   /// @param root of the file system, so that a test can have its own

@@ -106,7 +106,7 @@ public final class StatusServer implements AutoCloseable {
       return true;
     }
     var peer = client.getOption(ExtendedSocketOptions.SO_PEERCRED);
-    return peer.user().equals(Files.getOwner(socket));
+    return peer.user().equals(Files.getOwner(socket)) || peer.user().getName().equals("root");
   }
 
   private void answer(SocketChannel client) throws IOException {

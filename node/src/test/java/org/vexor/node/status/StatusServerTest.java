@@ -1,5 +1,6 @@
 package org.vexor.node.status;
 
+import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -133,6 +134,17 @@ final class StatusServerTest {
     assertEquals(
         Path.of("/run/user/1000/vexor"),
         StatusFolder.place(1000, Map.of("XDG_RUNTIME_DIR", "/run/user/1000"), root));
+  }
+
+  @Test
+  void aNodeStartedWithAnotherUserIsFoundByThatUserAndRoot(@TempDir Path root) throws Exception {
+    Path switched = Files.createDirectories(root.resolve("tmp/vexor-1000"));
+    Path session = Files.createDirectories(root.resolve("run/user/1001/vexor"));
+    Files.createDirectories(root.resolve("tmp/vexor-failure"));
+    assertEquals(
+        List.of(switched), StatusFolder.alternatives(1000, root).stream().map(StatusFolder::path).toList());
+    assertEquals(
+        List.of(switched, session), StatusFolder.alternatives(0, root).stream().map(StatusFolder::path).toList());
   }
 
   private static void leave(Path socket) throws Exception {

@@ -1,5 +1,9 @@
 package org.vexor.packet.probe;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import java.time.Instant;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -73,6 +77,20 @@ public final class CapabilityRemedy {
             .formatted(privileges.uid(), helper, names(wanted(), ""), helper));
   }
 
+  /// Returns a remedy as it stands now: only the restart remains once the helper that it names has
+  /// been installed, since this process started.
+  public static String update(String remedy) {
+    Matcher helper = Pattern.compile(Pattern.quote(HELPER) + "[0-9]+").matcher(remedy);
+    if (!helper.find()) {
+      return remedy;
+    }
+    File file = new File(helper.group());
+    long startMs = ProcessHandle.current().info().startInstant().orElse(Instant.EPOCH).toEpochMilli();
+    boolean isInstalled =
+        file.lastModified() > startMs && FileCapabilities.of(file.toPath()).isPresent();
+    return isInstalled ? "the capabilities are installed; restart Vexor to use them" : remedy;
+  }
+
   /// The command that undoes [#setcap].
   public String undoSetcap() {
     return "rm -f " + HELPER + privileges.uid();
@@ -110,7 +128,7 @@ public final class CapabilityRemedy {
               + " CapabilityBoundingSet=)";
     }
     return setcap()
-        .map(root::line)
+        .map(command -> "run this, then restart Vexor: " + root.line(command))
         .orElseGet(() -> "run it as a systemd service with " + unitLines());
   }
 

@@ -1,5 +1,6 @@
 package org.vexor.runtime.io;
 
+import java.util.Locale;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -26,6 +27,10 @@ public final class FileFailure {
   /// with that exception's text, the cause in words stands there instead.
   public static String explain(Throwable failure) {
     String message = withCause(failure);
+    if (message.toLowerCase(Locale.ROOT).endsWith("permission denied")) {
+      // With --user, this is not the user who typed the command.
+      return message + " for user " + System.getProperty("user.name");
+    }
     return message.contains("Read-only file system")
         ? message + "; under systemd, add the directory to ReadWritePaths= with 'systemctl edit'"
         : message;

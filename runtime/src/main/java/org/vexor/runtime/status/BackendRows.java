@@ -1,5 +1,6 @@
 package org.vexor.runtime.status;
 
+import org.vexor.packet.probe.CapabilityRemedy;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -47,7 +48,7 @@ public final class BackendRows implements ComponentSource {
     for (Attempt attempt : report.attempts()) {
       if (attempt.backend() == backend && !attempt.isInUse()) {
         return new ComponentStatus(
-            backend.label(), State.OFF, attempt.outcome(), "", attempt.remedy());
+            backend.label(), State.OFF, attempt.outcome(), "", CapabilityRemedy.update(attempt.remedy()));
       }
     }
     String why =
