@@ -15,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.vexor.gateway.nft.CommandResult;
+import org.vexor.packet.probe.AsRoot;
 
 /// Enables IP forwarding for the proxy's tunnel interfaces only, and undoes it. Not thread-safe.
 ///
@@ -27,6 +28,11 @@ final class HostForwarding {
   private static final String TABLE = "inet vexor_forwarding";
   private static final Path NET = Path.of("/proc/sys/net");
   private static final String ALL = "all";
+
+  /// nftables has no escape for quotes, and reads `*` as a wildcard.
+  private static final Pattern PLAIN_NAME = Pattern.compile("[\\w.@+=,-]+");
+
+  private static final System.Logger LOG = System.getLogger(HostForwarding.class.getName());
   private static final Pattern QUOTED = Pattern.compile("\"([^\"]+)\"");
 
   private static final String RULES =
@@ -108,6 +114,7 @@ final class HostForwarding {
   private record Change(Sysctl sysctl, String device) {}
 
   private final boolean perInterfaceIpv6;
+  private final Set<String> skipped = new HashSet<>();
   private final SortedSet<Change> changes =
       new TreeSet<>(Comparator.comparing(Change::sysctl).thenComparing(Change::device));
 
@@ -136,7 +143,10 @@ final class HostForwarding {
     return Stream.concat(
             Sysctl.ACCEPT_RA.needed().stream()
                 .filter(each -> !each.device().startsWith(IpGateway.PREFIX))
-                .map(each -> "sysctl -w net/ipv6/conf/" + each.device() + "/accept_ra=2"),
+                .map(each -> "net/ipv6/conf/" + each.device() + "/accept_ra=2")
+                .map(
+                    each ->
+                        "sysctl -w " + (each.matches("[\\w./=-]+") ? each : AsRoot.quote(each))),
             Stream.of("sysctl -w net.ipv6.conf.all.forwarding=1"))
         .toList();
   }
@@ -156,6 +166,7 @@ final class HostForwarding {
         needed.add(new Change(Sysctl.IPV6_GLOBAL, ALL));
       }
     }
+    needed.removeIf(each -> !isSupported(each.device()));
     changes.addAll(needed);
     if (!changes.equals(recorded)) {
       store();
@@ -163,6 +174,18 @@ final class HostForwarding {
     for (Change each : needed) {
       each.sysctl().write(each.device(), each.sysctl().after);
     }
+  }
+
+  /// Forwarding stays off on an interface that the guard table cannot name.
+  private boolean isSupported(String device) {
+    boolean isPlain = PLAIN_NAME.matcher(device).matches();
+    if (!isPlain && skipped.add(device)) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "not enabling forwarding on interface {0}: nftables cannot match its name; rename it",
+          device);
+    }
+    return isPlain;
   }
 
   /// Restores what this process, or an earlier one, has changed.

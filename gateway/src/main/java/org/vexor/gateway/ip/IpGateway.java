@@ -6,11 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.vexor.linux.KernelException;
-import org.vexor.linux.netlink.InterfaceSetup;
-import org.vexor.linux.tun.TunDevice;
 import org.vexor.masque.ip.IpRange;
 import org.vexor.masque.ip.port.IpPort;
-import org.vexor.masque.ip.port.TunPort;
 import org.vexor.masque.ip.proxy.IpPool;
 import org.vexor.masque.ip.proxy.IpService;
 import org.vexor.masque.proxy.policy.Network;
@@ -21,9 +18,6 @@ import org.vexor.packet.EngineThread;
 /// The proxy's end of IP tunnels on its host.
 public final class IpGateway {
   static final String PREFIX = "vexor-ip";
-
-  /// Of the interface; what does not fit a client's tunnel is told to its sender.
-  private static final int MTU = 1_500;
 
   private static final List<Network> EVERYWHERE =
       List.of(Network.parse("0.0.0.0/0"), Network.parse("::/0"));
@@ -46,8 +40,8 @@ public final class IpGateway {
     }
     IpPort port =
         switch (config.egress()) {
-          case KERNEL -> open(pool);
-          case NAT -> openWithNat(pool);
+          case KERNEL -> new ProxyInterface(pool, false);
+          case NAT -> new ProxyInterface(pool, true);
           case NONE -> new ClientsOnly();
         };
     List<Network> reached =
@@ -77,32 +71,6 @@ public final class IpGateway {
     return Endpoint.isIpv4(one.high(), one.low()) == Endpoint.isIpv4(other.high(), other.low());
   }
 
-  private static IpPort openWithNat(IpPool pool) throws IOException {
-    TunPort port = open(pool);
-    try {
-      return new NatPort(port, HostNat.start(port.device().name(), pool.networks()));
-    } catch (IOException | IllegalStateException e) {
-      port.close();
-      throw e;
-    }
-  }
-
-  private static TunPort open(IpPool pool) {
-    TunDevice device = TunDevice.open(PREFIX + "%d");
-    try (InterfaceSetup setup = InterfaceSetup.of(device.name())) {
-      setup.up(MTU);
-      List<Network> own = pool.own();
-      for (int i = 0; i < own.size(); i++) {
-        // With the prefix of its network, so that the kernel sends all of it this way.
-        setup.addAddress(own.get(i).high(), own.get(i).low(), pool.networks().get(i).prefixBits());
-      }
-      return new TunPort(device);
-    } catch (KernelException e) {
-      device.close();
-      throw e;
-    }
-  }
-
   /// What is missing for clients to reach the world through this host, as commands; empty when
   /// nothing is.
   public static List<String> missing(IpService service) throws IOException {
@@ -125,25 +93,6 @@ public final class IpGateway {
       }
     }
     return List.copyOf(commands);
-  }
-
-  /// Goes with the rules that its packets need.
-  private record NatPort(IpPort port, HostNat nat) implements IpPort {
-    @Override
-    public void start(Receiver receiver, Optional<EngineThread> tunnels) {
-      port.start(receiver, tunnels);
-    }
-
-    @Override
-    public void send(ByteBuf packet) {
-      port.send(packet);
-    }
-
-    @Override
-    public void close() {
-      port.close();
-      nat.close();
-    }
   }
 
   /// For clients that reach each other alone: they do so before a port is asked.

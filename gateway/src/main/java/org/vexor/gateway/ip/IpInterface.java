@@ -1,6 +1,5 @@
 package org.vexor.gateway.ip;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -9,7 +8,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.vexor.gateway.nft.NftTable;
 import org.vexor.linux.KernelException;
 import org.vexor.masque.ip.client.IpConfiguration;
 import org.vexor.masque.ip.client.IpTunnelListener;
@@ -30,8 +28,7 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
           1,
           Thread.ofPlatform().daemon().name("ip-interface").factory(),
           new ThreadPoolExecutor.DiscardPolicy());
-  private Optional<NftTable> publishedPorts = Optional.empty();
-  private boolean forwardingSeen;
+  private final InboundReplies replies;
   private boolean configured;
   private String reported = "";
   private volatile Optional<String> outage = Optional.of("waiting for the proxy");
@@ -45,6 +42,7 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
     this.options = options;
     this.lines = lines;
     routes = new TunnelRoutes(name, options);
+    replies = new InboundReplies(name, routes.interfaceIndex(), lines);
     var _ =
         worker.scheduleWithFixedDelay(
             this::update, REFRESH_SECONDS, REFRESH_SECONDS, TimeUnit.SECONDS);
@@ -79,11 +77,12 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
   private void update() {
     IpConfiguration next = pending.getAndSet(null);
     try {
-      exemptPublishedPorts();
-      if (next == null) {
-        routes.refresh();
-      } else {
+      replies.update();
+      if (next != null) {
         apply(next);
+      } else if (routes.refresh()) {
+        lines.accept("restored the link and routes that another program had removed");
+        useNameServers();
       }
       failure = Optional.empty();
     } catch (KernelException | IllegalStateException e) {
@@ -95,8 +94,8 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
 
   private void apply(IpConfiguration now) {
     String summary = routes.apply(now);
-    if (!configured && !options.dns().isEmpty()) {
-      NameServers.use(name, options.dns()).ifPresent(lines);
+    if (!configured) {
+      useNameServers();
     }
     configured = true;
     boolean ipv6 =
@@ -108,44 +107,16 @@ public final class IpInterface implements IpTunnelListener, AutoCloseable {
                 : ipv6 ? "" : "; IPv6 is blocked (withdrawn by the proxy, or MTU below 1280)"));
   }
 
-  /// Replies from a container's published port have the container's source address when they are
-  /// routed, so only connection tracking can identify them.
-  private void exemptPublishedPorts() {
-    if (forwardingSeen || !HostForwarding.isRouter()) {
-      return;
+  private void useNameServers() {
+    if (!options.dns().isEmpty()) {
+      NameServers.use(name, options.dns()).ifPresent(lines);
     }
-    forwardingSeen = true;
-    String table = "inet vexor_tunnel_" + name.replaceAll("\\W", "_");
-    String reason;
-    try {
-      boolean _ = NftTable.removeRemains(table);
-      int inside = BypassResolver.MARK + 1;
-      switch (NftTable.open(
-          table,
-          List.of(
-              "add chain %s replies { type filter hook prerouting priority mangle; }",
-              "add rule %s replies iifname \""
-                  + name
-                  + "\" ct direction original ct mark 0 ct mark set "
-                  + inside,
-              "add rule %s replies ct direction reply ct status dnat ct mark 0 meta mark 0 meta mark set "
-                  + BypassResolver.MARK))) {
-        case NftTable.Attempt.Done done -> {
-          publishedPorts = Optional.of(done.table());
-          return;
-        }
-        case NftTable.Attempt.Refused refused -> reason = refused.reason();
-      }
-    } catch (IllegalStateException e) {
-      reason = e.getMessage();
-    }
-    lines.accept("published container ports are reachable only from the LAN: " + reason);
   }
 
   @Override
   public void close() {
     worker.close();
-    publishedPorts.ifPresent(NftTable::close);
+    replies.close();
     routes.close();
   }
 }

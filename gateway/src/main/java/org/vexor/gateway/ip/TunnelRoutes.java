@@ -1,16 +1,24 @@
 package org.vexor.gateway.ip;
 
 import java.net.InetAddress;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
+import org.vexor.linux.netlink.Change;
+import org.vexor.linux.netlink.ChangeEvents;
 import org.vexor.linux.netlink.InterfaceSetup;
 import org.vexor.linux.netlink.IpPrefix;
 import org.vexor.linux.netlink.TunnelRouting;
+import org.vexor.linux.tun.TunDevice;
 import org.vexor.masque.ip.IpRange;
 import org.vexor.masque.ip.Ipv6Room;
 import org.vexor.masque.ip.client.IpConfiguration;
@@ -21,29 +29,61 @@ import org.vexor.packet.Endpoint;
 ///
 /// Routes are never withdrawn, and an address family keeps its last address: traffic that was once
 /// routed into the tunnel is refused there rather than sent in the clear.
+///
+/// The kernel deletes an interface's routes when it goes down or loses its address, and a lookup in
+/// an empty table continues with the next rule. So every route has a backup through a second TUN
+/// interface, the guard, which nobody reads. Unlike a blackhole route it disappears with the
+/// process, so `kill -9` does not take the host offline.
 final class TunnelRoutes implements AutoCloseable {
+  /// Above the kernel's default for both address families.
+  private static final int GUARD_METRIC = 4_096;
+
   /// Bounds the state that a proxy can make this host keep.
   private static final int MAX_ENTRIES = 16_384;
 
   private static final int HOST_BITS = 128;
 
+  private final Deque<Runnable> resources = new ArrayDeque<>();
   private final InterfaceSetup setup;
+  private final InterfaceSetup guard;
   private final TunnelRouting routing;
+  private final ChangeEvents events;
   private final RouteOptions options;
   private final Set<IpPrefix> addresses = new LinkedHashSet<>();
   private final Set<IpPrefix> sources = new HashSet<>();
   private final Set<IpPrefix> routes = new HashSet<>();
   private final Set<IpPrefix> subnets = new HashSet<>();
 
+  /// By [IpPrefix#isIpv4].
+  private final Map<Boolean, Family> families = new HashMap<>();
+
+  private int linkMtu;
+  private boolean needsCheck;
+
+  /// What the routes of one address family have in common.
+  private record Family(IpPrefix source, int mtu) {}
+
   TunnelRoutes(String device, RouteOptions options) {
     this.options = options;
-    setup = InterfaceSetup.of(device);
     try {
+      setup = InterfaceSetup.of(device);
+      resources.push(setup::close);
+      TunDevice guardDevice = TunDevice.create("vexor-guard%d");
+      resources.push(guardDevice::close);
+      guard = InterfaceSetup.of(guardDevice.name());
+      resources.push(guard::close);
+      events = ChangeEvents.open();
+      resources.push(events::close);
       routing = TunnelRouting.open(BypassResolver.MARK);
     } catch (KernelException e) {
-      setup.close();
+      resources.forEach(Runnable::run);
       throw e;
     }
+  }
+
+  /// The index of the tunnel interface.
+  int interfaceIndex() {
+    return setup.index();
   }
 
   /// Applies a configuration; may be repeated after a failure.
@@ -52,11 +92,11 @@ final class TunnelRoutes implements AutoCloseable {
   String apply(IpConfiguration now) {
     int mtu = Math.min(now.mtu(), options.mtu());
     // Below 1,280 the kernel deletes the IPv6 routes, so a smaller MTU is set on the IPv4 routes.
-    int linkMtu = Math.max(mtu, Ipv6Room.LEAST_BYTES);
-    setup.up(linkMtu);
+    linkMtu = Math.max(mtu, Ipv6Room.LEAST_BYTES);
+    bringUp();
     List<Network> usable =
         now.addresses().stream().filter(each -> addAddress(prefix(each))).toList();
-    refresh();
+    applyRules();
     for (boolean ipv4 : new boolean[] {true, false}) {
       List<IpPrefix> assigned =
           usable.stream().map(TunnelRoutes::prefix).filter(each -> each.isIpv4() == ipv4).toList();
@@ -67,12 +107,17 @@ final class TunnelRoutes implements AutoCloseable {
             ipv4 ? mtu : linkMtu);
       }
     }
-    refresh();
+    applyRules();
     return "addresses %s, %d routes, MTU %d"
         .formatted(
             String.join(", ", usable.stream().map(Network::toString).sorted().toList()),
             routes.size(),
             mtu);
+  }
+
+  private void bringUp() {
+    guard.up(linkMtu);
+    setup.up(linkMtu);
   }
 
   private void applyFamily(List<IpPrefix> assigned, List<IpRange> ranges, int mtu) {
@@ -89,14 +134,26 @@ final class TunnelRoutes implements AutoCloseable {
     hosts(options.dns()).stream()
         .filter(each -> each.isIpv4() == source.isIpv4())
         .forEach(routes::add);
-    routes.stream()
-        .filter(each -> each.isIpv4() == source.isIpv4())
-        .forEach(each -> setup.replaceRoute(routing.table(), each, source, mtu));
+    var family = new Family(source, mtu);
+    families.put(source.isIpv4(), family);
+    installRoutes(family);
     // Last, because deleting an address deletes the routes that still name it.
     for (IpPrefix old : List.copyOf(addresses)) {
       if (old.isIpv4() == source.isIpv4() && !assigned.contains(old)) {
         addresses.remove(old);
         setup.removeAddress(old.high(), old.low(), old.bits());
+        if (addresses.stream().noneMatch(each -> host(each).equals(host(old)))) {
+          guard.removeAddress(old.high(), old.low(), HOST_BITS);
+        }
+      }
+    }
+  }
+
+  private void installRoutes(Family family) {
+    for (IpPrefix route : routes) {
+      if (route.isIpv4() == family.source().isIpv4()) {
+        guard.replaceRoute(routing.table(), route, family.source(), family.mtu(), GUARD_METRIC);
+        setup.replaceRoute(routing.table(), route, family.source(), family.mtu());
       }
     }
   }
@@ -119,19 +176,55 @@ final class TunnelRoutes implements AutoCloseable {
   private boolean addAddress(IpPrefix address) {
     try {
       setup.addAddress(address.high(), address.low(), address.bits());
+      // Without it a new socket would get a host address as its source, and bypass the tunnel.
+      guard.addAddress(address.high(), address.low(), HOST_BITS);
     } catch (KernelException e) {
       if (address.isIpv4() || (e.errno() != Errno.EACCES && e.errno() != Errno.EOPNOTSUPP)) {
         throw e;
       }
+      addresses.remove(address);
+      families.remove(false);
       return false;
     }
-    remember(sources, new IpPrefix(address.high(), address.low(), HOST_BITS));
+    remember(sources, host(address));
     addresses.add(address);
     return true;
   }
 
-  /// Follows the host's name servers, and restores rules that a network manager has deleted.
-  void refresh() {
+  /// Follows the host's name servers, and restores what another program has changed.
+  ///
+  /// @return whether the link, an address or a route had to be restored
+  boolean refresh() {
+    applyRules();
+    needsCheck |= (events.poll() & ~Change.NEIGHBOURS.bit()) != 0;
+    boolean isDamaged =
+        needsCheck
+            && linkMtu > 0
+            && !(isIntact(setup, addresses)
+                && isIntact(guard, addresses.stream().map(TunnelRoutes::host).toList()));
+    if (isDamaged) {
+      bringUp();
+      List.copyOf(addresses).forEach(this::addAddress);
+      families.values().forEach(this::installRoutes);
+    }
+    needsCheck = false;
+    return isDamaged;
+  }
+
+  private boolean isIntact(InterfaceSetup device, Collection<IpPrefix> expected) {
+    InterfaceSetup.State state = device.read(routing.table());
+    return state.isUp()
+        && state.addresses().containsAll(expected)
+        && routes.stream()
+            .filter(each -> families.containsKey(each.isIpv4()))
+            .allMatch(state.routes()::contains);
+  }
+
+  private static IpPrefix host(IpPrefix address) {
+    return new IpPrefix(address.high(), address.low(), HOST_BITS);
+  }
+
+  private void applyRules() {
     routing.apply(
         new TunnelRouting.Selectors(
             sources,
@@ -157,8 +250,10 @@ final class TunnelRoutes implements AutoCloseable {
 
   @Override
   public void close() {
-    try (setup) {
+    try {
       routing.close();
+    } finally {
+      resources.forEach(Runnable::run);
     }
   }
 }

@@ -110,6 +110,14 @@ public final class TransparentRules implements AutoCloseable {
     return Optional.empty();
   }
 
+  /// Restores policy rules and routes that a network manager has deleted. Not thread-safe.
+  ///
+  /// @return whether any was missing
+  /// @throws KernelException if the kernel refuses
+  public boolean restoreRoutes() {
+    return routes.isPresent() && routes.get().restore();
+  }
+
   /// Whether the rules disappeared while this was open.
   public boolean isLost() {
     return lost;

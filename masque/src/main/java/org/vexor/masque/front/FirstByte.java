@@ -1,17 +1,17 @@
 package org.vexor.masque.front;
 
-import java.nio.charset.StandardCharsets;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /// Selects the protocol from a connection's first bytes: SOCKS, HTTP CONNECT or HTTP forwarding.
 final class FirstByte extends ByteToMessageDecoder {
   private static final String CONNECT = "CONNECT ";
 
-private final SocksServices services;
+  private final SocksServices services;
 
   FirstByte(SocksServices services) {
     this.services = services;
@@ -28,7 +28,8 @@ private final SocksServices services;
       pipeline.remove(FrontConnection.DECODER);
       pipeline.remove(FrontConnection.ENCODER);
       pipeline.remove(SocksConnection.class);
-      String start = bytes.toString(bytes.readerIndex(), CONNECT.length(), StandardCharsets.US_ASCII);
+      String start =
+          bytes.toString(bytes.readerIndex(), CONNECT.length(), StandardCharsets.US_ASCII);
       if (start.equals(CONNECT)) {
         HttpConnection.begin(pipeline, services);
       } else {

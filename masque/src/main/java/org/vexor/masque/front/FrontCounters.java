@@ -11,8 +11,8 @@ public final class FrontCounters {
   final LongAdder tunnelsClosed = new LongAdder();
   final LongAdder tunnelsEvicted = new LongAdder();
 
-/// Evicted while the sender was still waiting for its first response.
-final LongAdder tunnelsEvictedEarly = new LongAdder();
+  /// Evicted while the sender was still waiting for its first response.
+  final LongAdder tunnelsEvictedEarly = new LongAdder();
 
   final LongAdder payloadsOut = new LongAdder();
   final LongAdder payloadsIn = new LongAdder();
@@ -46,8 +46,10 @@ final LongAdder tunnelsEvictedEarly = new LongAdder();
 
   /// Always 0.
   ///
-  /// @deprecated a full table evicts its least recently used tunnel; see `tunnels_evicted` in [#figures]
+  /// @deprecated a full table evicts its least recently used tunnel; see `tunnels_evicted` in
+  ///   [#figures]
   @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
   public long tunnelsRefused() {
     return 0;
   }
@@ -60,8 +62,8 @@ final LongAdder tunnelsEvictedEarly = new LongAdder();
     figures.put("payloads_out", payloadsOut.sum());
     figures.put("payloads_in", payloadsIn.sum());
     figures.put("dropped_no_tunnel_left", 0L); // a released name
-figures.put("tunnels_evicted", tunnelsEvicted.sum());
-figures.put("tunnels_evicted_early", tunnelsEvictedEarly.sum());
+    figures.put("tunnels_evicted", tunnelsEvicted.sum());
+    figures.put("tunnels_evicted_early", tunnelsEvictedEarly.sum());
     figures.put("dropped_out", droppedOut.sum());
     figures.put("dropped_in", droppedIn.sum());
     some(figures, "dropped_too_large", tooLarge);

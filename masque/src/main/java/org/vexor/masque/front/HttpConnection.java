@@ -1,22 +1,16 @@
 package org.vexor.masque.front;
 
-import org.vexor.masque.http1.Http1Connection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
-import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.socksx.v5.Socks5CommandStatus;
 import io.netty.util.ReferenceCountUtil;
 import java.nio.charset.StandardCharsets;
-import java.util.Base64;
-import java.util.Optional;
-import org.vexor.masque.http.FieldLines;
-import org.vexor.masque.page.OriginHead;
-import org.vexor.masque.page.PageUrl;
+import org.vexor.masque.http1.Http1Connection;
 import org.vexor.masque.relay.TcpRelay;
 
 /// Serves an HTTP CONNECT request (RFC 9110 §9.3.6) on the SOCKS port.
@@ -28,7 +22,9 @@ final class HttpConnection extends FrontConnection {
   }
 
   static void begin(ChannelPipeline pipeline, SocksServices services) {
-    pipeline.addLast(DECODER, new HttpRequestDecoder(Http1Connection.decoderConfig())).addLast(new HttpConnection(services));
+    pipeline
+        .addLast(DECODER, new HttpRequestDecoder(Http1Connection.decoderConfig()))
+        .addLast(new HttpConnection(services));
   }
 
   @Override
@@ -68,7 +64,7 @@ final class HttpConnection extends FrontConnection {
             refuse(context, HttpRequests.status(status));
           }
         };
-    
+
     services
         .client()
         .connectTcp(

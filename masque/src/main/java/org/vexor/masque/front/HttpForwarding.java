@@ -41,7 +41,12 @@ final class HttpForwarding implements RequestHandler {
     headTimeout =
         channel
             .eventLoop()
-            .schedule(() -> { var _ = channel.close(); }, FrontConnection.PATIENCE_SECONDS, TimeUnit.SECONDS);
+            .schedule(
+                () -> {
+                  var _ = channel.close();
+                },
+                FrontConnection.PATIENCE_SECONDS,
+                TimeUnit.SECONDS);
   }
 
   static void begin(Channel channel, SocksServices services) {
@@ -68,7 +73,8 @@ final class HttpForwarding implements RequestHandler {
     page.setReading(false);
     StreamListener upload = page.begin(tunnel);
     var connect =
-        new SocksConnect(channel, target, services.listener(), tunnel::onGranted, tunnel::onRefused);
+        new SocksConnect(
+            channel, target, services.listener(), tunnel::onGranted, tunnel::onRefused);
     // The stream has no listener before this method returns.
     channel.eventLoop().execute(() -> services.client().connectTcp(target, connect));
     return upload;

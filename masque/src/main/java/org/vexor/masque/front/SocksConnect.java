@@ -1,11 +1,11 @@
 package org.vexor.masque.front;
 
-import java.util.function.Consumer;
-import java.util.function.Function;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.socksx.v5.Socks5CommandStatus;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.field.ProxyError;
 import org.vexor.masque.field.ProxyStatus;
@@ -31,7 +31,7 @@ final class SocksConnect implements ResponseHandler {
   private final String target;
   private final FrontListener listener;
   private final Function<RequestStream, StreamListener> onGranted;
-private final Consumer<Socks5CommandStatus> onRefused;
+  private final Consumer<Socks5CommandStatus> onRefused;
 
   /// Is told one thing, on the channel's event loop.
   interface Outcome {
@@ -50,12 +50,17 @@ private final Consumer<Socks5CommandStatus> onRefused;
 
   /// @param onGranted called on the stream's event loop
   /// @param onRefused called on the channel's event loop
-  SocksConnect(Channel channel, String target, FrontListener listener, Function<RequestStream, StreamListener> onGranted, Consumer<Socks5CommandStatus> onRefused) {
+  SocksConnect(
+      Channel channel,
+      String target,
+      FrontListener listener,
+      Function<RequestStream, StreamListener> onGranted,
+      Consumer<Socks5CommandStatus> onRefused) {
     this.channel = channel;
     this.target = target;
     this.listener = listener;
     this.onGranted = onGranted;
-this.onRefused = onRefused;
+    this.onRefused = onRefused;
   }
 
   /// Runs a task on a loop: at once if this is its thread.
@@ -82,10 +87,11 @@ this.onRefused = onRefused;
       return Unheard.STREAM;
     }
     return onGranted.apply(stream);
-}
+  }
 
-private static TcpRelay relay(RequestStream stream, Channel channel, Outcome outcome) {
-var relay = new TcpRelay(stream, channel, StreamError.CANCELLED, (how, byConnection, out, in) -> {});
+  private static TcpRelay relay(RequestStream stream, Channel channel, Outcome outcome) {
+    var relay =
+        new TcpRelay(stream, channel, StreamError.CANCELLED, (how, byConnection, out, in) -> {});
     runOn(channel.eventLoop(), () -> outcome.granted(relay));
     return relay;
   }
@@ -102,7 +108,10 @@ var relay = new TcpRelay(stream, channel, StreamError.CANCELLED, (how, byConnect
   @Override
   public void failed(RequestFailure failure) {
     boolean connection = failure.kind() == RequestFailure.Kind.CONNECTION;
-    runOn(channel.eventLoop(), () -> onRefused.accept(
+    runOn(
+        channel.eventLoop(),
+        () ->
+            onRefused.accept(
                 connection
                     ? Socks5CommandStatus.NETWORK_UNREACHABLE
                     : Socks5CommandStatus.FAILURE));

@@ -1,20 +1,18 @@
 package org.vexor.masque.front;
 
-import java.util.SequencedMap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.vexor.masque.client.UdpTunnel;
 
-/// The UDP tunnels of a listener, by flow. Closes idle tunnels, and evicts the least recently used one
-/// when full: DNS resolvers use a new port for every query (RFC 5452 §9.2). Confined to one event
-/// loop.
+/// The UDP tunnels of a listener, by flow. Closes idle tunnels, and evicts the least recently used
+/// one when full: DNS resolvers use a new port for every query (RFC 5452 §9.2). Confined to one
+/// event loop.
 ///
 /// @param <K> identifies a flow
 final class TunnelTable<K> {

@@ -6,9 +6,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
 import java.net.InetSocketAddress;
-import java.util.Optional;
 import org.vexor.masque.client.MasqueClient;
-import org.vexor.masque.client.UdpTunnel;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.quic.DatagramTransport;
 

@@ -20,7 +20,6 @@ import org.vexor.masque.http.StreamListener;
 
 /// The server's side of a connection: one request, then its tunnel, its page or its end.
 final class ServerHandler extends TunnelHandler {
-  
 
   private final Answering stream;
   private final RequestHandler requests;
@@ -83,7 +82,8 @@ final class ServerHandler extends TunnelHandler {
             || headers.getAll("content-length").stream().anyMatch(length -> !length.equals("0"));
     boolean tunnel = head.filter(each -> each.method().equals(RequestHead.CONNECT)).isPresent();
     if (head.isEmpty() || (tunnel && content)) {
-      stream.respond(new ResponseHead(Http1Connection.rejection(sent).code(), FieldLines.EMPTY), true);
+      stream.respond(
+          new ResponseHead(Http1Connection.rejection(sent).code(), FieldLines.EMPTY), true);
       return;
     }
     stream.protocol = head.get().protocol();

@@ -1,11 +1,11 @@
 package org.vexor.masque.http1;
 
-import io.netty.handler.ssl.SslHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
+import io.netty.handler.ssl.SslHandler;
 import org.vexor.masque.http.StreamListener;
 
 /// Last on a connection: HTTP/1.1 messages until the request is answered, and after that the bytes

@@ -132,7 +132,8 @@ public final class PageStream implements ServerStream {
     public void head(ResponseHead said) {
       answered = true;
       status.accept(said.status());
-      client.respond(new ResponseHead(said.status(), OriginHead.withVia(said.fields(), via)), false);
+      client.respond(
+          new ResponseHead(said.status(), OriginHead.withVia(said.fields(), via)), false);
     }
 
     @Override

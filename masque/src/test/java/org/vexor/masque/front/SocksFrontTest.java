@@ -156,12 +156,17 @@ final class SocksFrontTest {
       try (Socket accepted = origin.accept()) {
         accepted.setSoTimeout(client.getSoTimeout());
         String expected =
-            "POST %s HTTP/1.1\r\nHost: %s\r\n%sConnection: close\r\n\r\n{}".formatted(path, host, fields);
+            "POST %s HTTP/1.1\r\nHost: %s\r\n%sConnection: close\r\n\r\n{}"
+                .formatted(path, host, fields);
         assertEquals(
             expected,
-            new String(accepted.getInputStream().readNBytes(expected.length()), StandardCharsets.US_ASCII));
+            new String(
+                accepted.getInputStream().readNBytes(expected.length()),
+                StandardCharsets.US_ASCII));
         // This origin ignores `Connection: close`.
-        send(accepted, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok".getBytes(StandardCharsets.US_ASCII));
+        send(
+            accepted,
+            "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok".getBytes(StandardCharsets.US_ASCII));
         assertEquals(
             "HTTP/1.1 200 OK\r\ncontent-length: 2\r\nconnection: close\r\n\r\nok",
             new String(client.getInputStream().readAllBytes(), StandardCharsets.US_ASCII));
@@ -179,7 +184,9 @@ final class SocksFrontTest {
       answers("HTTP/1.1 407 ", connect(lab, front), get + version + "\r\n");
       answers("HTTP/1.1 414 ", connect(lab, front), get + "a".repeat(17_000) + version + "\r\n");
       answers(
-          "HTTP/1.1 431 ", connect(lab, front), get + version + "X: " + "a".repeat(33_000) + "\r\n\r\n");
+          "HTTP/1.1 431 ",
+          connect(lab, front),
+          get + version + "X: " + "a".repeat(33_000) + "\r\n\r\n");
       answers(
           "HTTP/1.1 502 ",
           connect(lab, front),

@@ -66,7 +66,8 @@ final class UdpFrontTest {
         assertEquals(3, FrontLab.ask(steady, front.address(), new byte[3]).length);
         assertEquals(4, FrontLab.ask(lab.program(), front.address(), new byte[4]).length);
       }
-      assertEquals(11L, front.counters().figures().get("tunnels_opened"), "one for the steady flow");
+      assertEquals(
+          11L, front.counters().figures().get("tunnels_opened"), "one for the steady flow");
       assertEquals(9L, front.counters().figures().get("tunnels_evicted"));
       MasqueLab.await("evicted tunnels to close", () -> lab.proxy.gate().ledger().tunnels() == 2);
     }

@@ -13,25 +13,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import org.vexor.gateway.ip.ForwardFirewall;
 import org.vexor.gateway.ip.IpGateway;
-import org.vexor.gateway.masque.ClientRow;
 import org.vexor.gateway.proxy.ClientList;
 import org.vexor.gateway.proxy.ProxyCertificate;
 import org.vexor.gateway.proxy.ProxyConfig;
 import org.vexor.gateway.proxy.ProxyFigures;
-import org.vexor.gateway.proxy.ProxyReload;
-import org.vexor.gateway.proxy.ProxyRow;
+import org.vexor.gateway.proxy.ProxyService;
 import org.vexor.gateway.proxy.ProxySetup;
 import org.vexor.gateway.proxy.StakedNodes;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.bind.proxy.BindService;
-import org.vexor.masque.ip.proxy.IpDesk;
 import org.vexor.masque.ip.proxy.IpService;
 import org.vexor.masque.proxy.MasqueProxy;
-import org.vexor.masque.proxy.outbound.Upstream;
-import org.vexor.masque.proxy.resolve.SystemResolver;
 import org.vexor.masque.proxy.tunnel.AccessLog;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.node.run.AccessLogFile;
@@ -41,10 +34,7 @@ import org.vexor.node.settings.OptionTable;
 import org.vexor.node.settings.StartupKeys;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.Endpoint;
-import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
-import org.vexor.packet.report.EngineStatus;
-import org.vexor.packet.report.RateSampler;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.Components;
 import org.vexor.runtime.status.ConfigException;
@@ -66,10 +56,8 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true)
 final class ProxyCommand implements Callable<Integer>, Validated {
-  private static final long LOOK_NS = 200_000_000;
-  private static final int LOOKS_A_SECOND = 5;
+
   private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
-  private static final int LOOKS_A_MINUTE = 60 * LOOKS_A_SECOND;
 
   @Mixin private ProxyOptionsMixin proxyOptions = new ProxyOptionsMixin();
 
@@ -78,8 +66,6 @@ final class ProxyCommand implements Callable<Integer>, Validated {
   @Mixin private HttpOptions httpOptions = new HttpOptions();
 
   @Spec private CommandSpec spec;
-
-  private List<String> firewallWarnings = List.of();
 
   ProxyCommand() {}
 
@@ -96,34 +82,21 @@ final class ProxyCommand implements Callable<Integer>, Validated {
       ProxyConfig config = proxyOptions.config();
       Optional<AccessLogFile> log = accessLog(config, out);
       AccessLog records = log.isPresent() ? log.get() : AccessLog.NONE;
-      // Anything wrong is said before a port is bound.
       Optional<StakedNodes> staked = proxyOptions.staked();
-      var clients = new ClientList(staked);
-      var settings = ProxySetup.settings(config, clients);
-      var certificate = ProxyCertificate.open(config);
-      var options = ProxySetup.options(config, clients, certificate);
-      var resolver = new SystemResolver(config.limits().lookUpTime(), config.limits().lookUps());
       Optional<BindService> ports = proxyOptions.ports();
       Optional<ProxyClient> upstream = proxyOptions.upstream();
-      Optional<IpService> packets = ProxySetup.packets(config, certificate);
-      try (MasqueProxy proxy =
-          MasqueProxy.start(
-              options,
-              settings,
-              resolver,
-              records,
-              packets,
-              ports,
-              upstream.map(next -> new Upstream(next.client())))) {
-        serve(proxy, config, clients, certificate, new Outside(upstream, staked), out);
+      var dependencies =
+          new ProxyService.Dependencies(
+              proxyOptions::config, files(config), records, staked, ports, upstream);
+      try (var service = new ProxyService(config, dependencies, line -> print(messages(), line))) {
+        serve(service, config, out);
         log.filter(lost -> lost.dropped() > 0)
             .ifPresent(
                 lost ->
                     print(
                         messages(), "warning: access log: " + lost.dropped() + " records dropped"));
       } finally {
-        // Restores the host even if the proxy failed to start.
-        packets.ifPresent(service -> service.port().close());
+
         upstream.ifPresent(ProxyClient::close);
         log.ifPresent(AccessLogFile::close);
       }
@@ -138,9 +111,6 @@ final class ProxyCommand implements Callable<Integer>, Validated {
         ? spec.commandLine().getErr()
         : spec.commandLine().getOut();
   }
-
-  /// The external services that the proxy depends on.
-  private record Outside(Optional<ProxyClient> upstream, Optional<StakedNodes> staked) {}
 
   private static Optional<AccessLogFile> accessLog(ProxyConfig config, PrintWriter out)
       throws UserException {
@@ -172,63 +142,37 @@ final class ProxyCommand implements Callable<Integer>, Validated {
     }
   }
 
-  private void serve(
-      MasqueProxy proxy,
-      ProxyConfig config,
-      ClientList clients,
-      ProxyCertificate certificate,
-      Outside outside,
-      PrintWriter out)
+  private void serve(ProxyService service, ProxyConfig config, PrintWriter out)
       throws ConfigException, UserException {
-    PacketEngine engine = proxy.sockets().all().getFirst().engine();
-    var rates = new RateSampler(engine.counters(), System::nanoTime);
-    var components = new Components();
-    components.add(new ProxyRow(proxy));
-    outside.upstream().ifPresent(next -> components.add(new ClientRow(next.client())));
+    MasqueProxy proxy = service.proxy();
+    Components components = service.components();
     StopSignal stop =
         StopSignal.install(
             () -> {},
             proxy.ip().isPresent() ? config.drain().plus(CLEANUP_TIMEOUT) : config.drain());
-    var reload = new ProxyReload(proxy, config, proxyOptions::config, files(config), clients);
+
     var startupKeys = new StartupKeys(OptionTable.of(spec), proxyOptions.file());
-    HangupSignal.on(
-        () -> {
-          reload.ask();
-          certificate.ask();
-        });
+    HangupSignal.on(service::requestReload);
     PrintWriter messages = messages();
     PrintWriter report = proxyOptions.json() ? out : messages;
-    try (var _ = statusOptions.serve(components, () -> EngineStatus.of(engine, rates), messages);
+    try (var _ = statusOptions.serve(components, service::engineStatus, messages);
         var _ =
             httpOptions.serve(
                 watched(components, proxy),
                 messages,
                 components,
                 Map.of("proxy-packets", proxy.sockets().loops(), "proxy-tcp", proxy.tcpLoops()))) {
-      checkFirewall(config, messages);
-      announce(proxy, config, certificate, report);
+      service.checkFirewall();
+      announce(proxy, config, service.certificate(), report);
       long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(proxyOptions.seconds());
-      for (int look = 1;
-          !stop.isRequested() && (proxyOptions.seconds() == 0 || System.nanoTime() < endNs);
-          look++) {
-        LockSupport.parkNanos(LOOK_NS);
-        if (look % LOOKS_A_MINUTE == 0) {
-          checkFirewall(config, messages);
-        }
-        if (look % LOOKS_A_SECOND == 0) {
-          boolean _ = rates.sample();
-          if (outside.staked().filter(StakedNodes::look).isPresent()) {
-            reload.ask();
-          }
-          reload.look().ifPresent(line -> print(messages, line + startupKeys.changes()));
-          certificate.look().ifPresent(line -> print(messages, line));
-        }
-      }
-      drain(proxy, config.drain(), messages);
+      service.run(
+          () ->
+              stop.isRequested() || (proxyOptions.seconds() != 0 && System.nanoTime() - endNs >= 0),
+          startupKeys::changes);
       last(proxy, report);
     } finally {
       // After SIGINT the JVM halts as soon as this is finished, so restore the host first.
-      proxy.ip().ifPresent(IpDesk::close);
+      service.restoreHost();
       stop.finished();
     }
   }
@@ -239,16 +183,6 @@ final class ProxyCommand implements Callable<Integer>, Validated {
             .add("traffic", 2, () -> TrafficJson.of(ProxyFigures.of(proxy))),
         new ProxyMetrics(() -> ProxyFigures.of(proxy)),
         () -> components.worse(State.READY));
-  }
-
-  private void checkFirewall(ProxyConfig config, PrintWriter messages) {
-    if (!config.ip().pool().isEmpty() && config.ip().isPassedOn()) {
-      List<String> now = ForwardFirewall.warnings(config.ip().pool());
-      now.stream()
-          .filter(each -> !firewallWarnings.contains(each))
-          .forEach(each -> print(messages, "warning: " + each));
-      firewallWarnings = now;
-    }
   }
 
   private List<Path> files(ProxyConfig config) {
@@ -304,20 +238,6 @@ final class ProxyCommand implements Callable<Integer>, Validated {
   private static String exceptions(MasqueProxy proxy) {
     var allow = proxy.settings().policy().allow();
     return allow.isEmpty() ? "" : " and " + allow;
-  }
-
-  private static void drain(MasqueProxy proxy, Duration patience, PrintWriter messages) {
-    int tunnels = proxy.gate().ledger().tunnels();
-    if (tunnels > 0 && !patience.isZero()) {
-      print(
-          messages,
-          "draining; " + tunnels + " open tunnels may continue for " + patience.toSeconds() + " s");
-    }
-    try {
-      boolean _ = proxy.drain(patience);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   private void last(MasqueProxy proxy, PrintWriter out) {

@@ -1,26 +1,17 @@
 package org.vexor.node.cli;
 
 import java.net.InetAddress;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.vexor.gateway.ip.IpInterface;
 import org.vexor.gateway.ip.RouteOptions;
-import org.vexor.linux.KernelException;
-import org.vexor.linux.tun.TunDevice;
-import org.vexor.masque.ProxyClient;
+import org.vexor.gateway.tunnel.IpMode;
 import org.vexor.masque.ip.IpScope;
-import org.vexor.masque.ip.client.IpTunnel;
-import org.vexor.masque.ip.port.TunPort;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.masque.uri.UriTemplate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /// `vexor tunnel ip`: a network interface that leads through the proxy.
 @Command(
@@ -87,8 +78,6 @@ final class TunnelIpCommand implements Callable<Integer> {
 
   @Mixin private TunnelSession session = new TunnelSession();
 
-  @Spec private CommandSpec spec;
-
   TunnelIpCommand() {}
 
   @Override
@@ -113,59 +102,8 @@ final class TunnelIpCommand implements Callable<Integer> {
     if (mtu < 1_280) {
       throw new UserException("--mtu " + mtu + ": must be at least 1280, the minimum of IPv6");
     }
+    var options = new RouteOptions(only, dns.stream().map(InetAddress::ofLiteral).toList(), mtu);
     return session.runMarked(
-        spec.commandLine().getOut(),
-        spec.commandLine().getErr(),
-        (run, told) -> open(run, told, template, scope, only));
-  }
-
-  private TunnelSession.Fronts open(
-      ProxyClient run,
-      TunnelSession told,
-      UriTemplate template,
-      IpScope scope,
-      List<Network> only) {
-    try {
-      TunDevice device = TunDevice.open(name);
-      var options = new RouteOptions(only, dns.stream().map(InetAddress::ofLiteral).toList(), mtu);
-      var face =
-          new IpInterface(
-              device.name(),
-              options,
-              line ->
-                  told.say(
-                      "interface",
-                      Map.of("interface", device.name(), "state", line),
-                      "interface " + device.name() + ": " + line));
-      var port = new TunPort(device);
-      return new IpFront(IpTunnel.open(run, template, scope, port, face), face, port);
-    } catch (KernelException e) {
-      throw new IllegalStateException(e.getMessage(), e);
-    }
-  }
-
-  private record IpFront(IpTunnel tunnel, IpInterface face, TunPort port)
-      implements TunnelSession.Fronts {
-    @Override
-    public Map<String, Number> figures() {
-      var figures = new LinkedHashMap<String, Number>();
-      figures.put("packets_out", tunnel.packetsOut());
-      figures.put("packets_in", tunnel.packetsIn());
-      figures.put("packets_dropped", tunnel.packetsDropped());
-      figures.put("refused_by_kernel", port.refused());
-      return figures;
-    }
-
-    @Override
-    public Optional<String> problem() {
-      return face.problem();
-    }
-
-    @Override
-    public void close() {
-      tunnel.close();
-      face.close();
-      port.close();
-    }
+        (proxy, events) -> new IpMode(proxy, events, name, template, scope, options));
   }
 }

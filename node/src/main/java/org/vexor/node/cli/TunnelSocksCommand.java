@@ -1,21 +1,18 @@
 package org.vexor.node.cli;
 
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.vexor.gateway.masque.CredentialText;
+import org.vexor.gateway.tunnel.SocksMode;
 import org.vexor.masque.client.Credentials;
 import org.vexor.masque.front.FrontLimits;
-import org.vexor.masque.front.SocksFront;
 import org.vexor.masque.front.SocksLogin;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /// `vexor tunnel socks`: a SOCKS5 server that leads through the proxy.
 @Command(
@@ -44,14 +41,23 @@ final class TunnelSocksCommand implements Callable<Integer>, Validated {
               + "NAME:PASSWORD (default: none)")
   private @Nullable String socksAuth;
 
-  @Mixin private TunnelSession session = new TunnelSession();
+  @Option(
+      names = "--tunnels",
+      paramLabel = "N",
+      defaultValue = "1024",
+      description =
+          "Maximum number of connections, and of UDP flows per client (default: ${DEFAULT-VALUE})")
+  private int tunnels;
 
-  @Spec private CommandSpec spec;
+  @Mixin private TunnelSession session = new TunnelSession();
 
   TunnelSocksCommand() {}
 
   @Override
   public Integer call() throws UserException {
+    if (tunnels < 1) {
+      throw new UserException("--tunnels " + tunnels + ": must be at least 1");
+    }
     Endpoint address;
     Optional<SocksLogin> login;
     try {
@@ -68,22 +74,8 @@ final class TunnelSocksCommand implements Callable<Integer>, Validated {
               + address
               + " is not a loopback address, so authentication is required: set --socks-auth");
     }
-    return session.run(
-        spec.commandLine().getOut(),
-        spec.commandLine().getErr(),
-        (run, told) -> {
-          SocksFront front =
-              SocksFront.start(
-                  run.tcpLoops(),
-                  run.transport(),
-                  run.client(),
-                  address.toSocketAddress(),
-                  FrontLimits.DEFAULT,
-                  login,
-                  told::tunnel);
-          told.listening(Endpoint.of(front.address()).toString(), "by SOCKS5");
-          return new SocksFronts(front);
-        });
+    var limits = new FrontLimits(tunnels, tunnels, FrontLimits.DEFAULT.idle());
+    return session.run((proxy, events) -> new SocksMode(proxy, events, address, limits, login));
   }
 
   private Optional<SocksLogin> login() throws ConfigException {
@@ -95,18 +87,6 @@ final class TunnelSocksCommand implements Callable<Integer>, Validated {
       case Credentials.Bearer _, Credentials.None _ ->
           throw new ConfigException("SOCKS5 supports only a user name and password");
     };
-  }
-
-  private record SocksFronts(SocksFront front) implements TunnelSession.Fronts {
-    @Override
-    public Map<String, Number> figures() {
-      return front.counters().figures();
-    }
-
-    @Override
-    public void close() {
-      front.close();
-    }
   }
 
   @Override

@@ -1,6 +1,5 @@
 package org.vexor.node.status;
 
-import java.util.stream.Stream;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// The folder of this user's sockets, one for each running process: `PID.sock`. Nobody else can
 /// enter it.
@@ -40,8 +40,8 @@ final class StatusFolder {
     return new StatusFolder(place(uid(), System.getenv(), Path.of("/")));
   }
 
-  /// The other directories in which a node may have its socket: a process started with `--user` has no
-  /// `XDG_RUNTIME_DIR`, and root may query the nodes of all users.
+  /// The other directories in which a node may have its socket: a process started with `--user` has
+  /// no `XDG_RUNTIME_DIR`, and root may query the nodes of all users.
   static List<StatusFolder> alternatives() {
     return alternatives(uid(), Path.of("/"));
   }
@@ -51,7 +51,8 @@ final class StatusFolder {
     return Stream.concat(
             list(root.resolve("tmp"), "vexor-" + user).stream(),
             list(root.resolve("run/user"), user).stream().map(each -> each.resolve("vexor")))
-        .filter(each -> Files.isDirectory(each, LinkOption.NOFOLLOW_LINKS) && Files.isReadable(each))
+        .filter(
+            each -> Files.isDirectory(each, LinkOption.NOFOLLOW_LINKS) && Files.isReadable(each))
         .map(StatusFolder::new)
         .toList();
   }

@@ -202,13 +202,13 @@ final class NetworkLab implements AutoCloseable {
         arguments.startsWith("ip") ? ": addresses" : "goes through");
   }
 
-  /// Routes, rules, firewall and sysctls.
+  /// Interfaces, static neighbours, routes, rules, firewall and sysctls.
   static String state(Host host) {
     return sh(
         host,
         """
         ip -4 route show table all; ip -6 route show table all | sed 's/expires [0-9]*sec//' | sort
-        ip rule; ip -6 rule; nft list ruleset
+        ip -br link | cut -d ' ' -f 1; ip neigh show nud permanent | sort; ip rule; ip -6 rule; nft list ruleset
         sysctl -a -r 'forward|accept_ra$|rp_filter|src_valid_mark'
         """);
   }

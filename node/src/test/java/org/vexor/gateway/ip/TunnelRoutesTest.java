@@ -1,5 +1,7 @@
 package org.vexor.gateway.ip;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetAddress;
@@ -8,6 +10,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.linux.KernelException;
 import org.vexor.linux.tun.TunDevice;
 import org.vexor.masque.ip.IpRange;
 import org.vexor.masque.ip.client.IpConfiguration;
@@ -86,5 +91,31 @@ final class TunnelRoutesTest {
     assertRoute("203.0.113.1", "v0");
     routes.refresh();
     assertRoute("203.0.113.1", "tun0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"ip link set tun0 down", "ip addr flush tun0", "ip link set tun0 mtu 1000"})
+  void blocksTrafficUntilADamagedInterfaceIsRestored(String damage) {
+    apply(1_500, List.of("198.18.0.2", "fd99::2"), "0.0.0.0/0", "::/0");
+    assertFalse(routes.refresh());
+    NetworkLab.sh(host, damage);
+    assertRoute("203.0.113.1", "src 198.18.0.2");
+    assertRoute("2001:db8::1", "src fd99::2");
+    assertFalse(
+        NetworkLab.sh(host, "ip route get 203.0.113.1; ip route get 2001:db8::1").contains("v0"));
+    assertTrue(routes.refresh());
+    assertRoute("203.0.113.1", "tun0");
+    assertRoute("2001:db8::1", "tun0");
+    assertFalse(routes.refresh());
+  }
+
+  @Test
+  void aDeletedInterfaceIsAnErrorAndDoesNotLeak() {
+    apply(1_500, List.of("198.18.0.2"), "0.0.0.0/0");
+    NetworkLab.sh(host, "ip link del tun0");
+    assertRoute("203.0.113.1", "vexor-guard");
+    assertThrows(KernelException.class, routes::refresh);
+    assertThrows(KernelException.class, routes::refresh);
   }
 }

@@ -1,6 +1,5 @@
 package org.vexor.node.status;
 
-import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,6 +12,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
@@ -142,9 +142,11 @@ final class StatusServerTest {
     Path session = Files.createDirectories(root.resolve("run/user/1001/vexor"));
     Files.createDirectories(root.resolve("tmp/vexor-failure"));
     assertEquals(
-        List.of(switched), StatusFolder.alternatives(1000, root).stream().map(StatusFolder::path).toList());
+        List.of(switched),
+        StatusFolder.alternatives(1000, root).stream().map(StatusFolder::path).toList());
     assertEquals(
-        List.of(switched, session), StatusFolder.alternatives(0, root).stream().map(StatusFolder::path).toList());
+        List.of(switched, session),
+        StatusFolder.alternatives(0, root).stream().map(StatusFolder::path).toList());
   }
 
   private static void leave(Path socket) throws Exception {

@@ -1,16 +1,16 @@
 package org.vexor.packet.probe;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import java.time.Instant;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.vexor.linux.process.Capability;
 import org.vexor.linux.process.FileCapabilities;
@@ -85,7 +85,8 @@ public final class CapabilityRemedy {
       return remedy;
     }
     File file = new File(helper.group());
-    long startMs = ProcessHandle.current().info().startInstant().orElse(Instant.EPOCH).toEpochMilli();
+    long startMs =
+        ProcessHandle.current().info().startInstant().orElse(Instant.EPOCH).toEpochMilli();
     boolean isInstalled =
         file.lastModified() > startMs && FileCapabilities.of(file.toPath()).isPresent();
     return isInstalled ? "the capabilities are installed; restart Vexor to use them" : remedy;

@@ -1,11 +1,11 @@
 package org.vexor.runtime.io;
 
-import java.util.Locale;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.util.Locale;
 
 /// Why a file cannot be used, in words: the JDK's own message is mostly the file's name alone.
 public final class FileFailure {

@@ -1,6 +1,5 @@
 package org.vexor.runtime.status;
 
-import org.vexor.packet.probe.CapabilityRemedy;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,6 +12,7 @@ import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.BackendReport.Attempt;
 import org.vexor.packet.BackendReport.Note;
+import org.vexor.packet.probe.CapabilityRemedy;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.packet.report.Rates;
 import org.vexor.runtime.status.ComponentStatus.State;
@@ -48,7 +48,11 @@ public final class BackendRows implements ComponentSource {
     for (Attempt attempt : report.attempts()) {
       if (attempt.backend() == backend && !attempt.isInUse()) {
         return new ComponentStatus(
-            backend.label(), State.OFF, attempt.outcome(), "", CapabilityRemedy.update(attempt.remedy()));
+            backend.label(),
+            State.OFF,
+            attempt.outcome(),
+            "",
+            CapabilityRemedy.update(attempt.remedy()));
       }
     }
     String why =

@@ -1,4 +1,4 @@
-package org.vexor.node.cli;
+package org.vexor.gateway.tunnel;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

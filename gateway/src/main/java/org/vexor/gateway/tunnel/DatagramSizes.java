@@ -1,4 +1,4 @@
-package org.vexor.node.cli;
+package org.vexor.gateway.tunnel;
 
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;

@@ -1,0 +1,125 @@
+package org.vexor.gateway.ip;
+
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.vexor.linux.KernelException;
+import org.vexor.linux.netlink.Change;
+import org.vexor.linux.netlink.ChangeEvents;
+import org.vexor.linux.netlink.InterfaceSetup;
+import org.vexor.linux.netlink.IpPrefix;
+import org.vexor.linux.netlink.NetworkReader;
+import org.vexor.linux.netlink.OwnAddress;
+import org.vexor.linux.tun.TunDevice;
+import org.vexor.masque.ip.port.IpPort;
+import org.vexor.masque.ip.port.TunPort;
+import org.vexor.masque.ip.proxy.IpPool;
+import org.vexor.masque.proxy.policy.Network;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.EngineThread;
+
+/// The proxy's TUN interface, with the first address of each pool, and optionally NAT. Thread-safe.
+public final class ProxyInterface implements IpPort {
+  /// A packet that does not fit a client's tunnel is answered with an ICMP error.
+  private static final int MTU = 1_500;
+
+  private final Deque<Runnable> resources = new ArrayDeque<>();
+  private final TunPort port;
+  private final InterfaceSetup setup;
+  private final ChangeEvents events;
+  private final List<IpPrefix> addresses;
+  private boolean needsCheck;
+
+  /// @throws KernelException if the kernel refuses
+  /// @throws IllegalArgumentException if the host already uses an address of the pool
+  /// @throws IOException if forwarding cannot be enabled
+  /// @throws IllegalStateException if `nft` is missing or rejects the rules
+  ProxyInterface(IpPool pool, boolean nat) throws IOException {
+    requireUnused(pool.networks());
+    // With the pool's prefix length, so that the kernel routes the whole pool here.
+    addresses =
+        IntStream.range(0, pool.own().size())
+            .mapToObj(
+                i ->
+                    new IpPrefix(
+                        pool.own().get(i).high(),
+                        pool.own().get(i).low(),
+                        pool.networks().get(i).prefixBits()))
+            .toList();
+    TunDevice device = TunDevice.create(IpGateway.PREFIX + "%d");
+    port = new TunPort(device);
+    resources.add(port::close);
+    try {
+      setup = InterfaceSetup.of(device.name());
+      resources.add(setup::close);
+      events = ChangeEvents.open();
+      resources.add(events::close);
+      configure();
+      if (nat) {
+        resources.add(HostNat.start(device.name(), pool.networks())::close);
+      }
+    } catch (IOException | RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+
+  /// The pool's route would otherwise cut the host off from a part of its own network.
+  private static void requireUnused(List<Network> pool) {
+    try (NetworkReader reader = NetworkReader.open()) {
+      for (OwnAddress own : reader.read().addresses()) {
+        for (Network network : pool) {
+          if (network.contains(own.high(), own.low())) {
+            throw new IllegalArgumentException(
+                "%s contains this host's address %s; choose an unused network"
+                    .formatted(network, Endpoint.address(own.high(), own.low()).getHostAddress()));
+          }
+        }
+      }
+    }
+  }
+
+  private void configure() {
+    setup.up(MTU);
+    addresses.forEach(each -> setup.addAddress(each.high(), each.low(), each.bits()));
+  }
+
+  /// Restores the link and addresses if another program has removed them.
+  ///
+  /// @return whether it had
+  /// @throws KernelException if the interface was deleted, or the kernel refuses
+  public synchronized boolean restore() {
+    needsCheck |= (events.poll() & (Change.LINKS.bit() | Change.ADDRESSES.bit())) != 0;
+    if (!needsCheck) {
+      return false;
+    }
+    InterfaceSetup.State state = setup.read(0);
+    boolean isDamaged = !state.isUp() || !state.addresses().containsAll(addresses);
+    if (isDamaged) {
+      configure();
+    }
+    needsCheck = false;
+    return isDamaged;
+  }
+
+  @Override
+  public void start(Receiver receiver, Optional<EngineThread> tunnels) {
+    port.start(receiver, tunnels);
+  }
+
+  @Override
+  public void send(ByteBuf packet) {
+    port.send(packet);
+  }
+
+  @Override
+  public synchronized void close() {
+    while (!resources.isEmpty()) {
+      resources.remove().run();
+    }
+  }
+}

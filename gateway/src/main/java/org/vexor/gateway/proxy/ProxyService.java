@@ -1,0 +1,207 @@
+package org.vexor.gateway.proxy;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.vexor.gateway.ip.ForwardFirewall;
+import org.vexor.gateway.ip.ProxyInterface;
+import org.vexor.gateway.masque.ClientRow;
+import org.vexor.linux.KernelException;
+import org.vexor.masque.ProxyClient;
+import org.vexor.masque.bind.proxy.BindService;
+import org.vexor.masque.ip.proxy.IpService;
+import org.vexor.masque.proxy.MasqueProxy;
+import org.vexor.masque.proxy.outbound.Upstream;
+import org.vexor.masque.proxy.resolve.SystemResolver;
+import org.vexor.masque.proxy.tunnel.AccessLog;
+import org.vexor.packet.PacketEngine;
+import org.vexor.packet.report.EngineStatus;
+import org.vexor.packet.report.RateSampler;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.Components;
+import org.vexor.runtime.status.ConfigException;
+
+/// A running proxy, with what it needs on its host: certificate renewal, reloads, and the interface
+/// of its IP tunnels. Not thread-safe, except for [#components] and [#requestReload].
+public final class ProxyService implements AutoCloseable {
+  private static final int POLLS_PER_SECOND = 5;
+  private static final int FIREWALL_CHECK_SECONDS = 60;
+
+  private final ProxyConfig config;
+  private final Optional<StakedNodes> staked;
+  private final ProxyCertificate certificate;
+  private final Optional<IpService> ip;
+  private final MasqueProxy proxy;
+  private final ProxyReload reload;
+  private final PacketEngine engine;
+  private final RateSampler rates;
+  private final Components components = new Components();
+  private final Consumer<String> messages;
+  private List<String> firewallWarnings = List.of();
+  private volatile Optional<String> interfaceFailure = Optional.empty();
+
+  /// What a proxy uses besides its configuration. None of it is closed with the proxy.
+  ///
+  /// @param source reads the configuration for a reload
+  /// @param watchedFiles a change of one of them causes a reload
+  /// @param boundPorts empty unless bound UDP is enabled
+  public record Dependencies(
+      ProxyReload.Source source,
+      List<Path> watchedFiles,
+      AccessLog accessLog,
+      Optional<StakedNodes> staked,
+      Optional<BindService> boundPorts,
+      Optional<ProxyClient> upstream) {}
+
+  /// Validates the configuration, and then binds the ports.
+  ///
+  /// @param messages receives lines for the operator
+  /// @throws ConfigException if the configuration is invalid
+  public ProxyService(ProxyConfig config, Dependencies dependencies, Consumer<String> messages)
+      throws ConfigException {
+    this.config = config;
+    this.messages = messages;
+    staked = dependencies.staked();
+    var clients = new ClientList(staked);
+    var settings = ProxySetup.settings(config, clients);
+    certificate = ProxyCertificate.open(config);
+    var options = ProxySetup.options(config, clients, certificate);
+    var resolver = new SystemResolver(config.limits().lookUpTime(), config.limits().lookUps());
+    ip = ProxySetup.packets(config, certificate);
+    try {
+      proxy =
+          MasqueProxy.start(
+              options,
+              settings,
+              resolver,
+              dependencies.accessLog(),
+              ip,
+              dependencies.boundPorts(),
+              dependencies.upstream().map(next -> new Upstream(next.client())));
+    } catch (RuntimeException e) {
+      restoreHost();
+      throw e;
+    }
+    reload =
+        new ProxyReload(proxy, config, dependencies.source(), dependencies.watchedFiles(), clients);
+    engine = proxy.sockets().all().getFirst().engine();
+    rates = new RateSampler(engine.counters(), System::nanoTime);
+    components.add(new ProxyRow(proxy));
+    dependencies.upstream().ifPresent(next -> components.add(new ClientRow(next.client())));
+    components.add(
+        () ->
+            interfaceFailure.stream()
+                .map(
+                    why ->
+                        new ComponentStatus(
+                            "IP tunnels", ComponentStatus.State.DEGRADED, why, "", ""))
+                .toList());
+  }
+
+  public MasqueProxy proxy() {
+    return proxy;
+  }
+
+  public ProxyCertificate certificate() {
+    return certificate;
+  }
+
+  public Components components() {
+    return components;
+  }
+
+  public EngineStatus engineStatus() {
+    return EngineStatus.of(engine, rates);
+  }
+
+  /// Reloads the settings and the certificate within a second.
+  public void requestReload() {
+    reload.ask();
+    certificate.ask();
+  }
+
+  /// Runs the periodic work on the calling thread until `isDone`, and then drains the tunnels.
+  ///
+  /// @param reloadSuffix appended to the message of each reload
+  public void run(BooleanSupplier isDone, Supplier<String> reloadSuffix) {
+    for (long poll = 1; !isDone.getAsBoolean(); poll++) {
+      LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1) / POLLS_PER_SECOND);
+      if (poll % (FIREWALL_CHECK_SECONDS * POLLS_PER_SECOND) == 0) {
+        checkFirewall();
+      }
+      if (poll % POLLS_PER_SECOND == 0) {
+        boolean _ = rates.sample();
+        if (staked.filter(StakedNodes::look).isPresent()) {
+          reload.ask();
+        }
+        reload.look().ifPresent(line -> messages.accept(line + reloadSuffix.get()));
+        certificate.look().ifPresent(messages);
+        checkInterface();
+      }
+    }
+    drain();
+  }
+
+  /// Warns, once each, of firewall chains that drop the traffic of IP tunnels.
+  public void checkFirewall() {
+    if (!config.ip().pool().isEmpty() && config.ip().isPassedOn()) {
+      List<String> current = ForwardFirewall.warnings(config.ip().pool());
+      current.stream()
+          .filter(each -> !firewallWarnings.contains(each))
+          .forEach(each -> messages.accept("warning: " + each));
+      firewallWarnings = current;
+    }
+  }
+
+  private void checkInterface() {
+    if (ip.isEmpty() || !(ip.get().port() instanceof ProxyInterface device)) {
+      return;
+    }
+    try {
+      if (device.restore()) {
+        messages.accept(
+            "warning: restored the interface of IP tunnels, which another program had changed");
+      }
+      interfaceFailure = Optional.empty();
+    } catch (KernelException e) {
+      String why = "cannot restore the interface of IP tunnels: " + e.getMessage();
+      if (interfaceFailure.isEmpty()) {
+        messages.accept("warning: " + why);
+      }
+      interfaceFailure = Optional.of(why);
+    }
+  }
+
+  private void drain() {
+    int tunnels = proxy.gate().ledger().tunnels();
+    if (tunnels > 0 && !config.drain().isZero()) {
+      messages.accept(
+          "draining; %d open tunnels may continue for %d s"
+              .formatted(tunnels, config.drain().toSeconds()));
+    }
+    try {
+      boolean _ = proxy.drain(config.drain());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// Removes the interface of IP tunnels, with its NAT and forwarding settings. Idempotent.
+  public void restoreHost() {
+    ip.ifPresent(service -> service.port().close());
+  }
+
+  @Override
+  public void close() {
+    try {
+      proxy.close();
+    } finally {
+      restoreHost();
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package org.vexor.gateway.tunnel;
+
+import java.lang.System.Logger.Level;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.vexor.gateway.ip.IpInterface;
+import org.vexor.gateway.ip.RouteOptions;
+import org.vexor.linux.KernelException;
+import org.vexor.linux.tun.TunDevice;
+import org.vexor.masque.ProxyClient;
+import org.vexor.masque.ip.IpScope;
+import org.vexor.masque.ip.client.IpTunnel;
+import org.vexor.masque.ip.port.TunPort;
+import org.vexor.masque.uri.UriTemplate;
+
+/// A VPN: a TUN interface whose packets travel in a CONNECT-IP tunnel.
+public final class IpMode implements TunnelMode {
+  private final IpInterface configuration;
+  private final TunPort port;
+  private final IpTunnel tunnel;
+
+  /// @param name of the interface to create; the kernel replaces `%d` with a free number
+  /// @throws IllegalStateException if the interface or its routing cannot be set up
+  public IpMode(
+      ProxyClient proxy,
+      TunnelEvents events,
+      String name,
+      UriTemplate template,
+      IpScope scope,
+      RouteOptions options) {
+    TunDevice device;
+    try {
+      device = TunDevice.create(name);
+    } catch (KernelException | IllegalArgumentException e) {
+      throw new IllegalStateException(e.getMessage(), e);
+    }
+    try {
+      configuration =
+          new IpInterface(
+              device.name(),
+              options,
+              text ->
+                  events.emit(
+                      Level.INFO,
+                      "interface",
+                      Map.of("interface", device.name(), "state", text),
+                      "interface " + device.name() + ": " + text));
+    } catch (KernelException e) {
+      device.close();
+      throw new IllegalStateException(e.getMessage(), e);
+    }
+    port = new TunPort(device);
+    tunnel = IpTunnel.open(proxy, template, scope, port, configuration);
+  }
+
+  @Override
+  public Map<String, Number> figures() {
+    var figures = new LinkedHashMap<String, Number>();
+    figures.put("packets_out", tunnel.packetsOut());
+    figures.put("packets_in", tunnel.packetsIn());
+    figures.put("packets_dropped", tunnel.packetsDropped());
+    figures.put("refused_by_kernel", port.refused());
+    return figures;
+  }
+
+  @Override
+  public Optional<String> problem() {
+    return configuration.problem();
+  }
+
+  @Override
+  public void close() {
+    tunnel.close();
+    configuration.close();
+    port.close();
+  }
+}

@@ -1,0 +1,54 @@
+package org.vexor.gateway.tunnel;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.vexor.runtime.status.ComponentSource;
+import org.vexor.runtime.status.ComponentStatus;
+
+/// Reports a listener whose limit is costing traffic: refused connections, or UDP flows evicted
+/// before their first response. One thread samples; [#status] is thread-safe.
+final class LimitMonitor implements ComponentSource {
+  private static final int REPORT_SECONDS = 30;
+  private static final String ACTION = "raise --tunnels";
+
+  private final Consumer<String> warnings;
+  private long refusedBefore;
+  private long evictedBefore;
+  private int secondsLeft;
+  private volatile Optional<String> problem = Optional.empty();
+
+  LimitMonitor(Consumer<String> warnings) {
+    this.warnings = warnings;
+  }
+
+  /// Called once a second with the counters of a [TunnelMode].
+  void sample(Map<String, Number> figures) {
+    long refused = figures.getOrDefault("connections_refused", 0).longValue();
+    long evicted = figures.getOrDefault("tunnels_evicted_early", 0).longValue();
+    if (refused > refusedBefore || evicted > evictedBefore) {
+      String why =
+          refused > refusedBefore
+              ? "connection limit reached: %,d connections refused".formatted(refused)
+              : "tunnel limit reached: %,d UDP flows evicted before their first response"
+                  .formatted(evicted);
+      if (problem.isEmpty()) {
+        warnings.accept(why + "; " + ACTION);
+      }
+      problem = Optional.of(why);
+      secondsLeft = REPORT_SECONDS;
+    } else if (secondsLeft > 0 && --secondsLeft == 0) {
+      problem = Optional.empty();
+    }
+    refusedBefore = refused;
+    evictedBefore = evicted;
+  }
+
+  @Override
+  public List<ComponentStatus> status() {
+    return problem.stream()
+        .map(why -> new ComponentStatus("Limits", ComponentStatus.State.DEGRADED, why, "", ACTION))
+        .toList();
+  }
+}

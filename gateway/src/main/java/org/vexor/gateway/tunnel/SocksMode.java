@@ -1,0 +1,43 @@
+package org.vexor.gateway.tunnel;
+
+import java.util.Map;
+import java.util.Optional;
+import org.vexor.masque.ProxyClient;
+import org.vexor.masque.front.FrontLimits;
+import org.vexor.masque.front.SocksFront;
+import org.vexor.masque.front.SocksLogin;
+import org.vexor.packet.Endpoint;
+
+/// A local SOCKS5 and HTTP proxy.
+public final class SocksMode implements TunnelMode {
+  private final SocksFront listener;
+
+  /// @throws IllegalStateException if the address cannot be bound
+  public SocksMode(
+      ProxyClient proxy,
+      TunnelEvents events,
+      Endpoint listen,
+      FrontLimits limits,
+      Optional<SocksLogin> login) {
+    listener =
+        SocksFront.start(
+            proxy.tcpLoops(),
+            proxy.transport(),
+            proxy.client(),
+            listen.toSocketAddress(),
+            limits,
+            login,
+            events);
+    events.onListening(listener.address(), "by SOCKS5");
+  }
+
+  @Override
+  public Map<String, Number> figures() {
+    return listener.counters().figures();
+  }
+
+  @Override
+  public void close() {
+    listener.close();
+  }
+}

@@ -1,0 +1,36 @@
+package org.vexor.gateway.tunnel;
+
+import java.util.Map;
+import java.util.Optional;
+import org.vexor.masque.ProxyClient;
+
+/// The local side of a tunnel: its ports, interfaces and rules. Closing it restores the host.
+public interface TunnelMode extends AutoCloseable {
+  /// Opens a mode.
+  @FunctionalInterface
+  interface Factory {
+    /// Sets up the mode on this host.
+    ///
+    /// @throws IllegalStateException if a port, an interface or a rule cannot be set up
+    TunnelMode open(ProxyClient proxy, TunnelEvents events);
+  }
+
+  /// Whether applications need to know the maximum datagram size.
+  default boolean reportsDatagramSize() {
+    return false;
+  }
+
+  /// Why no traffic passes although the proxy may be connected. Thread-safe.
+  default Optional<String> problem() {
+    return Optional.empty();
+  }
+
+  /// Called once a second.
+  default void tick() {}
+
+  /// The counters, by name. Thread-safe.
+  Map<String, Number> figures();
+
+  @Override
+  void close();
+}

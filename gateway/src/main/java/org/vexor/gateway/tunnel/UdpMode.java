@@ -1,0 +1,63 @@
+package org.vexor.gateway.tunnel;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.vexor.masque.ProxyClient;
+import org.vexor.masque.front.FrontLimits;
+import org.vexor.masque.front.UdpFront;
+import org.vexor.masque.uri.UdpTarget;
+import org.vexor.packet.Endpoint;
+
+/// Forwards local UDP ports, each to one target behind the proxy.
+public final class UdpMode implements TunnelMode {
+  private final List<UdpFront> listeners = new ArrayList<>();
+
+  /// A local address, and the target of its datagrams.
+  public record Port(UdpTarget target, Endpoint listen) {}
+
+  /// @throws IllegalStateException if a port cannot be bound
+  public UdpMode(ProxyClient proxy, TunnelEvents events, List<Port> ports, FrontLimits limits) {
+    try {
+      for (Port port : ports) {
+        UdpFront listener =
+            UdpFront.start(
+                proxy.transport(),
+                proxy.client(),
+                port.target(),
+                port.listen().toSocketAddress(),
+                limits,
+                events);
+        listeners.add(listener);
+        events.onListening(listener.address(), "to " + port.target());
+      }
+    } catch (IllegalStateException e) {
+      close();
+      throw e;
+    }
+  }
+
+  @Override
+  public boolean reportsDatagramSize() {
+    return true;
+  }
+
+  @Override
+  public Map<String, Number> figures() {
+    var sums = new LinkedHashMap<String, Number>();
+    for (UdpFront listener : listeners) {
+      listener
+          .counters()
+          .figures()
+          .forEach(
+              (name, value) -> sums.merge(name, value, (a, b) -> a.longValue() + b.longValue()));
+    }
+    return sums;
+  }
+
+  @Override
+  public void close() {
+    listeners.forEach(UdpFront::close);
+  }
+}

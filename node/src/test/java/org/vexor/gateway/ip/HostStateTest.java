@@ -1,0 +1,173 @@
+package org.vexor.gateway.ip;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.vexor.gateway.ip.NetworkLab.await;
+import static org.vexor.gateway.ip.NetworkLab.sh;
+import static org.vexor.gateway.ip.NetworkLab.state;
+
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.masque.ip.proxy.IpPool;
+import org.vexor.masque.proxy.policy.Network;
+import org.vexor.node.VexorProcess;
+import org.vexor.testkit.net.RequiresRoot;
+import org.vexor.testkit.net.VirtualHosts;
+import org.vexor.testkit.net.VirtualHosts.Host;
+
+/// Runs each command that changes kernel state on a host where other programs own such state, and
+/// compares it before and after.
+@RequiresRoot
+final class HostStateTest {
+  /// AF_XDP refreshes its neighbours every 30 s.
+  private static final long XDP_SECONDS = 33;
+
+  private static void addStaticEntries(Host host) {
+    sh(
+        host,
+        """
+        ip neigh add 192.0.2.99 lladdr 02:00:00:00:00:99 dev eth0 nud permanent
+        ip route add blackhole default table 30400; ip rule add pref 30401 fwmark 7 table 30400
+        ip rule add pref 30328 fwmark 8 table 30400; ip tuntap add mode tun name vexor0
+        nft 'add table inet other; add chain inet other in { type filter hook input priority 0; }'
+        """);
+  }
+
+  @Test
+  void everyCommandLeavesTheHostAsItWas(@TempDir Path directory) throws Exception {
+    try (var lab = new NetworkLab(directory);
+        VirtualHosts pair = VirtualHosts.create("vxstate")) {
+      Host server = pair.right();
+      String mac = sh(pair.left(), "cat /sys/class/net/v0/address").strip();
+      sh(
+          server,
+          "ip neigh replace %s lladdr %s dev v0 nud permanent".formatted(pair.left().ipv4(), mac));
+      addStaticEntries(lab.laptop);
+      addStaticEntries(lab.gate);
+      VexorProcess tpu =
+          VexorProcess.startBehind(
+              List.of("ip", "netns", "exec", server.namespace()),
+              "tpu",
+              "serve",
+              "--bind=0.0.0.0:8009",
+              "--backend=af_xdp");
+      try (tpu) {
+        String neighbours = sh(server, "ip neigh show nud permanent");
+        await(
+            "a response over AF_XDP",
+            () -> NetworkLab.on(pair.left(), () -> answersQuic(server)).join());
+        var traffic = NetworkLab.on(pair.left(), () -> sendQuicUntilRefresh(server));
+        runTunnelsAndProxies(lab);
+        assertTrue(traffic.join());
+        assertEquals(0, tpu.terminate());
+        assertEquals(neighbours, sh(server, "ip neigh show nud permanent"));
+        assertFalse(sh(server, "ip link").contains("xdp"));
+      }
+    }
+  }
+
+  private static void runTunnelsAndProxies(NetworkLab lab) throws Exception {
+    String gateBefore = state(lab.gate);
+    String laptopBefore = state(lab.laptop);
+    VexorProcess proxy = lab.proxy("198.51.100.2", 99);
+    for (String mode : List.of("ip", "transparent")) {
+      VexorProcess tunnel = lab.tunnel(mode);
+      await("the tunnel", () -> isTunneled(lab));
+      assertTrue(sh(lab.laptop, "ip route show table 30400").startsWith("blackhole default"));
+      if (mode.equals("ip")) {
+        assertWildcardUdpServerRepliesDirectly(lab);
+        sh(lab.gate, "ip link set vexor-ip0 down");
+        sh(lab.laptop, "ip link set vexor1 down");
+      } else {
+        sh(lab.laptop, "ip rule del pref 30329; ip -6 route flush table 30328");
+      }
+      await("recovery of " + mode, () -> isTunneled(lab));
+      assertEquals(0, tunnel.terminate());
+      assertEquals(laptopBefore, state(lab.laptop), mode);
+    }
+    assertEquals(0, proxy.terminate());
+    assertEquals(gateBefore, state(lab.gate));
+  }
+
+  private static boolean isTunneled(NetworkLab lab) {
+    return lab.tcp(lab.laptop, NetworkLab.SITE, NetworkLab.PORT).startsWith("198.51.100.")
+        && lab.tcp(lab.laptop, NetworkLab.SITE6, NetworkLab.PORT).startsWith("2001:db8:2:");
+  }
+
+  /// The client's socket is connected, so it accepts only replies from the address that it queried.
+  private static void assertWildcardUdpServerRepliesDirectly(NetworkLab lab) {
+    lab.serve(lab.laptop, "::", NetworkLab.PORT);
+    sh(lab.laptop, "ip addr add 2001:db8:1::2/64 dev eth0 nodad noprefixroute");
+    assertEquals(NetworkLab.SITE, query(lab, NetworkLab.SITE, "192.0.2.2"));
+    assertTrue(query(lab, NetworkLab.SITE6, "2001:db8:1::2").startsWith("2001:db8:80:"));
+    sh(lab.laptop, "ip addr del 2001:db8:1::2/64 dev eth0");
+  }
+
+  private static String query(NetworkLab lab, String from, String to) {
+    return NetworkLab.on(
+            lab.router,
+            () -> {
+              try (var socket = new DatagramSocket(0, InetAddress.ofLiteral(from))) {
+                socket.setSoTimeout(10_000);
+                socket.connect(InetAddress.ofLiteral(to), NetworkLab.PORT);
+                var packet = new DatagramPacket(new byte[64], 64);
+                socket.send(packet);
+                socket.receive(packet);
+                return new String(packet.getData(), StandardCharsets.UTF_8).trim();
+              }
+            })
+        .join();
+  }
+
+  private static boolean sendQuicUntilRefresh(Host server) throws Exception {
+    for (int second = 0; second < XDP_SECONDS; second++) {
+      boolean _ = answersQuic(server);
+      Thread.sleep(1_000);
+    }
+    return answersQuic(server);
+  }
+
+  /// A server answers an unknown QUIC version with Version Negotiation (RFC 9000 §6.1).
+  private static boolean answersQuic(Host server) throws IOException {
+    byte[] initial =
+        Arrays.copyOf(HexFormat.of().parseHex("c00a0a0a0a08010203040506070800"), 1_200);
+    try (var socket = new DatagramSocket()) {
+      socket.setSoTimeout(3_000);
+      var packet =
+          new DatagramPacket(initial, initial.length, InetAddress.ofLiteral(server.ipv4()), 8009);
+      socket.send(packet);
+      socket.receive(packet);
+      return true;
+    } catch (SocketTimeoutException _) {
+      return false;
+    }
+  }
+
+  @Test
+  void aPoolThatOverlapsTheHostsNetworkIsRefused() {
+    try (VirtualHosts pair = VirtualHosts.create("vxstate")) {
+      var pool = new IpPool(List.of(Network.parse("10.77.0.0/25")), 1);
+      String message =
+          NetworkLab.on(
+                  pair.left(),
+                  () ->
+                      assertThrows(
+                              IllegalArgumentException.class, () -> new ProxyInterface(pool, false))
+                          .toString())
+              .join();
+      assertTrue(message.contains("contains this host's address " + pair.left().ipv4()), message);
+    }
+  }
+}
