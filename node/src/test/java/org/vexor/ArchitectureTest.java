@@ -255,7 +255,7 @@ final class ArchitectureTest {
     // These read only the kernel's files, the system's, or binary formats.
     String exempt =
         "org\\.vexor\\.(base|linux|packet|testkit|bench|examples|gateway\\.(ip|nft)|turbine\\.(store|capture))\\..*"
-            + "|.*\\.(BlsLibrary|ContactFile|GenesisHash|Process(Metrics|Usage)|SystemTrust|TableFile)(\\$.*)?";
+            + "|.*\\.(BlsLibrary|ContactFile|GenesisHash|ProcessMetrics|SystemTrust|TableFile)(\\$.*)?";
     assertEquals(
         List.of(),
         vexor.stream()

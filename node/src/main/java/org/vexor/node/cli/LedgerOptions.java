@@ -1,5 +1,6 @@
 package org.vexor.node.cli;
 
+import java.util.Optional;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.vexor.runtime.NodeConfig;
@@ -31,4 +32,6 @@ final class LedgerOptions {
     }
     node.ledger(directory).ledgerBytes((long) gibibytes << 30);
   }
+
+Optional<Path> directory() { return Optional.ofNullable(directory); }
 }

@@ -1,5 +1,7 @@
 package org.vexor.node.cli;
 
+import org.vexor.serve.page.DiskJson;
+import java.nio.file.Path;
 import java.io.PrintWriter;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -28,6 +30,7 @@ final class MonitoringService implements Service {
   private static final int SUMMARY_SECONDS = 60;
 
   private final ChainJson chain;
+ private final Optional<Path> ledger;
   private final HttpOptions http;
   private final StatusOptions status;
   private final ProxyEnvironment proxy;
@@ -42,9 +45,8 @@ final class MonitoringService implements Service {
       StatusOptions status,
       ProxyEnvironment proxy,
       Optional<RpcProxyService> rpc,
-      String cluster,
-      PrintWriter messages) {
-    chain = new ChainJson(cluster);
+      NodeOptions options, PrintWriter messages) { chain = new ChainJson(options.cluster.name());
+ ledger = options.ledger.directory();
     this.http = http;
     this.status = status;
     this.proxy = proxy;
@@ -93,6 +95,7 @@ final class MonitoringService implements Service {
             () -> finality.last().map(last -> last.block().slot()).orElse(-1L),
             node.leaders().orElse((_, _) -> false)));
     feed.add("chain", 4, () -> chain.of(node));
+ ledger.ifPresent(directory -> feed.add("disk", 20, () -> DiskJson.of(directory)));
     feed.add("traffic", 2, () -> TrafficJson.of(node.engineStatus(), receiver.counters()));
     node.membership()
         .ifPresent(

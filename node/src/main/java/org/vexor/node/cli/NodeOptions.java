@@ -15,7 +15,7 @@ final class NodeOptions {
   @Mixin final ThreadOptions threads = new ThreadOptions();
   @Mixin private final LeaderOptions leader = new LeaderOptions();
   @Mixin private final FinalityOptions finality = new FinalityOptions();
-  @Mixin private final LedgerOptions ledger = new LedgerOptions();
+  @Mixin final LedgerOptions ledger = new LedgerOptions();
   @Mixin private final StreamOptions stream = new StreamOptions();
   @Mixin private final RepairOptions repair = new RepairOptions();
   @Mixin private final CheckOptions check = new CheckOptions();

@@ -64,7 +64,7 @@ final class RunCommand implements Callable<Integer>, Validated {
           .service(signals.service())
           .service(
               new MonitoringService(
-                  http, status, environment, rpc, options.cluster.name(), messages));
+                  http, status, environment, rpc, options, messages));
       try (VexorNode node = VexorNode.start(config.build())) {
         confirm(node.context(), messages);
         signals.await(node);

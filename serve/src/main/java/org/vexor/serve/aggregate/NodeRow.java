@@ -1,5 +1,8 @@
 package org.vexor.serve.aggregate;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import java.util.stream.Collectors;
+import java.util.List;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -8,9 +11,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 final class NodeRow {
   private static final double MS_PER_SECOND = 1e3;
   private static final int LONGEST = 500;
+ private static final int MAX_ALERTS = 5;
 
   private String program = "";
-  private String needs = "";
+  private String version = "";
+ private String backend = "";
+ private ArrayNode alerts = JsonNodeFactory.instance.arrayNode();
   private long slot = -1;
   private long lastFinal = -1;
   private long dropped;
@@ -20,8 +26,11 @@ final class NodeRow {
 
   void told(String topic, JsonNode state) {
     switch (topic) {
-      case "about" -> program = shortened(state.path("program").asText());
-      case "parts" -> needs = needs(state);
+      case "about" -> {
+ program = shortened(state.path("program").asText());
+ version = shortened(state.path("version").asText());
+ }
+      case "parts" -> alerts = alerts(state);
       case "slots" -> {
         JsonNode slots = state.path("slots");
         slot = slots.path(slots.size() - 1).path(0).asLong(-1);
@@ -41,6 +50,7 @@ final class NodeRow {
       inPerSecond = Math.max(0, (now - in) / seconds);
     }
     in = now;
+ backend = shortened(state.path("by").path("backend").asText());
     atMs = state.path("atMs").asLong();
     dropped = 0;
     for (JsonNode count : state.path("drops")) {
@@ -48,15 +58,17 @@ final class NodeRow {
     }
   }
 
-  private static String needs(JsonNode parts) {
-    var needs = new StringBuilder();
+  private static ArrayNode alerts(JsonNode parts) {
+    ArrayNode alerts = JsonNodeFactory.instance.arrayNode();
     for (JsonNode part : parts) {
-      if (part.path("now").asBoolean() && needs.length() < LONGEST) {
-        needs.append(needs.isEmpty() ? "" : "; ").append(part.path("name").asText());
-        needs.append(": ").append(part.path("why").asText());
+      if (part.path("now").asBoolean() && alerts.size() < MAX_ALERTS) {
+        ObjectNode alert = alerts.addObject();
+        for (String field : List.of("name", "state", "why", "action")) {
+          alert.put(field, shortened(part.path(field).asText()));
+        }
       }
     }
-    return shortened(needs.toString());
+    return alerts;
   }
 
   private static String shortened(String text) {
@@ -64,13 +76,12 @@ final class NodeRow {
   }
 
   ObjectNode json() {
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("program", program)
+    String needs = alerts.valueStream().map(alert -> alert.path("name").asText() + ": " + alert.path("why").asText()).collect(Collectors.joining("; "));
+    return JsonNodeFactory.instance.objectNode().put("program", program).put("version", version).put("backend", backend)
         .put("slot", slot)
         .put("final", lastFinal)
         .put("inPerSecond", Math.round(inPerSecond))
         .put("dropped", dropped)
-        .put("needs", needs);
+        .put("needs", shortened(needs)).set("alerts", alerts);
   }
 }

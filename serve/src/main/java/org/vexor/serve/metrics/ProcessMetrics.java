@@ -33,7 +33,7 @@ public final class ProcessMetrics implements MetricsSource {
     info.startInstant().ifPresent(at -> out.sample(start, at.getEpochSecond(), Map.of()));
     String resident = "process_resident_memory_bytes";
     out.gauge(resident, "Resident memory, heap and native");
-    resident().ifPresent(bytes -> out.sample(resident, bytes, Map.of()));
+    residentBytes().ifPresent(bytes -> out.sample(resident, bytes, Map.of()));
     String files = "process_open_fds";
     out.gauge(files, "Open file descriptors");
     descriptors().ifPresent(count -> out.sample(files, count, Map.of()));
@@ -62,7 +62,8 @@ public final class ProcessMetrics implements MetricsSource {
         gc -> out.sample(time, gc.getCollectionTime() / 1e3, Map.of("gc", gc.getName())));
   }
 
-  private static Optional<Long> resident() {
+  /// The resident set size; empty on other systems than Linux.
+  public static Optional<Long> residentBytes() {
     try (Stream<String> lines = Files.lines(SELF.resolve("status"))) {
       return lines
           .filter(line -> line.startsWith("VmRSS:"))

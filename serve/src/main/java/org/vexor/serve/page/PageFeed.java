@@ -57,6 +57,7 @@ public final class PageFeed implements EventSource, AutoCloseable {
             .put("sinceMs", System.currentTimeMillis());
     add("about", 1, () -> about);
     add("parts", 2, () -> PartsJson.of(components.status()));
+    add("process", 4, new ProcessJson());
   }
 
   /// The program's status rows.

@@ -30,6 +30,7 @@ public final class PageSite {
           "dom.js",
           "slots.js",
           "panels.js",
+          "resources.js",
           "charts.js",
           "uplot.js",
           "uplot.css",

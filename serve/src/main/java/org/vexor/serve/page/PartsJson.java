@@ -1,5 +1,7 @@
 package org.vexor.serve.page;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Set;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.Arrays;
@@ -11,18 +13,24 @@ import org.vexor.runtime.status.ComponentStatus.State;
 /// Topic `parts`: each part of the program as `vexor status` tells it, and whether somebody has to
 /// do something now.
 public final class PartsJson {
+  /// Components whose numbers the Tunnels panel shows.
+  private static final Set<String> WITH_FIGURES = Set.of("MASQUE", "routes");
+
   private PartsJson() {}
 
   public static ArrayNode of(List<ComponentStatus> rows) {
     ArrayNode json = JsonNodeFactory.instance.arrayNode();
     for (ComponentStatus row : rows) {
-      json.addObject()
-          .put("name", row.component())
+      ObjectNode part = json.addObject().put("name", row.component())
           .put("state", row.state().word())
           .put("why", row.why())
           .put("measured", row.performance())
           .put("action", row.action())
           .put("now", isUnhealthy(row) || (row.state() == State.READY && !row.action().isEmpty()));
+      if (WITH_FIGURES.contains(row.component())) {
+        ObjectNode figures = part.putObject("figures");
+        row.figures().forEach((name, value) -> figures.put(name, value.longValue()));
+      }
     }
     return json;
   }

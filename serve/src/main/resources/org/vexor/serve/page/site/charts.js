@@ -15,6 +15,11 @@ export function update(history) {
   const known = name => (history[name] || []).filter(value => value !== null);
   const mean = name => known(name).slice(-SMOOTHING).reduce((sum, value, _, all) => sum + value / all.length, 0);
   if (known('transactions').length) headline('Transactions/s', brief(mean('transactions')));
+  // The same means as in the legends.
+  if (known('in').length) {
+    headline('Packets in/s', brief(mean('in')));
+    headline('Dropped/s', brief(mean('dropped')));
+  }
   for (const [id, series] of Object.entries(CHARTS)) {
     if (!known(series[0][0]).length) continue;
     show('charts');

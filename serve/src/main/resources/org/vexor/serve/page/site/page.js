@@ -3,6 +3,7 @@ import { $, repaint } from './dom.js';
 import * as slots from './slots.js';
 import * as charts from './charts.js';
 import * as panels from './panels.js';
+import * as resources from './resources.js';
 
 const topics = {
   about: panels.about,
@@ -11,6 +12,8 @@ const topics = {
   parts: panels.parts,
   slots: it => { slots.update(it); panels.slots(); },
   traffic: panels.traffic,
+  process: resources.process,
+  disk: resources.disk,
   transactions: panels.transactions,
   routes: panels.routes,
   gossip: it => { slots.setPeers(it); panels.gossip(it); },

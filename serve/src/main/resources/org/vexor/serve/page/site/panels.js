@@ -4,6 +4,12 @@ import { state } from './slots.js';
 
 const SHOWN = 50;
 const OUTCOMES = new Map([['kept', 'accepted'], ['kept before', 'duplicate'], ['of complete slots', 'late']]);
+// Their packet rates cover other periods than the headline's, so only the details show them.
+const BACKENDS = new Set(['AF_XDP', 'io_uring', 'UDP']);
+const TUNNEL_FIGURES = [
+  ['http_version', 'HTTP version', value => [undefined, '1.1', '2', '3'][value]], ['echo_us', 'Round-trip time', us => (us / 1000).toFixed(1) + ' ms'],
+  ['peers_direct_now', 'Leaders reached directly', number], ['peers_tunnel_now', 'Leaders through the proxy', number], ['peers_unreached_now', 'Leaders unreachable', number],
+];
 const body = id => $(id).querySelector('tbody');
 const headlines = new Map();
 
@@ -60,9 +66,16 @@ export function offline(why) {
   alerts();
 }
 
+const title = name => name === 'io_uring' ? name : name[0].toUpperCase() + name.slice(1);
+
+function alert({ node, name, state, why, action }) {
+  return [el('span', 'badge', state === 'ready' ? 'notice' : state), ' ', el('b', '', [node, name && title(name)].filter(Boolean).join(' / ')), ' ', why,
+    action ? el('small', '', 'Fix: ' + action) : ''];
+}
+
 let nodeAlerts = [];
 function alerts() {
-  const all = outage ? [outage] : [...components.filter(part => part.now).map(part => [part.name + ': ' + part.why, el('small', '', part.action)]), ...nodeAlerts];
+  const all = (outage ? [{ state: 'offline', why: outage }] : [...components.filter(part => part.now), ...nodeAlerts]).map(alert);
   $('needs').classList.toggle('now', all.length > 0);
   items($('needs-list'), all.length ? all : ['None']);
   document.title = (all.length ? '(' + all.length + ') ' : '') + 'Vexor ' + $('program').textContent;
@@ -71,15 +84,20 @@ function alerts() {
 export function parts(list) {
   components = list;
   alerts();
-  items(show('parts').querySelector('ul'), list.map(part => [el('b', '', part.name), ' ', el('span', part.state, part.state), el('small', '', part.measured || part.why)]));
-  rows(body('parts'), list.map(part => [th(part.name), part.measured, el('td', '', part.why, el('small', '', part.action))]));
+  items(show('parts').querySelector('ul'), list.map(part => [el('b', '', title(part.name)), ' ', el('span', part.state, part.state),
+    el('small', '', BACKENDS.has(part.name) ? part.why : part.measured || part.why)]));
+  rows(body('parts'), list.map(part => [th(title(part.name)), part.measured, el('td', '', part.why, el('small', '', part.action))]));
   const sources = list.filter(part => part.name.startsWith('source '));
   $('sources').hidden = !sources.length;
   rows(body('sources'), sources.map(part => [th(part.name.slice('source '.length)), el('td', part.state, part.state), part.measured]));
   const tunnels = list.filter(part => /masque|routes/i.test(part.name));
   if (tunnels.length) {
     show('routes');
-    items($('tunnels'), tunnels.map(part => part.name + ' ' + part.state + ': ' + [part.why, part.measured].filter(Boolean).join('; ')));
+    const figures = Object.assign({}, ...tunnels.map(part => part.figures));
+    rows(body('tunnels'), [
+      ...tunnels.map(part => [th(title(part.name)), el('td', '', el('span', part.state, part.state), el('small', '', part.name === 'routes' ? '' : part.why))]),
+      ...TUNNEL_FIGURES.filter(([name]) => name in figures).map(([name, label, format]) => [th(label), format(figures[name]) ?? 'none']),
+    ]);
   }
 }
 
@@ -90,9 +108,7 @@ export function traffic(now) {
   now.dropped = Object.values(now.drops).reduce((sum, each) => sum + each, 0);
   if (before && now.atMs > before.atMs) {
     const rate = name => Math.max(0, (now[name] - before[name]) * 1000 / (now.atMs - before.atMs));
-    headline('Packets in/s', brief(rate('in')));
     headline('Mbit/s in', (rate('inBytes') * 8 / 1e6).toFixed(1));
-    headline('Dropped/s', brief(rate('dropped')));
   }
   before = now;
   rows(body('by'), Object.entries(now.by || {}).map(([name, value]) => [th(name), value]));
@@ -118,7 +134,7 @@ export function transactions(now) {
 
 export function routes(decisions) {
   show('routes');
-  rows(body('routes'), decisions.map(([at, line]) => [new Date(at).toLocaleTimeString(), line]));
+  rows(body('decisions'), decisions.map(([at, line]) => [new Date(at).toLocaleTimeString(), line]));
 }
 
 let peers = [];
@@ -136,21 +152,23 @@ function find() {
   const found = peers.filter(node => node.join(' ').toLowerCase().includes(query));
   $('found').textContent = (found.length > SHOWN ? 'first ' + SHOWN + ' of ' : '') + number(found.length) + ' peers';
   rows(body('gossip'), found.slice(0, SHOWN).map(([identity, version, client, stake, address]) =>
-    [key(identity), client + ' ' + version, n(number(stake)), address]));
+    [key(identity), client + ' ' + version, n(number(stake)), el('td', 'address', address)]));
 }
 $('search').addEventListener('input', find);
 
 export function nodes(list) {
   show('nodes');
   $('parts').hidden = true;
-  nodeAlerts = list.filter(node => node.live && node.needs).map(node => node.name + ': ' + node.needs);
+  nodeAlerts = list.filter(node => node.live).flatMap(node => node.alerts.map(each => ({ ...each, node: node.name })));
   alerts();
   headline('Nodes', number(list.length));
   headline('With alerts', number(list.filter(node => node.needs || !node.live).length));
   rows(body('nodes'), list.map(node => {
     const link = el('a', '', node.name);
     link.href = '?node=' + encodeURIComponent(node.name);
-    return [link, node.program, el('td', node.live ? 'ready' : 'lost', node.live ? 'live' : 'down since ' + new Date(node.sinceMs).toLocaleTimeString()),
-      n(node.slot < 0 ? '' : number(node.slot)), n(node.final < 0 ? '' : number(node.final)), n(brief(node.inPerSecond)), n(brief(node.dropped)), node.needs];
+    const degraded = node.alerts.filter(each => each.state !== 'ready').map(each => title(each.name));
+    const [state, detail] = !node.live ? ['down', 'since ' + new Date(node.sinceMs).toLocaleTimeString()] : degraded.length ? ['degraded', degraded.join(', ')] : ['ready', ''];
+    return [el('td', '', link, el('small', '', node.program === 'run' ? '' : node.program)), el('td', '', el('span', state === 'down' ? 'lost' : state, state), el('small', '', detail)),
+      node.version, node.backend, n(node.slot < 0 ? '' : number(node.slot)), n(node.final < 0 ? '' : number(node.final)), n(brief(node.inPerSecond)), n(brief(node.dropped))];
   }));
 }

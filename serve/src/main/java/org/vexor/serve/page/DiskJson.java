@@ -1,0 +1,27 @@
+package org.vexor.serve.page;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.vexor.runtime.io.FileFailure;
+
+/// Topic `disk`: the file system of the ledger.
+public final class DiskJson {
+  private DiskJson() {}
+
+  /// Its size and free space, or the reason why they are unknown.
+  public static ObjectNode of(Path directory) {
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    try {
+      FileStore store = Files.getFileStore(directory);
+      return json.put("totalBytes", store.getTotalSpace()).put("freeBytes", store.getUsableSpace());
+    } catch (IOException e) {
+      return json.put("error", FileFailure.why(e));
+    }
+  }
+}

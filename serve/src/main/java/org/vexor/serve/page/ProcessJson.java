@@ -1,0 +1,64 @@
+package org.vexor.serve.page;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
+import java.lang.management.ThreadMXBean;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.vexor.serve.metrics.ProcessMetrics;
+
+/// Topic `process`: memory, and the CPU load of each thread since the previous call. Not
+/// thread-safe.
+final class ProcessJson implements Supplier<JsonNode> {
+  private Map<Long, Long> cpuNsByThread = Map.of();
+  private long processCpuNs;
+  private long uptimeNs;
+
+  @Override
+  public JsonNode get() {
+    long nowNs = TimeUnit.MILLISECONDS.toNanos(ManagementFactory.getRuntimeMXBean().getUptime());
+    double elapsedNs = Math.max(1, nowNs - uptimeNs);
+    uptimeNs = nowNs;
+    long cpuNs = ProcessHandle.current().info().totalCpuDuration().map(Duration::toNanos).orElse(0L);
+    Runtime jvm = Runtime.getRuntime();
+    ObjectNode json =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("cores", jvm.availableProcessors())
+            .put("cpuPercent", percent(cpuNs - processCpuNs, elapsedNs))
+            .put("heapBytes", jvm.totalMemory() - jvm.freeMemory())
+            .put("maxHeapBytes", jvm.maxMemory());
+    processCpuNs = cpuNs;
+    ProcessMetrics.residentBytes().ifPresent(bytes -> json.put("residentBytes", bytes));
+    addThreads(json.putArray("threads"), elapsedNs);
+    return json;
+  }
+
+  /// Adds a pair of name and percent of a core for each thread that has run.
+  private void addThreads(ArrayNode rows, double elapsedNs) {
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    Map<Long, Long> now = new HashMap<>();
+    for (ThreadInfo thread : threads.getThreadInfo(threads.getAllThreadIds())) {
+      long cpuNs = thread == null ? -1 : threads.getThreadCpuTime(thread.getThreadId());
+      if (thread != null && cpuNs >= 0) { // otherwise it has just exited
+        now.put(thread.getThreadId(), cpuNs);
+        long spentNs = cpuNs - cpuNsByThread.getOrDefault(thread.getThreadId(), 0L);
+        if (spentNs > 0) {
+          rows.addArray().add(thread.getThreadName()).add(percent(spentNs, elapsedNs));
+        }
+      }
+    }
+    cpuNsByThread = now;
+  }
+
+  private static double percent(long spentNs, double elapsedNs) {
+    return Math.round(spentNs * 1_000 / elapsedNs) / 10.0;
+  }
+}

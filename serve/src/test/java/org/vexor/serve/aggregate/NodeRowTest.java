@@ -1,0 +1,28 @@
+package org.vexor.serve.aggregate;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.ComponentStatus.State;
+import org.vexor.serve.page.PartsJson;
+
+final class NodeRowTest {
+  @Test
+  void showsVersionBackendAndAlerts() throws Exception {
+    var json = new JsonMapper();
+    var row = new NodeRow();
+    row.told("about", json.readTree("{\"program\":\"run\",\"version\":\"1.2\"}"));
+    row.told("traffic", json.readTree("{\"by\":{\"backend\":\"AF_XDP\"}}"));
+    row.told("parts", PartsJson.of(List.of(
+        new ComponentStatus("TVU", State.READY, "", "", ""),
+        new ComponentStatus("Gossip", State.DEGRADED, "no peers", "", "open the port"))));
+
+    assertEquals("1.2", row.json().path("version").asText());
+    assertEquals("AF_XDP", row.json().path("backend").asText());
+    assertEquals(
+        "[{\"name\":\"Gossip\",\"state\":\"degraded\",\"why\":\"no peers\",\"action\":\"open the port\"}]",
+        row.json().path("alerts").toString());
+  }
+}
