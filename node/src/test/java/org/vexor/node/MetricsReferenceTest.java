@@ -1,5 +1,6 @@
 package org.vexor.node;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.vexor.node.InterfaceProbe.awaitField;
 import static org.vexor.node.InterfaceProbe.freePort;
 import static org.vexor.node.InterfaceProbe.start;
@@ -11,21 +12,25 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.vexor.serve.metrics.Metric;
+import org.vexor.serve.metrics.MetricCatalog;
 
 /// Checks and regenerates the tables of metrics, by scraping a node, a proxy and a tunnel.
 final class MetricsReferenceTest {
-  private static final Pattern FAMILY =
-      Pattern.compile("# HELP (\\w+) (.*)\n# TYPE \\1 (counter|gauge|histogram)");
+  private static final Pattern FAMILY = Pattern.compile("# HELP (\\w+) (.*)\n# TYPE \\1 (\\w+)");
+  private static final List<String> HEADER = List.of("Metric", "Type", "Description");
   private static final String NO_SOCKET = "--status-socket=none";
 
   private final GeneratedPage page = new GeneratedPage();
 
   @Test
   void metrics(@TempDir Path directory) throws Exception {
-    List<List<String>> node = node();
+    List<List<String>> node = node(directory);
     int http = freePort();
     try (var process =
         start(
@@ -40,13 +45,35 @@ final class MetricsReferenceTest {
       List<List<String>> tunnel = tunnel(address, directory.resolve("ca.pem"));
       described("All commands", node.stream().filter(proxy::contains).toList());
       described("Node", node.stream().filter(row -> !proxy.contains(row)).toList());
-      named("Proxy", "`vexor_proxy_", proxy);
-      named("UDP tunnel", "`vexor_tunnel_", tunnel);
+      declared(
+          "Proxy",
+          MetricCatalog.ofCommand("proxy").stream()
+              .map(each -> row(each.commandName("proxy"), each)));
+      declared(
+          "Tunnels",
+          MetricCatalog.ofCommand("tunnel").stream()
+              .map(each -> row(each.commandName("tunnel"), each)));
+      declared(
+          "Components",
+          MetricCatalog.components().entrySet().stream()
+              .filter(component -> !component.getKey().equals("masque_proxy"))
+              .flatMap(
+                  component ->
+                      component.getValue().stream()
+                          .map(each -> row(each.componentName(component.getKey()), each))));
+      assertEquals(
+          List.of(),
+          Stream.of(node, proxy, tunnel)
+              .flatMap(List::stream)
+              .filter(row -> row.getLast().equals(MetricCatalog.UNDECLARED))
+              .map(List::getFirst)
+              .toList(),
+          "declare these in MetricCatalog");
     }
     page.verify("metrics.md", getClass());
   }
 
-  private static List<List<String>> node() throws IOException {
+  private static List<List<String>> node(Path directory) throws IOException {
     int http = freePort();
     try (var localnet =
             start(
@@ -66,6 +93,10 @@ final class MetricsReferenceTest {
                 "--rpc-bind=127.0.0.1:0",
                 "--source=udp://127.0.0.1:" + freePort(),
                 "--events=-",
+                "--ledger=" + directory.resolve("ledger"),
+                "--retransmit",
+                "--grpc=" + freePort(),
+                "--forward=127.0.0.1:" + freePort(),
                 "--metrics=" + http,
                 NO_SOCKET)) {
       node.awaitErr(line -> line.contains("/metrics"));
@@ -95,18 +126,20 @@ final class MetricsReferenceTest {
 
   private void described(String title, List<List<String>> rows) {
     page.paragraph("## " + title);
-    page.table(List.of("Metric", "Type", "Description"), rows);
+    page.table(
+        HEADER,
+        rows.stream()
+            .filter(row -> !row.getFirst().matches("`vexor_component_(?!state`).*"))
+            .toList());
   }
 
-  /// For metrics whose help text only repeats the name.
-  private void named(String title, String prefix, List<List<String>> rows) {
+  private void declared(String title, Stream<List<String>> rows) {
     page.paragraph("## " + title);
-    page.table(
-        List.of("Metric", "Type"),
-        rows.stream()
-            .filter(row -> row.getFirst().startsWith(prefix))
-            .map(row -> row.subList(0, 2))
-            .toList());
+    page.table(HEADER, rows.toList());
+  }
+
+  private static List<String> row(String name, Metric metric) {
+    return List.of("`" + name + "`", metric.type().name().toLowerCase(Locale.ROOT), metric.help());
   }
 
   private static List<List<String>> scrape(int port) throws IOException {

@@ -28,7 +28,10 @@ class ReleasedInterfaceTest {
       assertFalse(names.isEmpty(), release);
       missing.addAll(names);
     }
-    missing.removeAll(InterfaceProbe.observe(directory));
+    for (String name : InterfaceProbe.observe(directory)) {
+      missing.remove(name);
+      missing.remove(name.replaceFirst(" gauge$", " untyped")); // Prometheus stores both alike
+    }
     missing.removeAll(acceptedNames());
     assertEquals(Set.of(), missing, "released names are missing; deprecate them instead");
   }

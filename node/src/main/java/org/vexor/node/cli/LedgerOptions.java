@@ -1,7 +1,7 @@
 package org.vexor.node.cli;
 
-import java.util.Optional;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.runtime.NodeConfig;
 import picocli.CommandLine.Option;
@@ -33,5 +33,7 @@ final class LedgerOptions {
     node.ledger(directory).ledgerBytes((long) gibibytes << 30);
   }
 
-Optional<Path> directory() { return Optional.ofNullable(directory); }
+  Optional<Path> directory() {
+    return Optional.ofNullable(directory);
+  }
 }

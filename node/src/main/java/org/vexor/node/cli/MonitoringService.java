@@ -1,8 +1,7 @@
 package org.vexor.node.cli;
 
-import org.vexor.serve.page.DiskJson;
-import java.nio.file.Path;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +15,7 @@ import org.vexor.serve.front.RpcProxyService;
 import org.vexor.serve.metrics.ChainPosition;
 import org.vexor.serve.metrics.NodeMetrics;
 import org.vexor.serve.page.ChainJson;
+import org.vexor.serve.page.DiskJson;
 import org.vexor.serve.page.GossipJson;
 import org.vexor.serve.page.PageFeed;
 import org.vexor.serve.page.RoutesJson;
@@ -30,7 +30,7 @@ final class MonitoringService implements Service {
   private static final int SUMMARY_SECONDS = 60;
 
   private final ChainJson chain;
- private final Optional<Path> ledger;
+  private final Optional<Path> ledger;
   private final HttpOptions http;
   private final StatusOptions status;
   private final ProxyEnvironment proxy;
@@ -45,8 +45,10 @@ final class MonitoringService implements Service {
       StatusOptions status,
       ProxyEnvironment proxy,
       Optional<RpcProxyService> rpc,
-      NodeOptions options, PrintWriter messages) { chain = new ChainJson(options.cluster.name());
- ledger = options.ledger.directory();
+      NodeOptions options,
+      PrintWriter messages) {
+    chain = new ChainJson(options.cluster.name());
+    ledger = options.ledger.directory();
     this.http = http;
     this.status = status;
     this.proxy = proxy;
@@ -95,7 +97,7 @@ final class MonitoringService implements Service {
             () -> finality.last().map(last -> last.block().slot()).orElse(-1L),
             node.leaders().orElse((_, _) -> false)));
     feed.add("chain", 4, () -> chain.of(node));
- ledger.ifPresent(directory -> feed.add("disk", 20, () -> DiskJson.of(directory)));
+    ledger.ifPresent(directory -> feed.add("disk", 20, () -> DiskJson.of(directory)));
     feed.add("traffic", 2, () -> TrafficJson.of(node.engineStatus(), receiver.counters()));
     node.membership()
         .ifPresent(

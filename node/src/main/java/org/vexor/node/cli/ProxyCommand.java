@@ -181,7 +181,7 @@ final class ProxyCommand implements Callable<Integer>, Validated {
     return new Watched(
         HttpOptions.feed("proxy", components)
             .add("traffic", 2, () -> TrafficJson.of(ProxyFigures.of(proxy))),
-        new ProxyMetrics(() -> ProxyFigures.of(proxy)),
+        new ProxyMetrics("proxy", () -> ProxyFigures.of(proxy)),
         () -> components.worse(State.READY));
   }
 

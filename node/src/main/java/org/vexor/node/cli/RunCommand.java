@@ -62,9 +62,7 @@ final class RunCommand implements Callable<Integer>, Validated {
       config
           .environment(environment)
           .service(signals.service())
-          .service(
-              new MonitoringService(
-                  http, status, environment, rpc, options, messages));
+          .service(new MonitoringService(http, status, environment, rpc, options, messages));
       try (VexorNode node = VexorNode.start(config.build())) {
         confirm(node.context(), messages);
         signals.await(node);

@@ -109,7 +109,7 @@ final class TunnelSession {
     return new Watched(
         MetricsOption.feed("tunnel", components)
             .add("traffic", 2, () -> TrafficJson.of(figures.get())),
-        new ProxyMetrics("vexor_tunnel_", figures),
+        new ProxyMetrics("tunnel", figures),
         () -> components.worse(State.DEGRADED));
   }
 

@@ -142,7 +142,8 @@ public final class RouteBook implements RouteListener, ComponentSource {
                 ? ComponentStatus.State.OFF
                 : nowhere > 0 ? ComponentStatus.State.DEGRADED : ComponentStatus.State.READY,
             turns.isEmpty() ? "" : turns.getFirst().line(),
-            straight
+            "leaders: "
+                + straight
                 + " direct, "
                 + tunnelled
                 + " tunnelled, "

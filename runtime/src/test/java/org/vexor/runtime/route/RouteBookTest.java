@@ -56,7 +56,8 @@ final class RouteBookTest {
     book.turned("gossip", "tunnel by p:443", "because direct requests get no response");
     ComponentStatus row = book.status().getFirst();
     assertEquals(ComponentStatus.State.READY, row.state());
-    assertEquals("1 direct, 1 tunnelled, 0 unreachable; gossip tunnel by p:443", row.performance());
+    assertEquals(
+        "leaders: 1 direct, 1 tunnelled, 0 unreachable; gossip tunnel by p:443", row.performance());
     decide(2, Optional.empty(), Reason.NOTHING_CAME_THROUGH);
     assertEquals(ComponentStatus.State.DEGRADED, book.status().getFirst().state());
     assertEquals(1L, book.status().getFirst().figures().get("peers_unreached_now"));

@@ -1,22 +1,22 @@
 package org.vexor.serve.aggregate;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import java.util.stream.Collectors;
-import java.util.List;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /// What the page of all nodes shows of one, made of [Uplink#SUMMARY]. One thread at a time.
 final class NodeRow {
   private static final double MS_PER_SECOND = 1e3;
   private static final int LONGEST = 500;
- private static final int MAX_ALERTS = 5;
+  private static final int MAX_ALERTS = 5;
 
   private String program = "";
   private String version = "";
- private String backend = "";
- private ArrayNode alerts = JsonNodeFactory.instance.arrayNode();
+  private String backend = "";
+  private ArrayNode alerts = JsonNodeFactory.instance.arrayNode();
   private long slot = -1;
   private long lastFinal = -1;
   private long dropped;
@@ -27,9 +27,9 @@ final class NodeRow {
   void told(String topic, JsonNode state) {
     switch (topic) {
       case "about" -> {
- program = shortened(state.path("program").asText());
- version = shortened(state.path("version").asText());
- }
+        program = shortened(state.path("program").asText());
+        version = shortened(state.path("version").asText());
+      }
       case "parts" -> alerts = alerts(state);
       case "slots" -> {
         JsonNode slots = state.path("slots");
@@ -50,7 +50,7 @@ final class NodeRow {
       inPerSecond = Math.max(0, (now - in) / seconds);
     }
     in = now;
- backend = shortened(state.path("by").path("backend").asText());
+    backend = shortened(state.path("by").path("backend").asText());
     atMs = state.path("atMs").asLong();
     dropped = 0;
     for (JsonNode count : state.path("drops")) {
@@ -76,12 +76,21 @@ final class NodeRow {
   }
 
   ObjectNode json() {
-    String needs = alerts.valueStream().map(alert -> alert.path("name").asText() + ": " + alert.path("why").asText()).collect(Collectors.joining("; "));
-    return JsonNodeFactory.instance.objectNode().put("program", program).put("version", version).put("backend", backend)
+    String needs =
+        alerts
+            .valueStream()
+            .map(alert -> alert.path("name").asText() + ": " + alert.path("why").asText())
+            .collect(Collectors.joining("; "));
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("program", program)
+        .put("version", version)
+        .put("backend", backend)
         .put("slot", slot)
         .put("final", lastFinal)
         .put("inPerSecond", Math.round(inPerSecond))
         .put("dropped", dropped)
-        .put("needs", shortened(needs)).set("alerts", alerts);
+        .put("needs", shortened(needs))
+        .set("alerts", alerts);
   }
 }

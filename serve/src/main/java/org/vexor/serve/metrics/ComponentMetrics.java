@@ -9,32 +9,14 @@ import java.util.regex.Pattern;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.serve.version.BuildInfo;
 
-/// Exports every status row, so that a new component or figure needs no metrics code.
+/// Exports every status row, with the declarations of the [MetricCatalog].
 public final class ComponentMetrics {
   /// Rows named `KIND NAME` share their metrics, and have a label `KIND`.
   private static final List<String> LABELLED = List.of("source", "output");
 
-  private static final List<Unit> UNITS =
-      List.of(
-          new Unit("_ms", "_seconds", 1e3),
-          new Unit("_us", "_seconds", 1e6),
-          new Unit("_ns", "_seconds", 1e9),
-          new Unit("_bits_per_second", "_bytes_per_second", Byte.SIZE));
   private static final Pattern SEPARATORS = Pattern.compile("[^a-z0-9]+");
 
-  /// Converts to the base units that Prometheus expects.
-  private record Unit(String suffix, String base, double divisor) {
-    static Unit of(String name) {
-      return UNITS.stream()
-          .filter(unit -> name.endsWith(unit.suffix))
-          .findFirst()
-          .orElse(new Unit("", "", 1));
-    }
-
-    String rename(String name) {
-      return name.substring(0, name.length() - suffix.length()) + base;
-    }
-  }
+  private record Family(Metric metric, Map<Map<String, String>, Double> samples) {}
 
   private ComponentMetrics() {}
 
@@ -63,27 +45,34 @@ public final class ComponentMetrics {
             row -> new TreeMap<>(Map.of("component", row.component(), "state", row.state().word())))
         .distinct()
         .forEach(labels -> out.sample("vexor_component_state", 1, labels));
-    Map<String, Map<Map<String, String>, Double>> families = new TreeMap<>();
+    Map<String, Family> families = new TreeMap<>();
     for (ComponentStatus row : rows) {
       String kind = kind(row);
       Map<String, String> labels =
           LABELLED.contains(kind)
               ? Map.of(kind, row.component().substring(kind.length()).strip())
               : Map.of();
+      List<Metric> declared = MetricCatalog.ofComponent(kind);
       row.figures()
           .forEach(
               (figure, value) -> {
-                String name = "vexor_component_" + kind + "_" + identifier(figure);
-                Unit unit = Unit.of(name);
+                Metric metric = MetricCatalog.find(declared, identifier(figure));
                 families
-                    .computeIfAbsent(unit.rename(name), _ -> new LinkedHashMap<>())
-                    .putIfAbsent(labels, value.doubleValue() / unit.divisor());
+                    .computeIfAbsent(
+                        metric.componentName(kind), _ -> new Family(metric, new LinkedHashMap<>()))
+                    .samples()
+                    .putIfAbsent(labels, metric.inBaseUnit(value));
               });
     }
     families.forEach(
-        (name, samples) -> {
-          out.untyped(name, "Component value, as in 'vexor status --json'");
-          samples.forEach((labels, value) -> out.sample(name, value, labels));
+        (name, family) -> {
+          // Collectors append _total to a counter, which would rename these released metrics.
+          if (family.metric().type() == Metric.Type.COUNTER) {
+            out.untyped(name, family.metric().help());
+          } else {
+            out.gauge(name, family.metric().help());
+          }
+          family.samples().forEach((labels, value) -> out.sample(name, value, labels));
         });
     return out.text();
   }

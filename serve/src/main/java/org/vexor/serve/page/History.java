@@ -27,7 +27,7 @@ final class History {
       totals.clear(); // the clock was set back
     }
     column("time").add(nowMs / 1_000);
-    for (String name : List.of("in", "out")) {
+    for (String name : List.of("in", "inBytes", "out")) {
       rate(name, traffic.path(name), elapsedMs);
     }
     rate(

@@ -1,11 +1,11 @@
 package org.vexor.serve.page;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.Set;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import org.vexor.packet.Backend;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
@@ -21,12 +21,16 @@ public final class PartsJson {
   public static ArrayNode of(List<ComponentStatus> rows) {
     ArrayNode json = JsonNodeFactory.instance.arrayNode();
     for (ComponentStatus row : rows) {
-      ObjectNode part = json.addObject().put("name", row.component())
-          .put("state", row.state().word())
-          .put("why", row.why())
-          .put("measured", row.performance())
-          .put("action", row.action())
-          .put("now", isUnhealthy(row) || (row.state() == State.READY && !row.action().isEmpty()));
+      ObjectNode part =
+          json.addObject()
+              .put("name", row.component())
+              .put("state", row.state().word())
+              .put("why", row.why())
+              .put("measured", row.performance())
+              .put("action", row.action())
+              .put(
+                  "now",
+                  isUnhealthy(row) || (row.state() == State.READY && !row.action().isEmpty()));
       if (WITH_FIGURES.contains(row.component())) {
         ObjectNode figures = part.putObject("figures");
         row.figures().forEach((name, value) -> figures.put(name, value.longValue()));

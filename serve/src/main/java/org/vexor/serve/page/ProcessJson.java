@@ -1,9 +1,9 @@
 package org.vexor.serve.page;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
@@ -26,7 +26,8 @@ final class ProcessJson implements Supplier<JsonNode> {
     long nowNs = TimeUnit.MILLISECONDS.toNanos(ManagementFactory.getRuntimeMXBean().getUptime());
     double elapsedNs = Math.max(1, nowNs - uptimeNs);
     uptimeNs = nowNs;
-    long cpuNs = ProcessHandle.current().info().totalCpuDuration().map(Duration::toNanos).orElse(0L);
+    long cpuNs =
+        ProcessHandle.current().info().totalCpuDuration().map(Duration::toNanos).orElse(0L);
     Runtime jvm = Runtime.getRuntime();
     ObjectNode json =
         JsonNodeFactory.instance

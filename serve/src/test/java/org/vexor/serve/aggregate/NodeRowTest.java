@@ -1,6 +1,7 @@
 package org.vexor.serve.aggregate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,9 +16,12 @@ final class NodeRowTest {
     var row = new NodeRow();
     row.told("about", json.readTree("{\"program\":\"run\",\"version\":\"1.2\"}"));
     row.told("traffic", json.readTree("{\"by\":{\"backend\":\"AF_XDP\"}}"));
-    row.told("parts", PartsJson.of(List.of(
-        new ComponentStatus("TVU", State.READY, "", "", ""),
-        new ComponentStatus("Gossip", State.DEGRADED, "no peers", "", "open the port"))));
+    row.told(
+        "parts",
+        PartsJson.of(
+            List.of(
+                new ComponentStatus("TVU", State.READY, "", "", ""),
+                new ComponentStatus("Gossip", State.DEGRADED, "no peers", "", "open the port"))));
 
     assertEquals("1.2", row.json().path("version").asText());
     assertEquals("AF_XDP", row.json().path("backend").asText());

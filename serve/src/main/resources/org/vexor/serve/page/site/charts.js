@@ -18,6 +18,7 @@ export function update(history) {
   // The same means as in the legends.
   if (known('in').length) {
     headline('Packets in/s', brief(mean('in')));
+    headline('Mbit/s in', (mean('inBytes') * 8 / 1e6).toFixed(1));
     headline('Dropped/s', brief(mean('dropped')));
   }
   for (const [id, series] of Object.entries(CHARTS)) {

@@ -5,7 +5,7 @@ import { state } from './slots.js';
 const SHOWN = 50;
 const OUTCOMES = new Map([['kept', 'accepted'], ['kept before', 'duplicate'], ['of complete slots', 'late']]);
 // Their packet rates cover other periods than the headline's, so only the details show them.
-const BACKENDS = new Set(['AF_XDP', 'io_uring', 'UDP']);
+const WITH_RATES = new Set(['AF_XDP', 'io_uring', 'UDP', 'TVU']);
 const TUNNEL_FIGURES = [
   ['http_version', 'HTTP version', value => [undefined, '1.1', '2', '3'][value]], ['echo_us', 'Round-trip time', us => (us / 1000).toFixed(1) + ' ms'],
   ['peers_direct_now', 'Leaders reached directly', number], ['peers_tunnel_now', 'Leaders through the proxy', number], ['peers_unreached_now', 'Leaders unreachable', number],
@@ -85,7 +85,7 @@ export function parts(list) {
   components = list;
   alerts();
   items(show('parts').querySelector('ul'), list.map(part => [el('b', '', title(part.name)), ' ', el('span', part.state, part.state),
-    el('small', '', BACKENDS.has(part.name) ? part.why : part.measured || part.why)]));
+    el('small', '', (WITH_RATES.has(part.name) || part.state !== 'ready') && part.why || part.measured || part.why)]));
   rows(body('parts'), list.map(part => [th(title(part.name)), part.measured, el('td', '', part.why, el('small', '', part.action))]));
   const sources = list.filter(part => part.name.startsWith('source '));
   $('sources').hidden = !sources.length;
@@ -95,22 +95,14 @@ export function parts(list) {
     show('routes');
     const figures = Object.assign({}, ...tunnels.map(part => part.figures));
     rows(body('tunnels'), [
-      ...tunnels.map(part => [th(title(part.name)), el('td', '', el('span', part.state, part.state), el('small', '', part.name === 'routes' ? '' : part.why))]),
+      ...tunnels.map(part => [th(title(part.name)), el('td', '', el('span', part.state, part.state), el('small', '', part.name === 'routes' ? part.measured.split('; ').slice(1).join('\n') : part.why))]),
       ...TUNNEL_FIGURES.filter(([name]) => name in figures).map(([name, label, format]) => [th(label), format(figures[name]) ?? 'none']),
     ]);
   }
 }
 
-let before;
-
 export function traffic(now) {
   show('traffic');
-  now.dropped = Object.values(now.drops).reduce((sum, each) => sum + each, 0);
-  if (before && now.atMs > before.atMs) {
-    const rate = name => Math.max(0, (now[name] - before[name]) * 1000 / (now.atMs - before.atMs));
-    headline('Mbit/s in', (rate('inBytes') * 8 / 1e6).toFixed(1));
-  }
-  before = now;
   rows(body('by'), Object.entries(now.by || {}).map(([name, value]) => [th(name), value]));
   const counts = of => Object.entries(of).sort((a, b) => b[1] - a[1]).map(([name, value]) => [th(OUTCOMES.get(name) || name.replaceAll('_', ' ')), n(number(value))]);
   rows(body('became'), counts(now.became));
@@ -152,7 +144,7 @@ function find() {
   const found = peers.filter(node => node.join(' ').toLowerCase().includes(query));
   $('found').textContent = (found.length > SHOWN ? 'first ' + SHOWN + ' of ' : '') + number(found.length) + ' peers';
   rows(body('gossip'), found.slice(0, SHOWN).map(([identity, version, client, stake, address]) =>
-    [key(identity), client + ' ' + version, n(number(stake)), el('td', 'address', address)]));
+    [el('td', '', key(identity), el('small', 'address', address)), client + ' ' + version, n(number(stake))]));
 }
 $('search').addEventListener('input', find);
 

@@ -1,0 +1,86 @@
+package org.vexor.serve.metrics;
+
+import java.util.Arrays;
+
+/// The declaration of one number in a status row.
+///
+/// @param figure its field in `vexor status --json`, which ends in its unit. A last word in upper
+///   case, such as `REASON`, stands for any text.
+public record Metric(String figure, Type type, String help) {
+
+  /// Whether the value only grows.
+  public enum Type {
+    COUNTER,
+    GAUGE
+  }
+
+  /// Units by the suffix of a figure, with the base units that Prometheus expects.
+  private enum Unit {
+    MILLISECONDS("_ms", "_seconds", 1e3),
+    MICROSECONDS("_us", "_seconds", 1e6),
+    NANOSECONDS("_ns", "_seconds", 1e9),
+    BIT_RATE("_bits_per_second", "_bytes_per_second", Byte.SIZE),
+    BASE("", "", 1);
+
+    private final String suffix;
+    private final String baseSuffix;
+    private final double divisor;
+
+    Unit(String suffix, String baseSuffix, double divisor) {
+      this.suffix = suffix;
+      this.baseSuffix = baseSuffix;
+      this.divisor = divisor;
+    }
+  }
+
+  static Metric counter(String figure, String help) {
+    return new Metric(figure, Type.COUNTER, help);
+  }
+
+  static Metric gauge(String figure, String help) {
+    return new Metric(figure, Type.GAUGE, help);
+  }
+
+  /// Whether this declares a figure, by its name or by a placeholder.
+  boolean matches(String name) {
+    int end = figure.length();
+    while (end > 0 && Character.isUpperCase(figure.charAt(end - 1))) {
+      end--;
+    }
+    return end == figure.length() ? name.equals(figure) : name.regionMatches(0, figure, 0, end);
+  }
+
+  /// The declaration of a figure that [#matches].
+  Metric of(String name) {
+    return new Metric(name, type, help);
+  }
+
+  /// The name in Prometheus as a number of the row of `component`.
+  public String componentName(String component) {
+    Unit unit = unit();
+    return "vexor_component_"
+        + component
+        + "_"
+        + figure.substring(0, figure.length() - unit.suffix.length())
+        + unit.baseSuffix;
+  }
+
+  /// The name in Prometheus as a metric of `vexor proxy` or `vexor tunnel`.
+  public String commandName(String command) {
+    return "vexor_"
+        + command
+        + "_"
+        + (type == Type.COUNTER ? figure + "_total" : figure.replaceFirst("_now$", ""));
+  }
+
+  double inBaseUnit(Number value) {
+    return value.doubleValue() / unit().divisor;
+  }
+
+  private Unit unit() {
+    return Arrays.stream(Unit.values())
+        .filter(unit -> figure.endsWith(unit.suffix))
+        .findFirst()
+        .orElseThrow();
+  }
+}
