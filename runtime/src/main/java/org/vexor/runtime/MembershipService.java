@@ -39,7 +39,7 @@ final class MembershipService extends ReportingService {
             node.stakes()::current,
             node.log().named("gossip"),
             why -> node.supervisor().fail(new NodeFailure(why, null)),
-            _ -> {});
+            node.subscribe().gossipVotes);
     membership = Optional.of(gossip);
     node.membership = membership;
     gossip.workers().forEach(node.supervisor()::add);

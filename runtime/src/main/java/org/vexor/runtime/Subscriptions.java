@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.vexor.gossip.crds.CrdsData;
 import org.vexor.runtime.finality.ChainListener;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.block.BlockListener;
@@ -24,6 +25,7 @@ public final class Subscriptions {
   Optional<TransactionVisitor> visitor = Optional.empty();
   final List<ShredSource> sources = new ArrayList<>();
   final List<ChainListener> chain = new ArrayList<>();
+  Consumer<CrdsData.Vote> gossipVotes = _ -> {};
   private final List<BlockListener> blocks = new ArrayList<>();
   private final List<BooleanSupplier> congestion = new ArrayList<>();
 
@@ -53,6 +55,11 @@ public final class Subscriptions {
   /// The finalized chain: each block after its contents, or a gap.
   public void chain(Consumer<ChainEntry> consumer) {
     chain.add(ChainListener.of(consumer));
+  }
+
+  /// The Tower votes that arrive through gossip.
+  public void gossipVotes(Consumer<CrdsData.Vote> consumer) {
+    gossipVotes = gossipVotes.andThen(consumer);
   }
 
   /// Pauses the backfill of old slots while `isCongested`, which must be thread-safe, returns true.

@@ -4,12 +4,14 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Keypair;
@@ -27,6 +29,7 @@ import org.vexor.tpu.landing.LandingRules;
 import org.vexor.tpu.leader.SlotEstimate;
 import org.vexor.tpu.send.LeaderPaths;
 import org.vexor.tpu.send.SendRequest;
+import org.vexor.tpu.send.Submission;
 
 /// The entry point of this library: a TPU client that resends each transaction until it lands or
 /// expires.
@@ -38,13 +41,14 @@ import org.vexor.tpu.send.SendRequest;
 /// ```
 ///
 /// Transactions go directly to the leaders over QUIC; an RPC node provides the leader schedule and
-/// signature statuses. It starts the daemon threads `landing` and `tpu-client`, besides those of
+/// signature statuses. It starts the daemon threads of [Landing], besides those of
 /// the JDK's `HttpClient`. Thread-safe. Use [Landing] to supply your own gossip, blocks or retry
 /// rules.
 public final class ClusterSender implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
   private static final long PATIENCE_NS = 30_000_000_000L;
   private static final long LOOK_NS = 5_000_000;
+  private static final long SWEEP_INTERVAL_SECONDS = 10;
 
   /// A blockhash lives for 150 blocks (agave MAX_PROCESSING_AGE), and some slots have none.
   private static final long LONGEST_LIFE_SLOTS = 200;
@@ -57,6 +61,8 @@ public final class ClusterSender implements AutoCloseable {
   private final Landing landing;
   private final Map<Signature, CompletableFuture<TransactionStory>> open =
       new ConcurrentHashMap<>();
+  private volatile Optional<Throwable> failure = Optional.empty();
+  private volatile boolean closed;
 
   private ClusterSender(ClusterRpc rpc, Keypair identity) throws IOException {
     this.rpc = rpc;
@@ -99,7 +105,8 @@ public final class ClusterSender implements AutoCloseable {
   }
 
   private void start(RpcUrl url) throws IOException {
-    landing.hearSlots(url.webSocket());
+    landing.subscribeSlots(url.webSocket());
+    var _ = landing.failure().thenAccept(this::fail);
     landing.start();
     long startNs = System.nanoTime();
     while (landing.plan().targets().isEmpty()) {
@@ -112,6 +119,7 @@ public final class ClusterSender implements AutoCloseable {
       }
       LockSupport.parkNanos(LOOK_NS);
     }
+    sweep(Set.of());
   }
 
   /// Sends a signed transaction.
@@ -125,7 +133,8 @@ public final class ClusterSender implements AutoCloseable {
   ///
   /// @param transaction must not be modified afterwards
   /// @return the outcome, once the transaction is confirmed or can no longer land. It completes on
-  ///   an internal thread, which must not be blocked
+  ///   an internal thread, which must not be blocked; exceptionally if the sender has failed, or if
+  ///   so many later transactions were sent that this one's history was evicted
   /// @throws IllegalArgumentException if the transaction is malformed
   public CompletableFuture<TransactionStory> send(byte[] transaction) {
     var view = new TransactionView();
@@ -140,10 +149,9 @@ public final class ClusterSender implements AutoCloseable {
     if (before != null) {
       return before.copy();
     }
-    if (landing.history().find(signature).filter(ClusterSender::isOver).isPresent()) {
+    if (landing.history().find(signature).filter(ClusterSender::isOver).isPresent()
+        || landing.submit(signature, transaction, lastSlot()) == Submission.CLOSED) {
       end(signature);
-    } else {
-      var _ = landing.submit(signature, transaction, lastSlot());
     }
     return ending.copy();
   }
@@ -173,8 +181,38 @@ public final class ClusterSender implements AutoCloseable {
   }
 
   private void end(Signature signature) {
-    Optional.ofNullable(open.remove(signature))
-        .ifPresent(ending -> landing.history().find(signature).ifPresent(ending::complete));
+    CompletableFuture<TransactionStory> future = open.remove(signature);
+    if (future == null) {
+      return;
+    }
+    Optional<TransactionStory> story = landing.history().find(signature);
+    if (failure.isPresent()) {
+      future.completeExceptionally(
+          new IOException("the sender failed; " + signature + " may still land", failure.get()));
+    } else if (story.isPresent()) {
+      future.complete(story.get());
+    } else {
+      future.completeExceptionally(
+          new IOException("the history of " + signature + " was evicted; query its status"));
+    }
+  }
+
+  private void fail(Throwable cause) {
+    failure = Optional.of(cause);
+    open.keySet().forEach(this::end);
+  }
+
+  /// Completes the futures of transactions that ended without a history event, as after an eviction.
+  ///
+  /// @param suspects untracked at the previous sweep, so not merely in the middle of [#send]
+  private void sweep(Set<Signature> suspects) {
+    Set<Signature> untracked = new HashSet<>(open.keySet());
+    untracked.removeIf(landing::isTracked);
+    suspects.stream().filter(untracked::contains).forEach(this::end);
+    if (!closed) {
+      CompletableFuture.delayedExecutor(SWEEP_INTERVAL_SECONDS, TimeUnit.SECONDS)
+          .execute(() -> sweep(untracked));
+    }
   }
 
   /// The RPC client, for blockhashes, balances and other queries.
@@ -190,6 +228,7 @@ public final class ClusterSender implements AutoCloseable {
   /// Closes the client. Pending transactions complete with [Stage#ENDED].
   @Override
   public void close() {
+    closed = true;
     landing.close();
     rpc.client().close();
     open.keySet().forEach(this::end);

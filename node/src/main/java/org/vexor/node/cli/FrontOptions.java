@@ -3,6 +3,7 @@ package org.vexor.node.cli;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.vexor.runtime.sending.SendingService;
 import org.vexor.serve.front.RpcProxyService;
 import picocli.CommandLine.Option;
 
@@ -16,7 +17,7 @@ final class FrontOptions {
   private @Nullable String bind;
 
   /// The RPC proxy, if it is configured.
-  Optional<RpcProxyService> service(ClusterOptions cluster, RpcProxyService.Routes routes)
+  Optional<RpcProxyService> service(ClusterOptions cluster, SendingService.Routes routes)
       throws UserException {
     if (bind == null) {
       return Optional.empty();

@@ -128,7 +128,7 @@ final class LandingOptions {
     return RpcUrls.client(urls(), TIMEOUT);
   }
 
-  private LandingRules rules() throws UserException {
+  LandingRules rules() throws UserException {
     FanOut fanOut = FanOut.DEFAULT.withLeaders(leaders(FanOut.DEFAULT.leaders()));
     try {
       return new LandingRules(fanOut, strictKeys, commitment);
@@ -237,7 +237,7 @@ final class LandingOptions {
       throws UserException {
     Landing landing = open(rpc, link, way, identity, listener, troubleLines);
     try {
-      landing.hearSlots(webSocket == null ? url().webSocket() : URI.create(webSocket));
+      landing.subscribeSlots(webSocket == null ? url().webSocket() : URI.create(webSocket));
     } catch (IllegalArgumentException e) {
       landing.close();
       throw new UserException("--ws: " + e.getMessage(), e);

@@ -105,11 +105,12 @@ final class MonitoringService implements Service {
               metrics.add(gossip.node());
               feed.add("gossip", 20, () -> GossipJson.of(gossip.node().contacts()));
             });
-    rpc.flatMap(RpcProxyService::front)
+    rpc.flatMap(RpcProxyService::refusals).ifPresent(metrics::add);
+    rpc.flatMap(RpcProxyService::transactions)
         .ifPresent(
-            front -> {
-              metrics.add(front.transactions());
-              feed.add("transactions", 2, () -> TransactionsJson.of(front.transactions()));
+            history -> {
+              metrics.add(history);
+              feed.add("transactions", 2, () -> TransactionsJson.of(history));
             });
     proxy.use().ifPresent(use -> feed.add("routes", 2, () -> RoutesJson.of(use.decisions())));
     return new Watched(feed, metrics, node::obstacle);

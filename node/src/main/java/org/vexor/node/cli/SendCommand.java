@@ -19,6 +19,7 @@ import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.landing.Landing;
+import org.vexor.tpu.landing.LandingRules;
 import org.vexor.tpu.send.Submission;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -149,20 +150,25 @@ final class SendCommand implements Callable<Integer> {
       throws UserException, RpcException {
     List<Signature> signatures = signatures(views);
     Map<Signature, SignatureStatus> before = landedBefore(rpc, signatures);
-    before.forEach(landing::landedBefore);
+    LandingRules rules = cluster.rules();
     // Whoever signed them knows how old they are; the longest life is what they get.
     long last = new TransferCommand.Blockhashes(rpc).current().lastValidSlot();
     for (int i = 0; i < views.size(); i++) {
       Signature signature = signatures.get(i);
-      if (!before.containsKey(signature)) {
+      SignatureStatus status = before.get(signature);
+      if (status == null) {
         cluster.preflight(rpc, views.get(i).bytes());
+      }
+      if (status != null && rules.isSatisfiedBy(status.commitment())) {
+        landing.landedBefore(signature, status);
+      } else {
         landing.submit(signature, views.get(i).bytes(), last);
       }
     }
     while (landing.open() > 0) {
       LockSupport.parkNanos(LOOK_NS);
     }
-    LandingReport report = new LandingReport(landing.history(), signatures, landing::wasBefore);
+    LandingReport report = new LandingReport(landing, signatures, rules);
     report(report, signatures, out);
     return report.isGood() ? 0 : 1;
   }

@@ -185,11 +185,11 @@ final class TransferCommand implements Callable<Integer>, Validated {
         List.of(from));
   }
 
-  private int report(Landing landing, List<Signature> signatures, PrintWriter out) {
+  private int report(Landing landing, List<Signature> signatures, PrintWriter out) throws UserException {
     while (landing.open() > 0) {
       LockSupport.parkNanos(LOOK_NS);
     }
-    LandingReport report = new LandingReport(landing.history(), signatures);
+    LandingReport report = new LandingReport(landing, signatures, cluster.rules());
     if (json) {
       report.json(out);
     } else {

@@ -3,13 +3,14 @@ package org.vexor.node.localnet;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.localnet.Localnet;
 import org.vexor.localnet.chain.ChainView;
@@ -21,6 +22,7 @@ import org.vexor.serve.rpc.RpcSource;
 import org.vexor.serve.rpc.SeenTransaction;
 import org.vexor.serve.rpc.SlotTold;
 import org.vexor.serve.rpc.Submitted;
+import org.vexor.serve.rpc.Subscribers;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
@@ -199,16 +201,21 @@ public final class LocalnetRpc implements RpcSource {
   }
 
   @Override
-  public void onChange(Consumer<SlotTold> listener) {
-    view.onBlock(block -> tell(listener));
-    view.onFinal(() -> tell(listener));
+  public void attach(Subscribers subscribers) {
+    view.onBlock(_ -> publish(subscribers));
+    view.onFinal(() -> publish(subscribers));
   }
 
-  /// Blocks and votes come by several threads.
-  private void tell(Consumer<SlotTold> listener) {
-    synchronized (listener) {
+  /// Synchronized because blocks and votes arrive on several threads.
+  private void publish(Subscribers subscribers) {
+    synchronized (subscribers) {
       RecentBlocks.Block latest = view.blocks().latest();
-      listener.accept(new SlotTold(latest.slot(), latest.parent(), view.rootedSlot()));
+      subscribers.onSlot(new SlotTold(latest.slot(), latest.parent(), view.rootedSlot()));
+      try {
+        subscribers.pollSignatures();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e); // unreachable: the statuses are in memory
+      }
     }
   }
 }

@@ -97,7 +97,7 @@ final class LandingTest {
         assertEquals(
             localnet.view().slotOf(signature).orElseThrow(), story.seen().orElseThrow().slot());
       }
-      LandingReport report = new LandingReport(landing.history(), signatures);
+      LandingReport report = new LandingReport(landing, signatures, LandingRules.DEFAULT);
       assertTrue(report.isGood());
       assertTrue(text(report).startsWith("20 transactions: 20 landed"), text(report));
       assertTrue(landing.slotsHeard() > 0);
@@ -109,7 +109,7 @@ final class LandingTest {
     try (Landing landing = landing()) {
       landing.landedBefore(landed, rpc.signatureStatuses(List.of(landed)).getFirst().orElseThrow());
       LandingReport report =
-          new LandingReport(landing.history(), List.of(landed, landed), landing::wasBefore);
+          new LandingReport(landing, List.of(landed, landed), LandingRules.DEFAULT);
       assertTrue(report.isGood());
       assertTrue(text(report).contains("2 duplicates not sent"), text(report));
     }

@@ -3,22 +3,26 @@ package org.vexor.serve.front;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.vexor.runtime.NodeContext;
+import org.vexor.runtime.sending.SendingService;
+import org.vexor.runtime.supervisor.Worker;
 import org.vexor.serve.rpc.Commitment;
 import org.vexor.serve.rpc.RpcNode;
 import org.vexor.serve.rpc.RpcSource;
 import org.vexor.serve.rpc.SeenTransaction;
 import org.vexor.serve.rpc.SlotTold;
 import org.vexor.serve.rpc.Submitted;
+import org.vexor.serve.rpc.Subscribers;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
@@ -27,133 +31,174 @@ import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.LatestBlockhash;
 import org.vexor.solana.rpc.RankMapRpc;
 import org.vexor.solana.rpc.RpcException;
+import org.vexor.solana.rpc.RpcResponse;
 import org.vexor.solana.rpc.SignatureStatus;
-import org.vexor.tpu.landing.Landing;
+import org.vexor.tpu.landing.SendTransactionService;
 import org.vexor.tpu.leader.SlotEstimate;
 import org.vexor.tpu.send.SendRequest;
 import org.vexor.tpu.send.Submission;
-import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// A running node, as JSON-RPC asks it. A thread of its own follows what is waited for.
-public final class FrontSource implements RpcSource, AutoCloseable {
-  /// The life of a blockhash in blocks, and a tenth for slots without one.
-  private static final long LIFE_SLOTS = 165;
+/// Answers JSON-RPC from a running node and its upstream RPC node. Execution results come only from
+/// upstream; the node's own blocks provide earlier slots and `receivedSignature` notifications.
+/// Thread-safe.
+final class FrontSource implements RpcSource, AutoCloseable {
+  /// The life of a blockhash in blocks, plus a tenth for skipped slots.
+  private static final long BLOCKHASH_LIFE_SLOTS = 165;
 
-  private static final int MOST_WAITING = 64;
+  /// After this many slots without a new complete block, the slot comes from upstream.
+  private static final long BLOCK_TIMEOUT_SLOTS = 6;
 
-  private final Wiring wiring;
-  private final StatusBook statuses;
-  private final UpstreamFeed feed;
-  private final Epochs epochs;
+  private static final System.Logger LOG = System.getLogger(FrontSource.class.getName());
+  private static final long IDLE_NS = 50_000_000;
+  private static final long ROOT_POLL_INTERVAL_NS = 1_000_000_000L;
+
+  private final NodeContext node;
+  private final SendingService sending;
+  private final SendTransactionService transactions;
+  private final Supplier<List<RpcNode>> nodes;
+  private final ClusterRpc rpc;
   private final RankMapRpc rankMaps;
-  private final BlockingQueue<SlotTold> finished = new LinkedBlockingQueue<>(MOST_WAITING);
-  private final Thread thread =
-      Thread.ofPlatform().name("vexor-front").daemon().unstarted(this::follow);
-  private volatile Consumer<SlotTold> listener = slot -> {};
-  private volatile boolean closed;
-  private long root;
-  private long nextRootPollNs = System.nanoTime();
+  private final UpstreamFeed feed;
 
-  /// What it stands on.
-  ///
-  /// @param rpc the node behind, for all that this one cannot know
-  /// @param landing sends transactions
-  /// @param blocks what our own turbine brought
-  /// @param leaders who leads
-  /// @param nodes who is there, this node included
-  /// @param identity of this node
-  public record Wiring(
-      ClusterRpc rpc,
-      Landing landing,
-      SeenBlocks blocks,
-      SlotLeaders leaders,
-      Supplier<List<RpcNode>> nodes,
-      Pubkey identity) {
-    private Wiring withRpc(ClusterRpc other) {
-      return new Wiring(other, landing, blocks, leaders, nodes, identity);
+  /// The highest processed slot given to a client, who may send it back as `minContextSlot`.
+  private final AtomicLong processedSlot = new AtomicLong(-1);
+
+  private volatile Optional<Subscribers> subscribers = Optional.empty();
+  private volatile OwnBlock newestBlock = new OwnBlock(-1, 0);
+  private volatile long upstreamRoot;
+  private long pollDueNs;
+  private long rootDueNs;
+  private long upstreamSlot = -1;
+
+  private record OwnBlock(long slot, long receivedNs) {}
+
+  FrontSource(NodeContext node, SendingService sending, Supplier<List<RpcNode>> nodes) {
+    this.node = node;
+    this.sending = sending;
+    this.nodes = nodes;
+    transactions = sending.transactions();
+    // An upstream rate limit is passed on to the client, instead of holding its request here.
+    rpc = new ClusterRpc(node.rpcClient().orElseThrow().withoutWaiting());
+    rankMaps = new RankMapRpc(rpc.client());
+    feed = new UpstreamFeed(rpc.client().address());
+    pollDueNs = nowNs();
+    rootDueNs = pollDueNs;
+    sending.onBlock(this::onBlock);
+  }
+
+  private long nowNs() {
+    return node.environment().nanoTime();
+  }
+
+  private void onBlock(long slot, long parentSlot, List<Signature> signatures) {
+    if (slot > newestBlock.slot() || !hasOwnBlocks()) {
+      newestBlock = new OwnBlock(slot, nowNs());
     }
+    subscribers.ifPresent(
+        all -> {
+          all.onSlot(new SlotTold(slot, parentSlot, root(slot)));
+          all.onReceived(slot, signatures);
+        });
   }
 
-  private FrontSource(Wiring wiring) throws RpcException {
-    epochs = wiring.rpc().epochs();
-    // Callers are told to wait, and do not occupy this node.
-    this.wiring = wiring.withRpc(new ClusterRpc(wiring.rpc().client().withoutWaiting()));
-    rankMaps = new RankMapRpc(this.wiring.rpc().client());
-    feed = new UpstreamFeed(wiring.rpc().client().address());
-    statuses =
-        new StatusBook(
-            wiring.blocks(),
-            wiring.rpc()::signatureStatuses,
-            wiring.landing()::slotNs,
-            System::nanoTime);
+  private boolean hasOwnBlocks() {
+    OwnBlock newest = newestBlock;
+    long nowNs = nowNs();
+    return newest.slot() >= 0
+        && nowNs - newest.receivedNs() < BLOCK_TIMEOUT_SLOTS * sending.clock().slotNs(nowNs);
   }
 
-  /// Starts its thread.
-  ///
-  /// @param wiring the caller's, closed after this
-  /// @throws RpcException when the node behind does not answer
-  public static FrontSource start(Wiring wiring) throws RpcException {
-    var source = new FrontSource(wiring);
-    source.thread.start();
-    return source;
+  private long root(long slot) {
+    return Math.min(slot, Math.max(upstreamRoot, sending.finalizedSlot().orElse(0)));
   }
 
-  /// A whole block of our own turbine; from the thread that receives them.
-  public void finished(BlockSummary block) {
-    boolean _ =
-        finished.offer(new SlotTold(block.slot(), block.parentSlot().orElse(block.slot()), 0));
+  /// The worker that polls upstream for the subscriptions, once per slot.
+  Worker worker() {
+    return Worker.parking(
+            Worker.agent("rpc-subscriptions", this::poll), () -> LockSupport.parkNanos(IDLE_NS))
+        .with(Worker.Policy.BLOCKING);
   }
 
-  private void follow() {
+  private int poll() {
+    long nowNs = nowNs();
+    Optional<Subscribers> all = subscribers;
+    if (nowNs - pollDueNs < 0 || all.isEmpty()) {
+      return 0;
+    }
+    pollDueNs = nowNs + sending.clock().slotNs(nowNs);
     try {
-      while (!closed) {
-        SlotTold next = finished.poll(wiring.landing().slotNs(), TimeUnit.NANOSECONDS);
-        statuses.follow();
-        if (next != null) {
-          listener.accept(new SlotTold(next.slot(), next.parent(), root(next.slot())));
-        }
+      all.get().pollSignatures();
+      if (all.get().wantSlots()) {
+        pollSlots(all.get(), nowNs);
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    } catch (IOException e) {
+      // Repeated in the next slot. getHealth and the status report an upstream outage.
+      LOG.log(System.Logger.Level.DEBUG, "cannot poll for subscriptions: {0}", e.getMessage());
     }
+    return 0;
   }
 
-  /// The upstream node's finalized slot, polled at most once a second; 0 until it has responded.
-  private long root(long of) {
-    long nowNs = System.nanoTime();
-    if (nowNs - nextRootPollNs >= 0) {
-      nextRootPollNs = nowNs + TimeUnit.SECONDS.toNanos(1);
-      try {
-        root = wiring.rpc().slot(Commitment.FINALIZED.text());
-      } catch (RpcException e) {
-        // The last root is still final; the client's status row reports the outage.
+  private void pollSlots(Subscribers all, long nowNs) throws RpcException {
+    if (!hasOwnBlocks()) {
+      long previous = Math.max(upstreamSlot, newestBlock.slot());
+      upstreamSlot = rpc.slot();
+      if (upstreamSlot > previous && previous >= 0) {
+        all.onSlot(new SlotTold(upstreamSlot, previous, root(upstreamSlot)));
       }
     }
-    return Math.min(of, root);
+    if (nowNs - rootDueNs >= 0) {
+      rootDueNs = nowNs + ROOT_POLL_INTERVAL_NS;
+      upstreamRoot = rpc.slot(Commitment.FINALIZED.text());
+    }
   }
 
   @Override
   public OptionalLong slot(Commitment commitment) throws IOException {
-    OptionalLong own = wiring.blocks().newest();
-    return commitment == Commitment.PROCESSED && own.isPresent()
-        ? own
-        : OptionalLong.of(wiring.rpc().slot(commitment.text()));
+    return slot(commitment, 0);
+  }
+
+  @Override
+  public OptionalLong slot(Commitment commitment, long wanted) throws IOException {
+    if (commitment == Commitment.PROCESSED) {
+      long own = Math.max(newestBlock.slot(), processedSlot.get());
+      return OptionalLong.of(
+          hasOwnBlocks() && own >= wanted
+              ? own
+              : Math.max(newestBlock.slot(), recordProcessed(rpc.slot())));
+    }
+    try {
+      return OptionalLong.of(rpc.slot(commitment.text()));
+    } catch (RpcException e) {
+      OptionalLong verified = sending.finalizedSlot();
+      if (commitment == Commitment.FINALIZED && verified.isPresent() && hasOwnBlocks()) {
+        return verified;
+      }
+      throw e;
+    }
+  }
+
+  private long recordProcessed(long slot) {
+    processedSlot.set(slot);
+    return slot;
   }
 
   @Override
   public OptionalLong blockHeight(Commitment commitment) throws IOException {
-    return OptionalLong.of(wiring.rpc().blockHeight(commitment.text()));
+    return OptionalLong.of(rpc.blockHeight(commitment.text()));
   }
 
   @Override
   public Optional<LatestBlockhash> latestBlockhash(Commitment commitment) throws IOException {
-    return Optional.of(wiring.rpc().latestBlockhash(commitment.text()));
+    LatestBlockhash latest = rpc.latestBlockhash(commitment.text());
+    transactions.onBlockhash(latest.slot(), latest.blockhash());
+    processedSlot.accumulateAndGet(latest.slot(), Math::max);
+    return Optional.of(latest);
   }
 
   @Override
   public Optional<Boolean> isBlockhashValid(Hash blockhash) throws IOException {
-    return Optional.of(wiring.rpc().isBlockhashValid(blockhash));
+    return Optional.of(rpc.isBlockhashValid(blockhash));
   }
 
   @Override
@@ -161,125 +206,120 @@ public final class FrontSource implements RpcSource, AutoCloseable {
     return submit(signature, transaction, OptionalInt.empty());
   }
 
-  /// Sent until a block that holds it is final, or it can no longer land.
   @Override
   public Submitted submit(Signature signature, byte[] transaction, OptionalInt retries) {
-    Optional<SlotEstimate> now = wiring.landing().plan().estimate();
+    Optional<SlotEstimate> now = sending.clock().estimate(nowNs());
     if (now.isEmpty()) {
       return new Submitted.Refused("the slot is not known yet");
     }
     Submission submission =
-        wiring
-            .landing()
-            .submit(
-                SendRequest.of(signature, transaction, now.get().latest() + LIFE_SLOTS)
-                    .withRetries(retries.orElse(SendRequest.ANY)));
+        transactions.submit(
+            SendRequest.of(signature, transaction, now.get().latest() + BLOCKHASH_LIFE_SLOTS)
+                .withRetries(retries.orElse(SendRequest.ANY)));
     return switch (submission) {
       case ACCEPTED, DUPLICATE -> new Submitted.Accepted();
-      case NO_TARGET ->
-          new Submitted.Refused("no leader is known: " + wiring.landing().plan().troubles());
+      case NO_TARGET -> new Submitted.Refused("no leader is known: " + transactions.plan().troubles());
       default -> new Submitted.Refused(submission.name());
     };
   }
 
   @Override
-  public Optional<SeenTransaction> seen(Signature signature) throws IOException {
-    return statuses.of(List.of(signature)).getFirst();
+  public Optional<SeenTransaction> seen(Signature signature) {
+    return transactions.cachedStatus(signature).map(FrontSource::seen);
   }
 
   @Override
-  public List<Optional<SeenTransaction>> seen(List<Signature> signatures) throws IOException {
-    return statuses.of(signatures);
-  }
-
-  /// What is not among the recent ones the node behind is asked for, history and all.
-  @Override
-  public List<Optional<SeenTransaction>> seenEver(List<Signature> signatures) throws IOException {
-    List<Optional<SeenTransaction>> seen = new ArrayList<>(seen(signatures));
-    List<Signature> unseen = new ArrayList<>(signatures);
-    unseen.removeIf(signature -> seen.get(signatures.indexOf(signature)).isPresent());
-    if (!unseen.isEmpty()) {
-      List<Optional<SignatureStatus>> statuses =
-          wiring.rpc().signatureStatuses(unseen, true).each();
-      for (int i = 0; i < unseen.size(); i++) {
-        int place = signatures.indexOf(unseen.get(i));
-        seen.set(place, statuses.get(i).map(StatusBook::seen));
-      }
+  public Statuses statuses(List<Signature> signatures, boolean searchHistory) throws IOException {
+    if (signatures.isEmpty()) {
+      return RpcSource.super.statuses(signatures, searchHistory);
     }
-    return seen;
+    ClusterRpc.Statuses statuses = transactions.statuses(signatures, searchHistory);
+    return new Statuses(
+        statuses.slot(), statuses.each().stream().map(each -> each.map(FrontSource::seen)).toList());
+  }
+
+  private static SeenTransaction seen(SignatureStatus status) {
+    return new SeenTransaction(
+        status.slot(),
+        Commitment.of(status.commitment()).orElse(Commitment.PROCESSED),
+        status.confirmations(),
+        status.error());
   }
 
   @Override
   public Optional<Runnable> subscribe(
-      String method, JsonNode params, BiConsumer<String, JsonNode> told) throws IOException {
-    return Optional.of(feed.subscribe(method, params, told));
+      String method, JsonNode params, BiConsumer<String, JsonNode> listener) throws IOException {
+    return Optional.of(feed.subscribe(method, params, listener));
   }
 
   @Override
   public Optional<JsonNode> elsewhere(String method, JsonNode params) throws IOException {
+    return Optional.of(
+        isRankMap(method) ? rankMaps.call(array(params)) : rpc.client().call(method, array(params)));
+  }
+
+  @Override
+  public Optional<RpcResponse> forward(String method, JsonNode params, JsonNode id)
+      throws IOException {
+    return isRankMap(method)
+        ? RpcSource.super.forward(method, params, id)
+        : Optional.of(rpc.client().forward(method, params, id));
+  }
+
+  private static boolean isRankMap(String method) {
+    return method.equals(RankMapRpc.METHOD) || method.equals(RankMapRpc.LEGACY_METHOD);
+  }
+
+  private static Object[] array(JsonNode params) {
     List<JsonNode> each = new ArrayList<>();
     params.forEach(each::add);
-    if (method.equals(RankMapRpc.METHOD) || method.equals(RankMapRpc.LEGACY_METHOD)) {
-      return Optional.of(rankMaps.call(each.toArray()));
-    }
-    return Optional.of(wiring.rpc().client().call(method, each.toArray()));
+    return each.toArray();
   }
 
   @Override
   public List<Pubkey> leaders(long firstSlot, int count) {
+    SlotLeaders schedule = node.leaders().orElseThrow();
     byte[] key = new byte[Pubkey.LENGTH];
+    Map<Pubkey, Pubkey> distinct = new HashMap<>(); // an epoch has 432,000 slots
     List<Pubkey> leaders = new ArrayList<>();
-    for (long slot = firstSlot; slot < firstSlot + count; slot++) {
-      if (!wiring.leaders().leader(slot, key)) {
-        break;
-      }
-      leaders.add(Pubkey.of(key));
+    for (long slot = firstSlot; slot < firstSlot + count && schedule.leader(slot, key); slot++) {
+      leaders.add(distinct.computeIfAbsent(Pubkey.of(key), leader -> leader));
     }
     return leaders;
   }
 
   @Override
   public List<RpcNode> nodes() {
-    return wiring.nodes().get();
+    return nodes.get();
   }
 
   @Override
   public Optional<String> trouble() {
-    return wiring
-        .landing()
-        .rpcTrouble()
-        .or(
-            () ->
-                wiring.landing().plan().targets().isEmpty()
-                    ? Optional.of("no leader is known")
-                    : Optional.empty());
+    return sending.problem();
   }
 
   @Override
   public Pubkey identity() {
-    return wiring.identity();
+    return node.identity().publicKey();
   }
 
   @Override
   public Optional<Hash> genesis() throws IOException {
-    return Optional.of(wiring.rpc().genesisHash());
+    return Optional.of(rpc.genesisHash());
   }
 
   @Override
   public Epochs epochs() {
-    return epochs;
+    return node.epochs().orElseThrow().epochs();
   }
 
   @Override
-  public void onChange(Consumer<SlotTold> to) {
-    listener = to;
+  public void attach(Subscribers value) {
+    subscribers = Optional.of(value);
   }
 
-  /// Ends the thread.
   @Override
   public void close() {
-    closed = true;
     feed.close();
-    thread.interrupt();
   }
 }

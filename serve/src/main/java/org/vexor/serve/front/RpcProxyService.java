@@ -5,48 +5,45 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import org.vexor.packet.Endpoint;
-import org.vexor.packet.PortException;
-import org.vexor.quic.PortLoops;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
 import org.vexor.runtime.cluster.Membership;
-import org.vexor.runtime.route.Egress;
+import org.vexor.runtime.sending.SendingService;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
-import org.vexor.runtime.supervisor.NodeFailure;
-import org.vexor.solana.rpc.RpcException;
-import org.vexor.tpu.send.LeaderPaths;
+import org.vexor.serve.http.Refusals;
+import org.vexor.serve.rpc.RpcServer;
+import org.vexor.tpu.history.TransactionHistory;
 
-/// Serves JSON-RPC from a running node: sends transactions to the leaders, and forwards what the
-/// node cannot answer.
+/// Serves JSON-RPC from a running node: transactions go to its [SendingService], and what the node
+/// cannot answer is forwarded to the upstream RPC node.
 public final class RpcProxyService implements Service {
-  /// Supplies the routes to leaders, which may wait for a MASQUE proxy.
-  public interface Routes {
-    Egress get() throws ConfigException;
-  }
-
   private final InetSocketAddress address;
   private final String version;
-  private final Routes routes;
-  private final NodeFeed feed = new NodeFeed();
-  private Optional<NodeFront> front = Optional.empty();
+  private final SendingService sending;
+  private Optional<FrontSource> source = Optional.empty();
+  private volatile Optional<RpcServer> server = Optional.empty();
 
-  public RpcProxyService(InetSocketAddress address, String version, Routes routes) {
+  public RpcProxyService(InetSocketAddress address, String version, SendingService.Routes routes) {
+    this(address, version, SendingService.overQuic(routes));
+  }
+
+  /// @param sending prepared, started and closed with this service
+  RpcProxyService(InetSocketAddress address, String version, SendingService sending) {
     this.address = address;
     this.version = version;
-    this.routes = routes;
+    this.sending = sending;
   }
 
   @Override
-  public void prepare(NodeContext node) {
-    node.subscribe().transactions(feed.visitor());
-    node.subscribe().blocks(feed);
+  public void prepare(NodeContext node) throws ConfigException {
+    sending.prepare(node);
   }
 
   @Override
   public void start(NodeContext node) throws ConfigException {
+    sending.start(node);
     Membership gossip = node.membership().orElseThrow();
-    feed.connect(() -> gossip.node().contacts(), gossip::mayContact, node.receiver()::newestSlot);
     var nodes =
         new GossipNodes(
             node.identity().publicKey(),
@@ -54,30 +51,18 @@ public final class RpcProxyService implements Service {
             version,
             node.shredVersion(),
             () -> gossip.node().contacts());
-    Egress egress = routes.get();
+    var opened = new FrontSource(node, sending, nodes);
+    source = Optional.of(opened);
+    RpcServer started;
     try {
-      front =
-          Optional.of(
-              NodeFront.open(
-                  node.rpcClient().orElseThrow(),
-                  new NodeFront.Plan(
-                      address,
-                      loops ->
-                          node.openDynamicPort(
-                              "TPU client", port -> bind(node, egress, loops, port)),
-                      node.identity(),
-                      feed,
-                      node.epochs().orElseThrow().leaders(),
-                      nodes,
-                      version,
-                      node.log().named("rpc")::info)));
-    } catch (RpcException e) {
-      throw new NodeFailure("cannot start the RPC proxy: " + e.getMessage(), null); // transient
-    } catch (IOException | IllegalStateException e) {
+      started = RpcServer.start(opened, address, version);
+    } catch (IOException e) {
       throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
-    node.supervisor().watch("rpc", front.get().executor());
-    Endpoint at = Endpoint.of(front.get().address());
+    server = Optional.of(started);
+    node.supervisor().add(opened.worker());
+    node.supervisor().watch("rpc", started.executor());
+    Endpoint at = Endpoint.of(started.address());
     node.log()
         .named("rpc")
         .info(
@@ -85,27 +70,30 @@ public final class RpcProxyService implements Service {
                 .formatted(at, at.withPort(at.port() + (address.getPort() == 0 ? 0 : 1))));
   }
 
-  private static LeaderPaths bind(NodeContext node, Egress egress, PortLoops loops, int port) {
-    InetSocketAddress local = node.bindAddress().withPort(port).toSocketAddress();
-    try {
-      return egress.leaders(loops, local, 1, node.identity()).paths();
-    } catch (IllegalStateException e) {
-      throw new PortException(String.valueOf(e.getMessage()), e);
-    }
+  /// The history of sent transactions; empty before the start.
+  public Optional<TransactionHistory> transactions() {
+    return server.map(_ -> sending.transactions().history());
   }
 
-  /// The running proxy, once started.
-  public Optional<NodeFront> front() {
-    return front;
+  /// The counters of refused requests; empty before the start.
+  public Optional<Refusals> refusals() {
+    return server.map(RpcServer::refusals);
+  }
+
+  /// The bound address; empty before the start.
+  Optional<InetSocketAddress> address() {
+    return server.map(RpcServer::address);
   }
 
   @Override
   public List<ComponentStatus> status() {
-    return front.map(NodeFront::status).orElse(List.of());
+    return sending.status();
   }
 
   @Override
   public void close() {
-    front.ifPresent(NodeFront::close);
+    server.ifPresent(RpcServer::close);
+    source.ifPresent(FrontSource::close);
+    sending.close();
   }
 }

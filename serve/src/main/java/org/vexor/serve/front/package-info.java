@@ -1,14 +1,13 @@
-/// What a running node tells wallets and SDKs by JSON-RPC, and does for them.
+/// The JSON-RPC proxy of a running node, for wallets and SDKs.
 ///
 /// ```
-/// sendTransaction ──▶ Landing ──▶ the leaders, by QUIC
-/// getSignatureStatuses ──▶ StatusBook ◀── SeenBlocks ◀── blocks of our own turbine
-///                             └─ asks the node behind: how far the cluster agreed, and errors
-/// leaders, nodes ◀── schedule, gossip          all else ◀── the node behind (--rpc)
+/// sendTransaction, signature statuses ─▶ SendingService ─▶ leaders; statuses from upstream
+/// slots, leaders, cluster nodes ◀─ the node's blocks, schedule and gossip
+/// other methods and subscriptions ◀─ the upstream RPC node (--rpc)
 /// ```
 ///
-/// Invariants: what is not known here is asked, never made up; a block alone makes a transaction
-/// `processed` and no more; all tables are bounded. Entry type: [FrontSource].
+/// An execution result is reported only if the upstream node has reported it. Entry type:
+/// [RpcProxyService].
 @NullMarked
 package org.vexor.serve.front;
 

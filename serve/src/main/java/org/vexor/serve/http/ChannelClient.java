@@ -1,30 +1,24 @@
 package org.vexor.serve.http;
 
 import io.netty.channel.Channel;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
-/// Writes to a connection, and cuts off who does not read.
+/// Writes text messages to a connection, within its [BufferBudget].
 final class ChannelClient implements SocketClient {
-  private static final int MOST_WAITING = 1_024;
-
   private final Channel channel;
-  private final Function<String, Object> message;
-  private final AtomicInteger waiting = new AtomicInteger();
+  private final BufferBudget.Account account;
+  private final Function<String, Object> encoder;
 
-  /// @param message makes of a text what the connection's codec takes
-  ChannelClient(Channel channel, Function<String, Object> message) {
+  /// @param encoder wraps a text for the connection's codec
+  ChannelClient(Channel channel, BufferBudget.Account account, Function<String, Object> encoder) {
     this.channel = channel;
-    this.message = message;
+    this.account = account;
+    this.encoder = encoder;
   }
 
   @Override
   public void send(String text) {
-    if (waiting.incrementAndGet() > MOST_WAITING) {
-      close();
-      return;
-    }
-    var _ = channel.writeAndFlush(message.apply(text)).addListener(_ -> waiting.decrementAndGet());
+    var _ = account.write(text.length(), () -> encoder.apply(text));
   }
 
   @Override

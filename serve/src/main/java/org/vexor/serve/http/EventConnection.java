@@ -18,9 +18,11 @@ import org.jspecify.annotations.Nullable;
 final class EventConnection extends ChannelInboundHandlerAdapter {
   private final HttpCall call;
   private final EventSource source;
+  private final BufferBudget.Account account;
   private @Nullable SocketClient reader;
 
-  EventConnection(HttpCall call, EventSource source) {
+  EventConnection(HttpCall call, EventSource source, BufferBudget.Account account) {
+    this.account = account;
     this.call = call;
     this.source = source;
   }
@@ -38,6 +40,7 @@ final class EventConnection extends ChannelInboundHandlerAdapter {
     reader =
         new ChannelClient(
             context.channel(),
+            account,
             text -> new DefaultHttpContent(ByteBufUtil.writeUtf8(context.alloc(), text)));
     source.joined(call, reader);
   }

@@ -1,8 +1,10 @@
 package org.vexor.serve.http;
 
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /// What is answered to a request. Immutable: one may answer many.
 public final class HttpAnswer {
@@ -17,8 +19,15 @@ public final class HttpAnswer {
   private final int status;
   private final Map<String, String> headers;
   private final byte[] body;
+  private final Optional<InputStream> stream;
 
   private HttpAnswer(int status, Map<String, String> headers, byte[] body) {
+    this(status, headers, body, Optional.empty());
+  }
+
+  private HttpAnswer(
+      int status, Map<String, String> headers, byte[] body, Optional<InputStream> stream) {
+    this.stream = stream;
     this.status = status;
     this.headers = headers;
     this.body = body;
@@ -39,16 +48,22 @@ public final class HttpAnswer {
     return new HttpAnswer(200, Map.of("Content-Type", type), body);
   }
 
+  /// A body of unknown length, which is read as fast as the client takes it and then closed. Only a
+  /// [Responder] may return it, and only once.
+  public static HttpAnswer streamed(String type, InputStream body) {
+    return new HttpAnswer(200, Map.of("Content-Type", type), new byte[0], Optional.of(body));
+  }
+
   /// The same with another status.
   public HttpAnswer withStatus(int other) {
-    return new HttpAnswer(other, headers, body);
+    return new HttpAnswer(other, headers, body, stream);
   }
 
   /// The same with one more header.
   public HttpAnswer with(String name, String value) {
     var more = new LinkedHashMap<>(headers);
     more.put(name, value);
-    return new HttpAnswer(status, more, body);
+    return new HttpAnswer(status, more, body, stream);
   }
 
   int status() {
@@ -58,6 +73,10 @@ public final class HttpAnswer {
   /// Besides the one that says how long it is.
   Map<String, String> headers() {
     return headers;
+  }
+
+  Optional<InputStream> stream() {
+    return stream;
   }
 
   byte[] body() {

@@ -1,30 +1,45 @@
 package org.vexor.serve.http;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.websocketx.WebSocketFrameAggregator;
 import io.netty.handler.codec.http.websocketx.WebSocketServerProtocolConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketServerProtocolHandler;
+import io.netty.handler.timeout.IdleStateHandler;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.Optional;
-import java.util.logging.Level;
-import java.util.logging.Logger;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
-/// Takes the requests of a connection one by one; a WebSocket or a reader of events takes it over.
+/// Handles the requests of a connection one at a time, until a WebSocket or an event stream takes
+/// it over.
 final class HttpConnection extends SerialHandler {
-  private static final Logger LOG = Logger.getLogger(HttpConnection.class.getName());
+  private static final System.Logger LOG = System.getLogger(HttpConnection.class.getName());
+  private static final int CHUNK_BYTES = 32 << 10;
 
   private final HttpSite site;
+  private final HttpLimits limits;
+  private final BufferBudget.Account account;
 
-  HttpConnection(HttpSite site) {
+  HttpConnection(HttpSite site, HttpLimits limits, BufferBudget.Account account) {
     this.site = site;
+    this.limits = limits;
+    this.account = account;
   }
 
   @Override
@@ -34,8 +49,11 @@ final class HttpConnection extends SerialHandler {
       return;
     }
     if (request.decoderResult().isFailure()) {
-      send(context, HttpAnswer.empty(400), false);
-      var _ = context.close();
+      var _ =
+          context
+              .writeAndFlush(
+                  HttpLimits.rejectUndecodable(request.decoderResult().cause(), site.refusals()))
+              .addListener(ChannelFutureListener.CLOSE);
       return;
     }
     var call =
@@ -46,8 +64,7 @@ final class HttpConnection extends SerialHandler {
             ByteBufUtil.getBytes(request.content()));
     Optional<HttpAnswer> refusal = site.refusal(call);
     if (refusal.isPresent()) {
-      send(context, refusal.get(), call.method().equals("HEAD"));
-      done(context);
+      send(context, refusal.get(), call);
       return;
     }
     boolean upgrades =
@@ -58,40 +75,103 @@ final class HttpConnection extends SerialHandler {
     Optional<EventSource> events =
         call.method().equals("GET") ? site.events(call.path()) : Optional.empty();
     if (socket.isPresent()) {
-      upgrade(context, request.retain(), new SocketConnection(call, socket.get()));
+      upgrade(
+          context,
+          request.retain(),
+          new SocketConnection(call, socket.get(), account, site.refusals()));
     } else if (events.isPresent()) {
-      var _ = context.pipeline().replace(this, "events", new EventConnection(call, events.get()));
-    } else {
-      Thread.ofVirtual().name("http").start(() -> answer(context, call));
+      var _ =
+          context
+              .pipeline()
+              .replace(this, "events", new EventConnection(call, events.get(), account));
+    } else if (account.charge(call.body().length)) {
+      boolean canChunk = !request.protocolVersion().equals(HttpVersion.HTTP_1_0);
+      Thread.ofVirtual().name("http").start(() -> respond(context, call, canChunk));
     }
   }
 
-  private void answer(ChannelHandlerContext context, HttpCall call) {
+  private void respond(ChannelHandlerContext context, HttpCall call, boolean canChunk) {
     HttpAnswer answer;
     try {
       answer = site.responder(call.method(), call.path()).answer(call);
     } catch (IOException | RuntimeException e) {
-      LOG.log(Level.WARNING, e, () -> "cannot handle " + call.method() + ' ' + call.path());
+      LOG.log(System.Logger.Level.WARNING, "cannot handle " + call.method() + ' ' + call.path(), e);
       answer = HttpAnswer.FAILED;
     }
-    send(context, answer, call.method().equals("HEAD"));
-    done(context);
-  }
-
-  private static void send(ChannelHandlerContext context, HttpAnswer answer, boolean headersOnly) {
-    var response =
-        new DefaultFullHttpResponse(
-            HttpVersion.HTTP_1_1,
-            HttpResponseStatus.valueOf(answer.status()),
-            headersOnly ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(answer.body()));
-    answer.headers().forEach(response.headers()::set);
-    if (answer.status() != HttpResponseStatus.NO_CONTENT.code()) {
-      response.headers().set(HttpHeaderNames.CONTENT_LENGTH, answer.body().length);
+    if (answer.stream().isPresent()) {
+      stream(context, answer, answer.stream().get(), canChunk);
+    } else {
+      send(context, answer, call);
     }
-    var _ = context.writeAndFlush(response);
+    account.release(call.body().length);
   }
 
-  /// From here on the library speaks: it checks the request, and answers pings.
+  /// The next request is read only when this response is written, which bounds pipelining.
+  private void send(ChannelHandlerContext context, HttpAnswer answer, HttpCall call) {
+    byte[] body = call.method().equals("HEAD") ? new byte[0] : answer.body();
+    Supplier<Object> response =
+        () -> {
+          var full =
+              new DefaultFullHttpResponse(
+                  HttpVersion.HTTP_1_1,
+                  HttpResponseStatus.valueOf(answer.status()),
+                  Unpooled.wrappedBuffer(body));
+          answer.headers().forEach(full.headers()::set);
+          if (answer.status() != HttpResponseStatus.NO_CONTENT.code()) {
+            full.headers().set(HttpHeaderNames.CONTENT_LENGTH, answer.body().length);
+          }
+          return full;
+        };
+    var _ = account.write(body.length, response).addListener(_ -> done(context));
+  }
+
+  /// Copies a body with one chunk in flight, so the client's pace reaches the source. On a failure
+  /// the connection is closed without the last chunk, which tells the client that data is missing.
+  private void stream(
+      ChannelHandlerContext context, HttpAnswer answer, InputStream body, boolean canChunk) {
+    var head =
+        new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()));
+    answer.headers().forEach(head.headers()::set);
+    HttpUtil.setTransferEncodingChunked(head, canChunk);
+    boolean isComplete = false;
+    try (body) {
+      boolean isOpen = write(context, 0, head);
+      while (isOpen && !isComplete) {
+        byte[] chunk = new byte[CHUNK_BYTES];
+        int length = body.readNBytes(chunk, 0, chunk.length);
+        ByteBuf content = Unpooled.wrappedBuffer(chunk, 0, length);
+        boolean isLast = length < chunk.length;
+        isOpen =
+            write(
+                context,
+                length,
+                isLast ? new DefaultLastHttpContent(content) : new DefaultHttpContent(content));
+        isComplete = isOpen && isLast;
+      }
+    } catch (IOException e) {
+      LOG.log(System.Logger.Level.WARNING, "aborted a streamed response: " + e.getMessage());
+    } finally {
+      if (isComplete) {
+        done(context);
+      } else {
+        var _ = context.close();
+      }
+    }
+  }
+
+  private boolean write(ChannelHandlerContext context, int size, Object message) {
+    ChannelFuture written = account.write(size, () -> message);
+    if (!written.awaitUninterruptibly(limits.writeTimeout().toMillis())) {
+      site.refusals()
+          .disconnect(
+              context.channel(),
+              Refusals.Limit.WRITE_TIMEOUT,
+              "it has not read its response for " + limits.writeTimeout().toSeconds() + " s");
+    }
+    return written.isSuccess();
+  }
+
+  /// Netty's handler validates the handshake and responds to pings.
   private void upgrade(
       ChannelHandlerContext context, FullHttpRequest request, SocketConnection connection) {
     var config =
@@ -99,6 +179,14 @@ final class HttpConnection extends SerialHandler {
             .websocketPath(request.uri())
             .maxFramePayloadLength(connection.mostBytes())
             .build();
+    long pingIntervalMs = limits.idleTimeout().toMillis() / SocketConnection.PINGS_PER_TIMEOUT;
+    var _ =
+        context
+            .pipeline()
+            .replace(
+                IdleStateHandler.class,
+                "ping",
+                new IdleStateHandler(pingIntervalMs, 0, 0, TimeUnit.MILLISECONDS));
     context
         .pipeline()
         .addLast(

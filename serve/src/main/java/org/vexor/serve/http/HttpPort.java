@@ -11,8 +11,6 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.handler.codec.http.HttpObjectAggregator;
-import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -28,14 +26,7 @@ import org.vexor.quic.tls.TcpTlsContext;
 /// Serves a site by HTTP/1.1 at one or more addresses, on one thread and as many virtual ones as
 /// there are requests.
 public final class HttpPort implements AutoCloseable {
-  /// A full batch of full transactions fits.
-  public static final int MOST_REQUEST_BYTES = 1 << 20;
-
-  private static final int MOST_CONNECTIONS = 4_096;
-  private static final int WAITING_CONNECTIONS = 512;
-
-  /// SDKs ping their WebSockets every five seconds or so.
-  private static final int IDLE_SECONDS = 120;
+  private static final int ACCEPT_BACKLOG = 512;
 
   private final EventLoopGroup thread =
       new MultiThreadIoEventLoopGroup(
@@ -43,10 +34,14 @@ public final class HttpPort implements AutoCloseable {
   private final ChannelGroup connections = new DefaultChannelGroup(thread.next());
   private final List<Channel> listeners = new ArrayList<>();
   private final HttpSite site;
+  private final HttpLimits limits;
+  private final BufferBudget budget;
 
   private final Optional<TcpTlsContext> tls;
 
-  private HttpPort(HttpSite site, Optional<TcpTlsContext> tls) {
+  private HttpPort(HttpSite site, Optional<TcpTlsContext> tls, HttpLimits limits) {
+    this.limits = limits;
+    budget = new BufferBudget(limits, site.refusals());
     this.tls = tls;
     this.site = site;
   }
@@ -62,7 +57,13 @@ public final class HttpPort implements AutoCloseable {
   /// Starts to serve, over TLS if a context is given.
   public static HttpPort start(
       HttpSite site, Optional<TcpTlsContext> tls, InetSocketAddress... binds) throws IOException {
-    var port = new HttpPort(site, tls);
+    return start(site, tls, HttpLimits.DEFAULT, binds);
+  }
+
+  static HttpPort start(
+      HttpSite site, Optional<TcpTlsContext> tls, HttpLimits limits, InetSocketAddress... binds)
+      throws IOException {
+    var port = new HttpPort(site, tls, limits);
     for (InetSocketAddress bind : binds) {
       ChannelFuture bound = port.bind(bind);
       if (!bound.isSuccess()) {
@@ -82,7 +83,7 @@ public final class HttpPort implements AutoCloseable {
     return new ServerBootstrap()
         .group(thread)
         .channel(NioServerSocketChannel.class)
-        .option(ChannelOption.SO_BACKLOG, WAITING_CONNECTIONS)
+        .option(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG)
         .childHandler(
             new ChannelInitializer<>() {
               @Override
@@ -95,21 +96,30 @@ public final class HttpPort implements AutoCloseable {
   }
 
   private void accept(Channel connection) {
-    if (connections.size() >= MOST_CONNECTIONS) {
+    int excess = connections.size() + 1 - limits.connections();
+    if (excess > 0) {
+      site.refusals().add(Refusals.Limit.CONNECTIONS);
+    }
+    if (excess > ExcessConnection.MAX) {
       var _ = connection.close();
       return;
     }
     boolean _ = connections.add(connection);
     tls.ifPresent(context -> connection.pipeline().addLast(context.accept(connection.alloc())));
+    if (excess > 0) {
+      connection.pipeline().addLast(HttpLimits.codec(), new ExcessConnection(limits.connections()));
+      return;
+    }
+    BufferBudget.Account account = budget.open(connection);
     connection
         .pipeline()
         .addLast(
-            new IdleStateHandler(0, 0, IDLE_SECONDS),
-            new HttpServerCodec(),
-            new RequestDeadline(),
+            new IdleStateHandler(true, 0, 0, limits.idleTimeout().toMillis(), TimeUnit.MILLISECONDS),
+            HttpLimits.codec(),
+            new RequestDeadline(site.refusals()),
             new HttpServerKeepAliveHandler(),
-            new HttpObjectAggregator(MOST_REQUEST_BYTES),
-            new HttpConnection(site));
+            new RequestAggregator(account, site.refusals()),
+            new HttpConnection(site, limits, account));
   }
 
   /// Where it listens first, with the port that the system chose for 0.

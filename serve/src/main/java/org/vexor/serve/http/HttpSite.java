@@ -12,6 +12,7 @@ public final class HttpSite {
   private final Map<String, SocketListener> sockets = new HashMap<>();
   private final Map<String, EventSource> events = new HashMap<>();
 
+  private final Refusals refusals = new Refusals();
   private Function<HttpCall, Optional<HttpAnswer>> guard = _ -> Optional.empty();
 
   /// Answers GET, and HEAD.
@@ -41,6 +42,11 @@ public final class HttpSite {
   public HttpSite guard(Function<HttpCall, Optional<HttpAnswer>> by) {
     guard = by;
     return this;
+  }
+
+  /// The counters of the port that serves this site.
+  public Refusals refusals() {
+    return refusals;
   }
 
   Optional<HttpAnswer> refusal(HttpCall call) {

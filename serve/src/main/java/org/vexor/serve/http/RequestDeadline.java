@@ -12,7 +12,12 @@ import org.jspecify.annotations.Nullable;
 final class RequestDeadline extends ChannelInboundHandlerAdapter {
   private static final int SECONDS = 30;
 
+  private final Refusals refusals;
   private @Nullable Future<?> deadline;
+
+  RequestDeadline(Refusals refusals) {
+    this.refusals = refusals;
+  }
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
@@ -40,6 +45,7 @@ final class RequestDeadline extends ChannelInboundHandlerAdapter {
     end();
     Runnable end =
         () -> {
+          refusals.add(Refusals.Limit.REQUEST_TIMEOUT);
           var _ = context.close();
         };
     deadline = context.executor().schedule(end, SECONDS, TimeUnit.SECONDS);

@@ -1,17 +1,31 @@
 package org.vexor.serve.http;
 
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.TooLongFrameException;
+import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
+import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.netty.handler.codec.http.websocketx.WebSocketServerProtocolHandler.HandshakeComplete;
+import io.netty.handler.timeout.IdleStateEvent;
 import org.jspecify.annotations.Nullable;
 
 /// A WebSocket: the next message is read when its listener is done with the last.
 final class SocketConnection extends SerialHandler {
+  /// The idle timeout in ping intervals.
+  static final int PINGS_PER_TIMEOUT = 4;
+
   private final HttpCall call;
   private final SocketListener listener;
+  private final BufferBudget.Account account;
+  private final Refusals refusals;
   private @Nullable SocketClient client;
+  private int idleIntervals;
 
-  SocketConnection(HttpCall call, SocketListener listener) {
+  SocketConnection(HttpCall call, SocketListener listener, BufferBudget.Account account, Refusals refusals) {
+    this.account = account;
+    this.refusals = refusals;
     this.call = call;
     this.listener = listener;
   }
@@ -23,10 +37,34 @@ final class SocketConnection extends SerialHandler {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof HandshakeComplete) {
-      client = new ChannelClient(context.channel(), TextWebSocketFrame::new);
+      client = new ChannelClient(context.channel(), account, TextWebSocketFrame::new);
       listener.joined(call, client);
+    } else if (event instanceof IdleStateEvent idle) {
+      idleIntervals = idle.isFirst() ? 1 : idleIntervals + 1;
+      if (idleIntervals < PINGS_PER_TIMEOUT) {
+        var _ = context.writeAndFlush(new PingWebSocketFrame()); // RFC 6455 §5.5.2
+      } else {
+        refusals.disconnect(
+            context.channel(), Refusals.Limit.PING_TIMEOUT, "it does not respond to WebSocket pings");
+      }
     }
-    super.userEventTriggered(context, event);
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    // For a single frame that is too long, the decoder has already sent a close frame.
+    if (cause instanceof TooLongFrameException) {
+      refusals.add(Refusals.Limit.MESSAGE_SIZE);
+      var _ =
+          context.writeAndFlush(
+              new CloseWebSocketFrame(
+                  WebSocketCloseStatus.MESSAGE_TOO_BIG,
+                  "the message exceeds the limit of " + mostBytes() + " bytes"));
+    } else if (cause instanceof CorruptedWebSocketFrameException corrupted
+        && corrupted.closeStatus().equals(WebSocketCloseStatus.MESSAGE_TOO_BIG)) {
+      refusals.add(Refusals.Limit.MESSAGE_SIZE);
+    }
+    super.exceptionCaught(context, cause);
   }
 
   @Override

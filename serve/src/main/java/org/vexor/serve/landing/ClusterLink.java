@@ -2,57 +2,75 @@ package org.vexor.serve.landing;
 
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.agrona.concurrent.AgentRunner;
 import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.CrdsData;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.packet.Endpoint;
-import org.vexor.packet.PortOptions;
+import org.vexor.packet.PacketEngine;
+import org.vexor.packet.PortException;
 import org.vexor.packet.select.PacketEngines;
+import org.vexor.packet.select.Selection;
+import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.NodeContext;
+import org.vexor.runtime.NodeEnvironment;
+import org.vexor.runtime.Service;
+import org.vexor.runtime.VexorNode;
+import org.vexor.runtime.cluster.ClusterConfig;
+import org.vexor.runtime.cluster.Entrypoints;
 import org.vexor.runtime.cluster.JoinPlan;
 import org.vexor.runtime.cluster.Membership;
+import org.vexor.runtime.finality.ChainLimits;
+import org.vexor.runtime.sending.GossipContacts;
+import org.vexor.runtime.sending.NodeFeed;
+import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.NodeLog;
-import org.vexor.runtime.tvu.IdleMode;
 import org.vexor.solana.Pubkey;
-import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.solana.transaction.Octets;
 import org.vexor.tpu.landing.ClusterFeed;
 import org.vexor.tpu.leader.LeaderContacts;
 import org.vexor.tpu.leader.PlannedLeader;
 import org.vexor.tpu.vote.VoteGossip;
-import org.vexor.turbine.block.AssemblerOptions;
-import org.vexor.turbine.block.BlockChecks;
-import org.vexor.turbine.fec.ShredSink;
-import org.vexor.turbine.tvu.ThreadingMode;
-import org.vexor.turbine.tvu.TvuReceiver;
-import org.vexor.turbine.verify.SlotLeaders;
 
-/// A client's own place in the cluster: gossip tells it who listens where, and, where a port for
-/// shreds was given, turbine brings it every block. Threads of its own; the methods are for any
-/// thread, [#start] and [#close] for one.
+/// A sender's own connection to the cluster: gossip for contacts and, if a TVU address is given, a
+/// [VexorNode] that receives blocks. Thread-safe, except for [#start] and [#close].
 public final class ClusterLink implements ClusterFeed {
-  /// The places that an owner's votes have in gossip (agave crds MAX_VOTES).
+  /// The number of votes per identity in gossip (Agave's `MAX_VOTES`).
   private static final int GOSSIP_VOTES = 12;
+
+  /// Kernel sockets, and no waiting for entrypoints: they have just responded.
+  private static final NodeEnvironment ENVIRONMENT =
+      new NodeEnvironment() {
+        @Override
+        public PacketEngine tvuEngine(Selection selection) {
+          return PacketEngines.local(selection.engine());
+        }
+
+        @Override
+        public void sleep(Duration duration) {
+          throw new PortException("the entrypoints have stopped responding", "check --entrypoint");
+        }
+      };
 
   private final JoinPlan plan;
   private final Optional<Endpoint> tvu;
   private final PrintWriter messages;
   private final GossipContacts contacts;
   private final GossipVoters voters = new GossipVoters();
+  private final NodeFeed feed = new NodeFeed();
   private volatile Optional<Membership> membership = Optional.empty();
-  private volatile Optional<TvuReceiver> receiver = Optional.empty();
-  private Optional<AgentRunner> runner = Optional.empty();
+  private volatile Optional<VexorNode> node = Optional.empty();
 
   /// Nothing is opened before [#start].
   ///
-  /// @param plan how to join; its identity must not run elsewhere, which would end the older one
-  /// @param tvu where shreds are to arrive; empty for a link that only listens to gossip
-  /// @param messages take the lines that say what was joined
+  /// @param plan its identity must not be running elsewhere, which would stop the older instance
+  /// @param tvu the address for shreds; empty to join gossip without advertising a TVU port
+  /// @param messages receives the joined identity and its addresses
   public ClusterLink(JoinPlan plan, Optional<Endpoint> tvu, PrintWriter messages) {
     this.plan = plan;
     this.tvu = tvu;
@@ -67,51 +85,65 @@ public final class ClusterLink implements ClusterFeed {
     return membership.filter(joined -> joined.mayContact(address)).isPresent();
   }
 
-  /// Opens the ports and joins.
+  /// Opens the ports and joins gossip.
   @Override
   public void start(SlotKeys leaders, CompleteBlocks blocks) {
-    tvu.ifPresent(bind -> receive(bind, leaders::leader, blocks));
-    Map<SocketKey, Endpoint> served =
-        receiver.map(open -> Map.of(SocketKey.TVU, open.port().localEndpoint())).orElse(Map.of());
-    membership =
-        Optional.of(
-            Membership.join(
-                plan,
-                served,
-                Map::of,
-                NodeLog.to(messages),
-                () -> {},
-                voters::heard)); // the line that says so is all that a client can do
+    if (tvu.isEmpty()) {
+      membership =
+          Optional.of(
+              Membership.join(
+                  plan, Map.of(), Map::of, NodeLog.to(messages), () -> {}, voters::heard));
+      return;
+    }
+    feed.start(leaders, blocks);
+    VexorNode started = startNode(tvu.get(), leaders);
+    node = Optional.of(started);
+    membership = started.context().membership();
+    var _ =
+        started
+            .termination()
+            .exceptionally(
+                failure -> {
+                  messages.println("no longer receiving blocks: " + failure.getMessage());
+                  return null;
+                });
+    messages.println("gossip joined as " + plan.identity().publicKey());
+    messages.println("  shred version " + plan.shredVersion());
+    membership
+        .orElseThrow()
+        .sockets()
+        .forEach((key, at) -> messages.println("  %-13s %s".formatted(key.text(), at)));
+    messages.flush();
   }
 
-  private void receive(Endpoint bind, SlotLeaders leaders, CompleteBlocks blocks) {
-    var sightings = new BlockSightings(blocks);
-    var engine = PacketEngines.local(TvuReceiver.engineOptions(ThreadingMode.SHARED));
+  private VexorNode startNode(Endpoint bind, SlotKeys leaders) {
+    var entrypoints = new Entrypoints(plan.entrypoints().stream().map(Endpoint::toString).toList());
     try {
-      TvuReceiver opened =
-          new TvuReceiver(
-              new TvuReceiver.Wiring(
-                  engine,
-                  PortOptions.bind(bind),
-                  plan.shredVersion(),
-                  leaders,
-                  new Ed25519Verifier(),
-                  AssemblerOptions.live(BlockChecks.NONE.withVisitor(sightings)),
-                  System::nanoTime,
-                  sightings,
-                  ShredSink.NONE));
-      receiver = Optional.of(opened);
-      AgentRunner running =
-          new AgentRunner(
-              IdleMode.SLEEP.forEngine(engine),
-              failure -> messages.println("turbine: " + failure),
-              null,
-              opened);
-      runner = Optional.of(running);
-      AgentRunner.startOnThread(running);
-    } catch (RuntimeException e) {
-      engine.close();
-      throw e;
+      return VexorNode.start(
+          NodeConfig.builder()
+              .environment(ENVIRONMENT)
+              .cluster(
+                  new ClusterConfig(entrypoints, List.of(), Optional.empty(), Optional.of(plan.bind())))
+              .shredVersion(plan.shredVersion())
+              .identity(plan.identity())
+              .leaders(leaders::leader)
+              .tvu(Selection.automatic(bind))
+              .repair(ChainLimits.WITHOUT_REPAIR)
+              .warmUp(Optional.empty())
+              .service(feed)
+              .service(
+                  new Service() {
+                    @Override
+                    public void prepare(NodeContext context) {
+                      context.subscribe().gossipVotes(voters::heard);
+                    }
+                  })
+              .build());
+    } catch (ConfigException e) {
+      throw new PortException(String.valueOf(e.getMessage()), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new PortException("interrupted while joining the cluster", e);
     }
   }
 
@@ -160,12 +192,12 @@ public final class ClusterLink implements ClusterFeed {
 
   /// Whether a whole block came, or none is to come.
   public boolean bringsBlocks() {
-    return tvu.isEmpty() || receiver.filter(open -> open.finishedBlocks() > 0).isPresent();
+    return tvu.isEmpty() || node.filter(open -> open.context().receiver().finishedBlocks() > 0).isPresent();
   }
 
   @Override
   public long newestSlot() {
-    return receiver.map(TvuReceiver::newestSlot).orElse(-1L);
+    return feed.newestSlot();
   }
 
   /// Whether gossip knows all of these leaders, and there are some.
@@ -195,7 +227,6 @@ public final class ClusterLink implements ClusterFeed {
   /// Leaves, and closes the ports.
   @Override
   public void close() {
-    membership.ifPresent(Membership::close);
-    runner.ifPresentOrElse(AgentRunner::close, () -> receiver.ifPresent(TvuReceiver::onClose));
+    node.ifPresentOrElse(VexorNode::close, () -> membership.ifPresent(Membership::close));
   }
 }

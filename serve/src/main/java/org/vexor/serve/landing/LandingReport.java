@@ -16,6 +16,8 @@ import org.vexor.tpu.history.LeaderStatistics;
 import org.vexor.tpu.history.Stage;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.history.TransactionStory;
+import org.vexor.tpu.landing.Landing;
+import org.vexor.tpu.landing.LandingRules;
 
 /// What became of transactions, for people and programs to read.
 public final class LandingReport {
@@ -24,33 +26,39 @@ public final class LandingReport {
   private final TransactionHistory history;
   private final List<Signature> signatures;
   private final Predicate<Signature> isDouble;
+  private final Predicate<String> isCommitted;
 
-  /// No doubles.
+  /// A report for a sender without an RPC node, for which inclusion in a block counts as success.
   ///
-  /// @param signatures in the order in which they are to be told
+  /// @param signatures in the order of the report
   public LandingReport(TransactionHistory history, List<Signature> signatures) {
-    this(history, signatures, _ -> false);
+    this(history, signatures, _ -> false, _ -> true);
   }
 
-  /// Tells of doubles as such: of those that were in a block before, and of each that is here
-  /// again.
-  ///
-  /// @param signatures in the order in which they are to be told
-  /// @param wasBefore whether one was in a block before it was submitted
-  public LandingReport(
-      TransactionHistory history, List<Signature> signatures, Predicate<Signature> wasBefore) {
+  /// A report that requires an execution result at the commitment of the rules.
+  public LandingReport(Landing landing, List<Signature> signatures, LandingRules rules) {
+    this(landing.history(), signatures, landing::wasBefore, rules::isSatisfiedBy);
+  }
+
+  private LandingReport(
+      TransactionHistory history,
+      List<Signature> signatures,
+      Predicate<Signature> landedBefore,
+      Predicate<String> isCommitted) {
     this.history = history;
     this.signatures = List.copyOf(signatures);
-    isDouble = wasBefore;
+    isDouble = landedBefore;
+    this.isCommitted = isCommitted;
   }
 
-  /// Whether every one is in a block, and none failed there.
+  /// Whether every transaction has landed without an execution error.
   public boolean isGood() {
     return signatures.stream()
         .allMatch(
             signature ->
                 history
                     .find(signature)
+                    .filter(story -> isCommitted.test(story.commitment()))
                     .flatMap(TransactionStory::seen)
                     .filter(seen -> seen.error().isEmpty())
                     .isPresent());
@@ -116,6 +124,7 @@ public final class LandingReport {
     long last = 0;
     int failed = 0;
     int doubles = 0;
+    int unconfirmed = 0;
     Set<Signature> told = new HashSet<>();
     for (Signature signature : signatures) {
       boolean again = !told.add(signature);
@@ -132,6 +141,7 @@ public final class LandingReport {
         first = Math.min(first, seen.get().slot());
         last = Math.max(last, seen.get().slot());
         failed += seen.get().error().isPresent() ? 1 : 0;
+        unconfirmed += isCommitted.test(story.get().commitment()) ? 0 : 1;
       }
     }
     int landed = stages.getOrDefault(Stage.SEEN, 0);
@@ -142,6 +152,10 @@ public final class LandingReport {
         landed,
         landed == 0 ? "" : " in slots " + first + " to " + last,
         failed == 0 ? "" : ", " + failed + " of them with an execution error");
+    if (unconfirmed > 0) {
+      out.println(
+          "  " + unconfirmed + " in a block, but with an UNKNOWN result: no RPC node confirmed them");
+    }
     if (doubles > 0) {
       out.println(
           "  " + doubles + " duplicates not sent: already in a block, or repeated in the input");

@@ -10,6 +10,7 @@ import org.vexor.gossip.node.GossipNode;
 import org.vexor.packet.BackendReport;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.runtime.finality.FinalityFigures;
+import org.vexor.serve.http.Refusals;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.turbine.source.Standing;
 import org.vexor.turbine.tvu.IntakeCounters;
@@ -38,6 +39,11 @@ public final class NodeMetrics implements Supplier<String> {
   /// Adds what became of transactions.
   public void add(TransactionHistory transactions) {
     sources.add(new TransactionMetrics(transactions));
+  }
+
+  /// Adds the refusals of the JSON-RPC proxy.
+  public void add(Refusals rpc) {
+    sources.add(out -> RefusalMetrics.writeRpc(out, rpc));
   }
 
   /// Adds the node's position in the chain.

@@ -18,7 +18,7 @@ public enum Commitment {
   }
 
   /// By the name in JSON.
-  static Optional<Commitment> of(String text) {
+  public static Optional<Commitment> of(String text) {
     for (Commitment commitment : values()) {
       if (commitment.text().equals(text)) {
         return Optional.of(commitment);

@@ -4,194 +4,234 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.vexor.serve.rpc.PubSubClient.Subscription;
+import org.vexor.serve.http.HttpCall;
+import org.vexor.serve.http.Refusals;
+import org.vexor.serve.http.SocketClient;
+import org.vexor.serve.http.SocketListener;
+import org.vexor.solana.Signature;
 
-/// The subscriptions of WebSocket clients: of a signature, told once when its block has reached the
-/// commitment asked for, of slots, and of whatever the source has from elsewhere. Any thread.
-final class PubSub {
+/// The subscriptions of WebSocket clients. Signatures and slots are served here; other
+/// subscriptions are relayed by the source. Thread-safe.
+final class PubSub implements SocketListener, Subscribers {
   /// Of all clients together.
-  static final int MOST = 20_000;
+  static final int MAX_SUBSCRIPTIONS = 20_000;
+
+  /// Per poll; with more subscriptions, they take turns.
+  private static final int MAX_POLLED = 8 * RpcMethods.MAX_SIGNATURES;
 
   private final RpcSource source;
   private final RpcMethods methods;
-  private final RpcDispatcher dispatcher = new RpcDispatcher();
+  private final RpcDispatcher dispatcher;
+  private final Refusals refusals;
   private final AtomicLong ids = new AtomicLong();
-
-  /// Slot that was told last; of the thread that tells.
-  private long newest = -1;
-
+  private final AtomicLong newestSlot = new AtomicLong(-1);
   private final AtomicInteger open = new AtomicInteger();
-  private final Map<Object, PubSubClient> clients = new ConcurrentHashMap<>();
+  private final Map<SocketClient, PubSubClient> clients = new ConcurrentHashMap<>();
+  private final Map<Long, PubSubClient> slotSubscriptions = new ConcurrentHashMap<>();
 
-  PubSub(RpcSource source, RpcMethods methods) {
+  /// Those that still wait for their `receivedSignature` notification.
+  private final Map<Long, SignatureSubscription> awaitingReceipt = new ConcurrentHashMap<>();
+
+  /// In the order of their last poll. Guarded by itself.
+  private final SequencedMap<Long, SignatureSubscription> signatures = new LinkedHashMap<>();
+
+  private record SignatureSubscription(
+      long id, PubSubClient client, Signature signature, Commitment commitment) {}
+
+  PubSub(RpcSource source, RpcMethods methods, RpcDispatcher dispatcher, Refusals refusals) {
     this.source = source;
     this.methods = methods;
+    this.dispatcher = dispatcher;
+    this.refusals = refusals;
   }
 
-  /// Sends a text to a client; must not block.
-  @FunctionalInterface
-  interface Wire {
-    void send(String text);
+  @Override
+  public void joined(HttpCall call, SocketClient socket) {
+    clients.put(socket, new PubSubClient(socket, refusals));
   }
 
-  /// A client came.
-  ///
-  /// @param key by which it is known until [#left]
-  void joined(Object key, Wire wire) {
-    clients.put(key, new PubSubClient(wire));
-  }
-
-  /// A client went.
-  void left(Object key) {
-    PubSubClient client = clients.remove(key);
+  @Override
+  public void left(SocketClient socket) {
+    PubSubClient client = clients.remove(socket);
     if (client != null) {
-      open.addAndGet(-client.leave());
+      client.close();
     }
   }
 
-  /// A client says something.
-  void received(Object key, byte[] text) {
-    PubSubClient client = clients.get(key);
-    if (client == null) {
-      return;
+  @Override
+  public void received(SocketClient socket, String text) {
+    PubSubClient client = clients.get(socket);
+    if (client != null) {
+      client.respond(
+          dispatcher.answer(
+              text.getBytes(StandardCharsets.UTF_8),
+              (method, params) -> call(client, method, params)));
     }
-    dispatcher
-        .answer(text, (method, params) -> call(client, method, params))
-        .ifPresent(client::answer);
-    // What is in a block already is told at once, after the answer that names the subscription.
-    tellSignatures(client);
   }
 
   private RpcAnswer call(PubSubClient client, String method, RpcParams params)
       throws RpcParams.Invalid, IOException {
+    if (method.endsWith("Unsubscribe")) {
+      return client.remove(params.number(0).orElse(-1))
+          ? RpcAnswer.of(true)
+          : RpcAnswer.refused(RpcAnswer.INVALID_PARAMS, "Invalid subscription id.");
+    }
+    if (!method.endsWith("Subscribe")) {
+      return methods.call(method, params);
+    }
+    if (open.get() >= MAX_SUBSCRIPTIONS || client.isFull()) {
+      refusals.add(Refusals.Limit.SUBSCRIPTIONS);
+      return RpcAnswer.refused(
+          RpcAnswer.INTERNAL,
+          "too many subscriptions: the limit is %d per client and %d in total"
+              .formatted(PubSubClient.MAX_SUBSCRIPTIONS, MAX_SUBSCRIPTIONS));
+    }
+    long id = ids.incrementAndGet();
+    client.holdNotifications(id);
     return switch (method) {
-      case "signatureSubscribe" ->
-          subscribe(
-              client,
-              new Subscription.OfSignature(
-                  RpcMethods.signature(params.text(0, "signature")),
-                  params.commitment(1, Commitment.FINALIZED)));
-      case "slotSubscribe" -> subscribe(client, new Subscription.OfSlots());
-      default -> {
-        if (method.endsWith("Unsubscribe")) {
-          yield unsubscribe(client, params);
-        }
-        yield method.endsWith("Subscribe")
-            ? elsewhere(client, method, params)
-            : methods.call(method, params);
+      case "signatureSubscribe" -> subscribeSignature(client, id, params);
+      case "slotSubscribe" -> {
+        slotSubscriptions.put(id, client);
+        yield register(client, id, () -> slotSubscriptions.remove(id));
       }
+      default -> relay(client, id, method, params);
     };
   }
 
-  private RpcAnswer elsewhere(PubSubClient client, String method, RpcParams params)
-      throws IOException {
-    client.pace();
-    client.refused(true);
-    long id = ids.incrementAndGet();
-    client.expect(id);
-    Optional<Runnable> end =
-        source.subscribe(
-            method,
-            params.list(),
-            (notification, result) -> client.tell(id, notification(notification, id, result)));
-    if (end.isEmpty()) {
-      return RpcAnswer.refused(RpcAnswer.METHOD_NOT_FOUND, "Method not found");
+  private RpcAnswer register(PubSubClient client, long id, Runnable cancel) {
+    open.incrementAndGet();
+    client.add(
+        id,
+        () -> {
+          open.decrementAndGet();
+          cancel.run();
+        });
+    return RpcAnswer.of(id);
+  }
+
+  /// Makes no upstream request: the next poll covers all new subscriptions at once.
+  private RpcAnswer subscribeSignature(PubSubClient client, long id, RpcParams params)
+      throws RpcParams.Invalid, IOException {
+    var subscription =
+        new SignatureSubscription(
+            id,
+            client,
+            RpcMethods.signature(params.text(0, "signature")),
+            params.commitment(1, Commitment.FINALIZED));
+    synchronized (signatures) {
+      signatures.put(id, subscription);
     }
-    client.refused(false);
-    RpcAnswer answer = subscribe(client, id, new Subscription.Elsewhere(end.get()));
-    if (answer instanceof RpcAnswer.Refused) {
-      end.get().run();
+    if (params.options(1).path("enableReceivedNotification").asBoolean()) {
+      awaitingReceipt.put(id, subscription);
     }
+    RpcAnswer answer =
+        register(
+            client,
+            id,
+            () -> {
+              awaitingReceipt.remove(id);
+              synchronized (signatures) {
+                signatures.remove(id);
+              }
+            });
+    source.seen(subscription.signature()).ifPresent(seen -> onStatus(subscription, seen));
     return answer;
   }
 
-  private RpcAnswer subscribe(PubSubClient client, Subscription subscription) {
-    return subscribe(client, ids.incrementAndGet(), subscription);
-  }
-
-  private RpcAnswer subscribe(PubSubClient client, long id, Subscription subscription) {
-    if (open.incrementAndGet() <= MOST && client.add(id, subscription)) {
-      return RpcAnswer.of(id);
+  private RpcAnswer relay(PubSubClient client, long id, String method, RpcParams params)
+      throws IOException {
+    client.throttle();
+    client.setRefused(true);
+    Optional<Runnable> cancel =
+        source.subscribe(
+            method,
+            params.list(),
+            (name, result) -> client.send(id, notification(name, id, result)));
+    if (cancel.isEmpty()) {
+      return RpcAnswer.refused(RpcAnswer.METHOD_NOT_FOUND, "Method not found");
     }
-    open.decrementAndGet();
-    return RpcAnswer.refused(
-        RpcAnswer.INTERNAL,
-        "too many subscriptions: the limit is " + PubSubClient.MOST + " per client");
+    client.setRefused(false);
+    return register(client, id, cancel.get());
   }
 
-  private RpcAnswer unsubscribe(PubSubClient client, RpcParams params) {
-    if (client.remove(params.number(0).orElse(-1))) {
-      open.decrementAndGet();
-      return RpcAnswer.of(true);
-    }
-    return RpcAnswer.refused(RpcAnswer.INVALID_PARAMS, "Invalid subscription id.");
-  }
-
-  /// Tells all clients what has changed. One thread at a time.
-  void changed(SlotTold slot) {
-    boolean isNew = slot.slot() > newest;
-    newest = Math.max(newest, slot.slot());
-    for (PubSubClient client : List.copyOf(clients.values())) {
-      client
-          .copy()
-          .forEach(
-              (id, subscription) -> {
-                if (isNew && subscription instanceof Subscription.OfSlots) {
-                  client.tell(id, slotNotification(id, slot));
-                }
-              });
-      tellSignatures(client);
+  @Override
+  public void onSlot(SlotTold slot) {
+    if (newestSlot.getAndAccumulate(slot.slot(), Math::max) < slot.slot()) {
+      ObjectNode result = JsonNodeFactory.instance.objectNode();
+      result.put("parent", slot.parent()).put("root", slot.root()).put("slot", slot.slot());
+      slotSubscriptions.forEach(
+          (id, client) -> client.send(id, notification("slotNotification", id, result)));
     }
   }
 
-  private void tellSignatures(PubSubClient client) {
-    client
-        .copy()
-        .forEach(
-            (id, subscription) -> {
-              if (subscription instanceof Subscription.OfSignature of) {
-                tell(client, id, of);
-              }
-            });
+  @Override
+  public boolean wantSlots() {
+    return !slotSubscriptions.isEmpty();
   }
 
-  private void tell(PubSubClient client, long id, Subscription.OfSignature subscription) {
-    Optional<SeenTransaction> seen;
-    try {
-      seen = source.seen(subscription.signature());
-    } catch (IOException e) {
-      return; // asked again at the next change
+  @Override
+  public void onReceived(long slot, List<Signature> block) {
+    if (awaitingReceipt.isEmpty()) {
+      return;
     }
-    if (seen.isPresent()
-        && seen.get().commitment().compareTo(subscription.commitment()) >= 0
-        && client.remove(id)) {
-      open.decrementAndGet();
-      client.tell(id, signatureNotification(id, seen.get()));
+    Set<Signature> received = new HashSet<>(block);
+    for (SignatureSubscription each : awaitingReceipt.values()) {
+      if (received.contains(each.signature()) && awaitingReceipt.remove(each.id(), each)) {
+        send(each, withContext(slot).put("value", "receivedSignature"));
+      }
     }
   }
 
-  /// Subscriptions that are open.
-  int open() {
-    return open.get();
+  @Override
+  public void pollSignatures() throws IOException {
+    List<SignatureSubscription> due;
+    synchronized (signatures) {
+      due = signatures.values().stream().limit(MAX_POLLED).toList();
+      due.forEach(each -> signatures.putLast(each.id(), each));
+    }
+    for (int from = 0; from < due.size(); from += RpcMethods.MAX_SIGNATURES) {
+      List<SignatureSubscription> batch =
+          due.subList(from, Math.min(due.size(), from + RpcMethods.MAX_SIGNATURES));
+      List<Optional<SeenTransaction>> statuses =
+          source
+              .statuses(batch.stream().map(SignatureSubscription::signature).toList(), false)
+              .each();
+      for (int i = 0; i < batch.size(); i++) {
+        SignatureSubscription subscription = batch.get(i);
+        statuses.get(i).ifPresent(seen -> onStatus(subscription, seen));
+      }
+    }
   }
 
-  private static String slotNotification(long id, SlotTold slot) {
+  private static void onStatus(SignatureSubscription subscription, SeenTransaction seen) {
+    if (seen.commitment().compareTo(subscription.commitment()) >= 0
+        && subscription.client().remove(subscription.id())) {
+      ObjectNode result = withContext(seen.slot());
+      ErrorJson.put(result.putObject("value"), seen.error());
+      send(subscription, result);
+    }
+  }
+
+  private static ObjectNode withContext(long slot) {
     ObjectNode result = JsonNodeFactory.instance.objectNode();
-    result.put("parent", slot.parent()).put("root", slot.root()).put("slot", slot.slot());
-    return notification("slotNotification", id, result);
+    result.putObject("context").put("slot", slot);
+    return result;
   }
 
-  private static String signatureNotification(long id, SeenTransaction seen) {
-    ObjectNode result = JsonNodeFactory.instance.objectNode();
-    result.putObject("context").put("slot", seen.slot());
-    ErrorJson.put(result.putObject("value"), seen.error());
-    return notification("signatureNotification", id, result);
+  private static void send(SignatureSubscription subscription, JsonNode result) {
+    long id = subscription.id();
+    subscription.client().send(id, notification("signatureNotification", id, result));
   }
 
   private static String notification(String method, long id, JsonNode result) {

@@ -2,103 +2,113 @@ package org.vexor.serve.rpc;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
-import org.vexor.solana.Signature;
+import org.vexor.serve.http.HttpLimits;
+import org.vexor.serve.http.Refusals;
+import org.vexor.serve.http.SocketClient;
 
-/// A WebSocket client and what it has subscribed to. Any thread.
+/// A WebSocket client and its subscriptions. Thread-safe.
 final class PubSubClient {
-  /// Subscriptions of one client.
-  static final int MOST = 1_000;
+  static final int MAX_SUBSCRIPTIONS = 1_000;
 
-  private static final long AFTER_REFUSAL_NS = 1_000_000_000L;
+  private static final long THROTTLE_NS = 1_000_000_000L;
 
-  private final PubSub.Wire wire;
-  private final Map<Long, Subscription> subscriptions = new LinkedHashMap<>();
+  private final SocketClient socket;
+  private final Refusals refusals;
 
-  /// What came for subscriptions of which the client has not heard yet.
-  private final Map<Long, List<String>> early = new HashMap<>();
+  /// What cancels each subscription, by id.
+  private final Map<Long, Runnable> subscriptions = new HashMap<>();
 
-  private boolean isGone;
+  /// The subscriptions whose id the client has not received yet, and their notifications.
+  private final Set<Long> unannounced = new HashSet<>();
+
+  private final List<String> held = new ArrayList<>();
+  private long heldBytes;
+  private boolean isClosed;
   private volatile boolean wasRefused;
 
-  /// What a client wants to hear.
-  sealed interface Subscription {
-    record OfSignature(Signature signature, Commitment commitment) implements Subscription {}
-
-    record OfSlots() implements Subscription {}
-
-    /// What somebody else tells; `end` ends it there.
-    record Elsewhere(Runnable end) implements Subscription {}
+  PubSubClient(SocketClient socket, Refusals refusals) {
+    this.socket = socket;
+    this.refusals = refusals;
   }
 
-  PubSubClient(PubSub.Wire wire) {
-    this.wire = wire;
+  synchronized boolean isFull() {
+    return subscriptions.size() >= MAX_SUBSCRIPTIONS;
   }
 
-  synchronized Map<Long, Subscription> copy() {
-    return Map.copyOf(subscriptions);
+  /// Adds a subscription, or cancels it if the client has disconnected.
+  void add(long id, Runnable cancel) {
+    synchronized (this) {
+      if (!isClosed) {
+        subscriptions.put(id, cancel);
+        return;
+      }
+    }
+    cancel.run();
   }
 
-  /// False when there is no room, or nobody any more.
-  synchronized boolean add(long id, Subscription subscription) {
-    return !isGone && subscriptions.size() < MOST && subscriptions.put(id, subscription) == null;
-  }
-
+  /// Cancels a subscription; returns false if it does not exist.
   boolean remove(long id) {
-    Subscription gone;
+    Runnable cancel;
     synchronized (this) {
-      gone = subscriptions.remove(id);
+      cancel = subscriptions.remove(id);
     }
-    if (gone instanceof Subscription.Elsewhere(Runnable end)) {
-      end.run();
+    if (cancel != null) {
+      cancel.run();
     }
-    return gone != null;
+    return cancel != null;
   }
 
-  /// Ends all of them.
-  ///
-  /// @return how many
-  int leave() {
+  /// Cancels all subscriptions.
+  void close() {
+    List<Long> ids;
     synchronized (this) {
-      isGone = true;
+      isClosed = true;
+      ids = List.copyOf(subscriptions.keySet());
     }
-    return (int) copy().keySet().stream().filter(this::remove).count();
+    ids.forEach(this::remove);
   }
 
-  /// A subscription whose number the client is about to be told.
-  synchronized void expect(long id) {
-    early.put(id, new ArrayList<>());
+  /// Holds the notifications of a new subscription until [#respond] has sent its id.
+  synchronized void holdNotifications(long id) {
+    unannounced.add(id);
   }
 
-  /// Tells something of a subscription, but not before its number is known there.
-  synchronized void tell(long id, String text) {
-    List<String> waiting = early.get(id);
-    if (waiting == null) {
-      wire.send(text);
-    } else if (waiting.size() < MOST) {
-      waiting.add(text);
+  synchronized void send(long id, String notification) {
+    if (!unannounced.contains(id)) {
+      socket.send(notification);
+    } else if (heldBytes <= HttpLimits.DEFAULT.clientBufferBytes()) {
+      held.add(notification);
+      heldBytes += notification.length();
+    } else {
+      refusals.add(Refusals.Limit.CLIENT_BUFFER);
+      socket.close();
     }
   }
 
-  /// Sends an answer, then what waited for it.
-  synchronized void answer(String text) {
-    wire.send(text);
-    early.values().forEach(each -> each.forEach(wire::send));
-    early.clear();
+  /// Sends a response, if there is one, and then the notifications that were held for it.
+  synchronized void respond(Optional<String> response) {
+    response.ifPresent(socket::send);
+    held.forEach(socket::send);
+    held.clear();
+    heldBytes = 0;
+    unannounced.clear();
   }
 
-  /// Whether the last question for a subscription was refused.
-  void refused(boolean was) {
-    wasRefused = was;
+  /// Records whether the latest relayed subscription was refused.
+  void setRefused(boolean value) {
+    wasRefused = value;
   }
 
-  /// SDKs ask again at once for what was refused: then each question waits its turn.
-  void pace() {
+  /// Waits a second after a refusal, because SDKs repeat a refused subscription at once.
+  void throttle() {
     if (wasRefused) {
-      LockSupport.parkNanos(AFTER_REFUSAL_NS);
+      LockSupport.parkNanos(THROTTLE_NS);
     }
   }
 }

@@ -3,6 +3,7 @@ package org.vexor.serve.rpc;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.InputStream;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.vexor.solana.rpc.RpcException;
@@ -26,6 +27,9 @@ sealed interface RpcAnswer {
 
   /// Done.
   record Result(JsonNode value) implements RpcAnswer {}
+
+  /// A long response, with its envelope, that is copied to the client without being parsed.
+  record Streamed(InputStream body) implements RpcAnswer {}
 
   /// Not done.
   record Refused(int code, String message, Optional<JsonNode> data) implements RpcAnswer {}
@@ -85,6 +89,7 @@ sealed interface RpcAnswer {
     ObjectNode response = JsonNodeFactory.instance.objectNode().put("jsonrpc", "2.0");
     switch (this) {
       case Result(JsonNode value) -> response.set("result", value);
+      case Streamed _ -> throw new IllegalStateException("a streamed response is not parsed");
       case Refused(int code, String message, Optional<JsonNode> data) -> {
         ObjectNode error = response.putObject("error").put("code", code).put("message", message);
         data.ifPresent(more -> error.set("data", more));

@@ -1,114 +1,247 @@
 package org.vexor.serve.rpc;
 
-import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.NullNode;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.vexor.serve.http.Refusals;
 import org.vexor.solana.rpc.RpcException;
 
-/// Takes a request or a batch apart and puts the answers together (JSON-RPC 2.0). Any thread.
+/// Parses a JSON-RPC 2.0 request or batch, runs its calls and joins their responses. Thread-safe.
 final class RpcDispatcher {
-  /// Calls in one batch; SDKs send some dozens.
-  static final int MOST_IN_BATCH = 100;
+  static final int MAX_BATCH_SIZE = 100;
 
-  private static final int DEEPEST = 32;
+  /// Of all clients together. Each may hold an upstream connection and the start of a response.
+  static final int MAX_CONCURRENT_CALLS = 512;
+
+  /// A longer response is streamed over HTTP.
+  private static final int MAX_BUFFERED_BYTES = 128 << 10;
+
+  /// A WebSocket response cannot be streamed.
+  private static final int MAX_MESSAGE_BYTES = 8 << 20;
+
+  private static final int MAX_DEPTH = 32;
+
+  /// These build responses of several megabytes in memory, so few may run at a time.
+  private static final Set<String> LARGE = Set.of("getLeaderSchedule", "getClusterNodes");
+
+  private static final int MAX_LARGE_CALLS = 4;
+  private static final int LARGE_CALL_WAIT_SECONDS = 5;
 
   private final JsonMapper mapper =
       JsonMapper.builder(
               JsonFactory.builder()
                   .streamReadConstraints(
-                      StreamReadConstraints.builder().maxNestingDepth(DEEPEST).build())
+                      StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
                   .build())
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .build();
 
-  /// Who answers a method.
+  private final Refusals refusals;
+  private final Semaphore calls = new Semaphore(MAX_CONCURRENT_CALLS);
+  private final Semaphore largeCalls = new Semaphore(MAX_LARGE_CALLS, true);
+
+  /// Implements the methods.
   @FunctionalInterface
   interface Methods {
-    /// Does it.
-    ///
-    /// @throws RpcParams.Invalid when the caller gave something wrong
-    /// @throws IOException when a node behind this one does not answer
+    /// @throws RpcParams.Invalid if the parameters are invalid
+    /// @throws IOException if the upstream node fails
     RpcAnswer call(String method, RpcParams params) throws RpcParams.Invalid, IOException;
   }
 
-  /// What to answer with.
+  /// The response to a request.
   ///
-  /// @param text empty when the request wants no answer
-  /// @param retryAfter seconds, when a node behind had too many requests and nothing was done
-  record Reply(Optional<String> text, OptionalLong retryAfter) {}
+  /// @param start all of it if there is no rest; empty if the request needs no response
+  /// @param rest the caller's to close
+  /// @param retryAfter in seconds, if every call was refused by a rate limit
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Reply(byte[] start, Optional<InputStream> rest, OptionalLong retryAfter) {}
 
-  /// The text to answer with; empty when the request wants no answer.
+  RpcDispatcher(Refusals refusals) {
+    this.refusals = refusals;
+  }
+
+  /// The response as one message; empty if the request needs none.
   Optional<String> answer(byte[] request, Methods methods) {
-    return reply(request, methods).text();
+    Reply reply = reply(request, methods);
+    var text = new ByteArrayOutputStream();
+    text.writeBytes(reply.start());
+    if (reply.rest().isPresent()) {
+      try (InputStream rest = reply.rest().get()) {
+        text.writeBytes(rest.readNBytes(MAX_MESSAGE_BYTES + 1 - Math.min(text.size(), MAX_MESSAGE_BYTES)));
+      } catch (IOException e) {
+        return error(request, "the upstream response is incomplete: " + e.getMessage());
+      }
+      if (text.size() > MAX_MESSAGE_BYTES) {
+        refusals.add(Refusals.Limit.MESSAGE_SIZE);
+        return error(
+            request,
+            "the response exceeds the WebSocket limit of %d bytes; use HTTP"
+                .formatted(MAX_MESSAGE_BYTES));
+      }
+    }
+    return Optional.of(text.toString(StandardCharsets.UTF_8)).filter(all -> !all.isEmpty());
+  }
+
+  /// Responds to every call of a request with the same error.
+  private Optional<String> error(byte[] request, String message) {
+    return answer(request, (_, _) -> RpcAnswer.refused(RpcAnswer.INTERNAL, message));
   }
 
   Reply reply(byte[] request, Methods methods) {
     JsonNode root;
     try {
       root = mapper.readTree(request);
-    } catch (JacksonException e) {
-      return fault(RpcAnswer.PARSE_ERROR, "Parse error");
+    } catch (StreamConstraintsException e) {
+      refusals.add(Refusals.Limit.JSON_DEPTH);
+      return failure(
+          RpcAnswer.PARSE_ERROR,
+          "Parse error: a value is too long, or nested deeper than the limit of " + MAX_DEPTH);
     } catch (IOException e) {
-      throw new IllegalStateException("cannot read the request buffer", e);
+      return failure(RpcAnswer.PARSE_ERROR, "Parse error");
     }
-    if (!root.isArray()) {
-      return one(root, methods);
-    }
-    if (root.isEmpty() || root.size() > MOST_IN_BATCH) {
-      return fault(
+    if (root.isArray() && (root.isEmpty() || root.size() > MAX_BATCH_SIZE)) {
+      refusals.add(Refusals.Limit.BATCH_SIZE);
+      return failure(
           RpcAnswer.INVALID_REQUEST,
-          "a batch must have 1 to " + MOST_IN_BATCH + " requests, got " + root.size());
+          "a batch must have 1 to " + MAX_BATCH_SIZE + " requests, got " + root.size());
     }
-    List<String> answers = new ArrayList<>();
-    OptionalLong retryAfter = OptionalLong.empty();
-    int refused = 0;
-    for (JsonNode call : root) {
-      Reply reply = one(call, methods);
-      reply.text().ifPresent(answers::add);
-      if (reply.retryAfter().isPresent()) {
-        retryAfter = reply.retryAfter();
-        refused++;
+    List<BatchResponse.Call> batch = new ArrayList<>();
+    for (JsonNode each : root.isArray() ? root : List.of(root)) {
+      parse(each, methods).ifPresent(batch::add);
+    }
+    if (batch.isEmpty()) {
+      return new Reply(new byte[0], Optional.empty(), OptionalLong.empty());
+    }
+    var response = new BatchResponse(batch, root.isArray());
+    try {
+      byte[] start = response.readNBytes(MAX_BUFFERED_BYTES);
+      if (start.length == MAX_BUFFERED_BYTES) {
+        return new Reply(start, Optional.of(response), OptionalLong.empty());
+      }
+      response.close();
+      return new Reply(start, Optional.empty(), response.retryAfter());
+    } catch (IOException e) {
+      response.close();
+      return reply(
+          request,
+          (_, _) ->
+              RpcAnswer.refused(
+                  RpcAnswer.INTERNAL, "the upstream response is incomplete: " + e.getMessage()));
+    }
+  }
+
+  private static Reply failure(int code, String message) {
+    String text = RpcAnswer.refused(code, message).response(NullNode.instance).toString();
+    return new Reply(text.getBytes(StandardCharsets.UTF_8), Optional.empty(), OptionalLong.empty());
+  }
+
+  /// A notification (JSON-RPC 2.0 §4.1) gets no response, and is not run.
+  private Optional<BatchResponse.Call> parse(JsonNode call, Methods methods) {
+    JsonNode id = call.path("id");
+    boolean hasId = id.isTextual() || id.isNumber() || id.isNull();
+    if (!call.path("method").isTextual()) {
+      return Optional.of(
+          new BatchResponse.Call(
+              hasId ? id : NullNode.instance,
+              false,
+              () -> RpcAnswer.refused(RpcAnswer.INVALID_REQUEST, "Invalid request")));
+    }
+    String method = call.path("method").textValue();
+    boolean isConcurrent = !hasSideEffects(method) && !LARGE.contains(method);
+    var params = new RpcParams(call.path("params"), id);
+    return hasId
+        ? Optional.of(new BatchResponse.Call(id, isConcurrent, () -> admit(method, params, methods)))
+        : Optional.empty();
+  }
+
+  /// Such calls run in the order of their batch, and never wait behind reads.
+  private static boolean hasSideEffects(String method) {
+    return method.equals("sendTransaction")
+        || method.endsWith("Subscribe")
+        || method.endsWith("Unsubscribe");
+  }
+
+  /// Runs a call within the concurrency limits. A long response keeps its permit until it is sent.
+  private RpcAnswer admit(String method, RpcParams params, Methods methods) {
+    if (hasSideEffects(method)) {
+      return call(method, params, methods);
+    }
+    boolean isLarge = LARGE.contains(method);
+    Semaphore permits = isLarge ? largeCalls : calls;
+    if (!acquire(permits, isLarge ? LARGE_CALL_WAIT_SECONDS : 0)) {
+      refusals.add(Refusals.Limit.CONCURRENT_CALLS);
+      return RpcAnswer.refused(
+          RpcAnswer.TOO_MANY_REQUESTS,
+          "the limit of %d concurrent calls is reached; retry later"
+              .formatted(isLarge ? MAX_LARGE_CALLS : MAX_CONCURRENT_CALLS));
+    }
+    boolean keepsPermit = false;
+    try {
+      RpcAnswer answer = call(method, params, methods);
+      if (isLarge && answer instanceof RpcAnswer.Result) {
+        byte[] text = answer.response(params.id()).toString().getBytes(StandardCharsets.UTF_8);
+        answer = new RpcAnswer.Streamed(new ByteArrayInputStream(text));
+      }
+      if (answer instanceof RpcAnswer.Streamed(InputStream body)) {
+        keepsPermit = true;
+        return new RpcAnswer.Streamed(new PermitStream(body, permits));
+      }
+      return answer;
+    } finally {
+      if (!keepsPermit) {
+        permits.release();
       }
     }
-    return new Reply(
-        answers.isEmpty() ? Optional.empty() : Optional.of("[" + String.join(",", answers) + "]"),
-        refused == answers.size() ? retryAfter : OptionalLong.empty());
   }
 
-  private static Reply fault(int code, String message) {
-    return reply(RpcAnswer.refused(code, message), NullNode.instance);
-  }
-
-  private static Reply reply(RpcAnswer answer, JsonNode id) {
-    return new Reply(Optional.of(answer.response(id).toString()), answer.retryAfter());
-  }
-
-  /// A notification (JSON-RPC 2.0 §4.1) wants no answer, and no method here does something for one.
-  private static Reply one(JsonNode call, Methods methods) {
-    JsonNode id = call.path("id");
-    boolean isIdentified = id.isTextual() || id.isNumber() || id.isNull();
-    if (!call.path("method").isTextual()) {
-      return reply(
-          RpcAnswer.refused(RpcAnswer.INVALID_REQUEST, "Invalid request"),
-          isIdentified ? id : NullNode.instance);
-    }
-    return isIdentified
-        ? reply(call(call.path("method").textValue(), call.path("params"), methods), id)
-        : new Reply(Optional.empty(), OptionalLong.empty());
-  }
-
-  private static RpcAnswer call(String method, JsonNode params, Methods methods) {
+  private static boolean acquire(Semaphore permits, int timeoutSeconds) {
     try {
-      return methods.call(method, new RpcParams(params));
+      return permits.tryAcquire(timeoutSeconds, TimeUnit.SECONDS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  private static final class PermitStream extends FilterInputStream {
+    private final Semaphore permits;
+    private final AtomicBoolean isClosed = new AtomicBoolean();
+
+    PermitStream(InputStream body, Semaphore permits) {
+      super(body);
+      this.permits = permits;
+    }
+
+    @Override
+    public void close() throws IOException {
+      if (!isClosed.getAndSet(true)) {
+        permits.release();
+        super.close();
+      }
+    }
+  }
+
+  private static RpcAnswer call(String method, RpcParams params, Methods methods) {
+    try {
+      return methods.call(method, params);
     } catch (RpcParams.Invalid e) {
       return e.answer();
     } catch (RpcException e) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,11 +18,12 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.LatestBlockhash;
+import org.vexor.solana.rpc.RpcResponse;
 
 /// The methods over HTTP. Any thread.
 final class RpcMethods implements RpcDispatcher.Methods {
   /// As in agave (rpc-client-api/src/request.rs).
-  private static final int MOST_SIGNATURES = 256;
+  static final int MAX_SIGNATURES = 256;
 
   private static final int MOST_LEADERS = 5_000;
 
@@ -77,9 +79,9 @@ final class RpcMethods implements RpcDispatcher.Methods {
           RpcAnswer.METHOD_NOT_FOUND,
           "Method not found: subscriptions require a WebSocket connection");
     }
-    Optional<JsonNode> answer = source.elsewhere(method, params.list());
+    Optional<RpcAnswer> answer = forward(method, params);
     if (answer.isPresent()) {
-      return new RpcAnswer.Result(answer.get());
+      return answer.get();
     }
     return switch (method) {
       case "simulateTransaction", "getBalance", "getAccountInfo", "getTokenAccountBalance" ->
@@ -88,6 +90,17 @@ final class RpcMethods implements RpcDispatcher.Methods {
               method + ": this node has no account state; use a full RPC node");
       default -> RpcAnswer.refused(RpcAnswer.METHOD_NOT_FOUND, "Method not found");
     };
+  }
+
+  private Optional<RpcAnswer> forward(String method, RpcParams params) throws IOException {
+    return source
+        .forward(method, params.list(), params.id())
+        .map(
+            response ->
+                switch (response) {
+                  case RpcResponse.Result(JsonNode value) -> new RpcAnswer.Result(value);
+                  case RpcResponse.Streamed(InputStream body) -> new RpcAnswer.Streamed(body);
+                });
   }
 
   /// The commitment in the options, whose newest block must have reached the slot that they name.
@@ -99,9 +112,9 @@ final class RpcMethods implements RpcDispatcher.Methods {
   }
 
   private RpcAnswer signatureStatuses(RpcParams params) throws RpcParams.Invalid, IOException {
-    if (!params.at(0).isArray() || params.at(0).size() > MOST_SIGNATURES) {
+    if (!params.at(0).isArray() || params.at(0).size() > MAX_SIGNATURES) {
       throw new RpcParams.Invalid(
-          "Invalid params: need an array of at most " + MOST_SIGNATURES + " signatures");
+          "Invalid params: need an array of at most " + MAX_SIGNATURES + " signatures");
     }
     params.requireReached(1, Commitment.PROCESSED, source);
     List<Signature> signatures = new ArrayList<>();
@@ -110,11 +123,11 @@ final class RpcMethods implements RpcDispatcher.Methods {
     }
     boolean ever = params.options(1).path("searchTransactionHistory").asBoolean();
     ArrayNode statuses = JsonNodeFactory.instance.arrayNode();
-    for (Optional<SeenTransaction> seen :
-        ever ? source.seenEver(signatures) : source.seen(signatures)) {
+    RpcSource.Statuses reported = source.statuses(signatures, ever);
+    for (Optional<SeenTransaction> seen : reported.each()) {
       seen.ifPresentOrElse(found -> statuses.add(status(found)), statuses::addNull);
     }
-    return withContext(statuses);
+    return withContext(reported.slot(), statuses);
   }
 
   static Signature signature(String text) throws RpcParams.Invalid {
@@ -160,6 +173,10 @@ final class RpcMethods implements RpcDispatcher.Methods {
       blockhash = Hash.fromBase58(params.text(0, "blockhash"));
     } catch (IllegalArgumentException e) {
       throw new RpcParams.Invalid("Invalid param: " + e.getMessage());
+    }
+    Optional<RpcAnswer> upstream = forward("isBlockhashValid", params);
+    if (upstream.isPresent()) {
+      return upstream.get(); // with the context slot and the commitment that the result holds for
     }
     params.requireReached(1, Commitment.PROCESSED, source);
     Optional<Boolean> valid = source.isBlockhashValid(blockhash);

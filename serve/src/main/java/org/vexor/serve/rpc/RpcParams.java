@@ -9,7 +9,8 @@ import java.util.OptionalLong;
 /// The parameters of a call, by position; the last may be an object of options.
 ///
 /// @param list what came as `params`; anything else than an array counts as none
-record RpcParams(JsonNode list) {
+/// @param id of the call
+record RpcParams(JsonNode list, JsonNode id) {
   /// What the caller did wrong, or wants and does not get.
   static final class Invalid extends Exception {
     private static final long serialVersionUID = 1L;
@@ -65,7 +66,7 @@ record RpcParams(JsonNode list) {
     if (!least.isIntegralNumber()) {
       return;
     }
-    long slot = source.slot(commitment).orElse(0);
+    long slot = source.slot(commitment, least.longValue()).orElse(0);
     if (slot < least.longValue()) {
       throw new Invalid(
           new RpcAnswer.Refused(

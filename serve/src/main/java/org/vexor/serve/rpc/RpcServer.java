@@ -1,41 +1,44 @@
 package org.vexor.serve.rpc;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.SequenceInputStream;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.vexor.serve.http.HttpAnswer;
 import org.vexor.serve.http.HttpCall;
 import org.vexor.serve.http.HttpPort;
 import org.vexor.serve.http.HttpSite;
-import org.vexor.serve.http.SocketClient;
-import org.vexor.serve.http.SocketListener;
+import org.vexor.serve.http.Refusals;
 
 /// JSON-RPC by HTTP and by WebSocket. Both are served on the port and on the one after it: SDKs
 /// derive the WebSocket's address from the HTTP one by adding one to its port.
 public final class RpcServer implements AutoCloseable {
   private static final String PAGES_REMEMBER_SECONDS = "86400";
 
-  private final RpcDispatcher dispatcher = new RpcDispatcher();
+  private final RpcDispatcher dispatcher;
+  private final Refusals refusals;
   private final RpcMethods methods;
   private final HttpPort port;
 
   private RpcServer(RpcSource source, InetSocketAddress bind, String version, HttpSite site)
       throws IOException {
     methods = new RpcMethods(source, version);
-    var pubSub = new PubSub(source, methods);
+    refusals = site.refusals();
+    dispatcher = new RpcDispatcher(refusals);
+    var pubSub = new PubSub(source, methods, dispatcher, refusals);
     site.on("POST", "/", this::answer)
         .on("OPTIONS", "/", RpcServer::answerPages)
         .get("/health", _ -> forPages(HttpAnswer.of("text/plain", health())))
-        .socket("/", new Subscribers(pubSub));
+        .socket("/", pubSub);
     port =
         HttpPort.start(
             site,
             Stream.of(bind, new InetSocketAddress(bind.getAddress(), bind.getPort() + 1))
                 .limit(bind.getPort() == 0 ? 1 : 2)
                 .toArray(InetSocketAddress[]::new));
-    source.onChange(pubSub::changed);
+    source.attach(pubSub);
   }
 
   /// Starts to serve.
@@ -64,7 +67,12 @@ public final class RpcServer implements AutoCloseable {
 
   private HttpAnswer answer(HttpCall call) {
     RpcDispatcher.Reply reply = dispatcher.reply(call.body(), methods);
-    HttpAnswer answer = forPages(HttpAnswer.of("application/json", reply.text().orElse("")));
+    if (reply.rest().isPresent()) {
+      var start = new ByteArrayInputStream(reply.start());
+      return forPages(
+          HttpAnswer.streamed("application/json", new SequenceInputStream(start, reply.rest().get())));
+    }
+    HttpAnswer answer = forPages(HttpAnswer.of("application/json", reply.start()));
     return reply.retryAfter().isEmpty()
         ? answer
         : answer.withStatus(429).with("Retry-After", Long.toString(reply.retryAfter().getAsLong()));
@@ -91,22 +99,9 @@ public final class RpcServer implements AutoCloseable {
     return methods.isHealthy() ? "ok" : "behind";
   }
 
-  /// Clients of the WebSocket.
-  private record Subscribers(PubSub pubSub) implements SocketListener {
-    @Override
-    public void joined(HttpCall call, SocketClient client) {
-      pubSub.joined(client, client::send);
-    }
-
-    @Override
-    public void received(SocketClient client, String text) {
-      pubSub.received(client, text.getBytes(StandardCharsets.UTF_8));
-    }
-
-    @Override
-    public void left(SocketClient client) {
-      pubSub.left(client);
-    }
+  /// The counters of refused requests and closed connections.
+  public Refusals refusals() {
+    return refusals;
   }
 
   /// Where it serves.

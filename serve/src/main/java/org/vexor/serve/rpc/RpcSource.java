@@ -2,24 +2,28 @@ package org.vexor.serve.rpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 import org.vexor.solana.rpc.LatestBlockhash;
+import org.vexor.solana.rpc.RpcResponse;
 
 /// What the RPC tells. Any thread; may block for the time of one question to another node, whose
 /// failure is an [IOException]. Empty means: not known here.
 public interface RpcSource {
   /// The highest slot with a block of this commitment.
   OptionalLong slot(Commitment commitment) throws IOException;
+
+  /// Like [#slot(Commitment)], but a source whose own slot is below `wanted` asks upstream.
+  default OptionalLong slot(Commitment commitment, long wanted) throws IOException {
+    return slot(commitment);
+  }
 
   /// How many blocks lie below that one.
   OptionalLong blockHeight(Commitment commitment) throws IOException;
@@ -41,23 +45,20 @@ public interface RpcSource {
     return submit(signature, transaction);
   }
 
-  /// In which block a transaction is.
-  Optional<SeenTransaction> seen(Signature signature) throws IOException;
+  /// The status of a transaction as far as it is known without an upstream request.
+  Optional<SeenTransaction> seen(Signature signature);
 
-  /// The same of several, in their order; where that means a question, it is one for all of them.
-  default List<Optional<SeenTransaction>> seen(List<Signature> signatures) throws IOException {
-    var all = new ArrayList<Optional<SeenTransaction>>();
-    for (Signature signature : signatures) {
-      all.add(seen(signature));
-    }
-    return all;
-  }
-
-  /// The same, however long ago they landed.
+  /// The statuses of transactions, in the order of the request.
   ///
-  /// @throws IOException also when nobody keeps the history
-  default List<Optional<SeenTransaction>> seenEver(List<Signature> signatures) throws IOException {
-    return seen(signatures);
+  /// @param slot the processed slot of the node that reported them
+  record Statuses(long slot, List<Optional<SeenTransaction>> each) {}
+
+  /// The current statuses of at most 256 transactions.
+  ///
+  /// @param searchHistory whether to look beyond the recent status cache
+  default Statuses statuses(List<Signature> signatures, boolean searchHistory) throws IOException {
+    long slot = slot(Commitment.PROCESSED).orElse(0);
+    return new Statuses(slot, signatures.stream().map(this::seen).toList());
   }
 
   /// Subscribes to what somebody else tells.
@@ -79,6 +80,14 @@ public interface RpcSource {
     return Optional.empty();
   }
 
+  /// Like [#elsewhere], for a response that is passed on unchanged and may be of any size.
+  ///
+  /// @param id the client's, which a streamed response must carry
+  default Optional<RpcResponse> forward(String method, JsonNode params, JsonNode id)
+      throws IOException {
+    return elsewhere(method, params).map(RpcResponse.Result::new);
+  }
+
   /// Who leads from a slot on; shorter where the schedule ends.
   List<Pubkey> leaders(long firstSlot, int count) throws IOException;
 
@@ -97,7 +106,6 @@ public interface RpcSource {
   /// How the cluster's slots make epochs.
   Epochs epochs() throws IOException;
 
-  /// Asks to be called for each new block, and whenever a commitment rose. The source calls on a
-  /// thread of its own.
-  void onChange(Consumer<SlotTold> listener);
+  /// Called once, with the subscribers that the source notifies from its own threads.
+  void attach(Subscribers subscribers);
 }

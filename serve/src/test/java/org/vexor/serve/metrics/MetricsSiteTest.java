@@ -32,7 +32,7 @@ final class MetricsSiteTest {
     try (var port = HttpPort.start(site, address)) {
       HttpResponse<String> found = get(port, "/metrics");
       assertEquals(200, found.statusCode());
-      assertEquals("x 1\n", found.body());
+      assertTrue(found.body().startsWith("x 1\n# HELP vexor_http_refusals_total "), found.body());
       assertEquals(
           "text/plain; version=0.0.4", found.headers().firstValue("Content-Type").orElse(""));
       assertEquals(200, get(port, "/readyz").statusCode());

@@ -2,6 +2,7 @@ package org.vexor.serve.rpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +11,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
@@ -31,10 +31,11 @@ final class FakeSource implements RpcSource {
   volatile Submitted answer = new Submitted.Accepted();
   volatile Optional<String> trouble = Optional.empty();
   volatile JsonNode elsewhere = MissingNode.getInstance();
-  private volatile Consumer<SlotTold> listener = slot -> {};
+  private volatile Optional<Subscribers> subscribers = Optional.empty();
 
-  void changed(long slot) {
-    listener.accept(new SlotTold(slot, slot - 1, slot - 32));
+  void changed(long slot) throws IOException {
+    subscribers.orElseThrow().onSlot(new SlotTold(slot, slot - 1, slot - 32));
+    subscribers.orElseThrow().pollSignatures();
   }
 
   @Override
@@ -111,7 +112,7 @@ final class FakeSource implements RpcSource {
   }
 
   @Override
-  public void onChange(Consumer<SlotTold> to) {
-    listener = to;
+  public void attach(Subscribers value) {
+    subscribers = Optional.of(value);
   }
 }

@@ -13,6 +13,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.vexor.serve.http.Refusals;
 import org.vexor.solana.Base58;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Signature;
@@ -27,7 +28,7 @@ final class RpcMethodsTest {
 
   private final FakeSource source = new FakeSource();
   private final RpcMethods methods = new RpcMethods(source, "1.2.3");
-  private final RpcDispatcher dispatcher = new RpcDispatcher();
+  private final RpcDispatcher dispatcher = new RpcDispatcher(new Refusals());
 
   private JsonNode ask(String text) throws IOException {
     return JSON.readTree(
@@ -169,7 +170,7 @@ final class RpcMethodsTest {
 
   @Test
   void boundsBatchesAndDepth() throws IOException {
-    String many = "{\"id\":1,\"method\":\"getSlot\"},".repeat(RpcDispatcher.MOST_IN_BATCH);
+    String many = "{\"id\":1,\"method\":\"getSlot\"},".repeat(RpcDispatcher.MAX_BATCH_SIZE);
     assertEquals(
         RpcAnswer.INVALID_REQUEST,
         ask("[" + many + "{\"id\":1,\"method\":\"getSlot\"}]").at("/error/code").asInt());

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.vexor.serve.http.HttpPort;
+import org.vexor.serve.http.HttpLimits;
 import org.vexor.solana.Signature;
 
 final class RpcServerTest {
@@ -90,7 +90,7 @@ final class RpcServerTest {
 
   @Test
   void refusesLongBodies() throws Exception {
-    HttpResponse<String> response = post(" ".repeat(HttpPort.MOST_REQUEST_BYTES + 1));
+    HttpResponse<String> response = post(" ".repeat(HttpLimits.MAX_BODY_BYTES + 1));
     assertEquals(413, response.statusCode());
   }
 

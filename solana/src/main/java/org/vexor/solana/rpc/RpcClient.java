@@ -147,6 +147,23 @@ public final class RpcClient implements AutoCloseable {
     return ask(method, reader, _ -> true, 0, parameters);
   }
 
+  /// Calls a method for a client of a proxy. A long response is streamed instead of parsed, and
+  /// failover ends once it has begun.
+  ///
+  /// @param parameters as the client sent them; a missing node for none
+  /// @param id the client's, which a streamed response carries
+  /// @throws RpcException as [#call]
+  public RpcResponse forward(String method, JsonNode parameters, JsonNode id) throws RpcException {
+    ObjectNode request = JsonNodeFactory.instance.objectNode();
+    request.put("jsonrpc", "2.0").put("method", method).set("id", id);
+    request.set("params", parameters.isContainerNode() ? parameters : request.arrayNode());
+    if (local.isPresent()) {
+      return new RpcResponse.Result(local.get().call(method, request.path("params")));
+    }
+    String text = request.toString();
+    return withRetries(() -> failover.call(method, node -> node.forward(method, text), _ -> true));
+  }
+
   /// Like [#ask], but an empty result is returned only if no available node has a value.
   <T> Optional<T> find(String method, Reader<Optional<T>> reader, Object... parameters)
       throws RpcException {

@@ -3,7 +3,10 @@ package org.vexor.solana.rpc;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.net.ConnectException;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
@@ -12,6 +15,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -27,6 +31,9 @@ import org.vexor.base.net.Connector;
 
 /// One RPC URL: sends a request, classifies the response, and tracks health. Thread-safe.
 final class RpcEndpoint {
+  /// A forwarded response of this size is streamed; errors are shorter.
+  private static final int MAX_PARSED_BYTES = 64 << 10;
+
   private static final int OK = 200;
 
   private static final int TOO_MANY = 429;
@@ -132,6 +139,17 @@ final class RpcEndpoint {
   }
 
   JsonNode ask(String method, String request) throws RpcException {
+    verifyGenesis();
+    return post(method, request);
+  }
+
+  /// Like [#ask], but a long response is returned as a stream as soon as it begins.
+  RpcResponse forward(String method, String request) throws RpcException {
+    verifyGenesis();
+    return send(method, request, post -> stream(method, post));
+  }
+
+  private void verifyGenesis() throws RpcException {
     if (!isGenesisVerified && target.genesis().isPresent()) {
       String actual = post("getGenesisHash", GENESIS_REQUEST).asText("");
       if (actual.isEmpty()) {
@@ -145,10 +163,46 @@ final class RpcEndpoint {
       }
       isGenesisVerified = true;
     }
-    return post(method, request);
   }
 
   private JsonNode post(String method, String request) throws RpcException {
+    return send(
+        method,
+        request,
+        post -> {
+          HttpResponse<String> response = exchange(post);
+          target.limiter().received(response.body().length());
+          return result(method, response, response.body());
+        });
+  }
+
+  private RpcResponse stream(String method, HttpRequest request)
+      throws IOException, InterruptedException {
+    var body = new BodyStream(timeout, target.limiter()::received);
+    boolean isStreamed = false;
+    try {
+      HttpResponse<InputStream> response = http.send(request, _ -> body);
+      byte[] start = body.readStart(MAX_PARSED_BYTES);
+      String text = new String(start, StandardCharsets.UTF_8);
+      isStreamed =
+          start.length == MAX_PARSED_BYTES
+              && response.statusCode() == OK
+              && text.stripLeading().startsWith("{");
+      return isStreamed
+          ? new RpcResponse.Streamed(new SequenceInputStream(new ByteArrayInputStream(start), body))
+          : new RpcResponse.Result(result(method, response, text));
+    } finally {
+      if (!isStreamed) {
+        body.close();
+      }
+    }
+  }
+
+  private interface Exchange<T> {
+    T run(HttpRequest request) throws IOException, InterruptedException;
+  }
+
+  private <T> T send(String method, String request, Exchange<T> exchange) throws RpcException {
     Duration pause = target.limiter().remainingPause();
     if (!pause.isZero()) {
       throw tooMany(method, pause);
@@ -168,9 +222,7 @@ final class RpcEndpoint {
               .header("Content-Type", "application/json")
               .POST(HttpRequest.BodyPublishers.ofString(request));
       url.authorization().ifPresent(user -> post.header("Authorization", user));
-      HttpResponse<String> response = exchange(post.build());
-      target.limiter().received(response.body().length());
-      return result(method, response);
+      return exchange.run(post.build());
     } catch (RpcException e) {
       throw e;
     } catch (IOException e) {
@@ -223,7 +275,7 @@ final class RpcEndpoint {
     }
   }
 
-  private JsonNode result(String method, HttpResponse<String> response) throws RpcException {
+  private JsonNode result(String method, HttpResponse<?> response, String body) throws RpcException {
     int status = response.statusCode();
     if (status == TOO_MANY || (status == UNAVAILABLE && header(response).isPresent())) {
       throw leftAlone(method, header(response).orElse(USUAL_PAUSE));
@@ -233,10 +285,10 @@ final class RpcEndpoint {
     }
     JsonNode answer;
     try {
-      answer = mapper.readTree(response.body());
+      answer = mapper.readTree(body);
     } catch (JacksonException e) {
       if (status == OK) {
-        throw unanswered(method, "not JSON: " + start(response.body()), e);
+        throw unanswered(method, "not JSON: " + start(body), e);
       }
       answer = mapper.missingNode();
     }
@@ -245,10 +297,10 @@ final class RpcEndpoint {
       throw refused(method, error);
     }
     if (status != OK) {
-      throw unanswered(method, "HTTP status " + status + ": " + start(response.body()), null);
+      throw unanswered(method, "HTTP status " + status + ": " + start(body), null);
     }
     if (!answer.has("result")) {
-      throw unanswered(method, "no result: " + start(response.body()), null);
+      throw unanswered(method, "no result: " + start(body), null);
     }
     return answer.get("result");
   }

@@ -2,12 +2,12 @@ package org.vexor.tpu.landing;
 
 import java.io.IOException;
 import java.net.URI;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -15,7 +15,6 @@ import java.util.function.Function;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.PortLoops;
-import org.vexor.quic.cache.CacheObserver;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
@@ -24,15 +23,11 @@ import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.rpc.SignatureStatus;
 import org.vexor.solana.rpc.SlotFeed;
-import org.vexor.solana.transaction.TransactionRefusal;
-import org.vexor.solana.transaction.TransactionView;
-import org.vexor.tpu.client.TpuClient;
 import org.vexor.tpu.history.HistoryListener;
 import org.vexor.tpu.history.Sighting;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.leader.LeaderContacts;
 import org.vexor.tpu.leader.LeaderPlan;
-import org.vexor.tpu.leader.LeaderTracker;
 import org.vexor.tpu.leader.RpcFollower;
 import org.vexor.tpu.leader.ScheduleBook;
 import org.vexor.tpu.leader.ScheduleKeeper;
@@ -43,55 +38,45 @@ import org.vexor.tpu.leader.SlotSource;
 import org.vexor.tpu.leader.Trouble;
 import org.vexor.tpu.leader.TroubleLog;
 import org.vexor.tpu.send.LeaderPaths;
-import org.vexor.tpu.send.QuicSender;
 import org.vexor.tpu.send.SendRequest;
-import org.vexor.tpu.send.SenderOptions;
 import org.vexor.tpu.send.Submission;
 
-/// A client of a cluster that is known by one node's RPC. A thread of its own follows the cluster
-/// and asks what has landed; the methods are for any thread.
+/// A standalone [SendTransactionService] that follows a cluster through an RPC node and,
+/// optionally, a [ClusterFeed]. It runs on the daemon threads `landing`, `landing-rpc` and
+/// `tpu-client`. Thread-safe.
 public final class Landing implements AutoCloseable {
-  private static final long TEND_NS = 100_000_000;
+  private static final long TICK_NS = 100_000_000;
 
-  /// Who begins to send does not wait for another connection to be made: what it tells of is asked
-  /// for until then.
-  private static final long QUIET_NS = 2_000_000_000L;
+  /// The slot subscription is opened after this delay, or with the first transaction, so that it
+  /// does not slow down the start.
+  private static final long SUBSCRIBE_DELAY_NS = 2_000_000_000L;
 
-  /// Longer than a blockhash and most nonces live: nodes say what is over.
-  private static final Duration GIVE_UP_AFTER = Duration.ofDays(7);
-
-  /// Asked, a node tells of a transaction when the block begins to hold it; our own blocks are
-  /// whole before they tell. They have the first word for so long.
-  private static final long TURBINE_FIRST_NS = 2_000_000_000L;
-
-  private final Optional<ClusterFeed> link;
+  private final Optional<ClusterFeed> feed;
   private final SlotClock clock = new SlotClock(SlotClock.DEFAULT_SLOT_NS);
   private final RpcFollower follower;
   private final ScheduleBook book;
   private final ScheduleKeeper schedules;
   private final TroubleLog troubles;
-  private final RpcClient nodes;
+  private final RpcClient rpcClient;
   private final PortLoops loops;
   private final LeaderPaths paths;
-  private final QuicSender sender;
-  private final TpuClient client;
-  private final Thread thread;
-  private final Verdicts verdicts;
-  private Optional<SlotFeed> slotFeed = Optional.empty();
-  private final Set<Signature> before = ConcurrentHashMap.newKeySet();
+  private final SendTransactionService service;
+  private final Thread sendThread = thread("landing", this::send);
+  private final Thread rpcThread = thread("landing-rpc", this::poll);
+  private final Set<Signature> landedEarlier = ConcurrentHashMap.newKeySet();
+  private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+  private volatile Optional<SlotFeed> slotFeed = Optional.empty();
+  private volatile Optional<String> pollFailure = Optional.empty();
   private volatile boolean closed;
 
-  /// A block is whole as the next slot begins: then the node knows what it holds.
+  /// Statuses are polled when a slot begins, since the previous block is complete then.
   private volatile boolean slotBegan;
 
-  private volatile LeaderPlan plan =
-      new LeaderPlan(Optional.empty(), List.of(), List.of(), List.of());
-
-  /// @param link to the cluster's gossip, whose addresses count before the node's own list, and to
-  ///   its blocks; started and closed by this
-  /// @param ways opens the ways to the leaders on the loop that it is given; closed with this
-  /// @param troubleLines take a line when something is not known, and when it is again
-  /// @throws IOException when the node does not answer
+  /// @param link gossip contacts, which take precedence over the RPC node's, and blocks; started
+  ///   and closed by this
+  /// @param ways opens the paths to the leaders on the given event loops; closed with this
+  /// @param troubleLines receives a message when a problem begins and when it is resolved
+  /// @throws IOException if the RPC node does not respond
   public Landing(
       ClusterRpc asked,
       Optional<? extends ClusterFeed> link,
@@ -100,27 +85,18 @@ public final class Landing implements AutoCloseable {
       HistoryListener listener,
       Consumer<String> troubleLines)
       throws IOException {
-    this.link = link.map(feed -> feed);
+    feed = link.map(each -> each);
     Epochs epochs = asked.epochs();
-    // From here on there is something else to do while a node wants to be left alone.
+    // From here on, a rate limit must not block the polling thread.
     ClusterRpc rpc = new ClusterRpc(asked.client().withoutWaiting());
-    nodes = rpc.client();
+    rpcClient = rpc.client();
     book = new ScheduleBook(epochs);
     follower = new RpcFollower(rpc, clock, epochs);
     schedules = new ScheduleKeeper(book, ScheduleSource.rpc(rpc, epochs));
     troubles = new TroubleLog(troubleLines);
-    List<LeaderContacts> sources = new ArrayList<>();
-    link.ifPresent(joined -> sources.add(joined.contacts()));
-    sources.add(follower);
-    LeaderTracker tracker =
-        new LeaderTracker(clock, book, LeaderContacts.firstOf(sources), rules.fanOut());
-    TransactionHistory history =
-        new TransactionHistory(
-            TransactionHistory.DEFAULT_STORIES,
-            System::nanoTime,
-            () -> clock.estimate(System.nanoTime()).map(SlotEstimate::slot).orElse(-1L),
-            book::leader,
-            listener);
+    List<LeaderContacts> contacts = new ArrayList<>();
+    link.ifPresent(joined -> contacts.add(joined.contacts()));
+    contacts.add(follower);
     loops = PortLoops.start("tpu-client", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
     try {
       paths = ways.apply(loops);
@@ -128,75 +104,78 @@ public final class Landing implements AutoCloseable {
       loops.close();
       throw e;
     }
-    sender =
-        QuicSender.start(
-            paths,
-            SenderOptions.DEFAULT
-                .withGiveUpAfter(GIVE_UP_AFTER)
-                .withAnyCertificate(_ -> !rules.strictKeys()),
-            TpuClient.leaders(tracker, System::nanoTime),
-            history,
-            paths.timer(),
-            new SplittableRandom(),
-            CacheObserver.NONE);
-    client = new TpuClient(sender, tracker, history, System::nanoTime);
-    verdicts =
-        new Verdicts(
-            asking(rpc),
-            client,
-            link.filter(ClusterFeed::receivesBlocks).map(joined -> TURBINE_FIRST_NS),
-            rules::isEnough);
-    thread = Thread.ofPlatform().name("landing").daemon().unstarted(this::follow);
+    service =
+        new SendTransactionService(
+            new SendTransactionService.Cluster(
+                rpc,
+                clock,
+                book::leader,
+                LeaderContacts.firstOf(contacts),
+                System::nanoTime,
+                link.filter(ClusterFeed::receivesBlocks).isPresent()),
+            SendTransactionService.SenderFactory.quic(paths),
+            rules,
+            listener);
   }
 
-  private static Verdicts.Asked asking(ClusterRpc rpc) {
-    return new Verdicts.Asked() {
-      @Override
-      public ClusterRpc.Statuses statuses(List<Signature> signatures, boolean history)
-          throws RpcException {
-        return rpc.signatureStatuses(signatures, history);
-      }
-
-      @Override
-      public ClusterRpc.Validity validity(Lifetime lifetime, String commitment)
-          throws RpcException {
-        return lifetime.ask(rpc, commitment);
-      }
-
-      @Override
-      public long balance(Pubkey account) throws RpcException {
-        return rpc.balance(account);
-      }
-    };
+  private Thread thread(String name, Runnable loop) {
+    return Thread.ofPlatform()
+        .name(name)
+        .daemon()
+        .uncaughtExceptionHandler((_, cause) -> fail(cause))
+        .unstarted(loop);
   }
 
-  /// Hears of slots by a node's WebSocket too, as they begin there: asking tells of them up to a
-  /// slot later. To be called before [#start].
+  private void fail(Throwable cause) {
+    if (!closed) {
+      closed = true;
+      System.getLogger(Landing.class.getName())
+          .log(System.Logger.Level.ERROR, "transaction sending has failed", cause);
+      failure.complete(cause);
+      service.close();
+    }
+  }
+
+  /// Completes with the cause if one of the threads dies. All pending transactions then end, and
+  /// new ones are refused; [#close] must still be called.
+  public CompletionStage<Throwable> failure() {
+    return failure.minimalCompletionStage();
+  }
+
+  /// Subscribes to slots over the RPC node's WebSocket, which reports them up to a slot earlier
+  /// than polling. Call it before [#start].
   ///
-  /// @param webSocket `ws` or `wss`
-  public void hearSlots(URI webSocket) {
-    slotFeed = Optional.of(new SlotFeed(webSocket, this::slotHeard));
+  /// @param webSocket a `ws` or `wss` URL
+  public void subscribeSlots(URI webSocket) {
+    slotFeed = Optional.of(new SlotFeed(webSocket, this::onSlot));
   }
 
-  private void slotHeard(long slot) {
+  /// The former name of [#subscribeSlots].
+  public void hearSlots(URI webSocket) {
+    subscribeSlots(webSocket);
+  }
+
+  private void onSlot(long slot) {
     long nowNs = System.nanoTime();
     boolean _ = clock.observe(SlotSource.RPC, slot, nowNs);
     follower.told(nowNs);
     slotBegan = true;
-    LockSupport.unpark(thread);
+    LockSupport.unpark(sendThread);
+    LockSupport.unpark(rpcThread);
   }
 
-  /// Slots heard by WebSocket.
+  /// The number of slot notifications received over the WebSocket.
   public long slotsHeard() {
     return slotFeed.map(SlotFeed::heard).orElse(0L);
   }
 
-  /// Begins to follow the cluster.
+  /// Starts the feed and the threads.
   ///
-  /// @throws org.vexor.packet.PortException when a port of the link cannot be bound
+  /// @throws org.vexor.packet.PortException if the feed cannot bind a port
   public void start() {
-    link.ifPresent(joined -> joined.start(this::leader, this::complete));
-    thread.start();
+    feed.ifPresent(joined -> joined.start(this::leader, service::onBlock));
+    sendThread.start();
+    rpcThread.start();
   }
 
   private boolean leader(long slot, byte[] target) {
@@ -205,172 +184,145 @@ public final class Landing implements AutoCloseable {
     return leader.isPresent();
   }
 
-  /// A whole block came by turbine.
-  private void complete(long slot, List<Signature> signatures) {
-    long nowNs = System.nanoTime();
-    for (Signature signature : signatures) {
-      verdicts.inOwnBlock(
-          signature, new Sighting(slot, Sighting.Via.TURBINE, nowNs, Optional.empty()));
+  /// Never waits for the RPC node, so that retries and expiry continue during an outage.
+  private void send() {
+    while (!closed) {
+      long newest = feed.map(ClusterFeed::newestSlot).orElse(-1L);
+      if (newest >= 0) {
+        boolean _ = clock.observe(SlotSource.SHREDS, newest, System.nanoTime());
+      }
+      service.doWork();
+      LockSupport.parkNanos(TICK_NS);
     }
   }
 
-  private void follow() {
+  private void poll() {
     long startNs = System.nanoTime();
-    long nextAskNs = startNs;
-    boolean hears = false;
+    long statusesDueNs = startNs;
+    boolean subscribes = false;
     while (!closed) {
-      hears = hears || client.pending() > 0 || System.nanoTime() - startNs > QUIET_NS;
-      if (hears) {
-        slotFeed.ifPresent(feed -> feed.doWork(System.nanoTime()));
+      subscribes =
+          subscribes || service.open() > 0 || System.nanoTime() - startNs > SUBSCRIBE_DELAY_NS;
+      if (subscribes) {
+        slotFeed.ifPresent(slots -> slots.doWork(System.nanoTime()));
       }
       follower.doWork(System::nanoTime);
       long nowNs = System.nanoTime();
-      long newest = link.map(ClusterFeed::newestSlot).orElse(-1L);
-      if (newest >= 0) {
-        boolean _ = clock.observe(SlotSource.SHREDS, newest, nowNs);
+      Optional<SlotEstimate> now = clock.estimate(nowNs);
+      if (now.isPresent() && schedules.doWork(now.get().slot(), nowNs) > 0) {
+        LockSupport.unpark(sendThread);
       }
-      clock.estimate(nowNs).ifPresent(estimate -> schedules.doWork(estimate.slot(), nowNs));
-      plan = client.doWork();
-      troubles.update(troubles(plan));
-      if (slotBegan || nowNs - nextAskNs >= 0) {
-        slotBegan = false; // first: what begins while the node is asked is asked for again
-        ask(System.nanoTime());
-        nextAskNs = System.nanoTime() + clock.slotNs(nowNs);
+      troubles.update(troubles());
+      if (slotBegan || nowNs - statusesDueNs >= 0) {
+        slotBegan = false;
+        pollStatuses();
+        statusesDueNs = System.nanoTime() + clock.slotNs(nowNs);
       }
-      LockSupport.parkNanos(TEND_NS);
+      LockSupport.parkNanos(TICK_NS);
     }
   }
 
-  private List<Trouble> troubles(LeaderPlan now) {
-    List<Trouble> all = new ArrayList<>(now.troubles());
-    nodes.troubles().stream().map(Trouble.NoAnswer::new).forEach(all::add);
+  private void pollStatuses() {
+    try {
+      service.poll();
+      pollFailure = Optional.empty();
+    } catch (RpcException e) {
+      pollFailure = Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private List<Trouble> troubles() {
+    List<Trouble> all = new ArrayList<>(service.currentPlan().troubles());
+    rpcClient.troubles().stream().map(Trouble.NoAnswer::new).forEach(all::add);
     slotFeed.flatMap(SlotFeed::trouble).map(Trouble.NoFeed::new).ifPresent(all::add);
     return all;
   }
 
-  /// Asks after what is not final yet.
-  private void ask(long nowNs) {
-    long slot = clock.estimate(nowNs).map(SlotEstimate::earliest).orElse(-1L);
-    try {
-      verdicts.doWork(slot, nowNs);
-    } catch (RpcException e) {
-      // The follower tells of it; asked again in a while.
-    }
-  }
-
-  /// Sends a transaction until it has landed for good, or cannot any more.
+  /// Sends a transaction until it is finalized or has expired.
   ///
-  /// @param lastValidSlot after which it is not waited for where no node answers
+  /// @param lastValidSlot after which it is abandoned if no RPC node responds
   public Submission submit(Signature signature, byte[] transaction, long lastValidSlot) {
     return submit(SendRequest.of(signature, transaction, lastValidSlot));
   }
 
-  /// Sends what is asked for until it has landed for good, or cannot any more. One that is under
-  /// way already is sent once more.
+  /// See [SendTransactionService#submit].
   public Submission submit(SendRequest request) {
-    long slot = clock.estimate(System.nanoTime()).map(SlotEstimate::earliest).orElse(-1L);
-    // Nodes say when it is over: slots without a block lengthen the life of a blockhash.
-    long limit = request.lastValidSlot() < slot ? request.lastValidSlot() : SendRequest.NO_LIMIT;
-    Submission submission =
-        client.submit(
-            new SendRequest(
-                request.signature(),
-                request.transaction(),
-                limit,
-                request.priority(),
-                request.targets(),
-                request.retries()));
-    if (submission == Submission.ACCEPTED) {
-      verdicts.add(
-          request.signature(),
-          Lifetime.of(request.transaction()),
-          payer(request.transaction()),
-          request.lastValidSlot(),
-          System.nanoTime());
-    }
-    return submission;
+    return service.submit(request);
   }
 
-  private static Optional<Pubkey> payer(byte[] transaction) {
-    var view = new TransactionView();
-    return view.parseExact(transaction, 0, transaction.length) == TransactionRefusal.NONE
-        ? Optional.of(Pubkey.of(transaction, view.accountOffset(0)))
-        : Optional.empty();
-  }
-
-  /// Writes down a transaction that was in a block before anybody submitted it here; it is not
-  /// sent.
+  /// Records a transaction that had landed before it was submitted here. It is not sent.
   public void landedBefore(Signature signature, SignatureStatus status) {
-    boolean isNew = client.history().accepted(signature);
-    boolean isFirst =
-        client
-            .history()
-            .seen(
-                signature,
-                new Sighting(status.slot(), Sighting.Via.RPC, System.nanoTime(), status.error()));
+    boolean isNew = history().accepted(signature);
+    var sighting = new Sighting(status.slot(), Sighting.Via.RPC, System.nanoTime(), status.error());
+    boolean isFirst = history().seen(signature, sighting);
+    history().reached(signature, status.commitment());
     if (isNew && isFirst) {
-      before.add(signature);
+      landedEarlier.add(signature);
     }
   }
 
-  /// Whether a transaction was in a block before it was submitted here.
+  /// Whether a transaction was recorded with [#landedBefore].
   public boolean wasBefore(Signature signature) {
-    return before.contains(signature);
+    return landedEarlier.contains(signature);
   }
 
-  /// Ends a transaction whose blockhash has become too old.
+  /// Whether a transaction is still retried or polled.
+  public boolean isTracked(Signature signature) {
+    return service.isTracked(signature);
+  }
+
+  /// Ends a transaction that the caller knows to have expired.
   ///
-  /// @return false when it is over already
+  /// @return false if it has already ended
   public boolean expire(Signature signature) {
-    verdicts.forget(signature);
-    return client.expire(signature);
+    return service.expire(signature);
   }
 
-  /// Sends votes by QUIC from where transactions go out; to be closed before this.
+  /// Opens a QUIC vote sender on the same paths; close it before this.
   ///
-  /// @param lines say what QUIC made of each vote
+  /// @param lines receives the delivery result of each vote
   public VoteQuic votes(Consumer<String> lines) {
     return new VoteQuic(paths, lines);
   }
 
-  /// Nanoseconds of a slot, as far as is known now.
+  /// The estimated slot duration in nanoseconds.
   public long slotNs() {
     return clock.slotNs(System.nanoTime());
   }
 
-  /// Whom it would send to now.
+  /// The leaders that a transaction would be sent to now.
   public LeaderPlan plan() {
-    return plan;
+    return service.plan();
   }
 
-  /// Whether all whom it would send to now are connected.
+  /// Whether there are target leaders, and all of them are connected.
   public boolean isConnected() {
-    return client.isConnected();
+    return service.isConnected();
   }
 
-  /// What became of what was submitted.
+  /// The delivery history of submitted transactions.
   public TransactionHistory history() {
-    return client.history();
+    return service.history();
   }
 
-  /// Transactions that are neither over nor in a block to which the cluster agreed as far as the
-  /// rules want.
+  /// The number of transactions that have neither ended nor reached the commitment of the rules.
   public int open() {
-    return verdicts.open(System.nanoTime());
+    return service.open();
   }
 
-  /// Why the node does not answer.
+  /// Why RPC requests fail; empty while they succeed.
   public Optional<String> rpcTrouble() {
-    return follower.trouble().or(schedules::trouble);
+    return follower.trouble().or(schedules::trouble).or(() -> pollFailure);
   }
 
   @Override
   public void close() {
     closed = true;
-    LockSupport.unpark(thread);
-    link.ifPresent(ClusterFeed::close);
+    LockSupport.unpark(sendThread);
+    LockSupport.unpark(rpcThread);
+    feed.ifPresent(ClusterFeed::close);
     slotFeed.ifPresent(SlotFeed::close);
-    sender.close();
+    service.close();
     paths.close();
     loops.close();
   }

@@ -3,20 +3,22 @@ package org.vexor.tpu.landing;
 import java.util.List;
 import org.vexor.tpu.leader.FanOut;
 
-/// By what rules a client sends and waits.
+/// How transactions are sent, and which commitment counts as landed.
 ///
-/// @param fanOut how many leaders get each transaction
-/// @param strictKeys whether a leader must show its identity's key: those that run Firedancer show
-///   a random one, and get nothing then
-/// @param commitment to what block the cluster must have agreed before a transaction counts as
-///   landed: `processed`, `confirmed` or `finalized`
-public record LandingRules(FanOut fanOut, boolean strictKeys, String commitment) {
+/// @param fanOut how many leaders receive each transaction
+/// @param strictKeys whether a leader's TLS key must be its identity; this excludes Firedancer,
+///   which presents a random key
+/// @param commitment `processed`, `confirmed` or `finalized`
+/// @param limitsNonceRetries whether a durable-nonce transaction is resent for only 150 blocks, as
+///   by an RPC node. Otherwise it is resent until its nonce is used, for up to seven days
+public record LandingRules(
+    FanOut fanOut, boolean strictKeys, String commitment, boolean limitsNonceRetries) {
   private static final List<String> COMMITMENTS = List.of("processed", "confirmed", "finalized");
 
-  /// Two leaders with any keys; landed is what two thirds of the stake voted for.
+  /// Two leaders with any TLS key, and `confirmed` commitment.
   public static final LandingRules DEFAULT = new LandingRules(FanOut.DEFAULT, false, "confirmed");
 
-  /// @throws IllegalArgumentException when there is no such commitment
+  /// @throws IllegalArgumentException if the commitment is invalid
   public LandingRules {
     if (!COMMITMENTS.contains(commitment)) {
       throw new IllegalArgumentException(
@@ -24,12 +26,17 @@ public record LandingRules(FanOut fanOut, boolean strictKeys, String commitment)
     }
   }
 
-  public LandingRules withFanOut(FanOut other) {
-    return new LandingRules(other, strictKeys, commitment);
+  /// Rules that resend a durable-nonce transaction until its nonce is used.
+  public LandingRules(FanOut fanOut, boolean strictKeys, String commitment) {
+    this(fanOut, strictKeys, commitment, false);
   }
 
-  /// Whether a node's word on a block is what these rules wait for.
-  boolean isEnough(String reached) {
+  public LandingRules withFanOut(FanOut other) {
+    return new LandingRules(other, strictKeys, commitment, limitsNonceRetries);
+  }
+
+  /// Whether `reached` is at least the commitment of these rules; false for an empty string.
+  public boolean isSatisfiedBy(String reached) {
     return COMMITMENTS.indexOf(reached) >= COMMITMENTS.indexOf(commitment);
   }
 }

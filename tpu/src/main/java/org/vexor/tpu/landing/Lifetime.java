@@ -6,51 +6,47 @@ import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.solana.transaction.InstructionCursor;
 import org.vexor.solana.transaction.SystemProgram;
-import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionView;
 
-/// How long a transaction can land: shared by all that have the same.
+/// What limits the time in which a transaction can land: a recent blockhash or a durable nonce.
 sealed interface Lifetime {
-  /// Asks a node.
-  ///
-  /// @param commitment of the block whose view counts
-  ClusterRpc.Validity ask(ClusterRpc rpc, String commitment) throws RpcException;
+  /// The number of blocks for which a blockhash is valid (Agave's `MAX_PROCESSING_AGE`).
+  int MAX_PROCESSING_AGE = 150;
 
-  /// What to say when it is over.
-  String overText();
+  /// Queries its validity at the node's confirmed block.
+  ClusterRpc.Validity validity(ClusterRpc rpc) throws RpcException;
 
-  /// As long as blocks know its blockhash.
+  /// The reason reported for a transaction once this lifetime has ended.
+  String expiryReason();
+
   record OfBlockhash(Hash blockhash) implements Lifetime {
     @Override
-    public ClusterRpc.Validity ask(ClusterRpc rpc, String commitment) throws RpcException {
-      return rpc.blockhashValidity(blockhash, commitment);
+    public ClusterRpc.Validity validity(ClusterRpc rpc) throws RpcException {
+      return rpc.blockhashValidity(blockhash, "confirmed");
     }
 
     @Override
-    public String overText() {
+    public String expiryReason() {
       return "its blockhash expired";
     }
   }
 
-  /// As long as the account holds this nonce.
+  /// Valid while the nonce account holds this nonce.
   record OfNonce(Pubkey account, Hash nonce) implements Lifetime {
     @Override
-    public ClusterRpc.Validity ask(ClusterRpc rpc, String commitment) throws RpcException {
-      return rpc.nonceValidity(account, nonce, commitment);
+    public ClusterRpc.Validity validity(ClusterRpc rpc) throws RpcException {
+      return rpc.nonceValidity(account, nonce, "confirmed");
     }
 
     @Override
-    public String overText() {
+    public String expiryReason() {
       return "its durable nonce was used by another transaction";
     }
   }
 
-  /// Of a transaction's bytes. What cannot be read has the blockhash that no block knows.
-  static Lifetime of(byte[] transaction) {
-    var view = new TransactionView();
-    if (view.parseExact(transaction, 0, transaction.length) != TransactionRefusal.NONE) {
-      return new OfBlockhash(Hash.ZERO);
-    }
+  /// The lifetime of a parsed transaction.
+  static Lifetime of(TransactionView view) {
+    byte[] transaction = view.bytes();
     Hash blockhash = Hash.of(transaction, view.blockhashOffset());
     var first = new InstructionCursor().wrap(view);
     if (!SystemProgram.advancesNonce(view) || !first.next() || first.accountCount() == 0) {

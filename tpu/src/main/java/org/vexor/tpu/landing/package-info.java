@@ -1,19 +1,16 @@
-/// Sends transactions to the leaders of a cluster, and waits until they are in a block.
+/// Sends transactions to the leaders, and retries them until they land or expire.
 ///
 /// ```
-/// RPC: slots, schedule, addresses ---+
-/// WebSocket: slots, as they begin ---+-> LeaderTracker -> TpuClient -> leaders, by QUIC
-/// ClusterFeed: addresses, slots -----+
-/// ClusterFeed: whole blocks ---------+-> Landing -> TransactionHistory -> a story for each
-/// RPC: getSignatureStatuses ---------+
+/// slot clock, schedule, contacts ─▶ LeaderTracker ─▶ TransactionSender ─▶ leaders, over QUIC
+///                                                        ▲ pause, resume, end
+/// received blocks, finalized chain ──────────────▶ TransactionPool ─▶ TransactionHistory
+/// RPC: statuses, block height, validity ─▶ StatusPoller ─┘
 /// ```
 ///
-/// Where blocks are received they have the first word on what has landed; a node is asked besides,
-/// as it alone says whether a transaction failed in its block, and whether the cluster agreed to
-/// it. Verdicts decides by both: what is in a block rests until that is final or dropped, and is
-/// over only when its Lifetime is and a node with the history does not know it.
+/// A received block pauses retries, but only the RPC node reports an execution result. A
+/// transaction is reported as expired only after a node that has passed its expiry did not find it.
 ///
-/// Entry type: [Landing].
+/// Entry types: [Landing], and [SendTransactionService] for a node that has its own cluster state.
 @NullMarked
 package org.vexor.tpu.landing;
 

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.LongFunction;
 import org.vexor.solana.Epochs;
 import org.vexor.solana.Pubkey;
 
@@ -17,14 +18,23 @@ public final class LeaderTracker {
   private static final int MOST_WINDOWS = 2 * FanOut.MOST_LEADERS;
 
   private final SlotClock clock;
-  private final ScheduleBook schedules;
+  private final LongFunction<Optional<Pubkey>> leaders;
   private final LeaderContacts contacts;
   private final FanOut fanOut;
 
   public LeaderTracker(
       SlotClock clock, ScheduleBook schedules, LeaderContacts contacts, FanOut fanOut) {
+    this(clock, schedules::leader, contacts, fanOut);
+  }
+
+  /// @param leaders the leader of a slot; thread-safe and non-blocking
+  public LeaderTracker(
+      SlotClock clock,
+      LongFunction<Optional<Pubkey>> leaders,
+      LeaderContacts contacts,
+      FanOut fanOut) {
     this.clock = clock;
-    this.schedules = schedules;
+    this.leaders = leaders;
     this.contacts = contacts;
     this.fanOut = fanOut;
   }
@@ -89,7 +99,7 @@ public final class LeaderTracker {
     }
 
     private void add(SequencedMap<Pubkey, PlannedLeader> to, long slot) {
-      Optional<Pubkey> leader = schedules.leader(slot);
+      Optional<Pubkey> leader = leaders.apply(slot);
       if (leader.isEmpty()) {
         if (!lacksSchedule && slot <= lastNeeded) {
           lacksSchedule = true;

@@ -69,7 +69,7 @@ final class Ledger {
       return false;
     }
     boolean _ = pending.remove(transaction.signature(), transaction);
-    if (ending == Ending.LANDED || ending == Ending.DELIVERED) {
+    if (ending == Ending.LANDED || (ending == Ending.DELIVERED && !transaction.isOneShot())) {
       done.add(transaction.signature());
     }
     counters.add(ending);

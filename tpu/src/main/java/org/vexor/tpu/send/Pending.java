@@ -9,6 +9,7 @@ import org.vexor.solana.Signature;
 final class Pending {
   private final SendRequest request;
   private final long bornNs;
+  private final boolean isOneShot;
 
   /// Targets with an attempt that has no outcome yet.
   private final List<TpuTarget> open = new ArrayList<>(2);
@@ -20,6 +21,11 @@ final class Pending {
   private int retries;
 
   Pending(SendRequest request, long nowNs) {
+    this(request, nowNs, false);
+  }
+
+  Pending(SendRequest request, long nowNs, boolean isOneShot) {
+    this.isOneShot = isOneShot;
     this.request = request;
     this.bornNs = nowNs;
     this.retries = request.retries();
@@ -35,6 +41,11 @@ final class Pending {
 
   byte[] bytes() {
     return request.transaction();
+  }
+
+  /// Whether it ends after its first attempts, and may then be submitted again.
+  boolean isOneShot() {
+    return isOneShot;
   }
 
   long bornNs() {

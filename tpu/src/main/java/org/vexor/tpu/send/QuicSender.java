@@ -86,10 +86,15 @@ public final class QuicSender implements TransactionSender {
 
   @Override
   public Submission submit(SendRequest request) {
-    return ledger.counters().add(take(request));
+    return ledger.counters().add(take(request, false));
   }
 
-  private Submission take(SendRequest request) {
+  @Override
+  public Submission submitOnce(SendRequest request) {
+    return ledger.counters().add(take(request, true));
+  }
+
+  private Submission take(SendRequest request, boolean isOneShot) {
     if (closed) {
       return Submission.CLOSED;
     }
@@ -107,7 +112,7 @@ public final class QuicSender implements TransactionSender {
       return Submission.NO_TARGET;
     }
     long nowNs = timer.nowNs();
-    var pending = new Pending(request, nowNs);
+    var pending = new Pending(request, nowNs, isOneShot);
     Submission entered = ledger.enter(pending);
     if (entered == Submission.ACCEPTED) {
       round(pending, targets, nowNs);
@@ -122,7 +127,7 @@ public final class QuicSender implements TransactionSender {
 
   private void round(Pending pending, List<TpuTarget> targets, long nowNs) {
     begin(pending, targets, nowNs);
-    boolean last = options.resendEvery().isZero();
+    boolean last = pending.isOneShot() || options.resendEvery().isZero();
     pending.roundBegun(last).ifPresent(ending -> ledger.end(pending, ending));
     if (!last) {
       rounds.add(new Due(pending, nowNs + options.resendEvery().toNanos()));

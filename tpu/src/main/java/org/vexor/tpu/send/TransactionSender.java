@@ -11,6 +11,12 @@ public interface TransactionSender extends AutoCloseable {
   /// Takes a transaction, or says why not. What follows is told to the listener.
   Submission submit(SendRequest request);
 
+  /// Sends a transaction to the current leaders without retrying or remembering it. It ends as
+  /// [Ending#DELIVERED] or [Ending#UNDELIVERED]. The default only disables its retries.
+  default Submission submitOnce(SendRequest request) {
+    return submit(request.withRetries(0));
+  }
+
   /// Says that it was seen in a block: it is not sent again.
   ///
   /// @return false when it is not under way

@@ -1,4 +1,4 @@
-package org.vexor.serve.landing;
+package org.vexor.runtime.sending;
 
 import java.net.InetSocketAddress;
 import java.util.HashMap;

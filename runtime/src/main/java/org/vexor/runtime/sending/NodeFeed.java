@@ -1,0 +1,95 @@
+package org.vexor.runtime.sending;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import org.vexor.runtime.NodeContext;
+import org.vexor.runtime.Service;
+import org.vexor.solana.Signature;
+import org.vexor.solana.transaction.TransactionView;
+import org.vexor.tpu.landing.ClusterFeed;
+import org.vexor.tpu.leader.LeaderContacts;
+import org.vexor.turbine.block.BlockListener;
+import org.vexor.turbine.block.BlockSummary;
+import org.vexor.turbine.block.TransactionVisitor;
+
+/// A node's gossip contacts and complete blocks, as a transaction sender needs them. Add it to the
+/// node as a service. Thread-safe.
+public final class NodeFeed implements Service, ClusterFeed {
+  private volatile LeaderContacts contacts = _ -> Optional.empty();
+  private volatile LongSupplier newestSlot = () -> -1;
+  private volatile BiConsumer<BlockSummary, List<Signature>> listener = (_, _) -> {};
+
+  /// Collects the signatures of the block being decoded, on the TVU thread.
+  private final class Collector implements TransactionVisitor, BlockListener {
+    private List<Signature> signatures = new ArrayList<>();
+
+    @Override
+    public void transaction(TransactionView transaction) {
+      signatures.add(Signature.of(transaction.bytes(), transaction.signatureOffset(0)));
+    }
+
+    @Override
+    public void finished(BlockSummary block) {
+      List<Signature> all = signatures;
+      signatures = new ArrayList<>();
+      // The transactions before an UpdateParent marker are not executed.
+      int discarded = Math.max(0, all.size() - block.content().liveTransactions());
+      listener.accept(block, all.subList(discarded, all.size()));
+    }
+
+    @Override
+    public void abandoned(BlockSummary partial, AbandonReason reason) {
+      signatures = new ArrayList<>();
+    }
+  }
+
+  @Override
+  public void prepare(NodeContext node) {
+    var collector = new Collector();
+    node.subscribe().transactions(collector);
+    node.subscribe().blocks(collector);
+  }
+
+  @Override
+  public void start(NodeContext node) {
+    newestSlot = node.receiver()::newestSlot;
+    node.membership()
+        .ifPresent(
+            gossip ->
+                contacts = new GossipContacts(() -> gossip.node().contacts(), gossip::mayContact));
+  }
+
+  /// @param leaders ignored: the node verifies shreds with its own leader schedule
+  @Override
+  public void start(SlotKeys leaders, CompleteBlocks blocks) {
+    onBlock((block, signatures) -> blocks.complete(block.slot(), signatures));
+  }
+
+  /// Sets the listener of complete blocks, which runs on the TVU thread.
+  void onBlock(BiConsumer<BlockSummary, List<Signature>> value) {
+    listener = value;
+  }
+
+  @Override
+  public LeaderContacts contacts() {
+    return identity -> contacts.contact(identity);
+  }
+
+  @Override
+  public boolean receivesBlocks() {
+    return true;
+  }
+
+  @Override
+  public long newestSlot() {
+    return newestSlot.getAsLong();
+  }
+
+  @Override
+  public void close() {
+    listener = (_, _) -> {};
+  }
+}

@@ -1,0 +1,251 @@
+package org.vexor.runtime.simulation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.vexor.solana.Epochs;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Signature;
+import org.vexor.solana.bls.BlsSecretKey;
+import org.vexor.solana.bls.BlsSignature;
+import org.vexor.solana.certificate.BlockRef;
+import org.vexor.solana.certificate.Signers;
+import org.vexor.solana.certificate.Vote;
+import org.vexor.solana.certificate.VoteKind;
+import org.vexor.solana.crypto.Ed25519Signer;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.entry.BlockComponent;
+import org.vexor.solana.entry.BlsAggregate;
+import org.vexor.solana.entry.EntryChain;
+import org.vexor.solana.entry.FinalCertificate;
+import org.vexor.solana.rpc.RpcException;
+import org.vexor.solana.transaction.Octets;
+import org.vexor.solana.transaction.Transaction;
+import org.vexor.turbine.shred.ShredLayout;
+import org.vexor.turbine.shredder.BlockShredder;
+import org.vexor.turbine.shredder.ShredOutput;
+
+/// A chain whose leaders execute the transactions that reach them, with skipped slots and dead
+/// forks, and an RPC node's view of it at any slot.
+final class ExecutingChain {
+  static final long FIRST = 8_192 - 30;
+  static final int MAX_AGE = 150;
+  static final Epochs EPOCHS = new Epochs(128, false);
+  static final List<Keypair> LEADERS =
+      List.of(ScriptedChain.key(1), ScriptedChain.key(2), ScriptedChain.key(3));
+  static final Hash NONCE = Hash.of(ScriptedChain.key(4).publicKey().bytes());
+
+  private static final JsonMapper JSON = new JsonMapper();
+  private static final BlsSecretKey VOTER = BlsSecretKey.generate(new byte[32]);
+
+  /// @param errors the result of each transaction; an empty string for success
+  record Block(
+      BlockRef ref,
+      @Nullable Block parent,
+      long height,
+      boolean isDead,
+      Hash blockhash,
+      Hash lastRoot,
+      Map<Signature, String> errors,
+      List<byte[]> shreds) {
+    long slot() {
+      return ref.slot();
+    }
+
+    Stream<Block> ancestry() {
+      return Stream.iterate(this, Objects::nonNull, Block::parent);
+    }
+
+    Optional<Block> find(Signature signature) {
+      return ancestry().filter(block -> block.errors.containsKey(signature)).findFirst();
+    }
+
+    boolean accepts(Hash recent) {
+      return ancestry().limit(MAX_AGE + 1).anyMatch(block -> block.blockhash.equals(recent));
+    }
+  }
+
+  final NavigableMap<Long, Block> blocks = new TreeMap<>();
+
+  /// The epoch of each leader schedule that was served.
+  final List<Long> servedSchedules = new ArrayList<>();
+
+  private final RandomGenerator random;
+  private Block tip =
+      new Block(
+          new BlockRef(FIRST - 9, Hash.ZERO), null, 0, false, Hash.ZERO, Hash.ZERO, Map.of(), List.of());
+
+  ExecutingChain(RandomGenerator random) {
+    this.random = random;
+    blocks.put(tip.slot(), tip);
+  }
+
+  /// The newest block that will be finalized.
+  Block tip() {
+    return tip;
+  }
+
+  static Keypair leader(long slot) {
+    return LEADERS.get((int) (slot / 4 % LEADERS.size()));
+  }
+
+  /// Executes the valid candidates. Whether one fails depends on the block, as for a swap.
+  Block produce(long slot, boolean isDead, Collection<Transaction> candidates) {
+    List<Transaction> included = new ArrayList<>();
+    Map<Signature, String> errors = new HashMap<>();
+    for (Transaction each : candidates) {
+      Signature signature = each.signatures().getFirst();
+      Hash recent = each.message().recentBlockhash();
+      if ((recent.equals(NONCE) || tip.accepts(recent)) && tip.find(signature).isEmpty()) {
+        included.add(each);
+        errors.put(signature, random.nextInt(3) == 0 ? "Failed" + slot : "");
+      }
+    }
+    List<byte[]> shreds = new ArrayList<>();
+    ShredOutput output =
+        (bytes, at, length) -> {
+          if (length == ShredLayout.DATA_SHRED_BYTES) {
+            shreds.add(Arrays.copyOfRange(bytes, at, at + length));
+          }
+        };
+    var shredder =
+        new BlockShredder(new Ed25519Signer(leader(slot))::sign, ScriptedChain.SHRED_VERSION);
+    var entries = new EntryChain(tip.blockhash());
+    shredder.begin(
+        slot, new BlockComponent.Header(tip.slot(), tip.ref().id()), tip.lastRoot().bytes(), output);
+    if (!included.isEmpty()) {
+      shredder.entries(List.of(entries.record(1, included)), output);
+    }
+    Optional<FinalCertificate> proof =
+        slot % 3 == 0 && tip.parent() != null ? Optional.of(certificate(tip.ref())) : Optional.empty();
+    Hash id =
+        shredder.end(
+            new BlockComponent.Footer(Hash.ZERO, 0, "simulation", proof, Optional.empty(), Optional.empty()),
+            entries.tick(isDead ? 2 + slot % 64 : 1),
+            output);
+    var block =
+        new Block(
+            new BlockRef(slot, id),
+            tip,
+            tip.height() + 1,
+            isDead,
+            entries.current(),
+            Hash.of(shredder.lastRoot()),
+            errors,
+            shreds);
+    blocks.put(slot, block);
+    tip = isDead ? tip : block;
+    return block;
+  }
+
+  private static FinalCertificate certificate(BlockRef block) {
+    BlsSignature vote =
+        VOTER.sign(
+            Vote.of(VoteKind.NOTARIZE, block.slot(), block.id()).payload(ScriptedChain.SHRED_VERSION));
+    return new FinalCertificate(
+        block.slot(),
+        block.id(),
+        new BlsAggregate(
+            Octets.of(vote.compressed()),
+            Octets.of(Signers.of(BitSet.valueOf(new byte[] {1})).bytes())),
+        Optional.empty());
+  }
+
+  private Block newest(long slot, boolean mayBeDead) {
+    return blocks.headMap(slot, true).reversed().values().stream()
+        .filter(block -> mayBeDead || !block.isDead())
+        .findFirst()
+        .orElse(blocks.firstEntry().getValue());
+  }
+
+  /// Responds as an RPC node that has replayed the blocks up to `replayed`.
+  JsonNode call(String method, JsonNode params, long replayed) throws RpcException {
+    Block processed = newest(replayed, true);
+    Block confirmed = newest(replayed - 2, false);
+    long asked = params.path(0).asLong();
+    if (EPOCHS.epoch(asked) > EPOCHS.epoch(replayed) + 1) {
+      return JSON.nullNode();
+    }
+    String first = LEADERS.getFirst().publicKey().toString();
+    return JSON.valueToTree(
+        switch (method) {
+          case "getSlot" -> processed.slot();
+          case "getEpochInfo" -> Map.of("absoluteSlot", confirmed.slot(), "blockHeight", confirmed.height());
+          case "getEpochSchedule" -> Map.of("slotsPerEpoch", EPOCHS.slotsPerEpoch());
+          case "getAgGenesisCert" -> Map.of("block", Map.of("slot", 0));
+          case "getRecentPerformanceSamples" -> List.of(Map.of("numSlots", 150, "samplePeriodSecs", 60));
+          case "getLeaderSchedule" -> schedule(asked);
+          case "getVoteAccounts" ->
+              Map.of("delinquent", List.of(), "current", List.of(Map.of("nodePubkey", first, "activatedStake", 1)));
+          case "getVatActiveSetRankMap" -> Map.of("epoch", EPOCHS.epoch(asked), "validators", List.of(rank(first)));
+          case "getClusterNodes" ->
+              LEADERS.stream()
+                  .map(key -> Map.of("pubkey", key.publicKey().toString(), "tpuQuic", "127.0.0.1:1"))
+                  .toList();
+          case "isBlockhashValid" -> at(confirmed, confirmed.accepts(Hash.fromBase58(params.path(0).asText())));
+          case "getAccountInfo" -> at(confirmed, Map.of("data", List.of(nonceAccount())));
+          case "getBalance" -> at(confirmed, 1);
+          case "getSignatureStatuses" -> {
+            ArrayNode statuses = JSON.createArrayNode();
+            for (JsonNode text : params.path(0)) {
+              Signature signature = Signature.fromBase58(text.asText());
+              statuses.add(processed.find(signature).map(in -> status(signature, in, replayed)).orElse(JSON.nullNode()));
+            }
+            yield at(processed, statuses);
+          }
+          default -> throw new RpcException("Method not found", RpcException.METHOD_NOT_FOUND);
+        });
+  }
+
+  private Object schedule(long firstSlot) {
+    servedSchedules.add(EPOCHS.epoch(firstSlot));
+    return LongStream.range(0, EPOCHS.slotsPerEpoch())
+        .boxed()
+        .collect(Collectors.groupingBy(index -> leader(firstSlot + index).publicKey()));
+  }
+
+  private static Object rank(String identity) {
+    return JSON.createObjectNode()
+        .put("rank", 0)
+        .put("votePubkey", identity)
+        .put("nodePubkey", identity)
+        .put("blsPubkeyCompressed", VOTER.publicKey().toString())
+        .put("stake", 1);
+  }
+
+  private static String nonceAccount() {
+    return Base64.getEncoder()
+        .encodeToString(ByteBuffer.allocate(80).put(4, (byte) 1).put(40, NONCE.bytes()).array());
+  }
+
+  private static JsonNode status(Signature signature, Block block, long replayed) {
+    long age = block.isDead() ? 0 : replayed - block.slot();
+    String error = block.errors().getOrDefault(signature, "");
+    return JSON.createObjectNode()
+        .put("slot", block.slot())
+        .put("confirmationStatus", age >= 4 ? "finalized" : age >= 2 ? "confirmed" : "processed")
+        .put("err", error.isEmpty() ? null : error);
+  }
+
+  private static Object at(Block block, Object value) {
+    return Map.of("context", Map.of("slot", block.slot()), "value", value);
+  }
+}

@@ -1,0 +1,26 @@
+package org.vexor.runtime.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Deterministic simulation of sending. `-Dvexor.seeds=FIRST-LAST` selects other seeds.
+final class SendingSimulationTest {
+  static LongStream seeds() {
+    return System.getProperty("vexor.seeds") == null
+        ? LongStream.rangeClosed(1, 4)
+        : SimulationTest.seeds();
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void everyTransactionEndsWithItsTrueResultAndIsNotResentAfterExpiry(long seed) throws Exception {
+    List<String> trace = SendingSimulation.run(seed);
+    for (String step : List.of("FINALIZED", "DROPPED", "EXPIRED")) {
+      assertTrue(trace.stream().anyMatch(line -> line.endsWith(step)), "no transaction " + step);
+    }
+  }
+}

@@ -1,0 +1,106 @@
+package org.vexor.serve.http;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import java.nio.channels.ClosedChannelException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/// Bounds the bytes that a server buffers, per connection and in total. When the total is exceeded,
+/// the connections that hold the most are closed, so that a client that does not read cannot make
+/// others lose messages. Thread-safe.
+final class BufferBudget {
+  /// Charged per message, so that many small ones are bounded too.
+  private static final int MESSAGE_OVERHEAD_BYTES = 256;
+
+  private final HttpLimits limits;
+  private final Refusals refusals;
+  private final Set<Account> accounts = new HashSet<>();
+  private long totalBytes;
+
+  BufferBudget(HttpLimits limits, Refusals refusals) {
+    this.limits = limits;
+    this.refusals = refusals;
+  }
+
+  /// The account of a new connection; it is released when the connection closes.
+  Account open(Channel channel) {
+    var account = new Account(channel);
+    synchronized (this) {
+      accounts.add(account);
+    }
+    var _ = channel.closeFuture().addListener(_ -> remove(account));
+    return account;
+  }
+
+  private synchronized boolean remove(Account account) {
+    totalBytes -= account.bytes;
+    account.bytes = 0;
+    return accounts.remove(account);
+  }
+
+  /// The buffered bytes of one connection.
+  final class Account {
+    private final Channel channel;
+    private long bytes;
+
+    private Account(Channel channel) {
+      this.channel = channel;
+    }
+
+    /// Returns false if the connection is closed, possibly by this call.
+    boolean charge(long size) {
+      boolean isOverLimit;
+      boolean isOpen;
+      List<Account> evicted = new ArrayList<>(0);
+      synchronized (BufferBudget.this) {
+        isOverLimit = bytes > limits.clientBufferBytes() && remove(this);
+        if (accounts.contains(this)) {
+          bytes += size;
+          totalBytes += size;
+        }
+        while (totalBytes > limits.totalBufferBytes()) {
+          evicted.add(Collections.max(accounts, Comparator.comparingLong(each -> each.bytes)));
+          remove(evicted.getLast());
+        }
+        isOpen = accounts.contains(this);
+      }
+      if (isOverLimit) {
+        refusals.disconnect(
+            channel,
+            Refusals.Limit.CLIENT_BUFFER,
+            "it reads too slowly, and exceeds the limit of %d unsent bytes per client"
+                .formatted(limits.clientBufferBytes()));
+      }
+      for (Account each : evicted) {
+        refusals.disconnect(
+            each.channel,
+            Refusals.Limit.TOTAL_BUFFER,
+            "it holds the largest share of the limit of %d buffered bytes for all clients"
+                .formatted(limits.totalBufferBytes()));
+      }
+      return isOpen;
+    }
+
+    void release(long size) {
+      synchronized (BufferBudget.this) {
+        long released = Math.min(size, bytes);
+        bytes -= released;
+        totalBytes -= released;
+      }
+    }
+
+    /// Writes a message of about `size` bytes, which is created only if the budget admits it.
+    ChannelFuture write(long size, Supplier<Object> message) {
+      long charged = size + MESSAGE_OVERHEAD_BYTES;
+      return charge(charged)
+          ? channel.writeAndFlush(message.get()).addListener(_ -> release(charged))
+          : channel.newFailedFuture(new ClosedChannelException());
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package org.vexor.serve.http;
+
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.codec.http.TooLongHttpLineException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+
+/// The limits of an [HttpPort].
+///
+/// @param connections further ones get status 503
+/// @param clientBufferBytes a connection is closed if it has more than this unsent when the next
+///   message is queued
+/// @param totalBufferBytes of requests and responses on all connections; beyond it, the connection
+///   with the most is closed
+/// @param writeTimeout for each part of a streamed response
+/// @param idleTimeout without traffic; a WebSocket is pinged after a quarter of it
+public record HttpLimits(
+    int connections,
+    long clientBufferBytes,
+    long totalBufferBytes,
+    Duration writeTimeout,
+    Duration idleTimeout) {
+  /// Single sign-on redirects carry tokens in the URL.
+  public static final int MAX_REQUEST_LINE_BYTES = 64 << 10;
+
+  /// Single sign-on cookies can exceed Netty's default of 8 KiB.
+  public static final int MAX_HEADER_BYTES = 64 << 10;
+
+  /// Holds a full batch of transactions of the maximum size.
+  public static final int MAX_BODY_BYTES = 1 << 20;
+
+  public static final HttpLimits DEFAULT =
+      new HttpLimits(
+          4_096,
+          16 << 20,
+          Math.clamp(Runtime.getRuntime().maxMemory() / 8, 48 << 20, 256 << 20),
+          Duration.ofSeconds(30),
+          Duration.ofSeconds(120));
+
+  /// A new codec with the limits on the request line and the headers.
+  public static HttpServerCodec codec() {
+    return new HttpServerCodec(
+        new HttpDecoderConfig()
+            .setMaxInitialLineLength(MAX_REQUEST_LINE_BYTES)
+            .setMaxHeaderSize(MAX_HEADER_BYTES));
+  }
+
+  /// The response to a request that a [#codec] could not decode. It closes the connection.
+  public static FullHttpResponse rejectUndecodable(Throwable cause, Refusals refusals) {
+    if (cause instanceof TooLongHttpLineException) {
+      refusals.add(Refusals.Limit.URL_LENGTH);
+      return rejection(414, "the request line exceeds the limit of " + MAX_REQUEST_LINE_BYTES + " bytes");
+    }
+    if (cause instanceof TooLongHttpHeaderException) {
+      refusals.add(Refusals.Limit.HEADER_SIZE);
+      return rejection(431, "the request headers exceed the limit of " + MAX_HEADER_BYTES + " bytes");
+    }
+    return rejection(400, "malformed HTTP request");
+  }
+
+  /// The response on a connection beyond the limit. It closes the connection.
+  public static FullHttpResponse rejectConnection(int limit) {
+    FullHttpResponse response = rejection(503, "the limit of " + limit + " connections is reached");
+    response.headers().set(HttpHeaderNames.RETRY_AFTER, 1);
+    return response;
+  }
+
+  static FullHttpResponse rejection(int status, String reason) {
+    var response =
+        new DefaultFullHttpResponse(
+            HttpVersion.HTTP_1_1,
+            HttpResponseStatus.valueOf(status),
+            Unpooled.copiedBuffer(reason + "\n", StandardCharsets.UTF_8));
+    response
+        .headers()
+        .set(HttpHeaderNames.CONTENT_TYPE, "text/plain; charset=utf-8")
+        .set(HttpHeaderNames.CONTENT_LENGTH, response.content().readableBytes())
+        .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+    return response;
+  }
+}

@@ -1,0 +1,74 @@
+package org.vexor.serve.http;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.http.FullHttpMessage;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMessage;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.util.ReferenceCountUtil;
+import org.jspecify.annotations.Nullable;
+
+/// Aggregates a request within [HttpLimits#MAX_BODY_BYTES], and charges its body to the
+/// connection's budget while it arrives.
+final class RequestAggregator extends HttpObjectAggregator {
+  private final BufferBudget.Account account;
+  private final Refusals refusals;
+  private long chargedBytes;
+
+  RequestAggregator(BufferBudget.Account account, Refusals refusals) {
+    super(HttpLimits.MAX_BODY_BYTES);
+    this.account = account;
+    this.refusals = refusals;
+  }
+
+  @Override
+  protected void aggregate(FullHttpMessage request, HttpContent content) throws Exception {
+    chargedBytes += content.content().readableBytes();
+    boolean _ = account.charge(content.content().readableBytes());
+    super.aggregate(request, content);
+  }
+
+  @Override
+  protected void finishAggregation(FullHttpMessage request) throws Exception {
+    release();
+    super.finishAggregation(request);
+  }
+
+  private void release() {
+    account.release(chargedBytes);
+    chargedBytes = 0;
+  }
+
+  @Override
+  protected @Nullable Object newContinueResponse(
+      HttpMessage request, int maxContentLength, ChannelPipeline pipeline) {
+    Object response = super.newContinueResponse(request, maxContentLength, pipeline);
+    if (response instanceof HttpResponse head
+        && head.status().equals(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE)) {
+      ReferenceCountUtil.release(response);
+      return tooLarge();
+    }
+    return response;
+  }
+
+  /// The connection stays open and the rest of the body is discarded, so that the client can read
+  /// the response. The request timeout bounds that.
+  @Override
+  protected void handleOversizedMessage(ChannelHandlerContext context, HttpMessage request) {
+    release();
+    FullHttpResponse response = tooLarge();
+    response.headers().remove(HttpHeaderNames.CONNECTION);
+    var _ = context.writeAndFlush(response);
+  }
+
+  private FullHttpResponse tooLarge() {
+    refusals.add(Refusals.Limit.REQUEST_SIZE);
+    return HttpLimits.rejection(
+        413, "the request body exceeds the limit of " + HttpLimits.MAX_BODY_BYTES + " bytes");
+  }
+}

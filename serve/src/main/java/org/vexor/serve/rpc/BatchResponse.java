@@ -1,0 +1,130 @@
+package org.vexor.serve.rpc;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The responses of a request's calls as one JSON stream, in the order of the request. Calls run a
+/// bounded number ahead of the reader, so their upstream round trips overlap. Not thread-safe.
+final class BatchResponse extends InputStream {
+  private static final System.Logger LOG = System.getLogger(BatchResponse.class.getName());
+  private static final int MAX_AHEAD = 16;
+
+  private final List<Call> calls;
+  private final boolean isArray;
+
+  /// By index; null for a call that has not started or is already read.
+  private final List<@Nullable CompletableFuture<RpcAnswer>> started;
+
+  private InputStream current = InputStream.nullInputStream();
+  private int next;
+  private boolean isEnded;
+  private int rateLimited;
+  private long retryAfterSeconds;
+
+  /// @param isConcurrent whether it may start before the calls ahead of it have finished
+  record Call(JsonNode id, boolean isConcurrent, Supplier<RpcAnswer> body) {}
+
+  BatchResponse(List<Call> calls, boolean isArray) {
+    this.calls = calls;
+    this.isArray = isArray;
+    started = new ArrayList<>(Collections.nCopies(calls.size(), null));
+  }
+
+  /// The seconds to wait, if all calls were refused by a rate limit. Valid at the end of the stream.
+  OptionalLong retryAfter() {
+    return rateLimited == calls.size() ? OptionalLong.of(retryAfterSeconds) : OptionalLong.empty();
+  }
+
+  @Override
+  public int read() throws IOException {
+    byte[] one = new byte[1];
+    return readNBytes(one, 0, 1) == 0 ? -1 : one[0] & 0xff;
+  }
+
+  @Override
+  public int read(byte[] target, int offset, int length) throws IOException {
+    if (length == 0) {
+      return 0;
+    }
+    int read = current.read(target, offset, length);
+    while (read < 0 && !isEnded) {
+      current.close();
+      current = nextPart();
+      read = current.read(target, offset, length);
+    }
+    return read;
+  }
+
+  private InputStream nextPart() {
+    if (next == calls.size()) {
+      isEnded = true;
+      return stream(isArray ? "]" : "");
+    }
+    int index = next++;
+    for (int i = index + 1; i < Math.min(calls.size(), index + MAX_AHEAD); i++) {
+      if (started.get(i) == null && calls.get(i).isConcurrent()) {
+        started.set(i, CompletableFuture.supplyAsync(calls.get(i).body(), Thread::startVirtualThread));
+      }
+    }
+    Call call = calls.get(index);
+    CompletableFuture<RpcAnswer> ahead = started.set(index, null);
+    RpcAnswer answer;
+    try {
+      answer = ahead == null ? call.body().get() : ahead.join(); // each call has its own timeout
+    } catch (RuntimeException e) {
+      LOG.log(System.Logger.Level.WARNING, "a JSON-RPC call failed", e);
+      answer = RpcAnswer.refused(RpcAnswer.INTERNAL, "Internal error");
+    }
+    if (answer.retryAfter().isPresent()) {
+      rateLimited++;
+      retryAfterSeconds = answer.retryAfter().getAsLong();
+    }
+    return new SequenceInputStream(
+        stream(!isArray ? "" : index == 0 ? "[" : ","),
+        answer instanceof RpcAnswer.Streamed(InputStream body)
+            ? body
+            : stream(answer.response(call.id()).toString()));
+  }
+
+  private static InputStream stream(String text) {
+    return new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /// Discards the unread responses, and does not start further calls.
+  @Override
+  public void close() {
+    isEnded = true;
+    discard(current);
+    for (int i = next; i < calls.size(); i++) {
+      CompletableFuture<RpcAnswer> ahead = started.set(i, null);
+      if (ahead != null) {
+        var _ =
+            ahead.thenAccept(
+                answer -> {
+                  if (answer instanceof RpcAnswer.Streamed(InputStream body)) {
+                    discard(body);
+                  }
+                });
+      }
+    }
+  }
+
+  private static void discard(InputStream body) {
+    try {
+      body.close();
+    } catch (IOException e) {
+      LOG.log(System.Logger.Level.DEBUG, "cannot close an upstream response", e);
+    }
+  }
+}

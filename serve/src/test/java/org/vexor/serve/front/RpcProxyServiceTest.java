@@ -1,0 +1,284 @@
+package org.vexor.serve.front;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.WebSocket;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.BrokenBarrierException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.vexor.packet.PacketEngine;
+import org.vexor.packet.select.PacketEngines;
+import org.vexor.packet.select.Selection;
+import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.NodeEnvironment;
+import org.vexor.runtime.VexorNode;
+import org.vexor.runtime.route.Egress;
+import org.vexor.serve.http.HttpAnswer;
+import org.vexor.serve.http.HttpCall;
+import org.vexor.serve.http.HttpPort;
+import org.vexor.serve.http.HttpSite;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Signature;
+import org.vexor.solana.crypto.Ed25519Signer;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.entry.EntryBatches;
+import org.vexor.solana.entry.EntryChain;
+import org.vexor.solana.transaction.Message;
+import org.vexor.solana.transaction.MessageBuilder;
+import org.vexor.solana.transaction.SystemProgram;
+import org.vexor.solana.transaction.Transaction;
+import org.vexor.tpu.leader.SlotClock;
+import org.vexor.turbine.shredder.Shredder;
+
+/// The proxy of a real node, in front of a scripted upstream node. The test sends the blocks.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class RpcProxyServiceTest {
+  private static final JsonMapper JSON = new JsonMapper();
+  private static final InetSocketAddress ANY = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+  private static final Keypair LEADER = Keypair.generate();
+  private static final int LONG_BYTES = 3 << 20;
+
+  private final Map<String, Object> statuses = new ConcurrentHashMap<>();
+  private final Queue<String> requests = new ConcurrentLinkedQueue<>();
+  private final CyclicBarrier overlap = new CyclicBarrier(10);
+  private final HttpClient http = HttpClient.newHttpClient();
+  private final long startNs = System.nanoTime();
+  private final HttpPort upstream = HttpPort.start(new HttpSite().on("POST", "/", this::respond), ANY);
+  private final RpcProxyService proxy = new RpcProxyService(ANY, "1.2.3", () -> Egress.DIRECT);
+  private final VexorNode node =
+      VexorNode.start(
+          NodeConfig.builder()
+              .environment(
+                  new NodeEnvironment() {
+                    @Override
+                    public PacketEngine tvuEngine(Selection selection) {
+                      return PacketEngines.local(selection.engine());
+                    }
+                  })
+              .entrypoint("127.0.0.1:1")
+              .shredVersion(1)
+              .rpc("http://127.0.0.1:" + upstream.address().getPort())
+              .tvuBind("127.0.0.1:0")
+              .warmUp(Optional.empty())
+              .service(proxy)
+              .build());
+
+  RpcProxyServiceTest() throws Exception {}
+
+  @AfterAll
+  void close() {
+    http.shutdownNow();
+    node.close();
+    upstream.close();
+  }
+
+  private long slot() {
+    return 1_000 + (System.nanoTime() - startNs) / SlotClock.DEFAULT_SLOT_NS;
+  }
+
+  private HttpAnswer respond(HttpCall call) throws IOException {
+    JsonNode request = JSON.readTree(call.body());
+    JsonNode params = request.path("params");
+    requests.add(request.path("method").asText());
+    Object result =
+        switch (request.path("method").asText()) {
+          case "getSlot" -> slot();
+          case "getEpochSchedule" -> Map.of("slotsPerEpoch", 8_192);
+          case "getLeaderSchedule" -> Map.of(LEADER.publicKey().toString(), IntStream.range(0, 8_192).toArray());
+          case "getVoteAccounts" -> Map.of("current", List.of(), "delinquent", List.of());
+          case "getClusterNodes" -> List.of(Map.of("pubkey", LEADER.publicKey().toString(), "tpuQuic", "127.0.0.1:1"));
+          case "getSignatureStatuses" -> {
+            List<Object> value = new ArrayList<>();
+            params.path(0).forEach(each -> value.add(statuses.getOrDefault(each.asText(), JSON.nullNode())));
+            yield Map.of("context", Map.of("slot", slot()), "value", value);
+          }
+          case "getBlock" -> "x".repeat(params.path(0).asInt());
+          case "getBalance" -> awaitOverlap(params.path(0));
+          default -> JSON.nullNode();
+        };
+    return HttpAnswer.of("application/json", JSON.writeValueAsBytes(Map.of("id", request.path("id"), "result", result)));
+  }
+
+  /// Returns only when ten requests are in flight at once.
+  private Object awaitOverlap(Object result) throws IOException {
+    try {
+      overlap.await(8, TimeUnit.SECONDS);
+      return result;
+    } catch (InterruptedException | BrokenBarrierException | TimeoutException e) {
+      throw new IOException(e);
+    }
+  }
+
+  private static Map<String, Object> call(int id, String method, Object... params) {
+    return Map.of("jsonrpc", "2.0", "id", id, "method", method, "params", params);
+  }
+
+  private URI url(String scheme) {
+    return URI.create(scheme + "://127.0.0.1:" + proxy.address().orElseThrow().getPort());
+  }
+
+  private JsonNode post(Object request) throws Exception {
+    var body = HttpRequest.BodyPublishers.ofByteArray(JSON.writeValueAsBytes(request));
+    return JSON.readTree(
+        http.send(HttpRequest.newBuilder(url("http")).POST(body).build(), HttpResponse.BodyHandlers.ofString()).body());
+  }
+
+  private final class Client implements WebSocket.Listener {
+    private final BlockingQueue<String> messages = new LinkedBlockingQueue<>();
+    private final StringBuilder parts = new StringBuilder();
+    private final WebSocket socket = http.newWebSocketBuilder().buildAsync(url("ws"), this).join();
+
+    @Override
+    public @Nullable CompletionStage<?> onText(WebSocket from, CharSequence text, boolean last) {
+      parts.append(text);
+      if (last) {
+        messages.add(parts.toString());
+        parts.setLength(0);
+      }
+      from.request(1);
+      return null;
+    }
+
+    JsonNode request(Object request) throws Exception {
+      socket.sendText(JSON.writeValueAsString(request), true).join();
+      return next();
+    }
+
+    JsonNode next() throws Exception {
+      return JSON.readTree(Objects.requireNonNull(messages.poll(1, TimeUnit.MINUTES), "timed out"));
+    }
+  }
+
+  private static Signature signature(int number) {
+    return Signature.of(ByteBuffer.allocate(Signature.LENGTH).putInt(number).array());
+  }
+
+  private void sendBlock(long slot, Signature signature) throws IOException {
+    Message message =
+        new MessageBuilder(LEADER.publicKey())
+            .add(SystemProgram.transfer(LEADER.publicKey(), LEADER.publicKey(), 1))
+            .buildLegacy(Hash.ZERO);
+    var entries = new EntryChain(Hash.ZERO);
+    byte[] batch =
+        EntryBatches.serialize(
+            List.of(entries.record(1, List.of(new Transaction(List.of(signature), message))), entries.tick(1)));
+    List<byte[]> shreds = new ArrayList<>();
+    var shredder = new Shredder(new Ed25519Signer(LEADER)::sign, 1);
+    shredder.startSlot(slot, slot - 1, new byte[32]);
+    shredder.shred(batch, 0, batch.length, 63, true, (bytes, at, length) -> shreds.add(Arrays.copyOfRange(bytes, at, at + length)));
+    InetSocketAddress tvu = node.context().receiver().port().localEndpoint().toSocketAddress();
+    try (var socket = new DatagramSocket(ANY)) {
+      for (byte[] shred : shreds) {
+        socket.send(new DatagramPacket(shred, shred.length, tvu));
+      }
+    }
+  }
+
+  @Test
+  void aReceivedTransactionHasNoResultUntilUpstreamReportsIt() throws Exception {
+    String signature = signature(-1).toString();
+    var client = new Client();
+    client.request(call(1, "signatureSubscribe", signature, Map.of("commitment", "processed", "enableReceivedNotification", true)));
+    long slot = slot();
+    sendBlock(slot, signature(-1));
+    assertEquals("receivedSignature", client.next().at("/params/result/value").asText());
+    assertTrue(post(call(1, "getSignatureStatuses", List.of(signature))).at("/result/value/0").isNull());
+
+    statuses.put(signature, Map.of("slot", slot, "confirmationStatus", "processed", "err", "Failed"));
+    assertEquals("Failed", client.next().at("/params/result/value/err").asText());
+
+    // The node's own blocks have stopped at this one.
+    client.request(call(2, "slotSubscribe"));
+    assertTrue(client.next().at("/params/result/slot").asLong() > slot);
+    assertTrue(post(call(3, "getSlot", Map.of("commitment", "processed"))).path("result").asLong() > slot);
+  }
+
+  @Test
+  void acceptsAMinContextSlotThatOnlyUpstreamHasReached() throws Exception {
+    long slot = slot();
+    sendBlock(slot - 3, signature(-2));
+    JsonNode response = post(call(1, "getSlot", Map.of("commitment", "processed", "minContextSlot", slot)));
+    assertTrue(response.path("result").asLong() >= slot, response.toString());
+  }
+
+  @Test
+  void pollsSubscribedSignaturesTogetherWithoutAnyBlock() throws Exception {
+    var client = new Client();
+    long before = Collections.frequency(requests, "getSignatureStatuses");
+    long firstSlot = slot();
+    for (int i = 0; i < 200; i++) {
+      assertTrue(client.request(call(i, "signatureSubscribe", signature(i).toString())).has("result"));
+    }
+    for (int i = 0; i < 200; i++) {
+      statuses.put(signature(i).toString(), Map.of("slot", 5, "confirmationStatus", "finalized"));
+    }
+    for (int i = 0; i < 200; i++) {
+      assertEquals(5, client.next().at("/params/result/context/slot").asLong());
+    }
+    assertTrue(Collections.frequency(requests, "getSignatureStatuses") - before <= slot() - firstSlot + 2);
+  }
+
+  @Test
+  void runsTheForwardedCallsOfABatchConcurrently() throws Exception {
+    JsonNode responses = post(IntStream.range(0, 10).mapToObj(i -> call(i, "getBalance", i)).toList());
+    for (int i = 0; i < 10; i++) {
+      assertEquals(i, responses.path(i).path("result").asInt(-1), responses.toString());
+    }
+  }
+
+  @Test
+  void streamsLongResponsesInTheOrderOfTheirBatch() throws Exception {
+    JsonNode responses =
+        post(List.of(call(7, "getBlock", LONG_BYTES), call(8, "getIdentity"), call(9, "getBlock", LONG_BYTES), call(10, "getBlock", 1)));
+    assertEquals(List.of("7", "8", "9", "10"), responses.findValuesAsText("id"));
+    assertEquals(LONG_BYTES, responses.at("/2/result").asText().length());
+  }
+
+  @Test
+  void refusesAResponseThatIsTooLongForAWebSocket() throws Exception {
+    var client = new Client();
+    assertEquals(LONG_BYTES, client.request(call(1, "getBlock", LONG_BYTES)).path("result").asText().length());
+    JsonNode response = client.request(call(2, "getBlock", 3 * LONG_BYTES));
+    assertEquals(2, response.path("id").asInt());
+    assertTrue(response.at("/error/message").asText().contains("limit of 8388608 bytes"));
+  }
+
+  @Test
+  void fetchesEachLeaderScheduleOnce() throws Exception {
+    assertEquals("ok", post(call(1, "getHealth")).path("result").asText());
+    assertEquals(8_192, post(call(1, "getLeaderSchedule")).path("result").path(LEADER.publicKey().toString()).size());
+    assertEquals(2, Collections.frequency(requests, "getLeaderSchedule"), "this epoch and the next");
+  }
+}

@@ -1,0 +1,229 @@
+package org.vexor.serve.http;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+final class HttpLimitsTest {
+  private static final int MIB = 1 << 20;
+  private static final String END = " HTTP/1.1\r\nConnection: close\r\n\r\n";
+
+  private final BlockingQueue<SocketClient> clients = new LinkedBlockingQueue<>();
+  private final BlockingQueue<SocketClient> gone = new LinkedBlockingQueue<>();
+  private final CountDownLatch bodyClosed = new CountDownLatch(1);
+  private final AtomicLong bodyBytes = new AtomicLong();
+  private final List<AutoCloseable> opened = new ArrayList<>();
+  private final HttpSite site =
+      new HttpSite()
+          .get("/", _ -> HttpAnswer.of("text/plain", "ok"))
+          .get("/long", call -> HttpAnswer.streamed("text/plain", body(call.query())))
+          .socket(
+              "/",
+              new SocketListener() {
+                @Override
+                public void joined(HttpCall call, SocketClient client) {
+                  clients.add(client);
+                }
+
+                @Override
+                public void received(SocketClient client, String text) {}
+
+                @Override
+                public void left(SocketClient client) {
+                  gone.add(client);
+                }
+              });
+  private int port;
+
+  /// A body of 1 MiB that is `whole` or `broken` at its end, or an `endless` one.
+  private InputStream body(String kind) {
+    return new InputStream() {
+      @Override
+      public int read() throws IOException {
+        boolean isAtEnd = bodyBytes.incrementAndGet() > MIB && !kind.equals("endless");
+        if (isAtEnd && kind.equals("broken")) {
+          throw new IOException("as planned");
+        }
+        return isAtEnd ? -1 : 'x';
+      }
+
+      @Override
+      public int read(byte[] target, int offset, int length) throws IOException {
+        return super.read(target, offset, 1);
+      }
+
+      @Override
+      public void close() {
+        bodyClosed.countDown();
+      }
+    };
+  }
+
+  private void start(HttpLimits limits) throws IOException {
+    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    HttpPort started = HttpPort.start(site, Optional.empty(), limits, address);
+    opened.add(started);
+    port = started.address().getPort();
+  }
+
+  private static HttpLimits limits(long clientBytes, long totalBytes, Duration timeouts) {
+    return new HttpLimits(2, clientBytes, totalBytes, timeouts, timeouts);
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    for (AutoCloseable each : opened) {
+      each.close();
+    }
+  }
+
+  private Socket connect(String request) throws IOException {
+    var socket = new Socket(InetAddress.getLoopbackAddress(), port);
+    opened.add(socket);
+    socket.setSoTimeout(60_000);
+    socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+    return socket;
+  }
+
+  private String exchange(String request) throws IOException {
+    Socket socket = connect(request);
+    return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+  }
+
+  /// A client that reads only when the test does.
+  private Socket webSocket() throws IOException {
+    Socket socket =
+        connect(
+            "GET / HTTP/1.1\r\nHost: a\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
+                + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n");
+    readUntil(socket, "\r\n\r\n");
+    return socket;
+  }
+
+  private static String readUntil(Socket socket, String end) throws IOException {
+    var text = new StringBuilder();
+    while (text.indexOf(end) < 0) {
+      int next = socket.getInputStream().read();
+      assertTrue(next >= 0, text::toString);
+      text.append((char) next);
+    }
+    return text.toString();
+  }
+
+  private static SocketClient next(BlockingQueue<SocketClient> queue) throws InterruptedException {
+    return Objects.requireNonNull(queue.poll(1, TimeUnit.MINUTES));
+  }
+
+  @Test
+  void admitsSingleSignOnRequests() throws IOException {
+    start(HttpLimits.DEFAULT);
+    String token = "a".repeat(30_000);
+    String response =
+        exchange("GET /?" + token + " HTTP/1.1\r\nCookie: " + token + "\r\nConnection: close\r\n\r\n");
+    assertTrue(response.startsWith("HTTP/1.1 200 "), response);
+  }
+
+  @Test
+  void namesAndCountsTheLimitsOfARequest() throws IOException {
+    start(HttpLimits.DEFAULT);
+    String tooLong = "a".repeat(HttpLimits.MAX_HEADER_BYTES + 1);
+    String tooLarge = "POST / HTTP/1.1\r\nContent-Length: 1048577\r\n";
+    assertTrue(readUntil(connect("GET /" + tooLong), "65536 bytes").startsWith("HTTP/1.1 414 "));
+    assertTrue(readUntil(connect("GET / HTTP/1.1\r\nCookie: " + tooLong), "65536 bytes").startsWith("HTTP/1.1 431 "));
+    assertTrue(readUntil(connect(tooLarge + "\r\n"), "1048576 bytes").startsWith("HTTP/1.1 413 "));
+    assertTrue(readUntil(connect(tooLarge + "Expect: 100-continue\r\n\r\n"), "1048576 bytes").startsWith("HTTP/1.1 413 "));
+    assertEquals(1, site.refusals().count(Refusals.Limit.URL_LENGTH));
+    assertEquals(1, site.refusals().count(Refusals.Limit.HEADER_SIZE));
+    assertEquals(2, site.refusals().count(Refusals.Limit.REQUEST_SIZE));
+  }
+
+  @Test
+  void respondsWith503BeyondTheConnectionLimit() throws IOException {
+    start(limits(MIB, MIB, Duration.ofMinutes(1)));
+    webSocket();
+    webSocket();
+    String response = exchange("GET /" + END);
+    assertTrue(response.matches("(?s)HTTP/1.1 503 .*limit of 2 connections.*"), response);
+    assertEquals(1, site.refusals().count(Refusals.Limit.CONNECTIONS));
+  }
+
+  @Test
+  void streamsABodyLargerThanTheBudgetAlsoToHttp10() throws IOException {
+    start(limits(MIB / 8, MIB / 8, Duration.ofMinutes(1)));
+    assertTrue(exchange("GET /long?whole" + END).endsWith("x\r\n0\r\n\r\n"));
+    bodyBytes.set(0);
+    assertTrue(exchange("GET /long?whole HTTP/1.0\r\n\r\n").endsWith("\r\n\r\n" + "x".repeat(MIB)));
+  }
+
+  @Test
+  void aBrokenBodyLacksItsLastChunk() throws IOException {
+    start(HttpLimits.DEFAULT);
+    assertTrue(exchange("GET /long?broken" + END).endsWith("x\r\n"));
+  }
+
+  @Test
+  void aClientThatStopsReadingStopsAndReleasesTheSource() throws Exception {
+    start(new HttpLimits(2, MIB, MIB, Duration.ofMillis(500), Duration.ofMinutes(1)));
+    connect("GET /long?endless" + END);
+    assertTrue(bodyClosed.await(1, TimeUnit.MINUTES));
+    assertEquals(1, site.refusals().count(Refusals.Limit.WRITE_TIMEOUT));
+  }
+
+  @Test
+  void closesAClientThatExceedsItsBuffer() throws Exception {
+    start(limits(MIB, 100 * MIB, Duration.ofMinutes(1)));
+    webSocket();
+    SocketClient stalled = next(clients);
+    for (int i = 0; i < 64; i++) {
+      stalled.send("x".repeat(MIB));
+    }
+    assertEquals(stalled, next(gone));
+    assertEquals(1, site.refusals().count(Refusals.Limit.CLIENT_BUFFER));
+  }
+
+  @Test
+  void theTotalBudgetEvictsTheLargestBacklogNotTheCurrentWriter() throws Exception {
+    start(limits(100 * MIB, 20 * MIB, Duration.ofMinutes(1)));
+    webSocket();
+    SocketClient stalled = next(clients);
+    Socket reader = webSocket();
+    SocketClient healthy = next(clients);
+    stalled.send("x".repeat(19 * MIB));
+    healthy.send("y".repeat(2 * MIB));
+    assertEquals(stalled, next(gone));
+    assertEquals(10 + 2 * MIB, reader.getInputStream().readNBytes(10 + 2 * MIB).length);
+    assertEquals(1, site.refusals().count(Refusals.Limit.TOTAL_BUFFER));
+  }
+
+  @Test
+  void aQuietWebSocketStaysOpenWhileItRespondsToPings() throws Exception {
+    start(limits(MIB, MIB, Duration.ofSeconds(2)));
+    Socket socket = webSocket();
+    for (int i = 0; i < 6; i++) {
+      assertArrayEquals(new byte[] {(byte) 0x89, 0}, socket.getInputStream().readNBytes(2));
+      socket.getOutputStream().write(new byte[] {(byte) 0x8a, (byte) 0x80, 0, 0, 0, 0});
+    }
+    assertEquals(List.of(), List.copyOf(gone));
+    assertEquals(next(clients), next(gone));
+    assertEquals(1, site.refusals().count(Refusals.Limit.PING_TIMEOUT));
+  }
+}

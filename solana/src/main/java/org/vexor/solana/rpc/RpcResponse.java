@@ -1,0 +1,18 @@
+package org.vexor.solana.rpc;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.InputStream;
+
+/// The response to a call that a proxy forwards; see [RpcClient#forward].
+public sealed interface RpcResponse {
+  /// A short, successful response.
+  ///
+  /// @param value its `result`
+  record Result(JsonNode value) implements RpcResponse {}
+
+  /// A long response, which is neither parsed nor held in memory.
+  ///
+  /// @param body the whole JSON-RPC response; the caller's to close. A read fails if the node sends
+  ///   nothing for the client's timeout
+  record Streamed(InputStream body) implements RpcResponse {}
+}

@@ -1,0 +1,77 @@
+package org.vexor.tpu.landing;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.vexor.base.ExponentialBackoff;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.solana.rpc.RpcException;
+
+/// Queries the RPC node for whether blockhashes and durable nonces are still valid, with
+/// exponential backoff for each. Not thread-safe.
+///
+/// A lagging node also reports a blockhash that it has not reached yet as invalid. "Invalid"
+/// therefore counts only from a node whose confirmed slot has reached the lifetime's horizon: a
+/// slot by which the blockhash or nonce certainly existed.
+final class LifetimeChecker {
+  private static final long MIN_BACKOFF_NS = 1_000_000_000L;
+  private static final long MAX_BACKOFF_NS = 8_000_000_000L;
+
+  /// Per poll, so that many distinct blockhashes cannot cause as many requests. The block height
+  /// expires the rest.
+  private static final int MAX_REQUESTS = 4;
+
+  /// The horizon lies this far after a slot at which a node reported the lifetime as valid.
+  private static final int FORK_MARGIN_SLOTS = 8;
+
+  private final ClusterRpc rpc;
+  private final Map<Lifetime, Check> checks = new HashMap<>();
+
+  private static final class Check {
+    private long dueNs;
+    private long backoffNs = MIN_BACKOFF_NS;
+    private long horizonSlot = Long.MAX_VALUE;
+
+    Check(long dueNs) {
+      this.dueNs = dueNs;
+    }
+  }
+
+  LifetimeChecker(ClusterRpc rpc) {
+    this.rpc = rpc;
+  }
+
+  /// Checks the lifetimes that are due, the longest overdue first, and forgets those not listed.
+  ///
+  /// @param horizons the horizon slot of each lifetime in use
+  /// @param expired receives an expired lifetime and the confirmed slot at which it was invalid
+  void poll(Map<Lifetime, Long> horizons, long nowNs, BiConsumer<Lifetime, Long> expired)
+      throws RpcException {
+    checks.keySet().retainAll(horizons.keySet());
+    List<Map.Entry<Lifetime, Check>> due = new ArrayList<>();
+    horizons.forEach(
+        (lifetime, horizon) -> {
+          Check check = checks.computeIfAbsent(lifetime, _ -> new Check(nowNs + MIN_BACKOFF_NS));
+          check.horizonSlot = Math.min(check.horizonSlot, horizon);
+          if (nowNs - check.dueNs >= 0) {
+            due.add(Map.entry(lifetime, check));
+          }
+        });
+    due.sort(Comparator.comparingLong(each -> each.getValue().dueNs - nowNs));
+    for (Map.Entry<Lifetime, Check> each : due.subList(0, Math.min(due.size(), MAX_REQUESTS))) {
+      Check check = each.getValue();
+      check.dueNs = nowNs + MIN_BACKOFF_NS;
+      ClusterRpc.Validity validity = each.getKey().validity(rpc);
+      if (validity.isValid()) {
+        check.horizonSlot = Math.min(check.horizonSlot, validity.slot() + FORK_MARGIN_SLOTS);
+        check.backoffNs = ExponentialBackoff.next(check.backoffNs, MAX_BACKOFF_NS);
+        check.dueNs = nowNs + check.backoffNs;
+      } else if (validity.slot() >= check.horizonSlot) {
+        expired.accept(each.getKey(), validity.slot());
+      }
+    }
+  }
+}

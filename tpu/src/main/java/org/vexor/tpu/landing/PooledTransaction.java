@@ -1,0 +1,79 @@
+package org.vexor.tpu.landing;
+
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.Signature;
+import org.vexor.solana.transaction.TransactionRefusal;
+import org.vexor.solana.transaction.TransactionView;
+import org.vexor.tpu.history.Sighting;
+import org.vexor.tpu.send.SendRequest;
+
+/// The state of one transaction in the [TransactionPool]. Guarded by the pool's lock.
+final class PooledTransaction {
+  static final long UNKNOWN = Long.MAX_VALUE;
+
+  final Signature signature;
+  final Lifetime lifetime;
+  final Optional<Pubkey> feePayer;
+  final long addedNs;
+
+  /// After this slot, the transaction is abandoned if no RPC node responds.
+  final long abandonSlot;
+
+  /// A slot by which its blockhash or nonce certainly existed.
+  final long horizonSlot;
+
+  /// The estimated slot of the latest submission.
+  long submittedSlot;
+
+  /// The last slot in which it is resent, if no slot after `submittedSlot` is skipped.
+  long lastRetrySlot;
+
+  /// The cluster's total of skipped slots, sampled first after `submittedSlot`.
+  long skippedAtSubmission = UNKNOWN;
+
+  /// An upper bound of the blockhash's last valid block height.
+  long lastValidBlockHeight = UNKNOWN;
+
+  /// A confirmed slot after which it cannot land.
+  long expiredAtSlot = UNKNOWN;
+
+  boolean retriesEnded;
+  long polledNs;
+
+  /// When the RPC node first reported the current inclusion.
+  OptionalLong reportedNs = OptionalLong.empty();
+
+  Optional<Sighting> inclusion = Optional.empty();
+
+  /// As reported by the RPC node; empty until it has executed the transaction.
+  String commitment = "";
+
+  PooledTransaction(SendRequest request, long horizonSlot, long nowNs) {
+    byte[] bytes = request.transaction();
+    var view = new TransactionView();
+    boolean isValid = view.parseExact(bytes, 0, bytes.length) == TransactionRefusal.NONE;
+    signature = request.signature();
+    // No block has the zero hash, so a malformed transaction expires.
+    lifetime = isValid ? Lifetime.of(view) : new Lifetime.OfBlockhash(Hash.ZERO);
+    feePayer = isValid ? Optional.of(Pubkey.of(bytes, view.accountOffset(0))) : Optional.empty();
+    abandonSlot = request.lastValidSlot();
+    this.horizonSlot = horizonSlot;
+    addedNs = nowNs;
+    polledNs = nowNs - 1;
+  }
+
+  boolean isConfirmed() {
+    return commitment.equals("confirmed") || commitment.equals("finalized");
+  }
+
+  /// The number of slots by which `slot` is past the last retry; not positive before.
+  ///
+  /// @param skipped the cluster's total of skipped slots, as sampled last
+  long slotsPastRetries(long slot, long skipped) {
+    long extension = skippedAtSubmission == UNKNOWN ? 0 : Math.max(0, skipped - skippedAtSubmission);
+    return lastRetrySlot == UNKNOWN ? 0 : slot - lastRetrySlot - extension;
+  }
+}

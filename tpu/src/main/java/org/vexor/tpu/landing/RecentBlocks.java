@@ -1,0 +1,43 @@
+package org.vexor.tpu.landing;
+
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.OptionalLong;
+import java.util.TreeSet;
+import org.vexor.base.BoundedMaps;
+import org.vexor.solana.Hash;
+
+/// The slots of recent blockhashes, and the recent slots that the finalized chain has skipped.
+/// Thread-safe.
+final class RecentBlocks {
+  private static final int CAPACITY = 1_024;
+
+  private final Map<Hash, Long> slots = BoundedMaps.fifo(CAPACITY);
+  private final NavigableSet<Long> skipped = new TreeSet<>();
+
+  synchronized void addBlockhash(Hash blockhash, long slot) {
+    slots.merge(blockhash, slot, Math::min);
+  }
+
+  /// Records that the slots between a finalized block and its parent have no block.
+  synchronized void finalized(long slot, long parentSlot) {
+    for (long each = Math.max(parentSlot + 1, slot - CAPACITY); each < slot; each++) {
+      skipped.add(each);
+    }
+    skipped.headSet(slot - CAPACITY).clear();
+  }
+
+  /// Whether any block of this slot is on a dead fork.
+  synchronized boolean isSkipped(long slot) {
+    return skipped.contains(slot);
+  }
+
+  /// A slot up to which the blockhash is certainly valid; empty if it is unknown. Skipped slots do
+  /// not age a blockhash.
+  synchronized OptionalLong lastValidSlot(Hash blockhash) {
+    Long slot = slots.get(blockhash);
+    return slot == null
+        ? OptionalLong.empty()
+        : OptionalLong.of(slot + Lifetime.MAX_PROCESSING_AGE + skipped.tailSet(slot).size());
+  }
+}

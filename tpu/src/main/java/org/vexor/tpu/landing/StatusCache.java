@@ -1,0 +1,107 @@
+package org.vexor.tpu.landing;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.vexor.base.BoundedMaps;
+import org.vexor.solana.Signature;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.solana.rpc.RpcException;
+import org.vexor.solana.rpc.SignatureStatus;
+
+/// Signature statuses from the RPC node, shared by the retry loop and by clients, so that each
+/// signature is requested about once per slot. Thread-safe; no lock is held during a request.
+final class StatusCache {
+  /// The limit of `getSignatureStatuses`.
+  static final int MAX_SIGNATURES = 256;
+
+  private static final int CAPACITY = 1 << 15;
+
+  /// The fork of an older status that is not finalized may have been dropped since.
+  private static final long MAX_STALE_NS = 3_000_000_000L;
+
+  private final ClusterRpc rpc;
+  private final RecentBlocks blocks;
+  private final LongSupplier clockNs;
+  private final LongSupplier slotNs;
+  private final Map<Signature, Entry> entries = BoundedMaps.lru(CAPACITY);
+
+  private record Entry(Optional<SignatureStatus> status, long contextSlot, long fetchedNs) {
+    boolean isFinalized() {
+      return status.filter(each -> each.commitment().equals("finalized")).isPresent();
+    }
+  }
+
+  StatusCache(ClusterRpc rpc, RecentBlocks blocks, LongSupplier clockNs, LongSupplier slotNs) {
+    this.rpc = rpc;
+    this.blocks = blocks;
+    this.clockNs = clockNs;
+    this.slotNs = slotNs;
+  }
+
+  /// The statuses of at most [#MAX_SIGNATURES] transactions, with at most one request. The slot is
+  /// the lowest at which any of them was reported.
+  ///
+  /// @param searchHistory whether a signature without a recent status is looked up in the history
+  ClusterRpc.Statuses get(List<Signature> signatures, boolean searchHistory) throws RpcException {
+    long maxAgeNs = slotNs.getAsLong() * 3 / 4; // so that a poll once per slot always refreshes
+    Map<Signature, Entry> found = new HashMap<>();
+    List<Signature> missing = new ArrayList<>();
+    for (Signature signature : new LinkedHashSet<>(signatures)) {
+      lookUp(signature, maxAgeNs)
+          .filter(entry -> !searchHistory || entry.status().isPresent())
+          .ifPresentOrElse(entry -> found.put(signature, entry), () -> missing.add(signature));
+    }
+    if (!missing.isEmpty()) {
+      ClusterRpc.Statuses response = rpc.signatureStatuses(missing, searchHistory);
+      long nowNs = clockNs.getAsLong();
+      synchronized (entries) {
+        for (int i = 0; i < missing.size(); i++) {
+          var entry = new Entry(response.each().get(i), response.slot(), nowNs);
+          found.put(missing.get(i), entry);
+          entries.put(missing.get(i), entry);
+        }
+      }
+    }
+    // A finalized status holds at every later slot, so its age does not lower the result.
+    long slot =
+        found.values().stream()
+            .filter(entry -> !entry.isFinalized())
+            .mapToLong(Entry::contextSlot)
+            .min()
+            .orElseGet(() -> found.values().stream().mapToLong(Entry::contextSlot).max().orElse(0));
+    List<Optional<SignatureStatus>> statuses = new ArrayList<>();
+    for (Signature signature : signatures) {
+      Optional<SignatureStatus> status = Objects.requireNonNull(found.get(signature)).status();
+      if (status.filter(this::isDead).isPresent()) {
+        // The node is on a dead fork; its view of the chain ends before that slot.
+        slot = Math.min(slot, status.get().slot() - 1);
+        status = Optional.empty();
+      }
+      statuses.add(status);
+    }
+    return new ClusterRpc.Statuses(slot, statuses);
+  }
+
+  /// A recent status, without a request.
+  Optional<SignatureStatus> peek(Signature signature) {
+    return lookUp(signature, MAX_STALE_NS).flatMap(Entry::status).filter(each -> !isDead(each));
+  }
+
+  private boolean isDead(SignatureStatus status) {
+    return status.commitment().equals("processed") && blocks.isSkipped(status.slot());
+  }
+
+  private Optional<Entry> lookUp(Signature signature, long maxAgeNs) {
+    long nowNs = clockNs.getAsLong();
+    synchronized (entries) {
+      return Optional.ofNullable(entries.get(signature))
+          .filter(entry -> entry.isFinalized() || nowNs - entry.fetchedNs() < maxAgeNs);
+    }
+  }
+}

@@ -1,0 +1,145 @@
+package org.vexor.tpu.landing;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.Signature;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.solana.rpc.RpcException;
+
+/// Makes the RPC requests that a [TransactionPool] needs: statuses, the block height and the
+/// validity of lifetimes. Not thread-safe.
+final class StatusPoller {
+  /// Status requests per poll; with more transactions than fit, they take turns.
+  private static final int MAX_REQUESTS = 4;
+
+  private static final long HEIGHT_INTERVAL_NS = 1_000_000_000L;
+
+  private final ClusterRpc rpc;
+  private final StatusCache statuses;
+  private final TransactionPool pool;
+  private final LifetimeChecker lifetimes;
+  private long heightDueNs;
+
+  private record Height(long slot, long blockHeight) {}
+
+  @FunctionalInterface
+  private interface Step {
+    void run(long nowNs) throws RpcException;
+  }
+
+  StatusPoller(ClusterRpc rpc, StatusCache statuses, TransactionPool pool, long nowNs) {
+    this.rpc = rpc;
+    this.statuses = statuses;
+    this.pool = pool;
+    lifetimes = new LifetimeChecker(rpc);
+    heightDueNs = nowNs;
+  }
+
+  /// Polls once. A method that the provider blocks or garbles does not hold up the other steps.
+  ///
+  /// @throws RpcException the first failure
+  void poll(long nowNs) throws RpcException {
+    pollStatuses(nowNs);
+    Map<Lifetime, Long> horizons = pool.horizons();
+    if (horizons.isEmpty()) {
+      heightDueNs = nowNs + HEIGHT_INTERVAL_NS; // most transactions land before it is needed
+    }
+    List<RpcException> failures = new ArrayList<>();
+    for (Step step :
+        List.<Step>of(
+            this::pollBlockHeight,
+            atNs -> lifetimes.poll(horizons, atNs, pool::onExpiredLifetime),
+            this::reportExpired)) {
+      try {
+        step.run(nowNs);
+      } catch (RpcException e) {
+        failures.add(e);
+      }
+    }
+    if (!failures.isEmpty()) {
+      throw failures.getFirst();
+    }
+  }
+
+  private void pollStatuses(long nowNs) throws RpcException {
+    for (int i = 0; i < MAX_REQUESTS; i++) {
+      List<Signature> signatures = pool.nextToPoll(nowNs);
+      if (signatures.isEmpty()) {
+        return;
+      }
+      pool.onStatuses(signatures, statuses.get(signatures, false), nowNs);
+    }
+  }
+
+  /// `getEpochInfo` is the one method that returns the slot and the height of the same block.
+  private void pollBlockHeight(long nowNs) throws RpcException {
+    if (nowNs - heightDueNs < 0) {
+      return;
+    }
+    heightDueNs = nowNs + HEIGHT_INTERVAL_NS;
+    Height height =
+        rpc.client()
+            .ask(
+                "getEpochInfo",
+                info ->
+                    new Height(
+                        Long.parseLong(info.path("absoluteSlot").asText()),
+                        Long.parseLong(info.path("blockHeight").asText())),
+                Map.of("commitment", "confirmed"));
+    pool.onBlockHeight(height.slot(), height.blockHeight());
+  }
+
+  /// Looks up the transactions that cannot land any more in the node's history, and reports those
+  /// that are not there as expired.
+  private void reportExpired(long nowNs) throws RpcException {
+    for (int request = 0; request < MAX_REQUESTS; request++) {
+      List<PooledTransaction> candidates = pool.expiryCandidates();
+      if (candidates.isEmpty()) {
+        return;
+      }
+      List<Signature> signatures = candidates.stream().map(each -> each.signature).toList();
+      String evidence = "the RPC node found it in no block";
+      ClusterRpc.Statuses response;
+      try {
+        response = statuses.get(signatures, true);
+      } catch (RpcException e) {
+        if (e.code() == RpcException.NO_ANSWER) {
+          throw e;
+        }
+        evidence = "the RPC node has no transaction history, and found it in no recent block";
+        response = statuses.get(signatures, false);
+      }
+      pool.onStatuses(signatures, response, nowNs);
+      List<PooledTransaction> missing = new ArrayList<>();
+      for (int i = 0; i < candidates.size(); i++) {
+        if (response.each().get(i).isEmpty()) {
+          missing.add(candidates.get(i));
+        }
+      }
+      evidence += unfundedFeePayer(missing);
+      int expired = 0;
+      for (PooledTransaction each : missing) {
+        expired += pool.expire(each, response.slot(), evidence) ? 1 : 0;
+      }
+      if (expired == 0) {
+        return;
+      }
+    }
+  }
+
+  /// Leaders silently drop a transaction whose fee cannot be paid. The balance is checked only if
+  /// all have the same fee payer, to bound the number of requests.
+  private String unfundedFeePayer(List<PooledTransaction> transactions) {
+    List<Pubkey> payers =
+        transactions.stream().flatMap(each -> each.feePayer.stream()).distinct().toList();
+    try {
+      return payers.size() == 1 && rpc.balance(payers.getFirst()) == 0
+          ? "; its fee payer " + payers.getFirst() + " has no lamports"
+          : "";
+    } catch (RpcException e) {
+      return ""; // only a hint; the expiry is certain without it
+    }
+  }
+}

@@ -1,0 +1,346 @@
+package org.vexor.tpu.landing;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SequencedMap;
+import org.vexor.solana.Hash;
+import org.vexor.solana.Signature;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.solana.rpc.SignatureStatus;
+import org.vexor.tpu.history.Sighting;
+import org.vexor.tpu.history.TransactionHistory;
+import org.vexor.tpu.leader.SlotEstimate;
+import org.vexor.tpu.send.SendRequest;
+import org.vexor.tpu.send.TransactionSender;
+
+/// Tracks submitted transactions until they are finalized or have expired, as Agave's
+/// send-transaction-service does. Retries pause while a block holds a transaction, and resume if
+/// that fork is dropped. Thread-safe; it makes no RPC requests.
+///
+/// Two decisions are separate. Retries end at an estimate of the last valid slot that errs on the
+/// early side. Expiry is reported only when an RPC node has proved it, since users then sign again.
+final class TransactionPool {
+  /// For transactions that have reached the commitment of the rules; others are polled each slot.
+  private static final long LANDED_POLL_INTERVAL_NS = 1_000_000_000L;
+
+  /// Nobody waits longer for the confirmation of an included transaction during an RPC outage.
+  private static final long CONFIRMATION_TIMEOUT_NS = 15_000_000_000L;
+
+  /// After an RPC outage of this length, transactions past their last valid slot are abandoned.
+  private static final long OUTAGE_TIMEOUT_NS = 60_000_000_000L;
+
+  /// Ends transactions on a halted cluster.
+  private static final long MAX_AGE_NS = Duration.ofMinutes(30).toNanos();
+
+  /// The same for durable nonces whose retries are not limited.
+  static final Duration MAX_NONCE_AGE = Duration.ofDays(7);
+
+  /// A node that receives blocks records its own sighting, unless that comes this much later than
+  /// the RPC node's. RPC reports a transaction before its block is complete.
+  private static final long TURBINE_GRACE_NS = 2_000_000_000L;
+
+  /// An RPC node may report a slot before it has replayed all of the block.
+  private static final int REPLAY_SLOTS = 4;
+
+  /// How far the RPC node may lag when it is the only source of the current slot.
+  private static final int MAX_RPC_LAG_SLOTS = 32;
+
+  /// How long a durable-nonce transaction is still polled after its last retry.
+  private static final int NONCE_LINGER_SLOTS = 32;
+
+  private final TransactionSender sender;
+  private final TransactionHistory history;
+  private final RecentBlocks blocks;
+  private final LandingRules rules;
+  private final boolean receivesBlocks;
+
+  /// In the order of their last poll.
+  private final SequencedMap<Signature, PooledTransaction> entries = new LinkedHashMap<>();
+
+  private long respondedNs;
+  private long skippedSlots;
+
+  TransactionPool(
+      TransactionSender sender,
+      TransactionHistory history,
+      RecentBlocks blocks,
+      LandingRules rules,
+      boolean receivesBlocks) {
+    this.sender = sender;
+    this.history = history;
+    this.blocks = blocks;
+    this.rules = rules;
+    this.receivesBlocks = receivesBlocks;
+  }
+
+  /// Tracks a request that the sender has accepted.
+  void add(SendRequest request, SlotEstimate now, long nowNs) {
+    long lag = now.basis() == SlotEstimate.Basis.SHREDS ? 0 : MAX_RPC_LAG_SLOTS;
+    var entry = new PooledTransaction(request, now.latest() + lag, nowNs);
+    synchronized (this) {
+      respondedNs = entries.isEmpty() ? nowNs : respondedNs;
+      scheduleRetries(entry, now.slot());
+      entries.putLast(entry.signature, entry);
+    }
+  }
+
+  private void scheduleRetries(PooledTransaction entry, long slot) {
+    long limit = slot + Lifetime.MAX_PROCESSING_AGE;
+    entry.submittedSlot = slot;
+    entry.skippedAtSubmission = PooledTransaction.UNKNOWN;
+    entry.lastRetrySlot =
+        switch (entry.lifetime) {
+          case Lifetime.OfBlockhash(Hash blockhash) -> blocks.lastValidSlot(blockhash).orElse(limit);
+          case Lifetime.OfNonce _ -> rules.limitsNonceRetries() ? limit : PooledTransaction.UNKNOWN;
+        };
+  }
+
+  /// Sends a transaction that was submitted again after its retries had ended, and restarts them.
+  synchronized void resubmitted(Signature signature, long slot) {
+    PooledTransaction entry = entries.get(signature);
+    if (entry != null
+        && entry.retriesEnded
+        && entry.inclusion.isEmpty()
+        && entry.expiredAtSlot == PooledTransaction.UNKNOWN) {
+      entry.retriesEnded = false;
+      scheduleRetries(entry, slot);
+      boolean _ = sender.resume(signature);
+      boolean _ = sender.again(signature); // resume does not send without a retry left
+    }
+  }
+
+  synchronized void remove(Signature signature) {
+    entries.remove(signature);
+  }
+
+  synchronized void clear() {
+    entries.clear();
+  }
+
+  synchronized boolean contains(Signature signature) {
+    return entries.containsKey(signature);
+  }
+
+  synchronized int size() {
+    return entries.size();
+  }
+
+  /// The number of transactions that have not reached the commitment of the rules.
+  synchronized int open(long nowNs) {
+    int open = 0;
+    for (PooledTransaction entry : entries.values()) {
+      long includedNs = entry.inclusion.map(Sighting::atNs).orElse(nowNs);
+      boolean timedOut = Math.min(nowNs - respondedNs, nowNs - includedNs) > CONFIRMATION_TIMEOUT_NS;
+      open += rules.isSatisfiedBy(entry.commitment) || timedOut ? 0 : 1;
+    }
+    return open;
+  }
+
+  /// Pauses the retries of the transactions in a received block. Their results remain unknown.
+  synchronized void onBlock(long slot, List<Signature> signatures, long nowNs) {
+    if (entries.isEmpty() || blocks.isSkipped(slot)) {
+      return;
+    }
+    for (Signature signature : signatures) {
+      PooledTransaction entry = entries.get(signature);
+      if (entry != null && entry.inclusion.isEmpty()) {
+        include(entry, new Sighting(slot, Sighting.Via.TURBINE, nowNs, Optional.empty()));
+      }
+    }
+  }
+
+  /// Resends the transactions whose slots the finalized chain has skipped.
+  synchronized void dropSkipped() {
+    for (PooledTransaction entry : entries.values()) {
+      entry.inclusion.filter(in -> blocks.isSkipped(in.slot())).ifPresent(in -> drop(entry, in));
+    }
+  }
+
+  private void include(PooledTransaction entry, Sighting sighting) {
+    entry.inclusion = Optional.of(sighting);
+    boolean _ = sender.rest(entry.signature);
+    boolean _ = history.seen(entry.signature, sighting);
+  }
+
+  private void drop(PooledTransaction entry, Sighting inclusion) {
+    entry.inclusion = Optional.empty();
+    entry.reportedNs = OptionalLong.empty();
+    entry.commitment = "";
+    String reason = "the fork of slot " + inclusion.slot() + " was dropped";
+    history.dropped(entry.signature, entry.retriesEnded ? reason : reason + "; resending");
+    if (!entry.retriesEnded) {
+      boolean _ = sender.resume(entry.signature);
+    }
+  }
+
+  private void endRetries(PooledTransaction entry) {
+    if (!entry.retriesEnded) {
+      entry.retriesEnded = true;
+      boolean _ = sender.rest(entry.signature);
+    }
+  }
+
+  /// Ends the retries that are past their last slot, and abandons transactions that timed out.
+  synchronized void advance(SlotEstimate now, long nowNs) {
+    boolean isOutage = nowNs - respondedNs >= OUTAGE_TIMEOUT_NS;
+    for (PooledTransaction entry : List.copyOf(entries.values())) {
+      long slotsPast = entry.slotsPastRetries(now.latest(), skippedSlots);
+      boolean isUnlimited = entry.lastRetrySlot == PooledTransaction.UNKNOWN;
+      boolean isIncluded = entry.inclusion.isPresent();
+      if (slotsPast > 0) {
+        endRetries(entry);
+      }
+      if (!isIncluded && isOutage && entry.abandonSlot < now.earliest()) {
+        abandon(entry, "its last valid slot has passed, and no RPC node reports its status");
+      } else if (!isIncluded
+          && slotsPast > NONCE_LINGER_SLOTS
+          && entry.lifetime instanceof Lifetime.OfNonce) {
+        abandon(entry, "not resent after 150 blocks; it can land until its nonce is advanced");
+      } else if (nowNs - entry.addedNs > (isUnlimited ? MAX_NONCE_AGE.toNanos() : MAX_AGE_NS)) {
+        abandon(entry, "timed out: the RPC node reported neither finality nor expiry");
+      }
+    }
+  }
+
+  private void abandon(PooledTransaction entry, String reason) {
+    entries.remove(entry.signature);
+    history.givenUp(entry.signature, "UNKNOWN: " + reason);
+    boolean _ = sender.cancel(entry.signature);
+  }
+
+  /// Takes the next signatures to poll; none is returned twice for the same `nowNs`.
+  synchronized List<Signature> nextToPoll(long nowNs) {
+    List<PooledTransaction> due =
+        entries.values().stream()
+            .filter(
+                entry ->
+                    rules.isSatisfiedBy(entry.commitment)
+                        ? nowNs - entry.polledNs >= LANDED_POLL_INTERVAL_NS
+                        : entry.polledNs != nowNs)
+            .limit(StatusCache.MAX_SIGNATURES)
+            .toList();
+    for (PooledTransaction entry : due) {
+      entry.polledNs = nowNs;
+      entries.putLast(entry.signature, entry);
+    }
+    return due.stream().map(entry -> entry.signature).toList();
+  }
+
+  /// Applies the RPC node's statuses of these signatures.
+  synchronized void onStatuses(
+      List<Signature> signatures, ClusterRpc.Statuses statuses, long nowNs) {
+    respondedNs = nowNs;
+    for (int i = 0; i < signatures.size(); i++) {
+      PooledTransaction entry = entries.get(signatures.get(i));
+      Optional<SignatureStatus> status = statuses.each().get(i);
+      if (entry != null && status.isPresent()) {
+        onStatus(entry, status.get(), nowNs);
+      } else if (entry != null && entry.inclusion.isPresent() && !entry.isConfirmed()) {
+        Sighting inclusion = entry.inclusion.get();
+        int replay = inclusion.via() == Sighting.Via.TURBINE ? REPLAY_SLOTS : 0;
+        if (statuses.slot() >= inclusion.slot() + replay) {
+          drop(entry, inclusion);
+        }
+      }
+    }
+  }
+
+  private void onStatus(PooledTransaction entry, SignatureStatus status, long nowNs) {
+    if (entry.isConfirmed() && status.commitment().equals("processed")) {
+      return; // from a lagging node after a failover
+    }
+    long reportedNs = entry.reportedNs.orElse(nowNs);
+    entry.reportedNs = OptionalLong.of(reportedNs);
+    if (receivesBlocks && entry.inclusion.isEmpty() && nowNs - reportedNs < TURBINE_GRACE_NS) {
+      return;
+    }
+    boolean isOtherBlock =
+        entry
+            .inclusion
+            .filter(
+                before ->
+                    before.slot() != status.slot()
+                        || (before.via() == Sighting.Via.RPC
+                            && !before.error().equals(status.error())))
+            .isPresent();
+    if (isOtherBlock) {
+      history.dropped(entry.signature, "it landed in slot " + status.slot() + " instead");
+    }
+    include(entry, new Sighting(status.slot(), Sighting.Via.RPC, nowNs, status.error()));
+    entry.commitment = status.commitment();
+    history.reached(entry.signature, status.commitment());
+    if (status.commitment().equals("finalized")) {
+      entries.remove(entry.signature);
+      boolean _ = sender.landed(entry.signature);
+    }
+  }
+
+  /// The lowest horizon slot of each lifetime on which a transaction outside a block depends.
+  synchronized Map<Lifetime, Long> horizons() {
+    Map<Lifetime, Long> horizons = new LinkedHashMap<>();
+    for (PooledTransaction entry : entries.values()) {
+      if (entry.inclusion.isEmpty() && entry.expiredAtSlot == PooledTransaction.UNKNOWN) {
+        horizons.merge(entry.lifetime, entry.horizonSlot, Math::min);
+      }
+    }
+    return horizons;
+  }
+
+  /// Expires blockhashes by the height of a confirmed block, all in one pass.
+  synchronized void onBlockHeight(long slot, long blockHeight) {
+    skippedSlots = slot - blockHeight;
+    for (PooledTransaction entry : entries.values()) {
+      if (entry.skippedAtSubmission == PooledTransaction.UNKNOWN && slot >= entry.submittedSlot) {
+        entry.skippedAtSubmission = skippedSlots;
+      }
+      if (entry.lifetime instanceof Lifetime.OfBlockhash && slot >= entry.horizonSlot) {
+        entry.lastValidBlockHeight =
+            Math.min(entry.lastValidBlockHeight, blockHeight + Lifetime.MAX_PROCESSING_AGE);
+      }
+      if (blockHeight > entry.lastValidBlockHeight) {
+        markExpired(entry, slot);
+      }
+    }
+  }
+
+  /// Expires the transactions whose lifetime was invalid at a confirmed slot.
+  synchronized void onExpiredLifetime(Lifetime lifetime, long slot) {
+    for (PooledTransaction entry : entries.values()) {
+      if (entry.lifetime.equals(lifetime)) {
+        markExpired(entry, slot);
+      }
+    }
+  }
+
+  private void markExpired(PooledTransaction entry, long slot) {
+    entry.expiredAtSlot = Math.min(entry.expiredAtSlot, slot);
+    endRetries(entry);
+  }
+
+  /// The next transactions that cannot land any more, but may have landed earlier.
+  synchronized List<PooledTransaction> expiryCandidates() {
+    return entries.values().stream()
+        .filter(entry -> entry.inclusion.isEmpty())
+        .filter(entry -> entry.expiredAtSlot != PooledTransaction.UNKNOWN)
+        .limit(StatusCache.MAX_SIGNATURES)
+        .toList();
+  }
+
+  /// Reports a candidate as expired, if the node that did not find it had reached its expiry.
+  ///
+  /// @param contextSlot of the response without a status
+  synchronized boolean expire(PooledTransaction entry, long contextSlot, String evidence) {
+    if (contextSlot < entry.expiredAtSlot
+        || entry.inclusion.isPresent()
+        || !entries.remove(entry.signature, entry)) {
+      return false;
+    }
+    history.expired(entry.signature, "EXPIRED: " + entry.lifetime.expiryReason() + "; " + evidence);
+    boolean _ = sender.expire(entry.signature);
+    return true;
+  }
+}
