@@ -3,6 +3,7 @@ package org.vexor.node.cli;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.OptionalLong;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.node.votor.VoteCast;
@@ -18,6 +19,7 @@ import org.vexor.solana.rpc.RankMapRpc;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcException;
 import org.vexor.turbine.verify.SlotLeaders;
+import org.vexor.votor.transport.VotorClose;
 import org.vexor.votor.voter.VoteHistory;
 
 /// The part of `vexor vote send` that speaks to clusters of Alpenglow.
@@ -46,7 +48,7 @@ final class AlpenglowVote {
   /// Sends a vote to all who vote.
   ///
   /// @return the exit code
-  int send(Vote vote, Keypair identity, Keypair voter, Pubkey account, Path guard)
+  int send(Vote vote, Keypair identity, Keypair voter, Pubkey account, Path guard, Duration timeout)
       throws UserException {
     if (!cluster.hasLink()) {
       throw new UserException(
@@ -70,12 +72,22 @@ final class AlpenglowVote {
                   () ->
                       new UserException(
                           rpc.name() + " has no validator set for slot " + vote.slot()));
+      if (history.votes().isEmpty() && history.root() < 0) {
+        warnOfNewHistory(guard, messages);
+      }
       link.start(SlotLeaders.always(Pubkey.ZERO)::leader, (_, _) -> {});
       var cast = new VoteCast(identity, voter, history, link.shredVersion(), ranks);
-      return report(vote, cast.send(vote, () -> link.sockets(SocketKey.ALPENGLOW)));
+      return report(vote, cast.send(vote, () -> link.sockets(SocketKey.ALPENGLOW), timeout));
     } catch (IOException | PortException | IllegalArgumentException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
+  }
+
+  static void warnOfNewHistory(Path guard, PrintWriter messages) {
+    messages.println(
+        "warning: the vote history in %s (--guard) is empty; it cannot prevent a conflict with votes that a validator has sent for this vote account"
+            .formatted(guard));
+    messages.flush();
   }
 
   private int report(Vote vote, VoteCast.Outcome outcome) {
@@ -85,13 +97,21 @@ final class AlpenglowVote {
         out.println(
             "%s: sent to %d of %d validators, with %.0f %% of stake"
                 .formatted(vote, sent.reached(), sent.peers(), sent.stakePercent()));
+        if (sent.discovered() < sent.peers()) {
+          out.println("  " + (sent.peers() - sent.discovered()) + " validators not found in gossip");
+        }
         sent.closed()
             .forEach(
                 (why, count) ->
                     out.println("  connection closed by " + count + " validators: " + why));
+        if (sent.closed().containsKey(VotorClose.BANNED)) {
+          out.println(
+              "  a validator bans an identity for an invalid vote, or one that conflicts with a vote"
+                  + " that the identity sent earlier, for example from Agave; do not repeat it");
+        }
       }
     }
     out.flush();
-    return outcome instanceof VoteCast.Outcome.Sent ? 0 : 1;
+    return outcome instanceof VoteCast.Outcome.Sent sent && sent.reached() > 0 ? 0 : 1;
   }
 }

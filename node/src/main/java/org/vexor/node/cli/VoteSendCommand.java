@@ -3,6 +3,7 @@ package org.vexor.node.cli;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -101,6 +102,14 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
           "Also push the vote to gossip; requires --entrypoint, and the identity must not be running elsewhere")
   private boolean gossip;
 
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      defaultValue = "30",
+      description =
+          "Alpenglow: how long to wait for validators to be found and connected (default ${DEFAULT-VALUE})")
+  private int timeoutSeconds = 30;
+
   @Mixin private final LandingOptions cluster = new LandingOptions();
   @Mixin private final MasqueOptions masque = new MasqueOptions();
 
@@ -117,11 +126,14 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
     } catch (IllegalArgumentException e) {
       throw new UserException("--vote-account: " + e.getMessage(), e);
     }
+    if (timeoutSeconds < 1) {
+      throw new UserException("--timeout " + timeoutSeconds + ": must be at least 1 second");
+    }
     PrintWriter messages = spec.commandLine().getErr();
     Optional<Vote> named = content.named();
     if (named.isPresent()) {
       return new AlpenglowVote(cluster, spec.commandLine().getOut(), messages)
-          .send(named.get(), payer, voter, account, guardFolder);
+          .send(named.get(), payer, voter, account, guardFolder, Duration.ofSeconds(timeoutSeconds));
     }
     VoteReading.Vote like = content.like();
     if ((quic || gossip) && !cluster.hasLink()) {
@@ -135,6 +147,9 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
         MasqueOptions.Outward outward = masque.open(messages);
         VoteGuard guard = VoteGuard.open(guardFolder, account)) {
       AlpenglowVote.refuseTower(client);
+      if (guard.last().isEmpty()) {
+        AlpenglowVote.warnOfNewHistory(guardFolder, messages);
+      }
       ClusterRpc rpc = new ClusterRpc(client);
       Optional<ClusterLink> link = cluster.link(gossip ? payer : Keypair.generate(), messages);
       try (Landing landing =

@@ -3,13 +3,16 @@ package org.vexor.node.votor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.vexor.votor.voter.Admission;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.PortLoops;
@@ -21,18 +24,24 @@ import org.vexor.solana.crypto.Keypair;
 import org.vexor.votor.message.VotorDatagrams;
 import org.vexor.votor.transport.VotorClose;
 import org.vexor.votor.transport.VotorDialler;
-import org.vexor.votor.voter.Admission;
 import org.vexor.votor.voter.VoteHistory;
 
-/// Sends one vote to all who vote, once it is on disk.
+/// Sends one Alpenglow vote to the validator set, after recording it in the vote history. Each
+/// validator gets it as soon as gossip has found it and it is connected.
 public final class VoteCast {
-  private static final long PATIENCE_NS = 5_000_000_000L;
-  private static final long LOOK_NS = 5_000_000;
+  private static final long TICK_NS = 150_000_000;
 
-  /// A datagram may be lost, and the same vote again does no harm.
+  /// A datagram may be lost, and a repeated vote is harmless.
   private static final int COPIES = 3;
 
-  private static final long BETWEEN_NS = 150_000_000;
+  /// A validator that rejects a vote closes the connection within this time.
+  private static final long REJECTION_WAIT_NS = 1_000_000_000L;
+
+  /// The stake of a notarization or skip certificate, the sender's included.
+  private static final int QUORUM_PERCENT = 60;
+
+  /// How long the remaining validators are awaited once the quorum has the vote.
+  private static final long STRAGGLER_WAIT_NS = 3_000_000_000L;
 
   private final Keypair identity;
   private final BlsSecretKey key;
@@ -40,23 +49,29 @@ public final class VoteCast {
   private final int shredVersion;
   private final RankMap ranks;
 
-  /// What became of a vote.
+  /// The result of sending.
   public sealed interface Outcome {
-    /// It may not be sent, or nobody would count it; nothing left.
+    /// Nothing was sent.
     record Refused(String why) implements Outcome {}
 
-    /// It left.
+    /// The vote was recorded and sent.
     ///
-    /// @param reached nodes that could be reached, of `peers`
-    /// @param closed nodes that ended the connection, by what they said
-    record Sent(int reached, int peers, double stakePercent, Map<VotorClose, Integer> closed)
+    /// @param reached the validators that kept their connection after receiving it
+    /// @param peers the other validators of the epoch
+    /// @param discovered those of them that gossip found
+    /// @param stakePercent of the reached validators
+    /// @param closed the number of validators that closed the connection, by reason
+    record Sent(
+        int reached, int peers, int discovered, double stakePercent, Map<VotorClose, Integer> closed)
         implements Outcome {}
   }
 
-  /// @param identity of the node whose votes these are: others know it by its key
+  /// The copies sent on a peer's current connection.
+  private record Progress(int copies, long lastSentNs) {}
+
   /// @param voter the vote account's authorized voter
-  /// @param history of the vote account; stays the caller's
-  /// @param ranks of the vote's epoch
+  /// @param history of the vote account; remains the caller's to close
+  /// @param ranks the validator set of the vote's epoch
   public VoteCast(
       Keypair identity, Keypair voter, VoteHistory history, int shredVersion, RankMap ranks) {
     this.identity = identity;
@@ -66,11 +81,13 @@ public final class VoteCast {
     this.ranks = ranks;
   }
 
-  /// Sends; waits some seconds for peers.
+  /// Sends until every validator has the vote or has banned the sender, until shortly after a
+  /// quorum has it, or until the timeout.
   ///
-  /// @param addresses where nodes take votes, as known at each moment
-  /// @throws IOException when the history's disk fails; nothing was sent
-  public Outcome send(Vote vote, Supplier<Map<Pubkey, InetSocketAddress>> addresses)
+  /// @param addresses the votor addresses that gossip knows at each moment
+  /// @throws IOException if the history cannot be written; nothing was sent
+  public Outcome send(
+      Vote vote, Supplier<Map<Pubkey, InetSocketAddress>> addresses, Duration timeout)
       throws IOException {
     OptionalInt rank = ranks.rankOf(identity.publicKey());
     if (rank.isEmpty()) {
@@ -85,36 +102,34 @@ public final class VoteCast {
     PortLoops loops =
         PortLoops.start("votor-quic", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
     try (VotorDialler dialler =
-        VotorDialler.bind(loops, any(peers(addresses.get())), identity, _ -> {})) {
-      boolean _ =
-          awaited(
-              () -> {
-                Map<Pubkey, InetSocketAddress> peers = peers(addresses.get());
-                dialler.peers(peers);
-                return dialler.reachable() >= ranks.validators().size() - 1;
-              });
-      return cast(vote, dialler, peers(addresses.get()));
+        VotorDialler.bind(loops, bindAddress(peers(addresses.get())), identity, _ -> {})) {
+      return send(vote, dialler, () -> peers(addresses.get()), timeout);
     } finally {
       loops.close();
     }
   }
 
-  /// Loopback to a cluster on this machine.
-  private static InetSocketAddress any(Map<Pubkey, InetSocketAddress> peers) {
-    boolean isLocal =
-        !peers.isEmpty()
-            && peers.values().stream().allMatch(each -> each.getAddress().isLoopbackAddress());
-    return isLocal
-        ? new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)
-        : new InetSocketAddress("0.0.0.0", 0);
-  }
-
-  private Outcome cast(Vote vote, VotorDialler dialler, Map<Pubkey, InetSocketAddress> peers)
+  private Outcome send(
+      Vote vote,
+      VotorDialler dialler,
+      Supplier<Map<Pubkey, InetSocketAddress>> addresses,
+      Duration timeout)
       throws IOException {
-    int reached = dialler.reachable();
-    if (reached == 0) {
+    long deadlineNs = System.nanoTime() + timeout.toNanos();
+    Map<Pubkey, InetSocketAddress> peers = addresses.get();
+    // A validator that rejects the sender closes its connection right after the handshake.
+    while (dialler.reachable() == 0 && !isSettled(dialler, peers.keySet(), 0)) {
+      if (System.nanoTime() - deadlineNs > 0) {
+        break;
+      }
+      dialler.peers(peers);
+      LockSupport.parkNanos(TICK_NS / 10);
+      peers = addresses.get();
+    }
+    if (dialler.reachable() == 0) {
       return new Outcome.Refused(
-          "none of the " + peers.size() + " validators is reachable; the vote was not recorded");
+          unreachable(peers, closes(dialler, peers.keySet()), timeout)
+              + "; the vote was not recorded");
     }
     Admission admission = history.admit(vote);
     if (admission != Admission.ADMITTED && admission != Admission.REPEATED) {
@@ -123,20 +138,87 @@ public final class VoteCast {
     }
     byte[] datagram =
         VotorDatagrams.write(vote, key.sign(vote.payload(shredVersion)), shredVersion);
-    for (int i = 0; i < COPIES; i++) {
-      dialler.broadcast(datagram);
-      LockSupport.parkNanos(BETWEEN_NS);
+    Map<Pubkey, Progress> progress = new HashMap<>();
+    // A validator that connected at the last moment still gets its copies.
+    long endNs = deadlineNs + (COPIES + 1) * TICK_NS + REJECTION_WAIT_NS;
+    while (true) {
+      long nowNs = System.nanoTime();
+      peers = addresses.get();
+      dialler.peers(peers);
+      progress.keySet().removeIf(peer -> !dialler.isReachable(peer));
+      Set<Pubkey> reached = new HashSet<>();
+      for (Pubkey peer : peers.keySet()) {
+        Progress sent = progress.getOrDefault(peer, new Progress(0, nowNs));
+        if (sent.copies() < COPIES && dialler.isReachable(peer)) {
+          dialler.send(peer, datagram);
+          progress.put(peer, new Progress(sent.copies() + 1, nowNs));
+        } else if (sent.copies() == COPIES && nowNs - sent.lastSentNs() >= REJECTION_WAIT_NS) {
+          reached.add(peer);
+        }
+      }
+      double percent = stakePercent(reached);
+      if (percent + stakePercent(Set.of(identity.publicKey())) >= QUORUM_PERCENT
+          && !reached.isEmpty()
+          && endNs - nowNs > STRAGGLER_WAIT_NS) {
+        endNs = nowNs + STRAGGLER_WAIT_NS;
+      }
+      Set<Pubkey> others = new HashSet<>(peers.keySet());
+      others.removeAll(reached);
+      if (nowNs - endNs >= 0 || isSettled(dialler, others, reached.size())) {
+        return new Outcome.Sent(
+            reached.size(), otherValidators(), peers.size(), percent, closes(dialler, others));
+      }
+      LockSupport.parkNanos(TICK_NS);
     }
-    Map<VotorClose, Integer> closed = new TreeMap<>();
-    peers
-        .keySet()
-        .forEach(
-            peer -> dialler.lastClose(peer).ifPresent(why -> closed.merge(why, 1, Integer::sum)));
+  }
+
+  /// Whether every validator has either been reached or has banned the sender.
+  private boolean isSettled(VotorDialler dialler, Set<Pubkey> peers, int reached) {
+    return reached + closes(dialler, peers).getOrDefault(VotorClose.BANNED, 0) >= otherValidators();
+  }
+
+  private int otherValidators() {
+    return ranks.validators().size() - 1;
+  }
+
+  private static Map<VotorClose, Integer> closes(VotorDialler dialler, Set<Pubkey> peers) {
+    Map<VotorClose, Integer> closes = new TreeMap<>();
+    peers.forEach(
+        peer -> dialler.lastClose(peer).ifPresent(why -> closes.merge(why, 1, Integer::sum)));
+    return closes;
+  }
+
+  private String unreachable(
+      Map<Pubkey, InetSocketAddress> peers, Map<VotorClose, Integer> closes, Duration timeout) {
+    if (peers.isEmpty()) {
+      return "gossip found none of the %d other validators within %d s; check --entrypoint, or raise --timeout"
+          .formatted(otherValidators(), timeout.toSeconds());
+    }
+    return "gossip found %d of the %d other validators, but none accepted a QUIC connection: %s"
+        .formatted(
+            peers.size(),
+            otherValidators(),
+            closes.isEmpty()
+                ? "no response within " + timeout.toSeconds() + " s; check that outbound UDP passes"
+                : "closed with " + closes.keySet());
+  }
+
+  private double stakePercent(Set<Pubkey> validators) {
     long stake =
-        peers.keySet().stream()
-            .mapToLong(peer -> ranks.validators().get(ranks.rankOf(peer).orElseThrow()).stake())
+        validators.stream()
+            .mapToLong(each -> ranks.validators().get(ranks.rankOf(each).orElseThrow()).stake())
             .sum();
-    return new Outcome.Sent(reached, peers.size(), 100.0 * stake / ranks.totalStake(), closed);
+    return 100.0 * stake / ranks.totalStake();
+  }
+
+  /// Loopback for a cluster on this host.
+  private static InetSocketAddress bindAddress(Map<Pubkey, InetSocketAddress> peers) {
+    boolean isLocal =
+        !peers.isEmpty()
+            && peers.values().stream().allMatch(each -> each.getAddress().isLoopbackAddress());
+    return isLocal
+        ? new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)
+        : new InetSocketAddress("0.0.0.0", 0);
   }
 
   private Map<Pubkey, InetSocketAddress> peers(Map<Pubkey, InetSocketAddress> known) {
@@ -145,16 +227,5 @@ public final class VoteCast {
         .keySet()
         .removeIf(node -> node.equals(identity.publicKey()) || ranks.rankOf(node).isEmpty());
     return peers;
-  }
-
-  private static boolean awaited(BooleanSupplier condition) {
-    long startNs = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - startNs > PATIENCE_NS) {
-        return false;
-      }
-      LockSupport.parkNanos(LOOK_NS);
-    }
-    return true;
   }
 }

@@ -6,13 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.vexor.packet.EngineOptions;
@@ -26,11 +29,13 @@ import org.vexor.solana.certificate.Vote;
 import org.vexor.solana.certificate.VoteKind;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.votor.message.VotorDatagrams;
+import org.vexor.votor.transport.VotorClose;
 import org.vexor.votor.transport.VotorServer;
 import org.vexor.votor.voter.VoteHistory;
 
 final class VoteCastTest {
   private static final int SHRED_VERSION = 5;
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Vote NOTARIZE = Vote.of(VoteKind.NOTARIZE, 9, Hash.ZERO);
 
   private final Keypair self = Keypair.generate();
@@ -70,7 +75,7 @@ final class VoteCastTest {
   private VoteCast.Outcome send(Keypair authorized, VoteHistory history, Vote vote)
       throws IOException {
     return new VoteCast(self, authorized, history, SHRED_VERSION, ranks)
-        .send(vote, () -> Map.of(peer.publicKey(), server.localAddress()));
+        .send(vote, () -> Map.of(peer.publicKey(), server.localAddress()), TIMEOUT);
   }
 
   @Test
@@ -92,12 +97,58 @@ final class VoteCastTest {
     assertTrue(refused.why().contains("CONTRADICTING"), refused::why);
   }
 
+  private VoteCast cast(VoteHistory history) {
+    return new VoteCast(self, voter, history, SHRED_VERSION, ranks);
+  }
+
+  @Test
+  void waitsForGossipToFindAValidator() throws IOException {
+    var lookups = new AtomicInteger();
+    VoteCast.Outcome outcome =
+        cast(VoteHistory.inMemory())
+            .send(
+                NOTARIZE,
+                () -> lookups.incrementAndGet() < 20 ? Map.of() : Map.of(peer.publicKey(), server.localAddress()),
+                TIMEOUT);
+    assertEquals(1, assertInstanceOf(VoteCast.Outcome.Sent.class, outcome).reached());
+  }
+
+  @Test
+  void aValidatorThatBansTheSenderIsNotReached() throws IOException {
+    VoteCast.Outcome outcome =
+        cast(VoteHistory.inMemory())
+            .send(
+                NOTARIZE,
+                () -> {
+                  if (!received.isEmpty()) {
+                    server.ban(self.publicKey());
+                  }
+                  return Map.of(peer.publicKey(), server.localAddress());
+                },
+                TIMEOUT);
+    assertEquals(new VoteCast.Outcome.Sent(0, 1, 1, 0, Map.of(VotorClose.BANNED, 1)), outcome);
+  }
+
+  @Test
+  void reportsDiscoveryAndConnectionFailuresSeparately() throws IOException {
+    VoteHistory history = VoteHistory.inMemory();
+    Duration timeout = Duration.ofMillis(200);
+    String undiscovered = cast(history).send(NOTARIZE, Map::of, timeout).toString();
+    assertTrue(undiscovered.contains("gossip found none of the 1 other"), undiscovered);
+    try (var silent = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+      var peers = Map.of(peer.publicKey(), (InetSocketAddress) silent.getLocalSocketAddress());
+      String unconnected = cast(history).send(NOTARIZE, () -> peers, timeout).toString();
+      assertTrue(unconnected.contains("none accepted a QUIC connection"), unconnected);
+    }
+    assertEquals(List.of(), history.votes());
+  }
+
   @Test
   void whoHasAnotherKeyOrNoStakeSendsNothing() throws IOException {
     VoteHistory history = VoteHistory.inMemory();
     assertInstanceOf(VoteCast.Outcome.Refused.class, send(self, history, NOTARIZE));
     var stranger = new VoteCast(Keypair.generate(), voter, history, SHRED_VERSION, ranks);
-    assertInstanceOf(VoteCast.Outcome.Refused.class, stranger.send(NOTARIZE, Map::of));
+    assertInstanceOf(VoteCast.Outcome.Refused.class, stranger.send(NOTARIZE, Map::of, TIMEOUT));
     assertEquals(List.of(), history.votes());
   }
 }

@@ -103,6 +103,12 @@ public final class VotorDialler implements AutoCloseable {
     return (int) links.values().stream().filter(link -> link.connection.isPresent()).count();
   }
 
+  /// Whether the connection to a peer is open.
+  public boolean isReachable(Pubkey peer) {
+    Link link = links.get(peer);
+    return link != null && link.connection.isPresent();
+  }
+
   /// Returns the last close code received from `peer`, if any.
   public Optional<VotorClose> lastClose(Pubkey peer) {
     return Optional.ofNullable(links.get(peer)).flatMap(link -> link.lastClose);
