@@ -41,9 +41,8 @@ import org.vexor.tpu.send.Submission;
 /// ```
 ///
 /// Transactions go directly to the leaders over QUIC; an RPC node provides the leader schedule and
-/// signature statuses. It starts the daemon threads of [Landing], besides those of
-/// the JDK's `HttpClient`. Thread-safe. Use [Landing] to supply your own gossip, blocks or retry
-/// rules.
+/// signature statuses. It starts the daemon threads of [Landing], besides those of the JDK's
+/// `HttpClient`. Thread-safe. Use [Landing] to supply your own gossip, blocks or retry rules.
 public final class ClusterSender implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
   private static final long PATIENCE_NS = 30_000_000_000L;
@@ -202,7 +201,8 @@ public final class ClusterSender implements AutoCloseable {
     open.keySet().forEach(this::end);
   }
 
-  /// Completes the futures of transactions that ended without a history event, as after an eviction.
+  /// Completes the futures of transactions that ended without a history event, as after an
+  /// eviction.
   ///
   /// @param suspects untracked at the previous sweep, so not merely in the middle of [#send]
   private void sweep(Set<Signature> suspects) {

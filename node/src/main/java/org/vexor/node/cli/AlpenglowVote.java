@@ -98,7 +98,8 @@ final class AlpenglowVote {
             "%s: sent to %d of %d validators, with %.0f %% of stake"
                 .formatted(vote, sent.reached(), sent.peers(), sent.stakePercent()));
         if (sent.discovered() < sent.peers()) {
-          out.println("  " + (sent.peers() - sent.discovered()) + " validators not found in gossip");
+          out.println(
+              "  " + (sent.peers() - sent.discovered()) + " validators not found in gossip");
         }
         sent.closed()
             .forEach(

@@ -185,7 +185,8 @@ final class TransferCommand implements Callable<Integer>, Validated {
         List.of(from));
   }
 
-  private int report(Landing landing, List<Signature> signatures, PrintWriter out) throws UserException {
+  private int report(Landing landing, List<Signature> signatures, PrintWriter out)
+      throws UserException {
     while (landing.open() > 0) {
       LockSupport.parkNanos(LOOK_NS);
     }

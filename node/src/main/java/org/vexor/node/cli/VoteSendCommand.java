@@ -133,7 +133,8 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
     Optional<Vote> named = content.named();
     if (named.isPresent()) {
       return new AlpenglowVote(cluster, spec.commandLine().getOut(), messages)
-          .send(named.get(), payer, voter, account, guardFolder, Duration.ofSeconds(timeoutSeconds));
+          .send(
+              named.get(), payer, voter, account, guardFolder, Duration.ofSeconds(timeoutSeconds));
     }
     VoteReading.Vote like = content.like();
     if ((quic || gossip) && !cluster.hasLink()) {

@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import org.vexor.votor.voter.Admission;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.PortLoops;
@@ -24,6 +23,7 @@ import org.vexor.solana.crypto.Keypair;
 import org.vexor.votor.message.VotorDatagrams;
 import org.vexor.votor.transport.VotorClose;
 import org.vexor.votor.transport.VotorDialler;
+import org.vexor.votor.voter.Admission;
 import org.vexor.votor.voter.VoteHistory;
 
 /// Sends one Alpenglow vote to the validator set, after recording it in the vote history. Each
@@ -62,7 +62,11 @@ public final class VoteCast {
     /// @param stakePercent of the reached validators
     /// @param closed the number of validators that closed the connection, by reason
     record Sent(
-        int reached, int peers, int discovered, double stakePercent, Map<VotorClose, Integer> closed)
+        int reached,
+        int peers,
+        int discovered,
+        double stakePercent,
+        Map<VotorClose, Integer> closed)
         implements Outcome {}
   }
 

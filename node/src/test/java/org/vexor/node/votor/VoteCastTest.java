@@ -108,7 +108,10 @@ final class VoteCastTest {
         cast(VoteHistory.inMemory())
             .send(
                 NOTARIZE,
-                () -> lookups.incrementAndGet() < 20 ? Map.of() : Map.of(peer.publicKey(), server.localAddress()),
+                () ->
+                    lookups.incrementAndGet() < 20
+                        ? Map.of()
+                        : Map.of(peer.publicKey(), server.localAddress()),
                 TIMEOUT);
     assertEquals(1, assertInstanceOf(VoteCast.Outcome.Sent.class, outcome).reached());
   }

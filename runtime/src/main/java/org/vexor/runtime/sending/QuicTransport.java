@@ -28,7 +28,8 @@ final class QuicTransport implements SendingService.Transport {
     PortLoops started =
         PortLoops.start("tpu-client", 1, () -> PacketEngines.local(EngineOptions.DEFAULT));
     loops = Optional.of(started);
-    LeaderPaths opened = node.openDynamicPort("TPU client", port -> bind(node, egress, started, port));
+    LeaderPaths opened =
+        node.openDynamicPort("TPU client", port -> bind(node, egress, started, port));
     paths = Optional.of(opened);
     node.supervisor().watch("tpu-client", started.executor());
     return SendTransactionService.SenderFactory.quic(opened);

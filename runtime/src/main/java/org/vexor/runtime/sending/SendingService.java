@@ -235,7 +235,8 @@ public final class SendingService implements Service {
       boolean needsFallback =
           !hasShreds
               || service.plan().targets().stream()
-                  .anyMatch(leader -> feed.contacts().contact(leader.contact().identity()).isEmpty())
+                  .anyMatch(
+                      leader -> feed.contacts().contact(leader.contact().identity()).isEmpty())
               || service.plan().troubles().stream().anyMatch(Trouble.NoAddress.class::isInstance);
       if (needsFallback) {
         if (hasShreds) {

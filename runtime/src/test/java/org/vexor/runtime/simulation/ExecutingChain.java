@@ -91,7 +91,14 @@ final class ExecutingChain {
   private final RandomGenerator random;
   private Block tip =
       new Block(
-          new BlockRef(FIRST - 9, Hash.ZERO), null, 0, false, Hash.ZERO, Hash.ZERO, Map.of(), List.of());
+          new BlockRef(FIRST - 9, Hash.ZERO),
+          null,
+          0,
+          false,
+          Hash.ZERO,
+          Hash.ZERO,
+          Map.of(),
+          List.of());
 
   ExecutingChain(RandomGenerator random) {
     this.random = random;
@@ -130,15 +137,21 @@ final class ExecutingChain {
         new BlockShredder(new Ed25519Signer(leader(slot))::sign, ScriptedChain.SHRED_VERSION);
     var entries = new EntryChain(tip.blockhash());
     shredder.begin(
-        slot, new BlockComponent.Header(tip.slot(), tip.ref().id()), tip.lastRoot().bytes(), output);
+        slot,
+        new BlockComponent.Header(tip.slot(), tip.ref().id()),
+        tip.lastRoot().bytes(),
+        output);
     if (!included.isEmpty()) {
       shredder.entries(List.of(entries.record(1, included)), output);
     }
     Optional<FinalCertificate> proof =
-        slot % 3 == 0 && tip.parent() != null ? Optional.of(certificate(tip.ref())) : Optional.empty();
+        slot % 3 == 0 && tip.parent() != null
+            ? Optional.of(certificate(tip.ref()))
+            : Optional.empty();
     Hash id =
         shredder.end(
-            new BlockComponent.Footer(Hash.ZERO, 0, "simulation", proof, Optional.empty(), Optional.empty()),
+            new BlockComponent.Footer(
+                Hash.ZERO, 0, "simulation", proof, Optional.empty(), Optional.empty()),
             entries.tick(isDead ? 2 + slot % 64 : 1),
             output);
     var block =
@@ -159,7 +172,8 @@ final class ExecutingChain {
   private static FinalCertificate certificate(BlockRef block) {
     BlsSignature vote =
         VOTER.sign(
-            Vote.of(VoteKind.NOTARIZE, block.slot(), block.id()).payload(ScriptedChain.SHRED_VERSION));
+            Vote.of(VoteKind.NOTARIZE, block.slot(), block.id())
+                .payload(ScriptedChain.SHRED_VERSION));
     return new FinalCertificate(
         block.slot(),
         block.id(),
@@ -188,26 +202,39 @@ final class ExecutingChain {
     return JSON.valueToTree(
         switch (method) {
           case "getSlot" -> processed.slot();
-          case "getEpochInfo" -> Map.of("absoluteSlot", confirmed.slot(), "blockHeight", confirmed.height());
+          case "getEpochInfo" ->
+              Map.of("absoluteSlot", confirmed.slot(), "blockHeight", confirmed.height());
           case "getEpochSchedule" -> Map.of("slotsPerEpoch", EPOCHS.slotsPerEpoch());
           case "getAgGenesisCert" -> Map.of("block", Map.of("slot", 0));
-          case "getRecentPerformanceSamples" -> List.of(Map.of("numSlots", 150, "samplePeriodSecs", 60));
+          case "getRecentPerformanceSamples" ->
+              List.of(Map.of("numSlots", 150, "samplePeriodSecs", 60));
           case "getLeaderSchedule" -> schedule(asked);
           case "getVoteAccounts" ->
-              Map.of("delinquent", List.of(), "current", List.of(Map.of("nodePubkey", first, "activatedStake", 1)));
-          case "getVatActiveSetRankMap" -> Map.of("epoch", EPOCHS.epoch(asked), "validators", List.of(rank(first)));
+              Map.of(
+                  "delinquent",
+                  List.of(),
+                  "current",
+                  List.of(Map.of("nodePubkey", first, "activatedStake", 1)));
+          case "getVatActiveSetRankMap" ->
+              Map.of("epoch", EPOCHS.epoch(asked), "validators", List.of(rank(first)));
           case "getClusterNodes" ->
               LEADERS.stream()
-                  .map(key -> Map.of("pubkey", key.publicKey().toString(), "tpuQuic", "127.0.0.1:1"))
+                  .map(
+                      key -> Map.of("pubkey", key.publicKey().toString(), "tpuQuic", "127.0.0.1:1"))
                   .toList();
-          case "isBlockhashValid" -> at(confirmed, confirmed.accepts(Hash.fromBase58(params.path(0).asText())));
+          case "isBlockhashValid" ->
+              at(confirmed, confirmed.accepts(Hash.fromBase58(params.path(0).asText())));
           case "getAccountInfo" -> at(confirmed, Map.of("data", List.of(nonceAccount())));
           case "getBalance" -> at(confirmed, 1);
           case "getSignatureStatuses" -> {
             ArrayNode statuses = JSON.createArrayNode();
             for (JsonNode text : params.path(0)) {
               Signature signature = Signature.fromBase58(text.asText());
-              statuses.add(processed.find(signature).map(in -> status(signature, in, replayed)).orElse(JSON.nullNode()));
+              statuses.add(
+                  processed
+                      .find(signature)
+                      .map(in -> status(signature, in, replayed))
+                      .orElse(JSON.nullNode()));
             }
             yield at(processed, statuses);
           }

@@ -120,7 +120,9 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
       return simulation.trace;
     } catch (AssertionError e) {
       throw new AssertionError(
-          "seed %d, slot %d, %s: %s".formatted(seed, simulation.slot(), simulation.episode, e.getMessage()), e);
+          "seed %d, slot %d, %s: %s"
+              .formatted(seed, simulation.slot(), simulation.episode, e.getMessage()),
+          e);
     }
   }
 
@@ -136,7 +138,11 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
             .log((level, message) -> assertNotEquals(System.Logger.Level.ERROR, level, message))
             .build();
     try (VexorNode node = VexorNode.startEmbedded(config)) {
-      for (; age() < SUBMITTING_SLOTS || sending.transactions().open() > 0 || episode != Episode.HEALTHY; steps++) {
+      for (;
+          age() < SUBMITTING_SLOTS
+              || sending.transactions().open() > 0
+              || episode != Episode.HEALTHY;
+          steps++) {
         assertTrue(age() < MAX_SLOTS, "transactions never end");
         if (steps % STEPS_PER_SLOT == 0) {
           beginSlot();
@@ -178,10 +184,21 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
     if (!isLeaderDown) {
       boolean isDead = age() > 8 && random.nextInt(8) == 0;
       ExecutingChain.Block block = chain.produce(slot(), isDead, inbox.values());
-      block.errors().keySet().forEach(each -> assertTrue(isDead || !expired.contains(each), "landed after its reported expiry"));
+      block
+          .errors()
+          .keySet()
+          .forEach(
+              each ->
+                  assertTrue(
+                      isDead || !expired.contains(each), "landed after its reported expiry"));
       if (episode != Episode.TURBINE_OUTAGE) {
         received.add(block);
-        block.shreds().forEach(shred -> turbine.send(MemorySegment.ofArray(shred), 0, shred.length, SimulatedCluster.TVU));
+        block
+            .shreds()
+            .forEach(
+                shred ->
+                    turbine.send(
+                        MemorySegment.ofArray(shred), 0, shred.length, SimulatedCluster.TVU));
         turbine.flush();
       }
     }
@@ -220,7 +237,9 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
         new Submitted(transaction, steps, height + ExecutingChain.MAX_AGE, random.nextInt(4) == 0));
     assertEquals(
         Submission.ACCEPTED,
-        sending.transactions().submit(SendRequest.of(Signature.of(bytes), transaction.toByteArray(), slot() + 165)));
+        sending
+            .transactions()
+            .submit(SendRequest.of(Signature.of(bytes), transaction.toByteArray(), slot() + 165)));
   }
 
   @Override
@@ -238,7 +257,10 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
       }
       case CONFIRMED, FINALIZED -> checkResult(signature);
       case EXPIRED -> {
-        assertEquals(Optional.empty(), chain.tip().find(signature).map(ExecutingChain.Block::slot), "expired, but landed");
+        assertEquals(
+            Optional.empty(),
+            chain.tip().find(signature).map(ExecutingChain.Block::slot),
+            "expired, but landed");
         expired.add(signature);
       }
       default -> {}
@@ -268,7 +290,8 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
   }
 
   private void checkResult(Signature signature) {
-    ExecutingChain.Block block = chain.tip().find(signature).orElseGet(() -> fail("confirmed, but not in the chain"));
+    ExecutingChain.Block block =
+        chain.tip().find(signature).orElseGet(() -> fail("confirmed, but not in the chain"));
     Sighting reported = story(signature).seen().orElseThrow();
     assertEquals(block.slot(), reported.slot());
     assertEquals(error(block, signature), reported.error());
@@ -281,16 +304,24 @@ final class SendingSimulation implements NodeEnvironment, Timer, HistoryListener
           if (chain.tip().find(signature).isPresent()) {
             assertTrue(LandingRules.DEFAULT.isSatisfiedBy(story.commitment()), story.toString());
             checkResult(signature);
-          } else if (request.transaction().message().recentBlockhash().equals(ExecutingChain.NONCE)) {
+          } else if (request
+              .transaction()
+              .message()
+              .recentBlockhash()
+              .equals(ExecutingChain.NONCE)) {
             assertTrue(story.reason().contains("not resent after 150 blocks"), story.toString());
           } else {
             assertEquals(Stage.EXPIRED, story.stage(), story.toString());
           }
         });
-    assertEquals(chain.servedSchedules.stream().distinct().toList(), chain.servedSchedules, "schedules fetched");
+    assertEquals(
+        chain.servedSchedules.stream().distinct().toList(),
+        chain.servedSchedules,
+        "schedules fetched");
   }
 
-  private TransactionSender sender(SenderOptions options, LeaderSource leaders, SendListener listener) {
+  private TransactionSender sender(
+      SenderOptions options, LeaderSource leaders, SendListener listener) {
     return QuicSender.start(
         _ -> new CompletableFuture<>(),
         options.withPatience(Duration.ZERO),

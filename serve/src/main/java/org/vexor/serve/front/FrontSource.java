@@ -218,7 +218,8 @@ final class FrontSource implements RpcSource, AutoCloseable {
                 .withRetries(retries.orElse(SendRequest.ANY)));
     return switch (submission) {
       case ACCEPTED, DUPLICATE -> new Submitted.Accepted();
-      case NO_TARGET -> new Submitted.Refused("no leader is known: " + transactions.plan().troubles());
+      case NO_TARGET ->
+          new Submitted.Refused("no leader is known: " + transactions.plan().troubles());
       default -> new Submitted.Refused(submission.name());
     };
   }
@@ -235,7 +236,8 @@ final class FrontSource implements RpcSource, AutoCloseable {
     }
     ClusterRpc.Statuses statuses = transactions.statuses(signatures, searchHistory);
     return new Statuses(
-        statuses.slot(), statuses.each().stream().map(each -> each.map(FrontSource::seen)).toList());
+        statuses.slot(),
+        statuses.each().stream().map(each -> each.map(FrontSource::seen)).toList());
   }
 
   private static SeenTransaction seen(SignatureStatus status) {
@@ -255,7 +257,9 @@ final class FrontSource implements RpcSource, AutoCloseable {
   @Override
   public Optional<JsonNode> elsewhere(String method, JsonNode params) throws IOException {
     return Optional.of(
-        isRankMap(method) ? rankMaps.call(array(params)) : rpc.client().call(method, array(params)));
+        isRankMap(method)
+            ? rankMaps.call(array(params))
+            : rpc.client().call(method, array(params)));
   }
 
   @Override

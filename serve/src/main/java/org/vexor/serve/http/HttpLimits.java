@@ -58,11 +58,13 @@ public record HttpLimits(
   public static FullHttpResponse rejectUndecodable(Throwable cause, Refusals refusals) {
     if (cause instanceof TooLongHttpLineException) {
       refusals.add(Refusals.Limit.URL_LENGTH);
-      return rejection(414, "the request line exceeds the limit of " + MAX_REQUEST_LINE_BYTES + " bytes");
+      return rejection(
+          414, "the request line exceeds the limit of " + MAX_REQUEST_LINE_BYTES + " bytes");
     }
     if (cause instanceof TooLongHttpHeaderException) {
       refusals.add(Refusals.Limit.HEADER_SIZE);
-      return rejection(431, "the request headers exceed the limit of " + MAX_HEADER_BYTES + " bytes");
+      return rejection(
+          431, "the request headers exceed the limit of " + MAX_HEADER_BYTES + " bytes");
     }
     return rejection(400, "malformed HTTP request");
   }

@@ -114,7 +114,8 @@ public final class HttpPort implements AutoCloseable {
     connection
         .pipeline()
         .addLast(
-            new IdleStateHandler(true, 0, 0, limits.idleTimeout().toMillis(), TimeUnit.MILLISECONDS),
+            new IdleStateHandler(
+                true, 0, 0, limits.idleTimeout().toMillis(), TimeUnit.MILLISECONDS),
             HttpLimits.codec(),
             new RequestDeadline(site.refusals()),
             new HttpServerKeepAliveHandler(),

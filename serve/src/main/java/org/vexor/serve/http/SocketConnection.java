@@ -23,7 +23,8 @@ final class SocketConnection extends SerialHandler {
   private @Nullable SocketClient client;
   private int idleIntervals;
 
-  SocketConnection(HttpCall call, SocketListener listener, BufferBudget.Account account, Refusals refusals) {
+  SocketConnection(
+      HttpCall call, SocketListener listener, BufferBudget.Account account, Refusals refusals) {
     this.account = account;
     this.refusals = refusals;
     this.call = call;
@@ -45,7 +46,9 @@ final class SocketConnection extends SerialHandler {
         var _ = context.writeAndFlush(new PingWebSocketFrame()); // RFC 6455 §5.5.2
       } else {
         refusals.disconnect(
-            context.channel(), Refusals.Limit.PING_TIMEOUT, "it does not respond to WebSocket pings");
+            context.channel(),
+            Refusals.Limit.PING_TIMEOUT,
+            "it does not respond to WebSocket pings");
       }
     }
   }

@@ -123,7 +123,8 @@ public final class ClusterLink implements ClusterFeed {
           NodeConfig.builder()
               .environment(ENVIRONMENT)
               .cluster(
-                  new ClusterConfig(entrypoints, List.of(), Optional.empty(), Optional.of(plan.bind())))
+                  new ClusterConfig(
+                      entrypoints, List.of(), Optional.empty(), Optional.of(plan.bind())))
               .shredVersion(plan.shredVersion())
               .identity(plan.identity())
               .leaders(leaders::leader)
@@ -192,7 +193,8 @@ public final class ClusterLink implements ClusterFeed {
 
   /// Whether a whole block came, or none is to come.
   public boolean bringsBlocks() {
-    return tvu.isEmpty() || node.filter(open -> open.context().receiver().finishedBlocks() > 0).isPresent();
+    return tvu.isEmpty()
+        || node.filter(open -> open.context().receiver().finishedBlocks() > 0).isPresent();
   }
 
   @Override

@@ -154,7 +154,9 @@ public final class LandingReport {
         failed == 0 ? "" : ", " + failed + " of them with an execution error");
     if (unconfirmed > 0) {
       out.println(
-          "  " + unconfirmed + " in a block, but with an UNKNOWN result: no RPC node confirmed them");
+          "  "
+              + unconfirmed
+              + " in a block, but with an UNKNOWN result: no RPC node confirmed them");
     }
     if (doubles > 0) {
       out.println(

@@ -18,7 +18,12 @@ public final class MetricsSite {
   /// @param obstacle why it does not do what it is there for; empty while it does
   public static HttpSite on(
       HttpSite site, Supplier<String> metrics, Supplier<Optional<String>> obstacle) {
-    return site.get("/metrics", _ -> HttpAnswer.of("text/plain; version=0.0.4", metrics.get() + RefusalMetrics.ofHttp(site.refusals())))
+    return site.get(
+            "/metrics",
+            _ ->
+                HttpAnswer.of(
+                    "text/plain; version=0.0.4",
+                    metrics.get() + RefusalMetrics.ofHttp(site.refusals())))
         .get("/livez", _ -> HttpAnswer.of(TEXT, "ok\n"))
         .get(
             "/readyz",

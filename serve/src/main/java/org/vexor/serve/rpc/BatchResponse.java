@@ -41,7 +41,8 @@ final class BatchResponse extends InputStream {
     started = new ArrayList<>(Collections.nCopies(calls.size(), null));
   }
 
-  /// The seconds to wait, if all calls were refused by a rate limit. Valid at the end of the stream.
+  /// The seconds to wait, if all calls were refused by a rate limit. Valid at the end of the
+  /// stream.
   OptionalLong retryAfter() {
     return rateLimited == calls.size() ? OptionalLong.of(retryAfterSeconds) : OptionalLong.empty();
   }
@@ -74,7 +75,8 @@ final class BatchResponse extends InputStream {
     int index = next++;
     for (int i = index + 1; i < Math.min(calls.size(), index + MAX_AHEAD); i++) {
       if (started.get(i) == null && calls.get(i).isConcurrent()) {
-        started.set(i, CompletableFuture.supplyAsync(calls.get(i).body(), Thread::startVirtualThread));
+        started.set(
+            i, CompletableFuture.supplyAsync(calls.get(i).body(), Thread::startVirtualThread));
       }
     }
     Call call = calls.get(index);

@@ -85,7 +85,8 @@ final class RpcDispatcher {
     text.writeBytes(reply.start());
     if (reply.rest().isPresent()) {
       try (InputStream rest = reply.rest().get()) {
-        text.writeBytes(rest.readNBytes(MAX_MESSAGE_BYTES + 1 - Math.min(text.size(), MAX_MESSAGE_BYTES)));
+        text.writeBytes(
+            rest.readNBytes(MAX_MESSAGE_BYTES + 1 - Math.min(text.size(), MAX_MESSAGE_BYTES)));
       } catch (IOException e) {
         return error(request, "the upstream response is incomplete: " + e.getMessage());
       }
@@ -168,7 +169,8 @@ final class RpcDispatcher {
     boolean isConcurrent = !hasSideEffects(method) && !LARGE.contains(method);
     var params = new RpcParams(call.path("params"), id);
     return hasId
-        ? Optional.of(new BatchResponse.Call(id, isConcurrent, () -> admit(method, params, methods)))
+        ? Optional.of(
+            new BatchResponse.Call(id, isConcurrent, () -> admit(method, params, methods)))
         : Optional.empty();
   }
 

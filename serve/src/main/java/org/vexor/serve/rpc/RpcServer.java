@@ -70,7 +70,8 @@ public final class RpcServer implements AutoCloseable {
     if (reply.rest().isPresent()) {
       var start = new ByteArrayInputStream(reply.start());
       return forPages(
-          HttpAnswer.streamed("application/json", new SequenceInputStream(start, reply.rest().get())));
+          HttpAnswer.streamed(
+              "application/json", new SequenceInputStream(start, reply.rest().get())));
     }
     HttpAnswer answer = forPages(HttpAnswer.of("application/json", reply.start()));
     return reply.retryAfter().isEmpty()

@@ -66,7 +66,8 @@ import org.vexor.turbine.shredder.Shredder;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class RpcProxyServiceTest {
   private static final JsonMapper JSON = new JsonMapper();
-  private static final InetSocketAddress ANY = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+  private static final InetSocketAddress ANY =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   private static final Keypair LEADER = Keypair.generate();
   private static final int LONG_BYTES = 3 << 20;
 
@@ -75,7 +76,8 @@ final class RpcProxyServiceTest {
   private final CyclicBarrier overlap = new CyclicBarrier(10);
   private final HttpClient http = HttpClient.newHttpClient();
   private final long startNs = System.nanoTime();
-  private final HttpPort upstream = HttpPort.start(new HttpSite().on("POST", "/", this::respond), ANY);
+  private final HttpPort upstream =
+      HttpPort.start(new HttpSite().on("POST", "/", this::respond), ANY);
   private final RpcProxyService proxy = new RpcProxyService(ANY, "1.2.3", () -> Egress.DIRECT);
   private final VexorNode node =
       VexorNode.start(
@@ -116,19 +118,25 @@ final class RpcProxyServiceTest {
         switch (request.path("method").asText()) {
           case "getSlot" -> slot();
           case "getEpochSchedule" -> Map.of("slotsPerEpoch", 8_192);
-          case "getLeaderSchedule" -> Map.of(LEADER.publicKey().toString(), IntStream.range(0, 8_192).toArray());
+          case "getLeaderSchedule" ->
+              Map.of(LEADER.publicKey().toString(), IntStream.range(0, 8_192).toArray());
           case "getVoteAccounts" -> Map.of("current", List.of(), "delinquent", List.of());
-          case "getClusterNodes" -> List.of(Map.of("pubkey", LEADER.publicKey().toString(), "tpuQuic", "127.0.0.1:1"));
+          case "getClusterNodes" ->
+              List.of(Map.of("pubkey", LEADER.publicKey().toString(), "tpuQuic", "127.0.0.1:1"));
           case "getSignatureStatuses" -> {
             List<Object> value = new ArrayList<>();
-            params.path(0).forEach(each -> value.add(statuses.getOrDefault(each.asText(), JSON.nullNode())));
+            params
+                .path(0)
+                .forEach(each -> value.add(statuses.getOrDefault(each.asText(), JSON.nullNode())));
             yield Map.of("context", Map.of("slot", slot()), "value", value);
           }
           case "getBlock" -> "x".repeat(params.path(0).asInt());
           case "getBalance" -> awaitOverlap(params.path(0));
           default -> JSON.nullNode();
         };
-    return HttpAnswer.of("application/json", JSON.writeValueAsBytes(Map.of("id", request.path("id"), "result", result)));
+    return HttpAnswer.of(
+        "application/json",
+        JSON.writeValueAsBytes(Map.of("id", request.path("id"), "result", result)));
   }
 
   /// Returns only when ten requests are in flight at once.
@@ -152,7 +160,10 @@ final class RpcProxyServiceTest {
   private JsonNode post(Object request) throws Exception {
     var body = HttpRequest.BodyPublishers.ofByteArray(JSON.writeValueAsBytes(request));
     return JSON.readTree(
-        http.send(HttpRequest.newBuilder(url("http")).POST(body).build(), HttpResponse.BodyHandlers.ofString()).body());
+        http.send(
+                HttpRequest.newBuilder(url("http")).POST(body).build(),
+                HttpResponse.BodyHandlers.ofString())
+            .body());
   }
 
   private final class Client implements WebSocket.Listener {
@@ -193,11 +204,19 @@ final class RpcProxyServiceTest {
     var entries = new EntryChain(Hash.ZERO);
     byte[] batch =
         EntryBatches.serialize(
-            List.of(entries.record(1, List.of(new Transaction(List.of(signature), message))), entries.tick(1)));
+            List.of(
+                entries.record(1, List.of(new Transaction(List.of(signature), message))),
+                entries.tick(1)));
     List<byte[]> shreds = new ArrayList<>();
     var shredder = new Shredder(new Ed25519Signer(LEADER)::sign, 1);
     shredder.startSlot(slot, slot - 1, new byte[32]);
-    shredder.shred(batch, 0, batch.length, 63, true, (bytes, at, length) -> shreds.add(Arrays.copyOfRange(bytes, at, at + length)));
+    shredder.shred(
+        batch,
+        0,
+        batch.length,
+        63,
+        true,
+        (bytes, at, length) -> shreds.add(Arrays.copyOfRange(bytes, at, at + length)));
     InetSocketAddress tvu = node.context().receiver().port().localEndpoint().toSocketAddress();
     try (var socket = new DatagramSocket(ANY)) {
       for (byte[] shred : shreds) {
@@ -210,26 +229,35 @@ final class RpcProxyServiceTest {
   void aReceivedTransactionHasNoResultUntilUpstreamReportsIt() throws Exception {
     String signature = signature(-1).toString();
     var client = new Client();
-    client.request(call(1, "signatureSubscribe", signature, Map.of("commitment", "processed", "enableReceivedNotification", true)));
+    client.request(
+        call(
+            1,
+            "signatureSubscribe",
+            signature,
+            Map.of("commitment", "processed", "enableReceivedNotification", true)));
     long slot = slot();
     sendBlock(slot, signature(-1));
     assertEquals("receivedSignature", client.next().at("/params/result/value").asText());
-    assertTrue(post(call(1, "getSignatureStatuses", List.of(signature))).at("/result/value/0").isNull());
+    assertTrue(
+        post(call(1, "getSignatureStatuses", List.of(signature))).at("/result/value/0").isNull());
 
-    statuses.put(signature, Map.of("slot", slot, "confirmationStatus", "processed", "err", "Failed"));
+    statuses.put(
+        signature, Map.of("slot", slot, "confirmationStatus", "processed", "err", "Failed"));
     assertEquals("Failed", client.next().at("/params/result/value/err").asText());
 
     // The node's own blocks have stopped at this one.
     client.request(call(2, "slotSubscribe"));
     assertTrue(client.next().at("/params/result/slot").asLong() > slot);
-    assertTrue(post(call(3, "getSlot", Map.of("commitment", "processed"))).path("result").asLong() > slot);
+    assertTrue(
+        post(call(3, "getSlot", Map.of("commitment", "processed"))).path("result").asLong() > slot);
   }
 
   @Test
   void acceptsAMinContextSlotThatOnlyUpstreamHasReached() throws Exception {
     long slot = slot();
     sendBlock(slot - 3, signature(-2));
-    JsonNode response = post(call(1, "getSlot", Map.of("commitment", "processed", "minContextSlot", slot)));
+    JsonNode response =
+        post(call(1, "getSlot", Map.of("commitment", "processed", "minContextSlot", slot)));
     assertTrue(response.path("result").asLong() >= slot, response.toString());
   }
 
@@ -239,7 +267,8 @@ final class RpcProxyServiceTest {
     long before = Collections.frequency(requests, "getSignatureStatuses");
     long firstSlot = slot();
     for (int i = 0; i < 200; i++) {
-      assertTrue(client.request(call(i, "signatureSubscribe", signature(i).toString())).has("result"));
+      assertTrue(
+          client.request(call(i, "signatureSubscribe", signature(i).toString())).has("result"));
     }
     for (int i = 0; i < 200; i++) {
       statuses.put(signature(i).toString(), Map.of("slot", 5, "confirmationStatus", "finalized"));
@@ -247,12 +276,14 @@ final class RpcProxyServiceTest {
     for (int i = 0; i < 200; i++) {
       assertEquals(5, client.next().at("/params/result/context/slot").asLong());
     }
-    assertTrue(Collections.frequency(requests, "getSignatureStatuses") - before <= slot() - firstSlot + 2);
+    assertTrue(
+        Collections.frequency(requests, "getSignatureStatuses") - before <= slot() - firstSlot + 2);
   }
 
   @Test
   void runsTheForwardedCallsOfABatchConcurrently() throws Exception {
-    JsonNode responses = post(IntStream.range(0, 10).mapToObj(i -> call(i, "getBalance", i)).toList());
+    JsonNode responses =
+        post(IntStream.range(0, 10).mapToObj(i -> call(i, "getBalance", i)).toList());
     for (int i = 0; i < 10; i++) {
       assertEquals(i, responses.path(i).path("result").asInt(-1), responses.toString());
     }
@@ -261,7 +292,12 @@ final class RpcProxyServiceTest {
   @Test
   void streamsLongResponsesInTheOrderOfTheirBatch() throws Exception {
     JsonNode responses =
-        post(List.of(call(7, "getBlock", LONG_BYTES), call(8, "getIdentity"), call(9, "getBlock", LONG_BYTES), call(10, "getBlock", 1)));
+        post(
+            List.of(
+                call(7, "getBlock", LONG_BYTES),
+                call(8, "getIdentity"),
+                call(9, "getBlock", LONG_BYTES),
+                call(10, "getBlock", 1)));
     assertEquals(List.of("7", "8", "9", "10"), responses.findValuesAsText("id"));
     assertEquals(LONG_BYTES, responses.at("/2/result").asText().length());
   }
@@ -269,7 +305,9 @@ final class RpcProxyServiceTest {
   @Test
   void refusesAResponseThatIsTooLongForAWebSocket() throws Exception {
     var client = new Client();
-    assertEquals(LONG_BYTES, client.request(call(1, "getBlock", LONG_BYTES)).path("result").asText().length());
+    assertEquals(
+        LONG_BYTES,
+        client.request(call(1, "getBlock", LONG_BYTES)).path("result").asText().length());
     JsonNode response = client.request(call(2, "getBlock", 3 * LONG_BYTES));
     assertEquals(2, response.path("id").asInt());
     assertTrue(response.at("/error/message").asText().contains("limit of 8388608 bytes"));
@@ -278,7 +316,13 @@ final class RpcProxyServiceTest {
   @Test
   void fetchesEachLeaderScheduleOnce() throws Exception {
     assertEquals("ok", post(call(1, "getHealth")).path("result").asText());
-    assertEquals(8_192, post(call(1, "getLeaderSchedule")).path("result").path(LEADER.publicKey().toString()).size());
-    assertEquals(2, Collections.frequency(requests, "getLeaderSchedule"), "this epoch and the next");
+    assertEquals(
+        8_192,
+        post(call(1, "getLeaderSchedule"))
+            .path("result")
+            .path(LEADER.publicKey().toString())
+            .size());
+    assertEquals(
+        2, Collections.frequency(requests, "getLeaderSchedule"), "this epoch and the next");
   }
 }

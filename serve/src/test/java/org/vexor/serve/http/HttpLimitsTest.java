@@ -138,7 +138,8 @@ final class HttpLimitsTest {
     start(HttpLimits.DEFAULT);
     String token = "a".repeat(30_000);
     String response =
-        exchange("GET /?" + token + " HTTP/1.1\r\nCookie: " + token + "\r\nConnection: close\r\n\r\n");
+        exchange(
+            "GET /?" + token + " HTTP/1.1\r\nCookie: " + token + "\r\nConnection: close\r\n\r\n");
     assertTrue(response.startsWith("HTTP/1.1 200 "), response);
   }
 
@@ -148,9 +149,13 @@ final class HttpLimitsTest {
     String tooLong = "a".repeat(HttpLimits.MAX_HEADER_BYTES + 1);
     String tooLarge = "POST / HTTP/1.1\r\nContent-Length: 1048577\r\n";
     assertTrue(readUntil(connect("GET /" + tooLong), "65536 bytes").startsWith("HTTP/1.1 414 "));
-    assertTrue(readUntil(connect("GET / HTTP/1.1\r\nCookie: " + tooLong), "65536 bytes").startsWith("HTTP/1.1 431 "));
+    assertTrue(
+        readUntil(connect("GET / HTTP/1.1\r\nCookie: " + tooLong), "65536 bytes")
+            .startsWith("HTTP/1.1 431 "));
     assertTrue(readUntil(connect(tooLarge + "\r\n"), "1048576 bytes").startsWith("HTTP/1.1 413 "));
-    assertTrue(readUntil(connect(tooLarge + "Expect: 100-continue\r\n\r\n"), "1048576 bytes").startsWith("HTTP/1.1 413 "));
+    assertTrue(
+        readUntil(connect(tooLarge + "Expect: 100-continue\r\n\r\n"), "1048576 bytes")
+            .startsWith("HTTP/1.1 413 "));
     assertEquals(1, site.refusals().count(Refusals.Limit.URL_LENGTH));
     assertEquals(1, site.refusals().count(Refusals.Limit.HEADER_SIZE));
     assertEquals(2, site.refusals().count(Refusals.Limit.REQUEST_SIZE));

@@ -275,7 +275,8 @@ final class RpcEndpoint {
     }
   }
 
-  private JsonNode result(String method, HttpResponse<?> response, String body) throws RpcException {
+  private JsonNode result(String method, HttpResponse<?> response, String body)
+      throws RpcException {
     int status = response.statusCode();
     if (status == TOO_MANY || (status == UNAVAILABLE && header(response).isPresent())) {
       throw leftAlone(method, header(response).orElse(USUAL_PAUSE));

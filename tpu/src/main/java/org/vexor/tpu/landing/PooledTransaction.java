@@ -73,7 +73,8 @@ final class PooledTransaction {
   ///
   /// @param skipped the cluster's total of skipped slots, as sampled last
   long slotsPastRetries(long slot, long skipped) {
-    long extension = skippedAtSubmission == UNKNOWN ? 0 : Math.max(0, skipped - skippedAtSubmission);
+    long extension =
+        skippedAtSubmission == UNKNOWN ? 0 : Math.max(0, skipped - skippedAtSubmission);
     return lastRetrySlot == UNKNOWN ? 0 : slot - lastRetrySlot - extension;
   }
 }

@@ -94,7 +94,8 @@ final class TransactionPool {
     entry.skippedAtSubmission = PooledTransaction.UNKNOWN;
     entry.lastRetrySlot =
         switch (entry.lifetime) {
-          case Lifetime.OfBlockhash(Hash blockhash) -> blocks.lastValidSlot(blockhash).orElse(limit);
+          case Lifetime.OfBlockhash(Hash blockhash) ->
+              blocks.lastValidSlot(blockhash).orElse(limit);
           case Lifetime.OfNonce _ -> rules.limitsNonceRetries() ? limit : PooledTransaction.UNKNOWN;
         };
   }
@@ -134,7 +135,8 @@ final class TransactionPool {
     int open = 0;
     for (PooledTransaction entry : entries.values()) {
       long includedNs = entry.inclusion.map(Sighting::atNs).orElse(nowNs);
-      boolean timedOut = Math.min(nowNs - respondedNs, nowNs - includedNs) > CONFIRMATION_TIMEOUT_NS;
+      boolean timedOut =
+          Math.min(nowNs - respondedNs, nowNs - includedNs) > CONFIRMATION_TIMEOUT_NS;
       open += rules.isSatisfiedBy(entry.commitment) || timedOut ? 0 : 1;
     }
     return open;

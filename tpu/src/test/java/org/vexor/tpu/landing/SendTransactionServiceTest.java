@@ -59,7 +59,8 @@ final class SendTransactionServiceTest {
   private static final String FAILURE = "{\"InstructionError\":[0,{\"Custom\":6001}]}";
 
   private final SlotClock clock = new SlotClock(SLOT_NS);
-  private final PriorityQueue<Task> tasks = new PriorityQueue<>(Comparator.comparingLong(Task::atNs));
+  private final PriorityQueue<Task> tasks =
+      new PriorityQueue<>(Comparator.comparingLong(Task::atNs));
   private final Map<Signature, List<Long>> sentInSlots = new HashMap<>();
   private final List<Step> steps = new ArrayList<>();
   private final List<String> requests = new ArrayList<>();
@@ -180,7 +181,8 @@ final class SendTransactionServiceTest {
   /// Each transaction has its own blockhash, `hash(n)` for the nth.
   private SendRequest request() {
     transactions++;
-    var signature = Signature.of(ByteBuffer.allocate(64).put((byte) transactions).putInt(transactions).array());
+    var signature =
+        Signature.of(ByteBuffer.allocate(64).put((byte) transactions).putInt(transactions).array());
     var message =
         new MessageBuilder(PAYER)
             .add(SystemProgram.transfer(PAYER, PAYER, 1))
@@ -233,7 +235,8 @@ final class SendTransactionServiceTest {
     assertEquals(1, service.open());
     assertEquals(List.of(Optional.empty()), service.statuses(List.of(one), false).each());
     recent.put(
-        one, Map.of("slot", included, "confirmationStatus", "confirmed", "err", JSON.readTree(FAILURE)));
+        one,
+        Map.of("slot", included, "confirmationStatus", "confirmed", "err", JSON.readTree(FAILURE)));
     pass(1);
     assertEquals(Optional.of(FAILURE), story(one).seen().orElseThrow().error());
     assertEquals(0, service.open());
@@ -376,7 +379,8 @@ final class SendTransactionServiceTest {
       submit(request().withRetries(0));
     }
     pass(2);
-    List<Signature> retried = Stream.generate(() -> submit(request())).limit(POOL_SIZE / 2).toList();
+    List<Signature> retried =
+        Stream.generate(() -> submit(request())).limit(POOL_SIZE / 2).toList();
     SendRequest overflow = request();
     submit(overflow);
     pass(20);
