@@ -90,6 +90,8 @@ public final class SendingService implements Service {
   /// Receives complete blocks on the sending thread; must not block.
   @FunctionalInterface
   public interface BlockObserver {
+    /// Called for each complete block, on any fork.
+    ///
     /// @param signatures the first of each transaction; their execution results are unknown
     void onBlock(long slot, long parentSlot, List<Signature> signatures);
   }

@@ -186,7 +186,7 @@ final class PubSub implements SocketListener, Subscribers {
       return;
     }
     Set<Signature> received = new HashSet<>(block);
-    for (SignatureSubscription each : awaitingReceipt.values()) {
+    for (SignatureSubscription each : List.copyOf(awaitingReceipt.values())) {
       if (received.contains(each.signature()) && awaitingReceipt.remove(each.id(), each)) {
         send(each, withContext(slot).put("value", "receivedSignature"));
       }

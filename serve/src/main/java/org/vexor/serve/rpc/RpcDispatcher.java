@@ -61,6 +61,8 @@ final class RpcDispatcher {
   /// Implements the methods.
   @FunctionalInterface
   interface Methods {
+    /// Runs one call.
+    ///
     /// @throws RpcParams.Invalid if the parameters are invalid
     /// @throws IOException if the upstream node fails
     RpcAnswer call(String method, RpcParams params) throws RpcParams.Invalid, IOException;
