@@ -24,6 +24,9 @@ final class ForwardService implements Service {
   /// Each costs as much bandwidth as the node receives.
   static final int MAX_TARGETS = 16;
 
+  /// More destinations would take too much of the TVU thread at high rates.
+  private static final int MAX_LIGHT_TARGETS = 2;
+
   private static final int MAX_BATCH = 64;
 
   private final List<String> names;
@@ -53,7 +56,8 @@ final class ForwardService implements Service {
         isLocal
             ? node.environment().engine("forward", EngineOptions.DEFAULT)
             : node.senders.engine(node, "forward");
-    node.senders.run(node, new Sending(engine, this::take), engine, queue);
+    node.senders.run(
+        node, new Sending(engine, this::take), engine, queue, names.size() <= MAX_LIGHT_TARGETS);
     try {
       targets =
           IntStream.range(0, names.size())

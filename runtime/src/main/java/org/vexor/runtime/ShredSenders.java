@@ -14,9 +14,12 @@ import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.retransmit.RetransmitQueue;
 
 /// Decides where retransmit and forward run. A NIC queue has one AF_XDP socket with one owner, so
-/// they send by AF_XDP on the first receive thread; on other backends each has a thread and engine.
+/// they send by AF_XDP on the first receive thread. On other backends each has its own engine and,
+/// unless its work is light, its own thread.
 final class ShredSenders {
   private final List<Agent> hosted = new ArrayList<>();
+
+  /// The engine to wake when another thread queues a shred for a hosted sender.
   private Optional<PacketEngine> shared = Optional.empty();
 
   /// The TVU's engine for a guest, which may open ports but neither drives nor closes it.
@@ -47,10 +50,14 @@ final class ShredSenders {
         : node.environment().engine(role, EngineOptions.DEFAULT);
   }
 
-  void run(NodeContext node, Agent sender, PacketEngine engine, RetransmitQueue queue) {
-    if (engine instanceof Borrowed) {
+  /// @param isLight whether sending a shred costs less than waking another thread for it; such a
+  ///   sender runs on the TVU's thread if there is only one
+  void run(
+      NodeContext node, Agent sender, PacketEngine engine, RetransmitQueue queue, boolean isLight) {
+    boolean isSingleThreaded = node.receiver().stages().size() == 1;
+    if (engine instanceof Borrowed || (isLight && isSingleThreaded)) {
       hosted.add(sender);
-      shared = Optional.of(engine);
+      shared = isSingleThreaded ? Optional.empty() : Optional.of(engine);
     } else {
       node.supervisor().add(SenderIdle.worker(sender, queue));
     }
