@@ -1,6 +1,6 @@
 package org.vexor.packet;
 
-/// What moves the datagrams of an engine; better ones first.
+/// The I/O mechanism of an engine, in order of preference.
 public enum Backend {
   AF_XDP("AF_XDP"),
   IO_URING("io_uring"),
@@ -14,7 +14,7 @@ public enum Backend {
     this.label = label;
   }
 
-  /// The name that people know it by.
+  /// Returns the display name.
   public String label() {
     return label;
   }

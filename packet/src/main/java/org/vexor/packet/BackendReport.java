@@ -7,17 +7,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What carries an engine's datagrams, since when, and why nothing better does. Facts that were
-/// observed, no promises.
+/// Describes the backend that an engine uses, and why preferred ones were not selected.
 ///
-/// @param backend what is in use
-/// @param mode how, in the backend's own words, such as `DatagramChannel` or `native, copy`
-/// @param device the network device it is tied to, when it is tied to one
-/// @param since when it came into use
-/// @param attempts what was tried, in order, the one in use included
-/// @param kernelCounters what the kernel counts for it, by the kernel's names, such as
-///   `rx_ring_full`; empty where the kernel counts nothing
-/// @param notes what its operator should know of the way in use
+/// @param backend the backend in use
+/// @param mode a backend-specific mode, such as `DatagramChannel` or `native, copy`
+/// @param device the network device that it is bound to, if any
+/// @param since when it became active
+/// @param attempts the backends that were tried, in order, including the one in use
+/// @param kernelCounters statistics under the kernel's names, such as `rx_ring_full`; may be empty
+/// @param notes information for the operator
 public record BackendReport(
     Backend backend,
     String mode,
@@ -32,7 +30,7 @@ public record BackendReport(
     notes = List.copyOf(notes);
   }
 
-  /// One without notes.
+  /// Creates a report without notes.
   public BackendReport(
       Backend backend,
       String mode,
@@ -43,30 +41,30 @@ public record BackendReport(
     this(backend, mode, device, since, attempts, kernelCounters, List.of());
   }
 
-  /// One that is tied to no device and has no counters in the kernel.
+  /// Creates a report without a device, kernel counters or notes.
   public BackendReport(Backend backend, String mode, Instant since, List<Attempt> attempts) {
     this(backend, mode, Optional.empty(), since, attempts, Map.of());
   }
 
-  /// Something about the way in use that costs speed, or differs from what one is used to.
+  /// A condition of the active backend that reduces performance or may surprise an operator.
   ///
-  /// @param what seen here, with its values
-  /// @param remedy what to type or change; empty when there is nothing to mend
-  /// @param idle whether the backend in use does not do the work that it is there for
+  /// @param what the observation, with its values
+  /// @param remedy a suggested fix, or empty
+  /// @param idle whether the condition keeps the backend from carrying traffic
   public record Note(String what, String remedy, boolean idle) {
-    /// One about a backend that does its work.
+    /// Creates a note that is not [#idle].
     public Note(String what, String remedy) {
       this(what, remedy, false);
     }
   }
 
-  /// A network device that a backend works on directly.
+  /// A network device that a backend uses directly.
   ///
-  /// @param networkInterface its name
-  /// @param driver as the kernel names it; empty when it does not say
-  /// @param queues receive queues in use, by number
-  /// @param modeAsked what was asked for, such as `auto` or `native`
-  /// @param modeObtained what the kernel says it is, such as `native, copy`
+  /// @param networkInterface the interface name
+  /// @param driver the driver name, or empty if unknown
+  /// @param queues the IDs of the receive queues in use
+  /// @param modeAsked the requested mode, such as `auto` or `native`
+  /// @param modeObtained the mode that the kernel reports, such as `native, copy`
   public record Device(
       String networkInterface,
       String driver,
@@ -77,7 +75,7 @@ public record BackendReport(
       queues = List.copyOf(queues);
     }
 
-    /// The queues as `0-3, 7`.
+    /// Formats the queues as ranges, such as `0-3, 7`.
     public String queueRanges() {
       var text = new StringBuilder();
       for (int i = 0; i < queues.size(); i++) {
@@ -94,11 +92,10 @@ public record BackendReport(
     }
   }
 
-  /// One attempt to open a backend.
+  /// An attempt to open a backend.
   ///
-  /// @param outcome `in use`, or what failed and with which values
-  /// @param remedy what to type or change so that it would succeed; empty when it did, or when
-  ///   nothing helps
+  /// @param outcome `in use`, or a description of the failure
+  /// @param remedy a suggested fix; empty on success or if none is known
   public record Attempt(Backend backend, String outcome, String remedy) {
     private static final String IN_USE = "in use";
 
@@ -106,13 +103,13 @@ public record BackendReport(
       return new Attempt(backend, IN_USE, "");
     }
 
-    /// Whether this is the attempt that succeeded.
+    /// Returns whether this attempt succeeded.
     public boolean isInUse() {
       return outcome.equals(IN_USE);
     }
   }
 
-  /// A line for what is in use, and two for each attempt that failed: why, and what mends it.
+  /// Formats the backend in use, followed by each failed attempt and note with its fix.
   public String toText() {
     var text = new StringBuilder(backend.label()).append(" (").append(mode).append(')');
     device.ifPresent(on -> text.append(" on ").append(on.networkInterface()));

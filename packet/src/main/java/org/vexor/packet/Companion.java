@@ -2,14 +2,14 @@ package org.vexor.packet;
 
 import org.vexor.linux.FileDescriptor;
 
-/// A device that the thread of an engine serves beside its ports, so that nothing of it has to
-/// change threads on its way to one of them. On that thread only.
+/// A device, such as a TUN interface, that an engine's thread polls along with its ports, so that
+/// its packets need no handoff between threads. Called only on that thread.
 public interface Companion {
-  /// Can be read when there is work.
+  /// Returns a descriptor that is readable when there is work.
   FileDescriptor file();
 
-  /// Does what is there: a bounded amount, never blocking.
+  /// Does a bounded amount of work without blocking.
   ///
-  /// @return how much it was; 0 when idle
+  /// @return the work count; 0 if idle
   int doWork();
 }

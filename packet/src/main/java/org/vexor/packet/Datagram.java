@@ -18,13 +18,13 @@ public interface Datagram {
   /// The payload length in bytes.
   int length();
 
-  /// Sender's address, upper half, in the form of [Endpoint].
+  /// The upper half of the source address, encoded as in [Endpoint].
   long sourceHigh();
 
-  /// Sender's address, lower half, in the form of [Endpoint].
+  /// The lower half of the source address, encoded as in [Endpoint].
   long sourceLow();
 
-  /// Sender's port number.
+  /// The source port.
   int sourcePort();
 
   /// The upper half of the destination address, which is local or multicast. Both halves are 0 if
@@ -51,12 +51,12 @@ public interface Datagram {
   /// @return a handle to pass to [PacketEngine#release] exactly once, or [#NOT_RETAINED]
   long retain();
 
-  /// A copy of the payload; allocates, so not for hot paths.
+  /// Returns a copy of the payload. Allocates.
   default byte[] toByteArray() {
     return segment().asSlice(offset(), length()).toArray(ValueLayout.JAVA_BYTE);
   }
 
-  /// The sender as an object; allocates, so not for hot paths.
+  /// Returns the source address and port. Allocates.
   default Endpoint source() {
     return new Endpoint(sourceHigh(), sourceLow(), sourcePort());
   }

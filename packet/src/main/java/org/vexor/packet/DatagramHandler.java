@@ -2,28 +2,28 @@ package org.vexor.packet;
 
 import java.nio.ByteBuffer;
 
-/// Takes received datagrams, on the thread that drives the engine.
+/// Receives datagrams on the engine's thread.
 ///
-/// May send on any port of the engine, and close ports; may not call `doWork` or `await`.
+/// A handler may send on any port of the engine and may close ports. It must not call `doWork` or
+/// `await`.
 @FunctionalInterface
 public interface DatagramHandler {
-  /// Takes one datagram.
+  /// Handles a datagram.
   ///
-  /// @param port the port it came in by
-  /// @param datagram lent until this method returns; the same object each time
+  /// @param port the receiving port
+  /// @param datagram a reused flyweight, valid until this method returns
   void onDatagram(PacketPort port, Datagram datagram);
 
-  /// The host of the peer that `port` is [connected][PacketPort#connect] to answered that no such
-  /// port is open there (ICMP port unreachable): some datagrams sent before got lost there. Called
-  /// from within `doWork` or `flush`.
+  /// Called from `doWork` or `flush` when the [connected][PacketPort#connect] peer's host returned
+  /// ICMP port unreachable, which means that earlier datagrams were lost.
   default void onPeerRefused(PacketPort port) {}
 
-  /// A host answered that no such port is open there (ICMP port unreachable), to a datagram of this
-  /// port, connected or not; only with [PortSetting#REPORT_UNDELIVERED]. Anybody can forge such an
-  /// answer: what it quotes shows whether its maker saw the datagram. Called from within `doWork`
-  /// or `flush`.
+  /// Called from `doWork` or `flush` when a datagram caused an ICMP port unreachable error, whether
+  /// or not the port is connected. Requires [PortSetting#REPORT_UNDELIVERED]. ICMP errors can be
+  /// spoofed: check `quoted` to see whether the sender really saw the datagram.
   ///
-  /// @param to where it was sent
-  /// @param quoted the first bytes of its payload, as many as came back; lent until this returns
+  /// @param to the datagram's destination
+  /// @param quoted the start of its payload, as quoted in the ICMP message; valid until this method
+  ///   returns
   default void onUndelivered(PacketPort port, Endpoint to, ByteBuffer quoted) {}
 }

@@ -1,32 +1,30 @@
 package org.vexor.packet;
 
-/// Why a datagram was lost between the user and the wire. Every loss that can be seen has one of
-/// these names.
+/// The reason why a datagram was dropped. Every observable loss is counted under one of these.
 public enum DropReason {
-  /// Received but longer than the port's largest payload.
+  /// The datagram exceeded the port's maximum payload size.
   RECEIVE_TRUNCATED,
-  /// Received by the system and lost there before this process took it, as the system counts it.
+  /// The kernel dropped the datagram because a receive buffer or ring was full.
   RECEIVE_BUFFER_FULL,
-  /// Received while every frame was retained by users.
+  /// No receive frame was free, because the application retained them all.
   RECEIVE_NO_FRAME,
-  /// Received, and not what the backend's own headers promised.
+  /// The datagram's headers were malformed or inconsistent.
   RECEIVE_MALFORMED,
-  /// Received, and the port was closed by a handler before this one had its turn.
+  /// The port was closed before the received datagram could be delivered.
   RECEIVE_PORT_CLOSED,
-  /// Received from none of the senders that the port's options name.
+  /// The source address is not in [PortOptions#senders].
   RECEIVE_NOT_ALLOWED,
-  /// To be sent, and longer than the port's largest payload or the path's.
+  /// The datagram exceeded the port's maximum payload size or the path MTU.
   SEND_TOO_LARGE,
-  /// The system has no way to the destination, or the destination is of another address family than
-  /// the port.
+  /// There is no route to the destination, or its address family differs from the port's.
   SEND_UNREACHABLE,
-  /// The system refused it for another reason (a firewall rule, a broadcast address, a link that is
-  /// down).
+  /// The kernel rejected the datagram for another reason, such as a firewall rule, a broadcast
+  /// address or a link that is down.
   SEND_REFUSED,
-  /// Committed, and the port was closed before the system took it.
+  /// The port was closed before the committed datagram could be sent.
   PORT_CLOSED,
-  /// Sent, and thrown away by a simulated network on purpose.
+  /// A simulated network dropped the datagram deliberately.
   INJECTED_LOSS,
-  /// Sent over a simulated network to an address where no port is open.
+  /// No port is bound to the destination on a simulated network.
   NO_RECEIVER
 }

@@ -6,11 +6,11 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 
-/// An IP address and a UDP port number, as numbers, so that hot paths carry them without objects.
+/// An IP address and a UDP port as primitives, which hot paths can pass without allocating.
 ///
-/// The address is the 16 bytes of IPv6 in network order, read as two longs; IPv4 is the IPv4-mapped
-/// form `::ffff:a.b.c.d` (RFC 4291 §2.5.5.2). Scope ids are not carried: link-local peers are not
-/// supported.
+/// The address is the 16 bytes of an IPv6 address, read as two big-endian longs. IPv4 uses the
+/// IPv4-mapped form `::ffff:a.b.c.d` (RFC 4291 §2.5.5.2). There is no scope ID, so link-local peers
+/// are not supported.
 ///
 /// @param high bytes 0 to 7 of the address
 /// @param low bytes 8 to 15 of the address
@@ -24,9 +24,9 @@ public record Endpoint(long high, long low, int port) {
     }
   }
 
-  /// From a resolved socket address.
+  /// Converts a resolved socket address.
   ///
-  /// @throws IllegalArgumentException when the host name is not resolved
+  /// @throws IllegalArgumentException if the address is unresolved
   public static Endpoint of(InetSocketAddress address) {
     InetAddress host = address.getAddress();
     if (host == null) {
@@ -43,19 +43,19 @@ public record Endpoint(long high, long low, int port) {
         : new Endpoint(bytes.getLong(), bytes.getLong(), port);
   }
 
-  /// 127.0.0.1.
+  /// Returns 127.0.0.1 with the given port.
   public static Endpoint loopback(int port) {
     return new Endpoint(0, ipv4Low(0x7f000001), port);
   }
 
-  /// The wildcard address of the same family, with port 0.
+  /// Returns the wildcard address of the same family, with port 0.
   public Endpoint anyLocal() {
     return new Endpoint(0, isIpv4() ? ipv4Low(0) : 0, 0);
   }
 
-  /// From `host:port`, `a.b.c.d:port` or `[v6]:port`; resolves host names.
+  /// Parses `host:port`, `a.b.c.d:port` or `[v6]:port`. Resolving a host name may block.
   ///
-  /// @throws IllegalArgumentException when it is not of that form, or the name does not resolve
+  /// @throws IllegalArgumentException if the text is malformed or the name does not resolve
   public static Endpoint parse(String text) {
     int colon = text.lastIndexOf(':');
     if (colon < 1) {
@@ -75,12 +75,12 @@ public record Endpoint(long high, long low, int port) {
     }
   }
 
-  /// The lower half of an IPv4 address, given in host order.
+  /// Returns the [#low] half of an IPv4 address that is given in host byte order.
   public static long ipv4Low(int address) {
     return MAPPED | (address & 0xffffffffL);
   }
 
-  /// Whether two halves are an IPv4 address.
+  /// Returns whether the two halves form an IPv4-mapped address.
   public static boolean isIpv4(long high, long low) {
     return high == 0 && (low >>> 32) == 0xffff;
   }
@@ -89,12 +89,12 @@ public record Endpoint(long high, long low, int port) {
     return isIpv4(high, low);
   }
 
-  /// Whether the address is 0.0.0.0 or `::`.
+  /// Returns whether the address is 0.0.0.0 or `::`.
   public boolean isAnyLocal() {
     return high == 0 && (low == 0 || low == MAPPED);
   }
 
-  /// Whether the address is multicast: 224.0.0.0/4 or ff00::/8.
+  /// Returns whether the address is multicast: 224.0.0.0/4 or ff00::/8.
   public boolean isMulticast() {
     return isIpv4() ? (int) low >>> 28 == 0xe : high >>> 56 == 0xff;
   }
@@ -111,7 +111,7 @@ public record Endpoint(long high, long low, int port) {
     return new InetSocketAddress(address(), port);
   }
 
-  /// The address of two halves; allocates.
+  /// Converts two halves to an `InetAddress`. Allocates.
   public static InetAddress address(long high, long low) {
     byte[] bytes =
         isIpv4(high, low)
@@ -138,7 +138,7 @@ public record Endpoint(long high, long low, int port) {
     return 31 * Long.hashCode(31 * high + low) + port;
   }
 
-  /// `a.b.c.d:port` or `[v6]:port`.
+  /// Returns `a.b.c.d:port` or `[v6]:port`.
   @Override
   public String toString() {
     String host = address().getHostAddress();

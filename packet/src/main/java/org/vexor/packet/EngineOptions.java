@@ -1,15 +1,15 @@
 package org.vexor.packet;
 
-/// The memory of an engine.
+/// The buffer sizes of an engine.
 ///
-/// @param maxPayloadBytes largest datagram payload that its ports send and receive
-/// @param receiveFrames frames for received datagrams, those retained by users included
-/// @param sendFrames datagrams that a port can have committed and not sent
+/// @param maxPayloadBytes the largest payload that its ports can send or receive
+/// @param receiveFrames the number of receive frames, including those that the application retains
+/// @param sendFrames the capacity of each port's send queue, in datagrams
 public record EngineOptions(int maxPayloadBytes, int receiveFrames, int sendFrames) {
-  /// The largest UDP payload over IPv4: 65535 less 20 and 8 bytes of headers.
+  /// The largest UDP payload over IPv4: 65535 minus the 20-byte IP and 8-byte UDP headers.
   public static final int MAX_UDP_PAYLOAD_BYTES = 65_507;
 
-  /// 1472 bytes (a 1500-byte MTU over IPv4), 4096 and 1024 frames.
+  /// Payloads of 1472 bytes (a 1500-byte MTU over IPv4), 4096 receive frames and 1024 send frames.
   public static final EngineOptions DEFAULT = new EngineOptions(1472, 4096, 1024);
 
   public EngineOptions {

@@ -2,18 +2,18 @@ package org.vexor.packet;
 
 import java.util.List;
 
-/// An engine that hands everything to the one beneath it, to be changed in part by who extends it.
+/// A base class for decorators, which forwards every call to a delegate engine.
 ///
-/// Threading and ownership: as the engine beneath, which is closed with this one.
+/// It has the delegate's threading rules, and closing it closes the delegate.
 public abstract class ForwardingEngine implements PacketEngine {
   private final PacketEngine beneath;
 
-  /// @param beneath closed with this
+  /// @param beneath the delegate, which is closed when this engine is closed
   protected ForwardingEngine(PacketEngine beneath) {
     this.beneath = beneath;
   }
 
-  /// The engine beneath.
+  /// Returns the delegate.
   protected final PacketEngine beneath() {
     return beneath;
   }

@@ -18,10 +18,11 @@ public interface PacketPort extends AutoCloseable {
   /// Returned by `reserve` if the send queue is full. Flush, or retry after the next `doWork`.
   long FULL = -1;
 
-  /// `reserve`: longer than [#maxPayloadBytes]; counted as [DropReason#SEND_TOO_LARGE].
+  /// Returned by `reserve` if the length exceeds [#maxPayloadBytes]. Counted as
+  /// [DropReason#SEND_TOO_LARGE].
   long TOO_LARGE = -2;
 
-  /// `reserve`: the port is closed.
+  /// Returned by `reserve` if the port is closed.
   long CLOSED = -3;
 
   /// The bound address, with the actual port if 0 was requested. Thread-safe.
@@ -73,7 +74,7 @@ public interface PacketPort extends AutoCloseable {
   /// @return the number accepted; the rest stay queued
   int flush();
 
-  /// Datagrams committed and neither sent nor dropped yet.
+  /// The number of datagrams that are committed but not yet sent or dropped.
   int queued();
 
   /// Connects the socket: it receives only from this peer, and reports ICMP port unreachable
@@ -117,7 +118,7 @@ public interface PacketPort extends AutoCloseable {
     return false;
   }
 
-  /// Leaves a group that was joined; arguments and outcome as with [#join].
+  /// Leaves a multicast group. The parameters and result are those of [#join].
   default boolean leave(Endpoint group, int interfaceIndex) {
     return false;
   }

@@ -2,16 +2,17 @@ package org.vexor.packet;
 
 import java.util.List;
 
-/// How a port is to be opened.
+/// The options for opening a port.
 ///
-/// @param bind address and number; number 0 lets the system choose
-/// @param receiveBufferBytes wanted size of the system's receive buffer, where the backend has one
-/// @param sendBufferBytes wanted size of the system's send buffer, where the backend has one
-/// @param reusePort several engines share the number (SO_REUSEPORT), each gets a part of the flows
-/// @param reuseAddress other ports on this number may be bound to other addresses, the wildcard
-///   among them, and to the same one for multicast (SO_REUSEADDR)
-/// @param senders whose datagrams are taken; everybody's when empty. Those of others are dropped as
-///   [DropReason#RECEIVE_NOT_ALLOWED], on AF_XDP before they leave the NIC's queue
+/// @param bind the local address; port 0 selects an ephemeral port
+/// @param receiveBufferBytes the requested SO_RCVBUF, if the backend has a socket
+/// @param sendBufferBytes the requested SO_SNDBUF, if the backend has a socket
+/// @param reusePort SO_REUSEPORT: several engines bind the same port, and each receives a share of
+///   the flows
+/// @param reuseAddress SO_REUSEADDR: the same port may also be bound to other addresses, including
+///   the wildcard, or to the same multicast address
+/// @param senders the allowed source networks; empty allows all. Other datagrams are dropped as
+///   [DropReason#RECEIVE_NOT_ALLOWED], with AF_XDP already in the XDP program
 public record PortOptions(
     Endpoint bind,
     int receiveBufferBytes,
@@ -19,12 +20,12 @@ public record PortOptions(
     boolean reusePort,
     boolean reuseAddress,
     List<Subnet> senders) {
-  /// At mainnet's burst rate of some 100,000 shreds a second this holds about 30 ms.
+  /// Holds about 30 ms of traffic at mainnet's burst rate of about 100,000 shreds per second.
   private static final int RECEIVE_BUFFER_BYTES = 4 << 20;
 
   private static final int SEND_BUFFER_BYTES = 1 << 20;
 
-  /// One that takes everybody's datagrams.
+  /// Creates options that allow all senders.
   public PortOptions(
       Endpoint bind,
       int receiveBufferBytes,
@@ -45,12 +46,12 @@ public record PortOptions(
     }
   }
 
-  /// Defaults on an address.
+  /// Returns the default options for a local address.
   public static PortOptions bind(Endpoint endpoint) {
     return new PortOptions(endpoint, RECEIVE_BUFFER_BYTES, SEND_BUFFER_BYTES, false, false);
   }
 
-  /// The same options on another address.
+  /// Returns a copy with another local address.
   public PortOptions withBind(Endpoint other) {
     return new PortOptions(
         other, receiveBufferBytes, sendBufferBytes, reusePort, reuseAddress, senders);
@@ -65,7 +66,7 @@ public record PortOptions(
         bind, receiveBufferBytes, sendBufferBytes, reusePort, reuseAddress, only);
   }
 
-  /// Whether a datagram of that sender is taken.
+  /// Returns whether datagrams from this source address are allowed.
   public boolean admits(long high, long low) {
     for (int i = 0; i < senders.size(); i++) {
       if (senders.get(i).holds(high, low)) {

@@ -1,22 +1,22 @@
 package org.vexor.packet;
 
-/// What can be changed on an open port, where its backend has it; each an int.
+/// A socket option of an open port, for [PacketPort#set]. Boolean options take 0 or 1.
 public enum PortSetting {
-  /// 1: datagrams may be sent to broadcast addresses.
+  /// Allows sending to broadcast addresses.
   BROADCAST,
-  /// The byte of the IP header that holds DSCP and ECN (RFC 2474, RFC 3168).
+  /// The DSCP and ECN byte of the IP header (RFC 2474, RFC 3168).
   TRAFFIC_CLASS,
-  /// Index of the interface that multicast datagrams leave by; 0 lets the system choose.
+  /// The index of the outgoing interface for multicast; 0 lets the kernel choose.
   MULTICAST_INTERFACE,
-  /// Hop limit of multicast datagrams.
+  /// The hop limit (TTL) of multicast datagrams.
   MULTICAST_HOPS,
-  /// 1: the host's own members receive what this port sends to a group.
+  /// Loops sent multicast datagrams back to group members on this host.
   MULTICAST_LOOPBACK,
-  /// 1: [DatagramHandler#onUndelivered] is told of datagrams that found a closed port.
+  /// Reports ICMP port unreachable errors to [DatagramHandler#onUndelivered].
   REPORT_UNDELIVERED,
-  /// 1: no datagram is fragmented, here or on the way (DF): one that the link does not hold is
-  /// dropped as [DropReason#SEND_TOO_LARGE], one that a later link does not hold is lost. For
-  /// protocols that find out by themselves what a path holds (RFC 8899).
+  /// Sets the DF bit, for protocols that do their own path MTU discovery (RFC 8899). A datagram
+  /// that exceeds the interface MTU is dropped as [DropReason#SEND_TOO_LARGE]; one that exceeds the
+  /// MTU of a later hop is lost silently.
   UNFRAGMENTED,
   /// The firewall mark of sent datagrams (SO_MARK), for policy routing. Needs CAP_NET_ADMIN.
   MARK

@@ -2,11 +2,11 @@ package org.vexor.packet;
 
 import java.net.InetAddress;
 
-/// Addresses that begin alike, as CIDR writes them: `10.0.0.0/8`, `2001:db8::/32`, `192.0.2.7`.
+/// A CIDR prefix, such as `10.0.0.0/8`, `2001:db8::/32` or `192.0.2.7`.
 ///
-/// @param high upper half of the first one, in the form of [Endpoint]
-/// @param low lower half of it
-/// @param bits how many bits of that form count: IPv4 has 96 more than one writes
+/// @param high the upper half of the network address, encoded as in [Endpoint]
+/// @param low the lower half of the network address
+/// @param bits the prefix length within the 128-bit form; for IPv4, 96 more than in CIDR notation
 public record Subnet(long high, long low, int bits) {
   private static final int BITS = 128;
   private static final int MAPPED_BITS = 96;
@@ -23,15 +23,15 @@ public record Subnet(long high, long low, int bits) {
     return bits <= 0 ? 0 : bits >= Long.SIZE ? -1L : -1L << (Long.SIZE - bits);
   }
 
-  /// Reads one; an address alone is that address.
+  /// Parses CIDR notation or a single address.
   ///
-  /// @throws IllegalArgumentException when it is none
+  /// @throws IllegalArgumentException if the text is malformed
   public static Subnet parse(String text) {
     int slash = text.indexOf('/');
     String host = slash < 0 ? text : text.substring(0, slash);
     InetAddress address;
     try {
-      // Takes literals only: no name is looked up.
+      // Accepts only literals, so there is no DNS lookup.
       address = InetAddress.ofLiteral(host);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
@@ -47,17 +47,17 @@ public record Subnet(long high, long low, int bits) {
     return new Subnet(first.high(), first.low(), Integer.parseInt(length) + BITS - most);
   }
 
-  /// Whether an address in the form of [Endpoint] is one of them.
+  /// Returns whether the subnet contains an address that is encoded as in [Endpoint].
   public boolean holds(long otherHigh, long otherLow) {
     return (otherHigh & mask(bits)) == high && (otherLow & mask(bits - Long.SIZE)) == low;
   }
 
-  /// Whether they are of IPv4.
+  /// Returns whether this is an IPv4 subnet.
   public boolean isIpv4() {
     return bits >= MAPPED_BITS && Endpoint.isIpv4(high, low);
   }
 
-  /// As CIDR writes it.
+  /// Returns the CIDR notation.
   @Override
   public String toString() {
     return Endpoint.address(high, low).getHostAddress()

@@ -6,8 +6,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/// Counts of datagrams moved and dropped. One writer, the owner of the port or engine; readers on
-/// any thread see each count whole, and never going back.
+/// Counters of received, sent and dropped datagrams. Only the owner of the port or engine writes
+/// them. Any thread may read them; each counter is atomic and monotonic.
 public final class TrafficCounters {
   private static final VarHandle COUNT = MethodHandles.arrayElementVarHandle(long[].class);
   private static final DropReason[] REASONS = DropReason.values();
@@ -24,7 +24,7 @@ public final class TrafficCounters {
   private final TrafficCounters[] parents;
   private final List<TrafficCounters> parts;
 
-  /// @param parents counters that take the same counts, of the same owner
+  /// @param parents counters with the same writer, to which every increment is also added
   public TrafficCounters(TrafficCounters... parents) {
     this(List.of(), parents);
   }
@@ -34,7 +34,7 @@ public final class TrafficCounters {
     this.parents = parents.clone();
   }
 
-  /// A live view of the sum of counters that have different writers.
+  /// Returns a live view of the sum of counters, which may have different writers.
   public static TrafficCounters sumOf(List<TrafficCounters> parts) {
     return new TrafficCounters(parts, new TrafficCounters[0]);
   }
@@ -44,7 +44,7 @@ public final class TrafficCounters {
     add(RECEIVED_BYTES, bytes);
   }
 
-  /// Several at once, of so many bytes together.
+  /// Counts a batch of received datagrams with a total of `bytes`.
   public void received(long datagrams, long bytes) {
     add(RECEIVED, datagrams);
     add(RECEIVED_BYTES, bytes);
@@ -55,7 +55,7 @@ public final class TrafficCounters {
     add(SENT_BYTES, bytes);
   }
 
-  /// Several at once, of so many bytes together.
+  /// Counts a batch of sent datagrams with a total of `bytes`.
   public void sent(long datagrams, long bytes) {
     add(SENT, datagrams);
     add(SENT_BYTES, bytes);
@@ -73,17 +73,17 @@ public final class TrafficCounters {
     add(WRONG_VERSION, wrongVersion);
   }
 
-  /// Datagrams [#filtered] because of their size.
+  /// Returns the number of datagrams [#filtered] because of their size.
   public long filteredTooShort() {
     return get(TOO_SHORT);
   }
 
-  /// Datagrams [#filtered] because of their shred version.
+  /// Returns the number of datagrams [#filtered] because of their shred version.
   public long filteredWrongVersion() {
     return get(WRONG_VERSION);
   }
 
-  /// A reservation found no room.
+  /// Counts a reservation that failed because the send queue was full.
   public void refused() {
     add(REFUSED, 1);
   }
@@ -104,7 +104,8 @@ public final class TrafficCounters {
     return get(SENT_BYTES);
   }
 
-  /// Reservations that found no room; not a loss.
+  /// Returns the number of reservations that failed because the send queue was full. They are not
+  /// counted as drops.
   public long refusals() {
     return get(REFUSED);
   }
@@ -113,7 +114,7 @@ public final class TrafficCounters {
     return get(DROPS + reason.ordinal());
   }
 
-  /// Datagrams dropped for any reason.
+  /// Returns the number of datagrams dropped for any reason.
   public long droppedInAll() {
     long sum = 0;
     for (DropReason reason : REASONS) {
@@ -122,14 +123,15 @@ public final class TrafficCounters {
     return sum;
   }
 
-  /// Datagrams that could not be sent: too large, without a route, or refused by the kernel.
+  /// Returns the number of datagrams that were too large, had no route, or were rejected by the
+  /// kernel.
   public long sendFailures() {
     return dropped(DropReason.SEND_TOO_LARGE)
         + dropped(DropReason.SEND_UNREACHABLE)
         + dropped(DropReason.SEND_REFUSED);
   }
 
-  /// All reasons with a count above zero.
+  /// Returns the non-zero drop counts.
   public Map<DropReason, Long> drops() {
     var drops = new EnumMap<DropReason, Long>(DropReason.class);
     for (DropReason reason : REASONS) {

@@ -16,7 +16,8 @@ import org.vexor.packet.select.Selection;
 /// It starts no thread: the handler runs within [#run] or [#poll]. Not thread-safe, except for
 /// [#stop] and [#report].
 public final class UdpPort implements AutoCloseable {
-  /// Datagrams and [#stop] end the sleep; this is for what an engine has to look at by itself.
+  /// The longest wait, so that the engine's periodic work runs. Datagrams and [#stop] end it
+  /// earlier.
   private static final long SLEEP_NS = 100_000_000;
 
   private final PacketEngine engine;

@@ -7,9 +7,9 @@ import org.vexor.linux.process.NetworkNamespace;
 import org.vexor.packet.batch.BatchEngine;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// Two hosts: an engine that is tried in the left one, with a port that answers everything, and
-/// clients on kernel sockets in the right one. Each client is connected to the address that it
-/// asks, so it hears an answer from no other.
+/// Two virtual hosts: the engine under test with an echo port on the left, and kernel socket
+/// clients on the right. Clients are connected, so they accept a reply only from the address that
+/// they sent to.
 public final class EchoLab implements AutoCloseable {
   public static final int PORT = 9004;
   private static final long PATIENCE_NS = 60_000_000_000L;
@@ -19,26 +19,27 @@ public final class EchoLab implements AutoCloseable {
   private final PacketEngine near;
   private final PacketEngine far;
 
-  /// @param tried made in the left host; closed with this, as the hosts are
+  /// @param engineUnderTest called in the left host. The engine and the hosts are closed with the
+  ///   lab
   public EchoLab(VirtualHosts hosts, Supplier<PacketEngine> tried) {
     this.hosts = hosts;
     near = in(hosts.left(), tried);
     far = in(hosts.right(), () -> new BatchEngine(EngineOptions.DEFAULT.withFrames(2048, 1024)));
   }
 
-  /// Runs something inside a host.
+  /// Runs an action in a host's network namespace.
   public static <T> T in(VirtualHosts.Host host, Supplier<T> action) {
     try (var _ = NetworkNamespace.enter(host.path())) {
       return action.get();
     }
   }
 
-  /// The engine that is tried.
+  /// Returns the engine under test.
   public PacketEngine near() {
     return near;
   }
 
-  /// Opens a port that answers with what it was sent.
+  /// Opens an echo port.
   ///
   /// @param address such as `0.0.0.0`
   public PacketPort answer(String address) {
@@ -52,19 +53,19 @@ public final class EchoLab implements AutoCloseable {
         });
   }
 
-  /// Opens a port of the left host.
+  /// Opens a port on the left host.
   public PacketPort open(String address, DatagramHandler handler) {
     return in(hosts.left(), () -> near.open(PortOptions.bind(at(address)), handler));
   }
 
-  /// Where the port of the left host is asked at an address.
+  /// Returns an address with the echo port's number.
   public static Endpoint at(String address) {
     return Endpoint.parse((address.contains(":") ? "[" + address + "]:" : address + ":") + PORT);
   }
 
-  /// Opens a port of the right host that hears one address alone.
+  /// Opens a port on the right host that is connected to `server`.
   ///
-  /// @param from one of the right host's addresses, or all of them
+  /// @param from an address of the right host, or the wildcard
   public PacketPort client(String from, String asked) {
     Endpoint bind = at(from).withPort(0);
     return in(
@@ -78,7 +79,7 @@ public final class EchoLab implements AutoCloseable {
         });
   }
 
-  /// Asks again and again until there is an answer: neighbours are known then, and links up.
+  /// Sends requests until one is answered, so that links are up and neighbors are resolved.
   public void settle(String asked) {
     PacketPort client = client("0.0.0.0", asked);
     long before = client.counters().received();
@@ -94,7 +95,7 @@ public final class EchoLab implements AutoCloseable {
         "a first answer of " + asked);
   }
 
-  /// Sends so many, and awaits as many answers.
+  /// Sends `count` requests and waits for as many replies.
   public void ask(PacketPort client, String asked, int count) {
     long goal = client.counters().received() + count;
     for (int i = 0; i < count; i++) {
@@ -109,7 +110,7 @@ public final class EchoLab implements AutoCloseable {
     }
   }
 
-  /// Drives both ends until something holds, in the left host as the tried engine's owner.
+  /// Drives both engines, from the left host's namespace, until the condition holds.
   public void drive(BooleanSupplier until, String what) {
     try (var _ = NetworkNamespace.enter(hosts.left().path())) {
       driveHere(until, what);

@@ -17,13 +17,13 @@ import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// What every backend keeps to on a host with a network, as [PacketPortContract] has what it keeps
-/// to anywhere.
+/// The behavior that every backend must have on a real network interface, beyond
+/// [PacketPortContract].
 @RequiresRoot
 final class HostContractTest {
   private static final int BURST = 1000;
 
-  /// What is tried.
+  /// The backends under test.
   enum Engine {
     XDP_NATIVE(Wanted.AF_XDP, DeviceMode.NATIVE),
     XDP_GENERIC(Wanted.AF_XDP, DeviceMode.GENERIC),
@@ -49,8 +49,8 @@ final class HostContractTest {
                   .withInterface("v0"));
     }
 
-    /// What the buffer of a socket holds for certain: the JDK's is as large as `net.core.rmem_max`
-    /// lets it be, others are as large as was asked.
+    /// Returns a burst size that the receive buffer is certain to hold. The JDK's buffer is capped
+    /// by `net.core.rmem_max`; the other backends override that.
     int unread() {
       return this == CHANNEL ? 50 : BURST;
     }
@@ -74,7 +74,8 @@ final class HostContractTest {
         lab.ask(lab.client("0.0.0.0", asked), asked, 20);
       }
       assertEquals(60, ipv4.counters().received());
-      // One that comes while the port is open; its first datagrams may be answered from another.
+      // An address that is added while the port is open. The first replies may still use another
+      // source.
       hosts.left().ip("addr", "add", "10.77.0.12/24", "dev", "v0");
       lab.settle("10.77.0.12");
       lab.ask(lab.client("0.0.0.0", "10.77.0.12"), "10.77.0.12", 20);
@@ -106,14 +107,15 @@ final class HostContractTest {
         new EchoLab(hosts(VirtualHosts.Options.standard().withQueues(queues)), engine::open)) {
       PacketPort receiver = lab.open("10.77.0.1", (_, _) -> {});
       PacketPort sender = lab.client("0.0.0.0", "10.77.0.1");
-      // The kernel keeps but a part of a burst for a neighbour that it has yet to find.
+      // Resolve the neighbor first, because the kernel queues only part of a burst for an
+      // unresolved one.
       EchoLab.send(sender, "10.77.0.1");
       lab.drive(() -> receiver.counters().received() == 1, "a first one");
       for (int sent = 0; sent < BURST; ) {
         for (int i = 0; i < engine.unread(); i++, sent++) {
           EchoLab.send(sender, "10.77.0.1");
         }
-        // All of it while nobody looks.
+        // Send the whole burst without polling the receiver.
         while (sender.queued() > 0) {
           int _ = sender.flush();
         }
@@ -127,7 +129,7 @@ final class HostContractTest {
   @ParameterizedTest
   @EnumSource
   void whatANeighbourJoinedArrivesApart(Engine engine) {
-    // Neighbours on the same host leave checksums and the cutting of joined datagrams to others.
+    // With offloads on, a local sender passes GSO packets with incomplete checksums.
     try (var lab =
         new EchoLab(hosts(new VirtualHosts.Options(1, 1500, true, true)), engine::open)) {
       for (String address : new String[] {"10.77.0.1", "fd77::1"}) {
@@ -153,7 +155,7 @@ final class HostContractTest {
       PacketPort client = lab.client("0.0.0.0", "10.77.0.1");
       lab.ask(client, "10.77.0.1", 20);
       if (engine.wanted == Wanted.AF_XDP) {
-        // There is one place: somebody clears it first.
+        // An interface has only one XDP program, so detach ours first.
         ForeignProgram.detachAny(hosts.left());
       }
       try (var _ = ForeignProgram.attach(hosts.left(), XdpMode.GENERIC)) {

@@ -20,8 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What every [PacketEngine] promises. An implementation's test extends this and says how two
-/// engines are made that reach each other.
+/// The contract of every [PacketEngine]. A subclass supplies two engines that can reach each other.
 public abstract class PacketPortContract {
   private static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(64, 32);
   private static final long PATIENCE_NS = 10_000_000_000L;
@@ -31,29 +30,29 @@ public abstract class PacketPortContract {
   private final List<byte[]> received = new ArrayList<>();
   private final List<Endpoint> sources = new ArrayList<>();
 
-  /// An engine of the first host.
+  /// Creates an engine on the first host.
   protected abstract PacketEngine nearEngine(EngineOptions options);
 
-  /// An engine of the second host, which may be the same one.
+  /// Creates an engine on the second host, which may be the same host.
   protected abstract PacketEngine farEngine(EngineOptions options);
 
-  /// An address that the first host can bind, with port 0.
+  /// Returns an address that the first host can bind, with port 0.
   protected abstract Endpoint nearAddress();
 
-  /// An address that the second host can bind, with port 0.
+  /// Returns an address that the second host can bind, with port 0.
   protected abstract Endpoint farAddress();
 
-  /// All addresses of the second host that the first one reaches, with port 0.
+  /// Returns all addresses of the second host that the first can reach, with port 0.
   protected List<Endpoint> farAddresses() {
     return List.of(farAddress());
   }
 
-  /// Whether a port that is bound to all addresses is told where datagrams were sent to.
+  /// Returns whether a wildcard port learns the destination address of each datagram.
   protected boolean answersForAllAddresses() {
     return true;
   }
 
-  /// What the report must say is in use.
+  /// Returns the backend that the report must name.
   protected abstract Backend backend();
 
   @BeforeEach
@@ -234,7 +233,7 @@ public abstract class PacketPortContract {
       drive(() -> received.size() == expected);
       assertEquals(from.withPort(sender.localEndpoint().port()), sources.getLast());
     }
-    // Nobody's: it leaves all the same.
+    // A non-local source address falls back to the default.
     int expected = received.size() + 1;
     Endpoint nobody = Endpoint.parse(to.isIpv4() ? "192.0.2.7:0" : "[2001:db8::7]:0");
     assertTrue(sender.reserve(5) >= 0);
@@ -553,7 +552,7 @@ public abstract class PacketPortContract {
     drive(() -> received.size() == 3);
   }
 
-  /// Drives both engines until the condition holds; fails when it does not in time.
+  /// Drives both engines until the condition holds, or fails after a timeout.
   private void drive(BooleanSupplier until) {
     long start = System.nanoTime();
     while (!until.getAsBoolean()) {

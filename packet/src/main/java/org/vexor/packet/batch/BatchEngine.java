@@ -18,17 +18,18 @@ import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.socket.SocketPort;
 import org.vexor.packet.socket.SocketPorts;
 
-/// A set of UDP sockets driven by one thread, in batches of 64 datagrams a system call.
+/// An engine that uses recvmmsg and sendmmsg, with up to 64 datagrams per system call.
 ///
-/// Nothing is copied or allocated for each datagram by this side: they are received into the frames
-/// that handlers see, and sent from the memory that users wrote. With [PortOptions#withReusePort]
+/// It does not copy or allocate per datagram: the kernel receives into the frames that handlers
+/// see, and sends from the memory that the application wrote. With [PortOptions#withReusePort],
 /// several engines share a port's flows.
 public final class BatchEngine implements SocketEngine {
   private final Instant since;
   private final Receiver receiver;
   private final SocketPorts ports;
 
-  /// @throws PortException when this is not Linux, or it gives no eventfd (too many open files)
+  /// @throws PortException if the system is not Linux, or an eventfd cannot be created (too many
+  ///   open files)
   public BatchEngine(EngineOptions options, Clock clock) {
     String system = System.getProperty("os.name", "");
     if (!system.equals("Linux")) {
@@ -74,7 +75,7 @@ public final class BatchEngine implements SocketEngine {
   public int doWork() {
     receiver.ledger().reclaim();
     int work = receiver.resume();
-    // Handlers may open and close ports: this turn is of those that were open when it began.
+    // Iterates over a snapshot, because handlers may open and close ports.
     for (SocketPort port : ports.now()) {
       work += receiver.receive(port);
     }

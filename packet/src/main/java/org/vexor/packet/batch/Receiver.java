@@ -15,12 +15,13 @@ import org.vexor.packet.frame.FrameDatagram;
 import org.vexor.packet.frame.FrameLedger;
 import org.vexor.packet.socket.SocketPort;
 
-/// Receives for all ports of an engine, one after another, into frames of its ledger.
+/// Receives for all ports of an engine in turn, into the frames of one [FrameLedger].
 final class Receiver {
-  /// Messages of one recvmmsg: the call costs little beside 64 walks through the UDP stack.
+  /// Messages per recvmmsg. At this size, the system call overhead is small next to the UDP
+  /// stack's.
   private static final int BATCH = 64;
 
-  /// Received from one port before others have their turn.
+  /// The maximum number of datagrams from one port per duty cycle, for fairness.
   private static final int TURN = 256;
 
   private static final int LINE_BYTES = 64;
@@ -33,7 +34,8 @@ final class Receiver {
   private final int frameBytes;
   private final int[] slots;
 
-  /// Slots from 0 on that hold a frame; those lent and not replaced yet are [FrameLedger#NONE].
+  /// The number of leading slots that were given a frame. Delivered ones hold [FrameLedger#NONE]
+  /// until they are refilled.
   private int filled;
 
   private boolean gaps;
@@ -46,8 +48,8 @@ final class Receiver {
     int total = options.receiveFrames();
     ledger = new FrameLedger(total, Math.max(1, total / 8));
     frameBytes = (options.maxPayloadBytes() + LINE_BYTES - 1) & -LINE_BYTES;
-    // Collected when nobody refers to it any more, so a retained frame outlives the engine.
-    // Frames are reused last in, first out, so most of them never become resident.
+    // An automatic arena lets retained frames outlive the engine. Frames are reused in LIFO order,
+    // so most never become resident.
     frames = MappedMemory.mapOnDemand(Arena.ofAuto(), (long) total * frameBytes);
     slots = new int[Math.min(BATCH, total)];
     Arrays.fill(slots, FrameLedger.NONE);
@@ -59,17 +61,17 @@ final class Receiver {
     return ledger;
   }
 
-  /// Whether datagrams wait here that a handler's exception left behind.
+  /// Returns whether a handler's exception left datagrams undelivered.
   boolean interrupted() {
     return next < count;
   }
 
-  /// Delivers those.
+  /// Delivers the datagrams that a handler's exception left undelivered.
   int resume() {
     return deliver();
   }
 
-  /// Receives until the port's socket has no more, or others must have their turn.
+  /// Receives until the socket is drained or [#MAX_PER_CYCLE] is reached.
   int receive(SocketPort from) {
     int work = 0;
     while (from.isOpen() && work < TURN) {
@@ -85,7 +87,7 @@ final class Receiver {
       next = 0;
       count = got;
       receivedNs = System.nanoTime();
-      // The counter only grows, so the last message of a batch says it for all.
+      // The drop counter is cumulative, so the last message covers the batch.
       from.countLost(batch.dropped(got - 1));
       work += deliver();
       if (got < places) {
@@ -95,7 +97,7 @@ final class Receiver {
     return work;
   }
 
-  /// The port is closed: what was received for it and not delivered is lost.
+  /// Drops the undelivered datagrams of a closed port.
   void abandon(SocketPort closed) {
     if (port.isPresent() && port.get() == closed) {
       if (next < count) {
@@ -139,7 +141,7 @@ final class Receiver {
     return work;
   }
 
-  /// Closes the gaps among the slots and fills up from the ledger.
+  /// Compacts the slots and refills them from the ledger.
   private int fill() {
     if (gaps) {
       int kept = 0;
@@ -168,8 +170,8 @@ final class Receiver {
     batch.point(slot, (long) frame * frameBytes);
   }
 
-  /// Errors that a socket reports for something sent earlier are cleared by this report of them,
-  /// and no datagram is lost by them; the others are mistakes of ours.
+  /// Throws for errors that indicate a bug. Others are pending socket errors from earlier sends,
+  /// which this call has cleared without losing a datagram.
   private static void check(int errno, SocketPort from) {
     boolean mistake =
         switch (errno) {

@@ -1,14 +1,13 @@
-/// [org.vexor.packet.PacketEngine] on recvmmsg(2) and sendmmsg(2): Linux, no privilege.
+/// A [org.vexor.packet.PacketEngine] based on recvmmsg(2) and sendmmsg(2). It requires Linux, but
+/// no privileges. Start with [BatchEngine].
 ///
 /// ```
 ///  FrameLedger ──frames──▶ Receiver ──recvmmsg──▶ handler      a retained frame is replaced by a free one
-///  SendRing ──▶ BatchSender ──sendmmsg──▶ kernel               from the ring's own memory
+///  SendRing ──▶ BatchSender ──sendmmsg──▶ kernel               directly from the ring's memory
 /// ```
 ///
-/// Invariants: one receive batch for the whole engine; every frame is in the ledger, in one slot of
-/// the batch, or lent; what a handler's exception leaves of a batch is delivered by the next
-/// `doWork`. Entry type: [BatchEngine]. Depends on `org.vexor.linux`, the contract,
-/// `org.vexor.packet.frame` and `org.vexor.packet.socket`.
+/// All ports share one receive batch. If a handler throws, the next `doWork` delivers the rest of
+/// the batch.
 @NullMarked
 package org.vexor.packet.batch;
 

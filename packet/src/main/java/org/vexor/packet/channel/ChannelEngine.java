@@ -22,12 +22,10 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.frame.FrameLedger;
 
-/// A set of `DatagramChannel`s driven by one thread.
-///
-/// Received datagrams are lent from a pool of native frames, as every engine lends them; `await`
-/// sleeps in a selector.
+/// An engine based on `DatagramChannel` and a selector. Like the other engines, it receives into a
+/// pool of off-heap frames.
 public final class ChannelEngine implements PacketEngine {
-  /// The mode in its report.
+  /// The value of [BackendReport#mode] for this engine.
   public static final String MODE = "DatagramChannel";
 
   private final EngineOptions options;
@@ -41,9 +39,8 @@ public final class ChannelEngine implements PacketEngine {
   private final TrafficCounters counters = new TrafficCounters();
   private volatile boolean closed;
 
-  /// @throws PortException when the system gives no selector (too many open files)
-  ///
-  /// @param before attempts to open something better, for the report
+  /// @param failedAttempts earlier attempts to open preferred backends, for the report
+  /// @throws PortException if a selector cannot be opened (too many open files)
   public ChannelEngine(EngineOptions options, Clock clock, List<BackendReport.Attempt> before) {
     this.options = options;
     this.before = List.copyOf(before);
@@ -51,7 +48,7 @@ public final class ChannelEngine implements PacketEngine {
     this.ledger =
         new FrameLedger(options.receiveFrames(), Math.max(1, options.receiveFrames() / 8));
     int frameBytes = frameBytes(options);
-    // Collected when nobody refers to it any more, so a retained frame outlives the engine.
+    // An automatic arena lets retained frames outlive the engine.
     this.frames = Arena.ofAuto().allocate((long) options.receiveFrames() * frameBytes, Long.BYTES);
     this.frameBuffers = new ByteBuffer[options.receiveFrames()];
     for (int frame = 0; frame < frameBuffers.length; frame++) {
@@ -70,7 +67,7 @@ public final class ChannelEngine implements PacketEngine {
     this(options, Clock.systemUTC(), List.of());
   }
 
-  /// One byte more than the largest payload tells a datagram that was cut from one that fits.
+  /// One byte more than the maximum payload, to detect truncation.
   static int frameBytes(EngineOptions options) {
     return (options.maxPayloadBytes() + 1 + 7) & ~7;
   }
@@ -179,7 +176,7 @@ public final class ChannelEngine implements PacketEngine {
   void closed(ChannelPort port) {
     ports.remove(port);
     try {
-      // The key of a closed channel keeps the number bound until the selector drops it.
+      // A closed channel stays bound until the selector deregisters its key.
       if (selector.isOpen()) {
         selector.selectNow();
       }

@@ -23,9 +23,9 @@ import org.vexor.packet.frame.FrameLedger;
 import org.vexor.packet.frame.RingPort;
 import org.vexor.packet.frame.SendRing;
 
-/// One port of a [ChannelEngine].
+/// A port of a [ChannelEngine].
 final class ChannelPort extends RingPort {
-  /// Received in one go before other ports have their turn.
+  /// The maximum number of datagrams from one channel per duty cycle, for fairness.
   private static final int RECEIVE_LIMIT = 256;
 
   private final ChannelEngine engine;
@@ -83,7 +83,7 @@ final class ChannelPort extends RingPort {
     return local;
   }
 
-  /// Receives until the channels have no more, or others must have their turn.
+  /// Receives until each channel is drained or has reached [#RECEIVE_LIMIT].
   int receive() {
     int sum = 0;
     boolean byFirst = false;
@@ -162,8 +162,7 @@ final class ChannelPort extends RingPort {
         SocketAddress source = channel.receive(buffer);
         return (InetSocketAddress) source;
       } catch (PortUnreachableException e) {
-        // An ICMP answer to something sent earlier. Reading it cleared it; look for datagrams
-        // again.
+        // An ICMP error for an earlier send. The exception has cleared it, so retry.
         buffer.clear();
       } catch (IOException e) {
         throw new PortException("receiving on " + local + " failed: " + e.getMessage(), e);

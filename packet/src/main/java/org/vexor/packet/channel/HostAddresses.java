@@ -11,17 +11,17 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.vexor.packet.Endpoint;
 
-/// The addresses of this host, as the calling thread sees it.
+/// Lists the local addresses of the calling thread's network namespace.
 final class HostAddresses {
-  /// Java reads `/proc/net`, which is that of the process' first thread: in a network namespace
-  /// that this thread alone has entered it lists the IPv6 addresses of another host.
+  /// The JDK reads `/proc/net`, which belongs to the main thread. That lists the wrong IPv6
+  /// addresses if only the calling thread has entered a namespace.
   private static final Path OWN_IPV6 = Path.of("/proc/thread-self/net/if_inet6");
 
   private static final int HEX_DIGITS = 32;
 
   private HostAddresses() {}
 
-  /// Those of the family of `bind`, with its number, but for what is known by its interface alone.
+  /// Returns the addresses of `bind`'s family, with its port, excluding link-local ones.
   static Set<Endpoint> of(Endpoint bind) {
     Set<Endpoint> found = new HashSet<>();
     try (Stream<InetAddress> all =
@@ -33,7 +33,7 @@ final class HostAddresses {
           .filter(address -> address.isIpv4() == bind.isIpv4())
           .forEach(found::add);
     } catch (IOException e) {
-      return found; // none has an address
+      return found; // no interface has an address
     }
     return found;
   }

@@ -20,24 +20,23 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 
-/// The channels of one port: the one that was asked for and, where that is bound to all addresses,
-/// one for each that the host has.
+/// The channels of a port: the primary one and, if that is bound to the wildcard address, one for
+/// each local address.
 ///
-/// Java says neither where a datagram was sent to, nor lets an answer leave from an address of
-/// one's choosing; of a channel that is bound to it both are known. The kernel gives a datagram to
-/// the channel with its address, and to the first one what none is for: groups, broadcasts, and
-/// addresses that are new.
+/// The JDK can neither report a datagram's destination address nor set its source address, but both
+/// are implied by a channel that is bound to a specific address. The kernel prefers such a channel,
+/// and gives the primary one the rest: multicast, broadcast and datagrams to newly added addresses.
 ///
-/// Owner thread only.
+/// Not thread-safe.
 final class PortChannels {
-  /// One of them, and where it is bound.
+  /// A channel and its local address.
   record Bound(DatagramChannel channel, Endpoint local) {}
 
-  /// Each is asked for datagrams in every turn. Who has more addresses gets those of the others by
-  /// the first channel.
+  /// Limits the cost of polling every channel in each duty cycle. Further addresses are served by
+  /// the primary channel.
   private static final int MOST = 64;
 
-  /// How often the addresses are listed at most.
+  /// The minimum interval between scans of the local addresses.
   private static final long LOOK_NS = 1_000_000_000L;
 
   private final PortOptions options;
@@ -54,7 +53,7 @@ final class PortChannels {
     all.add(first);
   }
 
-  /// @throws PortException when the number cannot be had
+  /// @throws PortException if the port cannot be bound
   static PortChannels open(PortOptions options, Selector selector) {
     try {
       var channels = new PortChannels(options, selector);
@@ -101,7 +100,7 @@ final class PortChannels {
     }
   }
 
-  /// On every interface that can: which one the group is reached by is not told here.
+  /// Joins the group on every multicast-capable interface, because the caller does not specify one.
   private static void join(DatagramChannel channel, InetAddress group) throws IOException {
     int joined = 0;
     for (NetworkInterface one : NetworkInterface.networkInterfaces().toList()) {
@@ -119,11 +118,11 @@ final class PortChannels {
     try {
       return one.isUp() && one.supportsMulticast();
     } catch (SocketException e) {
-      return false; // it is gone since it was listed
+      return false; // the interface has been removed
     }
   }
 
-  /// Where the port is bound.
+  /// Returns the address of the primary channel.
   Endpoint local() {
     return first.local;
   }
@@ -136,7 +135,7 @@ final class PortChannels {
     return all.get(index);
   }
 
-  /// The channel of an address of this host; the first one when there is none.
+  /// Returns the channel that is bound to a local address, or else the primary channel.
   DatagramChannel from(long high, long low) {
     for (int i = 1; i < all.size(); i++) {
       Endpoint local = all.get(i).local;
@@ -147,16 +146,17 @@ final class PortChannels {
     return first.channel;
   }
 
-  /// The first channel got something, perhaps for an address that is new: looks for such, when the
-  /// others have nothing left to be read. Not for each datagram.
+  /// Rescans the local addresses, at most once per [#RESCAN_INTERVAL_NS]. Call it when the primary
+  /// channel has received a datagram, possibly for a new address, and the other channels are
+  /// drained.
   void look() {
     if (System.nanoTime() - lookedNs >= LOOK_NS) {
       follow();
     }
   }
 
-  /// Opens and closes channels as the host's addresses are now. Those of a number that others may
-  /// share (SO_REUSEADDR) are left alone: one of them may have an address of its own.
+  /// Opens and closes channels to match the current local addresses. Does nothing with
+  /// SO_REUSEADDR, because another socket may be bound to one of those addresses.
   private void follow() {
     if (!first.local.isAnyLocal() || options.reuseAddress()) {
       return;
@@ -170,7 +170,7 @@ final class PortChannels {
     if (missing.isEmpty()) {
       return;
     }
-    // The number is shared among these channels, and with nobody else once they are bound.
+    // SO_REUSEADDR is set only while binding, so that no other socket can share the port.
     share(true);
     missing.stream()
         .limit(MOST - all.size())
@@ -183,7 +183,7 @@ final class PortChannels {
     try {
       return Optional.of(open(address, true));
     } catch (IOException | UnsupportedOperationException e) {
-      // Not on this system, or not there yet: its datagrams come by the first channel.
+      // Unsupported, or the address is not usable yet: the primary channel receives its datagrams.
       return Optional.empty();
     }
   }
@@ -198,9 +198,9 @@ final class PortChannels {
     }
   }
 
-  /// Whether datagrams may be cut up on their way.
+  /// Sets or clears the DF bit on all channels.
   ///
-  /// @return false when this system has no such option
+  /// @return false if the platform does not support the option
   boolean unfragmented(boolean on) throws IOException {
     SocketOption<Boolean> option = ExtendedSocketOptions.IP_DONTFRAGMENT;
     if (!first.channel.supportedOptions().contains(option)) {

@@ -1,8 +1,7 @@
-/// [org.vexor.packet.PacketEngine] on `java.nio.channels.DatagramChannel`: runs wherever Java runs,
-/// needs no privilege.
-///
-/// One system call and some garbage a datagram, so the last choice where speed counts. Entry type:
+/// A portable, unprivileged [org.vexor.packet.PacketEngine] based on `DatagramChannel`. Start with
 /// [ChannelEngine].
+///
+/// It makes a system call and allocates for each datagram, so it is the last fallback.
 @NullMarked
 package org.vexor.packet.channel;
 

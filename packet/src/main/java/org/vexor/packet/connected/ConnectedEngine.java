@@ -10,13 +10,13 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.socket.SocketEngine;
 
-/// An engine with [ConnectedSockets] beside its ports, driven as one. The counters and the ports
-/// are those of the engine beneath; another engine may be built around this one.
+/// A decorator that also polls [ConnectedSockets] in each duty cycle. Its counters and ports are
+/// the delegate's. It can be decorated in turn.
 public final class ConnectedEngine extends ForwardingEngine implements SocketEngine {
   private final SocketEngine engine;
   private final ConnectedSockets sockets;
 
-  /// @param engine beneath; closed with this
+  /// @param engine the delegate, which is closed when this engine is closed
   public ConnectedEngine(SocketEngine engine) {
     super(engine);
     this.engine = engine;
@@ -24,7 +24,7 @@ public final class ConnectedEngine extends ForwardingEngine implements SocketEng
     engine.alsoAwait(List.of(sockets.file()));
   }
 
-  /// Owner thread only, but for what says otherwise.
+  /// Returns the connected sockets, which belong to the engine's thread.
   public ConnectedSockets sockets() {
     return sockets;
   }

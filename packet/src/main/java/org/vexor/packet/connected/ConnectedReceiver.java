@@ -8,21 +8,21 @@ import org.vexor.linux.socket.ReceiveBatch;
 import org.vexor.packet.DropReason;
 import org.vexor.packet.TrafficCounters;
 
-/// Receives from one socket after another into the same memory. Neighbours that the kernel joined
-/// (UDP_GRO) come as one message and are handed on one by one.
+/// Receives from each ready socket into shared buffers, and splits messages that the kernel
+/// coalesced (UDP_GRO).
 ///
-/// A socket is read until it has no more, within a bound: what its peer sent has been paid for
-/// already, by the one who asked for it and by the kernel, so that taking in more from elsewhere
-/// before all of it is read would only make it be lost.
+/// A socket is drained up to a high limit: the kernel has already done the work for these
+/// datagrams, and accepting new requests first would only overflow the socket's buffer.
 final class ConnectedReceiver {
-  /// Datagrams taken from one socket before others have their turn; the last message may exceed it.
+  /// The maximum number of datagrams from one socket per duty cycle. The last coalesced message may
+  /// exceed it.
   private static final int TURN = 512;
 
-  /// Messages of one recvmmsg.
+  /// Messages per recvmmsg.
   private static final int BATCH = 64;
 
-  /// The longest UDP payload there is fits, but only what a datagram fills is ever touched. The odd
-  /// number of lines keeps payloads of different places apart in the processor's cache.
+  /// Fits the largest UDP payload; unused pages are never touched. The odd number of extra cache
+  /// lines maps the slots to different cache sets.
   private static final int PLACE_BYTES =
       ConnectedSockets.HEADROOM + ConnectedSockets.MESSAGE_BYTES + 17 * 64;
 
@@ -40,14 +40,14 @@ final class ConnectedReceiver {
     }
   }
 
-  /// The memory of all payloads.
+  /// Returns a view of the memory that holds all payloads.
   ByteBuffer memory() {
     return view.duplicate().clear();
   }
 
-  /// Hands on what a socket has, up to the bound.
+  /// Delivers a socket's datagrams, up to [#MAX_PER_CYCLE].
   ///
-  /// @return datagrams handed on
+  /// @return the number delivered
   int receive(ConnectedSocket socket) {
     int work = 0;
     boolean more = true;

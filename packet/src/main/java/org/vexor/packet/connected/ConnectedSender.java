@@ -8,30 +8,31 @@ import org.vexor.packet.DropReason;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.socket.BatchSender;
 
-/// Sends what one socket has in the [Staging] area: neighbours of equal length as one message that
-/// the kernel cuts (UDP_SEGMENT), and one by one where that is refused. What the kernel has no room
-/// for is dropped: a relay that waits for it would delay all its other users.
+/// Sends a socket's datagrams from the [Staging] area. Consecutive datagrams of equal length are
+/// sent as one GSO message (UDP_SEGMENT), or individually if that fails. If the socket buffer is
+/// full they are dropped, because waiting would delay the relay's other clients.
 final class ConnectedSender {
   private static final int BATCH = 128;
 
   /// UDP_MAX_SEGMENTS of kernels up to 6.8 (linux/udp.h).
   private static final int JOINED = 64;
 
-  /// Below 65507, the payload of the largest IPv4 datagram, which the joined one counts as.
+  /// Below 65507, because a GSO message must fit in one IPv4 datagram.
   private static final int JOINED_BYTES = 65_000;
 
-  /// What fits an Ethernet MTU of 1500; larger segments are refused on most paths.
+  /// Fits an Ethernet MTU of 1500. Larger segments fail on most paths.
   private static final int SEGMENT_BYTES_V4 = 1472;
 
   private static final int SEGMENT_BYTES_V6 = 1452;
 
-  /// Joining that is refused so often in a row is given up: the device has no checksum offload.
+  /// GSO is disabled after this many consecutive failures, which indicate a device without checksum
+  /// offload.
   private static final int REFUSALS = 8;
 
   private final Staging staging;
   private final TrafficCounters counters;
 
-  /// Messages carry no address, so that the family does not matter.
+  /// The address family is irrelevant, because the messages carry no address.
   private final SendBatch batch = new SendBatch(Arena.ofAuto(), BATCH, AddressFamily.INET);
 
   private final int[] slots = new int[BATCH];
@@ -44,9 +45,9 @@ final class ConnectedSender {
     this.counters = counters;
   }
 
-  /// Sends the chain of `socket`, all of it.
+  /// Sends all staged datagrams of `socket`.
   ///
-  /// @return datagrams that the kernel took
+  /// @return the number that the kernel accepted
   int send(ConnectedSocket socket) {
     int sent = 0;
     int slot = socket.head;
@@ -65,7 +66,7 @@ final class ConnectedSender {
     return sent;
   }
 
-  /// Counts a chain as lost with its socket.
+  /// Counts a list of staged datagrams as dropped because their socket is closed.
   void drop(int first) {
     for (int slot = first; slot != Staging.NONE; slot = staging.next(slot)) {
       counters.dropped(DropReason.PORT_CLOSED, 1);
@@ -89,7 +90,7 @@ final class ConnectedSender {
       }
       int errno = -taken;
       if (pending(errno) && failures++ == 0) {
-        // Of an earlier datagram, and cleared by this report; those in hand go out all the same.
+        // A pending error from an earlier datagram. It is cleared now, so retry.
         socket.handler().failed(socket, errno);
       } else if (joined[0] > 1 && !full(errno)) {
         refusals += BatchSender.isOfJoining(errno) ? 1 : 0;
@@ -153,7 +154,7 @@ final class ConnectedSender {
     return from + count;
   }
 
-  /// Whether the kernel may be speaking of something sent earlier (the socket's pending error).
+  /// Returns whether the error may be the socket's pending error, caused by an earlier datagram.
   private static boolean pending(int errno) {
     return switch (errno) {
       case Errno.ECONNREFUSED, Errno.EHOSTUNREACH, Errno.ENETUNREACH -> true;

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import org.vexor.linux.socket.UdpSocket;
 import org.vexor.packet.Endpoint;
 
-/// One UDP socket that sends to and hears one peer. Owned by the engine's thread; its counts may be
-/// read on any, and are then as of a moment ago.
+/// A UDP socket that is connected to one peer. It belongs to the engine's thread; other threads may
+/// read its counters, and may see stale values.
 public final class ConnectedSocket implements AutoCloseable {
   private final ConnectedSockets all;
   private final UdpSocket socket;
@@ -20,12 +20,12 @@ public final class ConnectedSocket implements AutoCloseable {
   private long sent;
   private long sentBytes;
 
-  /// Its datagrams in the staging area: the first and the last one, or [Staging#NONE].
+  /// The first and last of its staged datagrams, or [Staging#NONE].
   int head = Staging.NONE;
 
   int tail = Staging.NONE;
 
-  /// Datagrams in the last message that was received, as the kernel joins neighbours.
+  /// The number of datagrams in the last received GRO message.
   int joined = 1;
 
   ConnectedSocket(
@@ -43,7 +43,7 @@ public final class ConnectedSocket implements AutoCloseable {
     this.index = index;
   }
 
-  /// Where the peer sees it, unless a NAT is between.
+  /// Returns the local address.
   public Endpoint local() {
     return local;
   }
@@ -52,14 +52,14 @@ public final class ConnectedSocket implements AutoCloseable {
     return peer;
   }
 
-  /// Copies a datagram to be sent with the next flush.
+  /// Copies a datagram for the next flush.
   ///
-  /// @return false when it is dropped at once, and counted: it is too long, or the socket is closed
+  /// @return false if the datagram is too large or the socket is closed
   public boolean send(ByteBuffer payload) {
     return !closed && all.stage(this, payload);
   }
 
-  /// Datagrams of the peer that were handed on.
+  /// Returns the number of datagrams delivered to the handler.
   public long received() {
     return received;
   }
@@ -68,7 +68,7 @@ public final class ConnectedSocket implements AutoCloseable {
     return receivedBytes;
   }
 
-  /// Datagrams that the kernel took.
+  /// Returns the number of datagrams that the kernel accepted.
   public long sent() {
     return sent;
   }
@@ -103,9 +103,9 @@ public final class ConnectedSocket implements AutoCloseable {
     sentBytes += bytes;
   }
 
-  /// How many datagrams the kernel dropped at this socket since the last call.
+  /// Returns the number of datagrams that the kernel dropped on this socket since the last call.
   ///
-  /// @param counter of SO_RXQ_OVFL; negative when it says nothing
+  /// @param counter the SO_RXQ_OVFL value, or negative if there is none
   int lost(long counter) {
     int more = (int) counter - lostBefore;
     if (counter < 0 || more <= 0) {
@@ -115,7 +115,7 @@ public final class ConnectedSocket implements AutoCloseable {
     return more;
   }
 
-  /// Gives the socket back; what is staged is dropped and counted. Calling it again does nothing.
+  /// Closes the socket, and counts its staged datagrams as dropped. Idempotent.
   @Override
   public void close() {
     if (!closed) {

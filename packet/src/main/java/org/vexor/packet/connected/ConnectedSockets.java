@@ -16,18 +16,18 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 import org.vexor.packet.TrafficCounters;
 
-/// The connected sockets of one engine. Owned by its thread; the counters may be read on any.
+/// The connected sockets of an engine. Not thread-safe, except for the counters.
 public final class ConnectedSockets implements AutoCloseable {
-  /// Bytes before each received payload that its taker may use for headers.
+  /// The number of bytes before each received payload that the handler may overwrite with headers.
   public static final int HEADROOM = 64;
 
-  /// Sockets served in a turn; those left are the first in the next one.
+  /// The maximum number of sockets per duty cycle. The rest come first in the next cycle.
   private static final int READY = 128;
 
-  /// No UDP payload is longer.
+  /// An upper bound on the size of a UDP payload.
   static final int MESSAGE_BYTES = 65_536;
 
-  /// What the system keeps of a peer's burst; as much as sysctl net.core.rmem_max allows.
+  /// Absorbs a peer's bursts. Capped by `net.core.rmem_max`.
   private static final int RECEIVE_BUFFER_BYTES = 1 << 20;
 
   private final EpollSet epoll = new EpollSet(READY);
@@ -42,13 +42,12 @@ public final class ConnectedSockets implements AutoCloseable {
   private final AtomicInteger open = new AtomicInteger();
   private boolean closed;
 
-  /// @throws KernelException when the kernel gives no epoll instance (too many open files)
+  /// @throws KernelException if an epoll instance cannot be created (too many open files)
   public ConnectedSockets() {}
 
-  /// Opens a socket to `peer`, from a port number that the kernel chooses.
+  /// Opens a socket on an ephemeral port and connects it to `peer`.
   ///
-  /// @throws PortException when there is no way to the peer, or no descriptor left; the message
-  ///   says so
+  /// @throws PortException if there is no route to the peer or no free file descriptor
   public ConnectedSocket open(Endpoint peer, PeerHandler handler) {
     if (closed) {
       throw new PortException("cannot open a socket to " + peer + ": the engine is closed");
@@ -81,30 +80,30 @@ public final class ConnectedSockets implements AutoCloseable {
         ipv4 ? SocketOption.IP_MTU_DISCOVER : SocketOption.IPV6_MTU_DISCOVER,
         SocketOption.PMTUDISC_DO);
     socket.set(SocketOption.SO_RXQ_OVFL, 1);
-    // Since Linux 5.0; without it datagrams come one by one.
+    // Since Linux 5.0. Without it, datagrams are received individually.
     int _ = socket.trySet(SocketOption.UDP_GRO, 1);
-    // Less is taken without a word when the limit is lower.
+    // The kernel silently caps the value at `net.core.rmem_max`.
     socket.set(SocketOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES);
     socket.connect(peer.high(), peer.low(), peer.port());
   }
 
-  /// Open sockets. Any thread.
+  /// Returns the number of open sockets. Thread-safe.
   public int open() {
     return open.get();
   }
 
-  /// The sum over all sockets that were ever open. Any thread.
+  /// Returns the totals of all sockets, including closed ones. Thread-safe.
   public TrafficCounters counters() {
     return counters;
   }
 
-  /// The memory that every received payload lies in, as its positions count; the same for the life
-  /// of these sockets.
+  /// Returns a view of the memory that holds every received payload, with the same indexes as the
+  /// payload buffers. The memory never changes.
   public ByteBuffer memory() {
     return receiver.memory();
   }
 
-  /// Ready when a socket is, for those who sleep.
+  /// Returns a descriptor that is readable when any socket is.
   FileDescriptor file() {
     return epoll.file();
   }
@@ -129,15 +128,15 @@ public final class ConnectedSockets implements AutoCloseable {
     return true;
   }
 
-  /// Sends all that is staged.
+  /// Sends all staged datagrams.
   ///
-  /// @return datagrams that the kernel took
+  /// @return the number that the kernel accepted
   public int flush() {
     if (staging.isEmpty()) {
       return 0;
     }
     int sent = 0;
-    // A handler that is told of a failure may send, to sockets further down the list, too.
+    // Indexed, because a handler that is notified of a failure may send, which appends to the list.
     for (int i = 0; i < waiting.size(); i++) {
       sent += sender.send(waiting.get(i));
     }
@@ -146,9 +145,9 @@ public final class ConnectedSockets implements AutoCloseable {
     return sent;
   }
 
-  /// Receives from the sockets that are ready, each until it has no more or has had its turn.
+  /// Receives from each ready socket, up to a limit per socket.
   ///
-  /// @return datagrams received
+  /// @return the number of datagrams received
   public int receive() {
     if (open.getPlain() == 0) {
       return 0;

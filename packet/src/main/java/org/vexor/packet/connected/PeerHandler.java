@@ -2,21 +2,21 @@ package org.vexor.packet.connected;
 
 import java.nio.ByteBuffer;
 
-/// What becomes of the datagrams of one connected socket. Called on the engine's thread, from
-/// within `doWork` or `flush`; it may send on and close any socket.
+/// Receives the datagrams and errors of a connected socket. It is called on the engine's thread,
+/// from `doWork` or `flush`, and may send on or close any socket.
 public interface PeerHandler {
-  /// Takes one datagram of the peer.
+  /// Handles a datagram.
   ///
-  /// @param payload from position to limit; lent until this returns, the same object each time. The
+  /// @param payload a reused buffer, valid until this method returns. The
   ///   [ConnectedSockets#HEADROOM] bytes before its position may be overwritten
   void received(ConnectedSocket socket, ByteBuffer payload);
 
-  /// As many as were there at once have been received.
+  /// Called after the last datagram of a batch.
   default void batchEnd(ConnectedSocket socket) {}
 
-  /// The kernel says that what was sent earlier did not arrive: ECONNREFUSED when no such port is
-  /// open there, EHOSTUNREACH and others when there is no way.
+  /// Called when the kernel reports that an earlier datagram was not delivered: ECONNREFUSED for a
+  /// closed port, EHOSTUNREACH or similar for a missing route.
   ///
-  /// @param errno as in [org.vexor.linux.Errno]
+  /// @param errno a constant of [org.vexor.linux.Errno]
   void failed(ConnectedSocket socket, int errno);
 }

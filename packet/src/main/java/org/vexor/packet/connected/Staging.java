@@ -4,15 +4,15 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 
-/// Datagrams of all sockets of an engine on their way out, chained socket by socket; emptied as a
-/// whole.
+/// The outgoing datagrams of all connected sockets of an engine, with a linked list per socket. It
+/// is cleared as a whole after each flush.
 final class Staging {
   static final int NONE = -1;
 
-  /// More than what a turn of the engine receives.
+  /// More than the engine receives in one duty cycle.
   private static final int SLOTS = 1024;
 
-  /// A turn's full-sized datagrams, or sixteen of the longest.
+  /// Fits one duty cycle of MTU-sized datagrams, or 32 of the maximum size.
   private static final int AREA_BYTES = 2 << 20;
 
   private static final int LINE_BYTES = 64;
@@ -29,7 +29,7 @@ final class Staging {
     return slots < SLOTS && used + length <= AREA_BYTES;
   }
 
-  /// Copies one in, behind the socket's others.
+  /// Copies a datagram and appends it to the socket's list.
   void add(ConnectedSocket socket, ByteBuffer payload) {
     int length = payload.remaining();
     int slot = slots++;

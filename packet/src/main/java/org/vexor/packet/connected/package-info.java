@@ -1,25 +1,20 @@
-/// Thousands of UDP sockets, each connected to a peer of its own, on the thread of one engine: what
-/// a relay needs towards the hosts that it relays to.
+/// Thousands of connected UDP sockets on one engine's thread, as a relay needs for its targets.
+/// Linux only. Start with [ConnectedEngine] and [ConnectedSockets].
 ///
 /// ```
-///                         ┌ ports: the engine beneath (io_uring, recvmmsg)
+///                         ┌ ports: the delegate engine (io_uring, recvmmsg)
 /// ConnectedEngine.doWork ─┤
-///                         └ ConnectedSockets ─epoll─▶ ready sockets ─recvmmsg─▶ PeerHandler.received
-///                                  ▲             (neighbours joined, UDP_GRO)    PeerHandler.batchEnd
-///   ConnectedSocket.send ──copy──▶ staging ─flush─▶ sendmmsg (neighbours joined, UDP_SEGMENT)
+///                         └ ConnectedSockets ─epoll─▶ ready sockets ─recvmmsg (GRO)─▶ PeerHandler
+///
+///   ConnectedSocket.send ──copy──▶ staging ─flush─▶ sendmmsg (GSO)
 /// ```
 ///
-/// Built around a [ConnectedEngine], AF_XDP serves the ports and leaves the connected sockets to
-/// the kernel.
+/// A [org.vexor.packet.PacketPort] has its own buffers and is polled in every duty cycle, which
+/// suits a few ports. These sockets share their buffers, so an idle one costs only kernel memory.
+/// They always use the kernel's stack, even if AF_XDP serves the engine's ports.
 ///
-/// A port of [org.vexor.packet.PacketPort] has buffers of its own and is asked in each turn, which
-/// is right for a few; here all sockets share the buffers, and an idle one costs nothing but the
-/// kernel's memory.
-///
-/// Invariants: every datagram handed to [ConnectedSocket#send] is sent, or dropped under a named
-/// reason, before `flush` returns; a socket that the peer's host refused, or that has no way to it,
-/// says so once for each report of the kernel; IPv4 and IPv6 packets are not fragmented (DF). Entry
-/// types: [ConnectedEngine], [ConnectedSockets]. Linux only.
+/// Every staged datagram is sent or counted as dropped before `flush` returns. Each socket error is
+/// reported once. Datagrams are never fragmented (DF).
 @NullMarked
 package org.vexor.packet.connected;
 

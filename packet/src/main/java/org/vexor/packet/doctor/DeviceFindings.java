@@ -15,15 +15,15 @@ import org.vexor.packet.probe.DeviceProbe;
 import org.vexor.packet.probe.Probe;
 import org.vexor.packet.xdp.device.DriverPolicy;
 
-/// One interface: link, driver, program, MTU, queues, offloads.
+/// Checks an interface: link state, driver, XDP program, MTU, queues and offloads.
 final class DeviceFindings {
   private final DeviceFacts device;
   private final String name;
   private final DeviceProbe probe;
   private final CpuTopology topology;
 
-  /// @param root how this user runs a command as root
-  /// @param topology the host's processors
+  /// @param root how to run a command as root
+  /// @param topology the host's CPUs
   DeviceFindings(DeviceFacts device, AsRoot root, CpuTopology topology) {
     this.device = device;
     name = device.link().name();

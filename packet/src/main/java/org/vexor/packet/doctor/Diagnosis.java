@@ -6,11 +6,10 @@ import org.vexor.packet.Backend;
 import org.vexor.packet.probe.Surroundings;
 import org.vexor.packet.select.Prospect;
 
-/// What a [Doctor] found.
+/// The result of [Doctor#examine].
 ///
-/// @param findings of the process and the host first, then of each interface
-/// @param prospects what opening an engine would find now, best first; the first open one is what
-///   would be used
+/// @param findings those about the process and the host, then those about each interface
+/// @param prospects the availability of each backend, in order of preference
 public record Diagnosis(
     Surroundings surroundings, List<Finding> findings, List<Prospect> prospects) {
   public Diagnosis {
@@ -18,7 +17,7 @@ public record Diagnosis(
     prospects = List.copyOf(prospects);
   }
 
-  /// What would be used now.
+  /// Returns the backend that would be selected now.
   public Optional<Prospect.Open> choice() {
     return prospects.stream()
         .filter(Prospect.Open.class::isInstance)
@@ -26,7 +25,7 @@ public record Diagnosis(
         .findFirst();
   }
 
-  /// Whether nothing better could be had: AF_XDP would be used.
+  /// Returns whether AF_XDP, the fastest backend, would be selected.
   public boolean isBest() {
     return choice().map(open -> open.backend() == Backend.AF_XDP).orElse(false);
   }

@@ -17,8 +17,8 @@ import org.vexor.packet.select.Selection;
 import org.vexor.packet.xdp.MemoryPlan;
 import org.vexor.packet.xdp.XdpOptions;
 
-/// Examines process, host and interfaces in the network namespace of the calling thread. Changes
-/// nothing; takes some tens of milliseconds. Linux only.
+/// Checks the process, the host and the interfaces of the calling thread's network namespace. It
+/// changes nothing, and takes tens of milliseconds. Linux only.
 public final class Doctor {
   private final Surroundings here;
 
@@ -26,10 +26,10 @@ public final class Doctor {
     this.here = here;
   }
 
-  /// Examines everything that bears on `selection`.
+  /// Checks everything that affects backend selection.
   ///
-  /// @param selection what a program would ask for; the interface that it names is examined, or all
-  ///   but the loopback when it names none
+  /// @param selection the selection criteria. If they name no interface, all but the loopback are
+  ///   checked
   public Diagnosis examine(Selection selection) {
     List<Finding> findings = new ArrayList<>();
     PrivilegeFindings privileges = new PrivilegeFindings(here);
@@ -44,10 +44,10 @@ public final class Doctor {
     return new Diagnosis(here, findings, PacketEngines.prospects(selection));
   }
 
-  /// Examines what bears on another validator's use of AF_XDP.
+  /// Checks the host for another validator's use of AF_XDP.
   ///
-  /// @param selection tells the interface, as for our own
-  /// @param program its program file, where it is not found in PATH
+  /// @param selection names the interface, if any
+  /// @param program the validator's executable, if it is not in PATH
   public List<Finding> examineFor(
       Validator validator, Selection selection, Optional<Path> program) {
     List<Finding> findings = new ArrayList<>();
@@ -60,7 +60,7 @@ public final class Doctor {
     return findings;
   }
 
-  /// The interface that is named, or else all that are up and of hardware or stand for some.
+  /// Returns the named interface, or else all non-loopback interfaces that are up.
   private static List<Link> examined(Selection selection) {
     try (NetworkReader reader = NetworkReader.open()) {
       Optional<String> named = selection.networkInterface();
@@ -71,7 +71,7 @@ public final class Doctor {
     }
   }
 
-  /// Packet memory of an engine on an interface with one queue.
+  /// Returns the UMEM size for an interface with one queue.
   private static long oneQueue(Selection selection) {
     XdpOptions options = XdpOptions.on(selection.networkInterface().orElse(""));
     return MemoryPlan.of(options, selection.engine()).lockedBytes(1);

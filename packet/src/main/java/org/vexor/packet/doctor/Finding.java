@@ -3,14 +3,13 @@ package org.vexor.packet.doctor;
 import java.util.List;
 import java.util.Optional;
 
-/// One thing that was looked at: fact, meaning, remedies.
+/// The result of one check.
 ///
-/// @param topic its stable name, as "io_uring_disabled"; one of a kind for each subject
-/// @param subject what it is about, such as an interface; empty when it is about the host or this
-///   process, or about all
-/// @param fact what is, with values
-/// @param meaning what follows from it
-/// @param remedies alternatives, best first; none when nothing is to mend
+/// @param topic a stable identifier such as `io_uring_disabled`, unique per subject
+/// @param subject the interface or other object concerned; empty for the host or the process
+/// @param fact the observation, with its values
+/// @param meaning its consequence
+/// @param remedies alternative fixes, best first; may be empty
 public record Finding(
     String topic,
     Optional<String> subject,
@@ -22,13 +21,13 @@ public record Finding(
     remedies = List.copyOf(remedies);
   }
 
-  /// About the host or this process.
+  /// Creates a finding about the host or the process.
   public static Finding of(
       String topic, State state, String fact, String meaning, Remedy... remedies) {
     return new Finding(topic, Optional.empty(), state, fact, meaning, List.of(remedies));
   }
 
-  /// About an interface, or another subject.
+  /// Creates a finding about an interface or another subject.
   public static Finding on(
       String subject, String topic, State state, String fact, String meaning, Remedy... remedies) {
     return new Finding(topic, Optional.of(subject), state, fact, meaning, List.of(remedies));

@@ -3,7 +3,7 @@ package org.vexor.packet.doctor;
 import java.util.List;
 import java.util.Optional;
 
-/// What the host's firewall has to do with a port.
+/// Checks for firewall rules on a port, which AF_XDP would bypass.
 final class FirewallFindings {
   private static final String TOPIC = "firewall";
   private static final String PAST = "AF_XDP bypasses the firewall: XDP runs before netfilter";

@@ -11,12 +11,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The rules of the host's firewall, as far as they speak of UDP ports. The kernel asks them for
-/// what its sockets receive, and not for what a port on AF_XDP does: XDP comes before netfilter.
+/// The host's firewall rules, searchable by UDP port. They apply to kernel sockets but not to
+/// AF_XDP, because XDP runs before netfilter.
 ///
-/// @param text what `nft list ruleset` or `iptables-save` prints
+/// @param text the output of `nft list ruleset` or `iptables-save`
 public record FirewallRules(String text) {
-  /// Who reads the rules of nftables sees those of today's iptables too.
+  /// `nft` comes first, because it also lists the rules of iptables-nft.
   private static final List<List<String>> TOOLS =
       List.of(List.of("nft", "list", "ruleset"), List.of("iptables-save"));
 
@@ -31,8 +31,8 @@ public record FirewallRules(String text) {
   private static final Pattern REFUSAL = Pattern.compile("\\b(drop|reject|DROP|REJECT)\\b");
   private static final Pattern RANGE = Pattern.compile("(\\d+)(?:\\s*[-:]\\s*(\\d+))?");
 
-  /// Reads those of the network namespace of this process; empty without the tool or the right to
-  /// (CAP_NET_ADMIN). Takes some milliseconds.
+  /// Reads the rules of this process's network namespace, which takes a few milliseconds. Returns
+  /// empty if no tool is installed or the process lacks CAP_NET_ADMIN.
   public static Optional<FirewallRules> read() {
     for (List<String> tool : TOOLS) {
       for (String folder : FOLDERS) {
@@ -49,7 +49,7 @@ public record FirewallRules(String text) {
 
   private static Optional<String> output(List<String> command) {
     try {
-      // To a file, so that neither side waits for the other.
+      // Redirects to a file, so that a full pipe cannot block the child.
       Path file = Files.createTempFile("vexor-rules", ".txt");
       try {
         Process process =
@@ -76,12 +76,12 @@ public record FirewallRules(String text) {
     }
   }
 
-  /// Rules that name a UDP port, one a line as the tool prints them.
+  /// Returns the rules that match a UDP destination port, as the tool prints them.
   public List<String> naming(int port) {
     return text.lines().map(String::strip).filter(line -> names(line, port)).toList();
   }
 
-  /// Those of them that keep datagrams away.
+  /// Returns the rules that drop or reject datagrams to a UDP port.
   public List<String> refusing(int port) {
     return naming(port).stream().filter(line -> REFUSAL.matcher(line).find()).toList();
   }

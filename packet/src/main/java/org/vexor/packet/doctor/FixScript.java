@@ -2,9 +2,9 @@ package org.vexor.packet.doctor;
 
 import java.util.Optional;
 
-/// The remedies of a [Diagnosis] as a script of POSIX sh for root: each under its finding, each
-/// with the line that takes it back. Running it twice does no more than once. Commands that may
-/// interrupt traffic are in it as comments.
+/// Generates a POSIX shell script, to be run as root, from the fixes of a [Diagnosis]. Each command
+/// is preceded by its finding and its undo command. The script is idempotent. Commands that may
+/// interrupt traffic are commented out.
 public final class FixScript {
   private static final String HEAD =
       """
@@ -22,7 +22,7 @@ public final class FixScript {
 
   private FixScript() {}
 
-  /// Writes it.
+  /// Returns the script.
   public static String of(Diagnosis diagnosis) {
     StringBuilder script = new StringBuilder(HEAD);
     diagnosis.findings().stream()
@@ -57,7 +57,8 @@ public final class FixScript {
     script.append("{ ").append(remedy.text()).append("; } || failed=1\n");
   }
 
-  /// What others named, an interface say, must not end the comment.
+  /// Collapses whitespace, so that external text such as an interface name cannot break out of a
+  /// comment.
   private static String comment(String text) {
     return text.replaceAll("\\s+", " ");
   }

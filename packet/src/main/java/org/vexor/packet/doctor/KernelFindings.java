@@ -14,13 +14,13 @@ import org.vexor.packet.probe.Cause;
 import org.vexor.packet.probe.Probe;
 import org.vexor.packet.probe.Surroundings;
 
-/// What the kernel can and allows: version, AF_XDP, BPF, io_uring, seccomp, settings.
+/// Checks the kernel: version, AF_XDP, BPF, io_uring, seccomp and sysctls.
 final class KernelFindings {
-  /// AF_XDP sockets of several queues that share their packet memory. The bpf_link of XDP, without
-  /// which a killed process would leave its program behind, came one release before.
+  /// The first version in which sockets on different queues can share a UMEM. XDP bpf_link, which
+  /// detaches the program when the process dies, came in 5.9.
   private static final int[] SHARED_MEMORY = {5, 10};
 
-  /// Multishot recvmsg.
+  /// The first version with multishot recvmsg.
   private static final int[] MULTISHOT = {6, 0};
 
   /// What the TVU requests for its socket.
@@ -56,7 +56,7 @@ final class KernelFindings {
     return findings;
   }
 
-  /// What other users of AF_XDP depend on as well.
+  /// Returns the checks that also apply to other users of AF_XDP.
   List<Finding> forOthers() {
     return List.of(version(), lockdown(), jit());
   }
@@ -267,7 +267,7 @@ final class KernelFindings {
     };
   }
 
-  /// A setting until the next boot; the note says how to keep it.
+  /// Returns a fix that sets a sysctl until the next reboot, with a note on how to persist it.
   private static Remedy setting(String name, String wanted, String now) {
     return Remedy.command("sysctl -w " + name + "=" + wanted, "sysctl -w " + name + "=" + now)
         .withNote(

@@ -10,7 +10,7 @@ import org.vexor.linux.process.ResourceLimit;
 import org.vexor.packet.probe.Privileges;
 import org.vexor.packet.probe.Surroundings;
 
-/// Memory and processors.
+/// Checks locked memory, huge pages and CPUs.
 final class MemoryFindings {
   private static final int HUGE_PAGE_BYTES = 1 << 21;
 
@@ -19,8 +19,8 @@ final class MemoryFindings {
   private final long wantedBytes;
   private final List<Remedy> capabilityRemedies;
 
-  /// @param wantedBytes packet memory of an AF_XDP engine
-  /// @param capabilityRemedies how to have CAP_IPC_LOCK
+  /// @param umemBytes the UMEM size of an AF_XDP engine
+  /// @param capabilityRemedies the fixes that grant CAP_IPC_LOCK
   MemoryFindings(Surroundings here, long wantedBytes, List<Remedy> capabilityRemedies) {
     this.here = here;
     privileges = here.privileges();
@@ -50,7 +50,7 @@ final class MemoryFindings {
     if (privileges.mayRaiseTo(wantedBytes)) {
       ways.add(Remedy.inShell("ulimit -l " + wantedBytes / 1024));
     }
-    // With other capabilities missing as well, the remedy for those brings this one along.
+    // If other capabilities are missing too, their fix also grants CAP_IPC_LOCK.
     if (!here.capabilities().outOfReach().isEmpty()) {
       ways.add(Remedy.advice("--ulimit memlock=-1 (docker), or 'prlimit --memlock' in its shell"));
     } else if (privileges.missingForXdp().isEmpty()) {

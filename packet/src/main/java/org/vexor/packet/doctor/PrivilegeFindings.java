@@ -15,7 +15,7 @@ import org.vexor.packet.probe.JavaLauncher;
 import org.vexor.packet.probe.Privileges;
 import org.vexor.packet.probe.Surroundings;
 
-/// What this process may do: capabilities, the java program that could give them, containers.
+/// Checks the process's capabilities, file capabilities on `java`, and container restrictions.
 final class PrivilegeFindings {
   private final Surroundings here;
   private final Privileges privileges;
@@ -83,7 +83,8 @@ final class PrivilegeFindings {
         remedies());
   }
 
-  /// Ways to have what is missing, the one first that lets the same command work.
+  /// Returns the ways to obtain the missing capabilities, starting with the one that needs no
+  /// change to the command line.
   List<Remedy> remedies() {
     List<Remedy> ways = new ArrayList<>();
     remedy
@@ -111,7 +112,7 @@ final class PrivilegeFindings {
     return ways;
   }
 
-  /// The effective group, third of "Gid: real effective saved files".
+  /// Returns the effective GID, the third field of `Gid: real effective saved fs`.
   private static long gid(HostFiles files) {
     return files
         .read("proc/self/status")

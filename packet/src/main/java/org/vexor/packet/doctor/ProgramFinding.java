@@ -11,7 +11,7 @@ import org.vexor.linux.KernelException;
 import org.vexor.linux.process.Capability;
 import org.vexor.linux.process.FileCapabilities;
 
-/// Whether a validator's program file gives the capabilities that its use of AF_XDP takes.
+/// Checks that a validator's executable has the file capabilities that it needs for AF_XDP.
 final class ProgramFinding {
   private static final String TOPIC = "program";
 
@@ -21,7 +21,7 @@ final class ProgramFinding {
     this.validator = validator;
   }
 
-  /// @param named where it is; else it is looked for in PATH
+  /// @param executable its path; if empty, PATH is searched
   Finding of(Optional<Path> named) {
     Optional<Path> found = named.filter(Files::isRegularFile).or(this::inPath);
     if (found.isEmpty()) {

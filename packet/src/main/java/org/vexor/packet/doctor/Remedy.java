@@ -3,24 +3,23 @@ package org.vexor.packet.doctor;
 import java.util.Optional;
 import org.vexor.packet.probe.AsRoot;
 
-/// One way to mend a finding. Several of one finding are alternatives, best first.
+/// A fix for a [Finding].
 ///
-/// @param kind what to do with the text
-/// @param text a line of sh, or words
-/// @param asRoot whether root must run it
-/// @param undo the line of sh that takes it back; empty when there is nothing to take back
-/// @param disturbs whether it may interrupt traffic for a moment, or change what others see of the
-///   host
-/// @param note what to know before; empty for nothing
+/// @param kind how to use the text
+/// @param text a shell command, or advice
+/// @param asRoot whether it must be run as root
+/// @param undo the shell command that reverts it, if any
+/// @param disturbs whether it may interrupt traffic or affect other hosts or services
+/// @param note a caveat, or empty
 public record Remedy(
     Kind kind, String text, boolean asRoot, Optional<String> undo, boolean disturbs, String note) {
-  /// What a remedy is.
+  /// The kind of fix.
   public enum Kind {
-    /// Run once; it lasts.
+    /// A command to run once.
     COMMAND("command"),
-    /// Put in front of the command that starts the program, each time.
+    /// A prefix for the command that starts the program.
     PREFIX("prefix"),
-    /// Something that no command line does.
+    /// Advice that cannot be expressed as a command.
     ADVICE("advice");
 
     private final String word;
@@ -29,18 +28,18 @@ public record Remedy(
       this.word = word;
     }
 
-    /// The word for it in JSON.
+    /// Returns the name used in JSON.
     public String word() {
       return word;
     }
   }
 
-  /// A command for root that can be taken back.
+  /// Returns a reversible command for root.
   static Remedy command(String text, String undo) {
     return new Remedy(Kind.COMMAND, text, true, Optional.of(undo), false, "");
   }
 
-  /// A command that the user runs in the shell that will start the program.
+  /// Returns a command to run in the shell that starts the program.
   static Remedy inShell(String text) {
     return new Remedy(
         Kind.COMMAND, text, false, Optional.empty(), false, "in the shell that starts the program");
@@ -50,7 +49,7 @@ public record Remedy(
     return new Remedy(Kind.PREFIX, text, asRoot, Optional.empty(), false, "");
   }
 
-  /// Words for a human.
+  /// Returns a fix that is advice rather than a command.
   public static Remedy advice(String text) {
     return new Remedy(Kind.ADVICE, text, false, Optional.empty(), false, "");
   }
@@ -63,7 +62,8 @@ public record Remedy(
     return new Remedy(kind, text, asRoot, undo, true, words);
   }
 
-  /// What this user pastes; in a prefix, COMMAND stands for the command that starts the program.
+  /// Returns the command line for this user to paste. In a prefix, `COMMAND` stands for the command
+  /// that starts the program.
   public String paste(AsRoot root) {
     String line = kind == Kind.PREFIX ? text + " COMMAND" : text;
     return asRoot ? root.line(line) : line;

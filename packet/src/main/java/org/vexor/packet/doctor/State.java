@@ -2,18 +2,18 @@ package org.vexor.packet.doctor;
 
 import java.util.Locale;
 
-/// How a finding bears on the best that could be had: the best backend, or the best way to a proxy.
+/// The severity of a [Finding].
 public enum State {
-  /// As it should be, or without influence.
+  /// As expected, or irrelevant.
   OK,
-  /// It works, and could be faster or safer.
+  /// It works, but could be faster or safer.
   WARN,
-  /// It keeps something better from being used.
+  /// It prevents the use of a better backend or transport.
   PROBLEM,
-  /// It could not be found out.
+  /// The check could not be performed.
   UNKNOWN;
 
-  /// The word for it in text and JSON.
+  /// Returns the name used in text and JSON.
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -4,20 +4,20 @@ import java.util.List;
 import java.util.Locale;
 import org.vexor.linux.process.Capability;
 
-/// Another validator that uses AF_XDP, and what it asks of a host for that.
+/// Another validator that uses AF_XDP, with its requirements on the host.
 public enum Validator {
-  /// Sends turbine by it, since 3.0.9. A program is attached for zero-copy only, and in the driver
-  /// (crate agave-xdp, program.rs).
+  /// Transmits Turbine with AF_XDP since 3.0.9. It attaches an XDP program only for zero-copy, in
+  /// native mode (crate agave-xdp, program.rs).
   AGAVE,
-  /// Receives and sends all by it.
+  /// Uses AF_XDP for all traffic.
   FIREDANCER;
 
-  /// The word for it on a command line.
+  /// Returns the name used on the command line.
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /// What its program file is called.
+  /// Returns the possible names of its executable.
   List<String> programs() {
     return switch (this) {
       case AGAVE -> List.of("agave-validator");
@@ -25,17 +25,17 @@ public enum Validator {
     };
   }
 
-  /// What that file must give to who runs it without being root.
+  /// Returns the file capabilities that its executable needs when it is not run as root.
   List<Capability> capabilities() {
     return switch (this) {
-      // Those of agave-validator's own check (commands/run/capabilities.rs).
+      // From agave-validator's own check (commands/run/capabilities.rs).
       case AGAVE ->
           List.of(
               Capability.CAP_NET_RAW,
               Capability.CAP_NET_ADMIN,
               Capability.CAP_BPF,
               Capability.CAP_PERFMON);
-      // Root starts it, and it gives its rights away.
+      // It starts as root and drops its privileges.
       case FIREDANCER -> List.of();
     };
   }

@@ -8,9 +8,9 @@ import org.vexor.linux.ethtool.Channels;
 import org.vexor.packet.probe.DeviceFacts;
 import org.vexor.packet.xdp.device.DriverPolicy;
 
-/// One interface, as another validator's AF_XDP would find it.
+/// Checks an interface for another validator's use of AF_XDP.
 final class ValidatorFindings {
-  /// Whose zero-copy mode Agave's own pages or users warn of.
+  /// Drivers whose zero-copy mode is unreliable, according to Agave's documentation or users.
   private static final Set<String> WITHOUT_ZERO_COPY = Set.of("bnxt_en");
 
   private final Validator validator;
@@ -129,7 +129,8 @@ final class ValidatorFindings {
         Remedy.advice("stop their process, or move it to other queues (vexor: --queues)"));
   }
 
-  /// One for each of its net tiles, which 'fdctl configure init ethtool-channels' sees to.
+  /// Firedancer needs one channel per net tile, which `fdctl configure init ethtool-channels` sets
+  /// up.
   private Finding channels() {
     int queues = device.receiveQueues();
     boolean settable =

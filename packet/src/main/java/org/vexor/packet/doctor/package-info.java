@@ -1,20 +1,15 @@
-/// What stands between this process and the best backend: facts, what they mean, and what mends
-/// them, word for word.
+/// Diagnoses why the fastest backend is unavailable, and suggests fixes. Start with [Doctor].
 ///
 /// ```
-///  Surroundings, KernelFindings' probes ─▶ PrivilegeFindings, KernelFindings, MemoryFindings ─┐
-///  Link, DeviceFacts of each interface ──▶ DeviceFindings ────────────────────────────────────┼─▶ Diagnosis
-///  PacketEngines.prospects(Selection) ───────────────────────── what would be chosen now ─────┘      │
-///                                                                            text, JSON, FixScript ◀─┘
+///  Surroundings, probes ──▶ PrivilegeFindings, KernelFindings, MemoryFindings ─┐
+///  DeviceFacts ───────────▶ DeviceFindings ────────────────────────────────────┼─▶ Diagnosis ─▶ text, JSON,
+///  PacketEngines.prospects(Selection) ─────────────────────────────────────────┘                FixScript
 /// ```
 ///
-/// [FirewallRules] are those that ports on AF_XDP pass by. For a [Validator] of another make the
-/// same facts are judged by what that one asks of a host (`ValidatorFindings`).
+/// It can also check the host against the requirements of another [Validator].
 ///
-/// Invariants: nothing is changed; everything works without any privilege; what may not be looked
-/// at is [State#UNKNOWN]; the choice is the one that opening an engine makes, from the same code.
-/// Entry type: [Doctor]. Depends on `linux` and the packages `probe`, `select` and `xdp` (how much
-/// memory it wants).
+/// The checks change nothing and need no privileges; one that is not permitted yields
+/// [State#UNKNOWN]. The predicted backend comes from the same code that opens an engine.
 @NullMarked
 package org.vexor.packet.doctor;
 

@@ -1,21 +1,22 @@
 package org.vexor.packet.frame;
 
-/// At which of the host's addresses recent peers asked a port that is bound to all of them, so that
-/// answers leave from there.
+/// Remembers the local address that each recent peer of a wildcard port sent to, so that replies
+/// use it as their source address.
 ///
-/// A table of fixed size: of two peers on one place the later one is known. Owner thread only;
-/// allocates nothing after construction.
+/// It is a fixed-size, direct-mapped cache: on a collision, the later peer wins. Not thread-safe,
+/// and does not allocate after construction.
 public final class AskedAddresses {
-  /// For ports that are bound to one address: remembers nothing.
+  /// An instance that remembers nothing, for ports that are bound to a specific address.
   public static final AskedAddresses NONE = new AskedAddresses(0);
 
-  /// [#find]: that peer did not ask lately.
+  /// Returned by [#find] if the peer is not in the cache.
   public static final int UNKNOWN = -1;
 
-  /// Peers of a busy server between a question and its answer, many times over.
+  /// Many times the number of peers that a busy server sees between a request and its reply.
   private static final int PLACE_BITS = 12;
 
-  /// Peer, upper and lower half of the address: of one cache line.
+  /// The peer's hash and the two halves of the address, padded so that an entry fits one cache
+  /// line.
   private static final int WORDS = 4;
 
   private final long[] places;
@@ -24,12 +25,12 @@ public final class AskedAddresses {
     places = new long[WORDS * count];
   }
 
-  /// An empty one.
+  /// Creates an empty cache.
   public static AskedAddresses create() {
     return new AskedAddresses(1 << PLACE_BITS);
   }
 
-  /// A peer asked at an address of this host.
+  /// Records that a peer sent a datagram to the local address `high`, `low`.
   public void note(long peerHigh, long peerLow, int peerPort, long high, long low) {
     if (places.length == 0) {
       return;
@@ -43,7 +44,7 @@ public final class AskedAddresses {
     }
   }
 
-  /// Where it is written at which address a peer asked: for [#high] and [#low]; or [#UNKNOWN].
+  /// Returns a peer's entry, for [#high] and [#low], or [#UNKNOWN].
   public int find(long peerHigh, long peerLow, int peerPort) {
     if (places.length == 0) {
       return UNKNOWN;
@@ -61,7 +62,7 @@ public final class AskedAddresses {
     return places[place + 2];
   }
 
-  /// One number for an address and a port, never 0: two peers share it once in 2^64.
+  /// Returns a non-zero hash of an address and port. Collisions are negligible at 63 bits.
   private static long peer(long high, long low, int port) {
     long hash = (low ^ (long) port << 40) * 0x9E37_79B9_7F4A_7C15L;
     return (hash ^ hash >>> 32 ^ high) * 0xC2B2_AE3D_27D4_EB4FL | 1;

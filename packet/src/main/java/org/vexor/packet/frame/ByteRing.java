@@ -8,14 +8,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// Messages of any length through one piece of memory: many threads put them in, one takes them
-/// out, nobody allocates, and nobody waits but the reader, if it wants to.
+/// A lock-free, multi-producer, single-consumer ring buffer of variable-length messages.
 ///
-/// A message begins at a multiple of 8 with its length, which is written last: 0 says that it is
-/// being written, and a negative one covers the bytes left at the end, where no message fits. So
-/// memory that was read is wiped before its place is given back.
+/// Each message starts at a multiple of 8 with its length, which is written last. A length of 0
+/// means that the message is not committed yet, and a negative one marks padding at the end of the
+/// buffer. The consumer therefore zeroes what it has read before releasing it.
 public final class ByteRing {
-  /// [#claim]: no room now.
+  /// Returned by [#claim] if there is no space.
   public static final int FULL = -1;
 
   private static final int HEADER_BYTES = 8;
@@ -30,30 +29,30 @@ public final class ByteRing {
   private volatile boolean woken;
   private volatile @Nullable Thread sleeper;
 
-  /// Takes messages out of the ring, on the one thread that reads.
+  /// Receives messages on the consumer's thread.
   @FunctionalInterface
   public interface Reader {
-    /// Takes one.
+    /// Handles a message, which is valid until this method returns.
     ///
-    /// @param at what [#claim] gave: where it begins in [#memory], good until this returns
+    /// @param at its offset in [#memory], as returned by [#claim]
     void message(int at, int length);
   }
 
-  /// @param bytes a power of two; one message has at most an eighth of it
+  /// @param bytes the capacity, a power of two. A message can use at most an eighth of it
   public ByteRing(int bytes) {
     memory = Arena.ofAuto().allocate(bytes, Long.BYTES);
     capacity = bytes;
     mask = bytes - 1;
   }
 
-  /// Where messages are written and read.
+  /// Returns the memory that holds the messages.
   public MemorySegment memory() {
     return memory;
   }
 
-  /// Makes room for a message, which [#commit] must follow. Any thread.
+  /// Reserves space for a message. The caller must then call [#commit]. Thread-safe.
   ///
-  /// @return where it begins, or [#FULL], also for one that is too long for this ring
+  /// @return the offset in [#memory], or [#FULL] if there is no space or the message is too large
   public int claim(int length) {
     int needed = HEADER_BYTES + (length + 7 & -8);
     if (needed > capacity / 8) {
@@ -75,14 +74,14 @@ public final class ByteRing {
     }
   }
 
-  /// Lets the reader see a message that was written to its place.
+  /// Publishes a claimed message to the consumer.
   public void commit(int at, int length) {
     LENGTH.setRelease(memory, (long) at - HEADER_BYTES, length);
   }
 
-  /// Hands over the oldest messages, at most `limit`. One thread.
+  /// Delivers up to `limit` messages in order. Consumer only.
   ///
-  /// @return how many
+  /// @return the number delivered
   public int read(Reader reader, int limit) {
     int messages = 0;
     while (messages < limit) {
@@ -106,27 +105,28 @@ public final class ByteRing {
     return messages;
   }
 
-  /// Whether all that was claimed is read.
+  /// Returns whether every claimed message has been read.
   public boolean isEmpty() {
     return written.get() == read.get();
   }
 
-  /// Tells a reader that sleeps of what was committed. Any thread.
+  /// Wakes the consumer if it is waiting. Call it after committing. Thread-safe.
   public void signal() {
-    // What was committed before is seen by a reader who does not see this, and looks again.
+    // Pairs with the fence in await: either the consumer sees the commit, or this thread sees the
+    // flag.
     VarHandle.fullFence();
     if (sleeping) {
       LockSupport.unpark(sleeper);
     }
   }
 
-  /// Ends a present or the next sleep of the reader. Any thread.
+  /// Makes the current or next [#await] return. Thread-safe.
   public void wakeup() {
     woken = true;
     signal();
   }
 
-  /// Sleeps until there is a message that was signalled. The thread that reads.
+  /// Waits for [#signal], [#wakeup] or the timeout, unless the ring is non-empty. Consumer only.
   public void await(long timeoutNs) {
     sleeper = Thread.currentThread();
     sleeping = true;

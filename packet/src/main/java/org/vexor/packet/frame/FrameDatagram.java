@@ -3,7 +3,7 @@ package org.vexor.packet.frame;
 import java.lang.foreign.MemorySegment;
 import org.vexor.packet.Datagram;
 
-/// The view that an engine lends, pointed at one frame after another. Owner thread only.
+/// The [Datagram] flyweight that an engine points at each received frame. Not thread-safe.
 public final class FrameDatagram implements Datagram {
   private final MemorySegment frames;
   private final FrameLedger ledger;
@@ -24,7 +24,7 @@ public final class FrameDatagram implements Datagram {
     this.ledger = ledger;
   }
 
-  /// Points it at a payload.
+  /// Sets the frame and the location of the payload.
   public void payload(int newFrame, long newOffset, int newLength, long newReceivedNs) {
     frame = newFrame;
     offset = newOffset;
@@ -32,14 +32,14 @@ public final class FrameDatagram implements Datagram {
     receivedNs = newReceivedNs;
   }
 
-  /// Says who sent it.
+  /// Sets the source address.
   public void source(long high, long low, int port) {
     sourceHigh = high;
     sourceLow = low;
     sourcePort = port;
   }
 
-  /// Says where it was sent to, and what it came in by.
+  /// Sets the destination address and the receiving interface.
   public void target(long high, long low, int newInterfaceIndex) {
     targetHigh = high;
     targetLow = low;

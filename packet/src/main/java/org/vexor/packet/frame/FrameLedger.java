@@ -4,14 +4,13 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
-/// Who holds each receive frame of an engine.
+/// A reference-counted pool of an engine's receive frames.
 ///
-/// The owner takes frames, lends them, and gives them back. A frame may be retained by users any
-/// number of times; the last release, on whatever thread, pushes it on a list that the owner
-/// reclaims. That list is a stack linked through an array: a push is one compare-and-set, and the
-/// owner takes all of it at once, so there is no ABA.
+/// The owner thread takes a frame, passes it to a handler, and gives it back. A handler may retain
+/// it any number of times. The last release, on any thread, pushes the frame onto a lock-free
+/// stack. The owner reclaims the whole stack at once, which avoids the ABA problem.
 public final class FrameLedger {
-  /// [#take]: every frame is out.
+  /// Returned by [#take] if no frame is free.
   public static final int NONE = -1;
 
   private static final VarHandle RETURNED;
@@ -26,7 +25,7 @@ public final class FrameLedger {
 
   private final int[] free;
 
-  /// The reference count of each retained frame, including the owner while it has the frame.
+  /// The reference count of each retained frame. It includes the owner until [#give].
   private final AtomicIntegerArray holders;
 
   private final int[] nextReturned;
@@ -36,8 +35,8 @@ public final class FrameLedger {
   private int retainedCount;
   private volatile int returned = NONE;
 
-  /// @param frames how many there are, numbered from 0
-  /// @param reserve how many users can never retain, so that reception goes on
+  /// @param frames the number of frames, which are numbered from 0
+  /// @param reserve the number of frames that cannot be retained, so that reception can continue
   public FrameLedger(int frames, int reserve) {
     if (frames < 1 || reserve < 0 || reserve >= frames) {
       throw new IllegalArgumentException(
@@ -53,7 +52,7 @@ public final class FrameLedger {
     }
   }
 
-  /// Takes a free frame, reclaiming returned ones first when there is none. Owner.
+  /// Returns a free frame, reclaiming released ones if necessary, or [#NONE]. Owner only.
   public int take() {
     if (freeCount == 0 && reclaim() == 0) {
       return NONE;
@@ -61,7 +60,8 @@ public final class FrameLedger {
     return free[--freeCount];
   }
 
-  /// The owner is done with a frame it took; it is free unless users retain it. Owner.
+  /// Returns a frame from [#take] to the pool. It becomes free once it is no longer retained. Owner
+  /// only.
   public void give(int frame) {
     if (retainedCount == 0 || !retained[frame]) {
       free[freeCount++] = frame;
@@ -71,9 +71,9 @@ public final class FrameLedger {
     }
   }
 
-  /// One more holder for a frame that the owner has in hand. Owner.
+  /// Increments the reference count of a frame that the owner has taken. Owner only.
   ///
-  /// @return false when users hold so many frames that the reserve would be touched
+  /// @return false if only the reserved frames are left
   public boolean retain(int frame) {
     if (!retained[frame]) {
       if (retainedCount >= holders.length() - reserve && reclaim() == 0) {
@@ -87,9 +87,9 @@ public final class FrameLedger {
     return true;
   }
 
-  /// One holder less. Any thread.
+  /// Decrements the reference count. Thread-safe.
   ///
-  /// @throws IllegalStateException when the frame is not retained: it was released twice
+  /// @throws IllegalStateException if the frame is not retained
   public void release(int frame) {
     int left = holders.decrementAndGet(frame);
     if (left == 0) {
@@ -104,9 +104,9 @@ public final class FrameLedger {
     }
   }
 
-  /// Takes back what users released. Owner.
+  /// Frees the frames that have been released. Owner only.
   ///
-  /// @return how many frames became free
+  /// @return their number
   public int reclaim() {
     if (returned == NONE) {
       return 0;
@@ -122,12 +122,13 @@ public final class FrameLedger {
     return count;
   }
 
-  /// Frames that [#take] can give without reclaiming. Owner.
+  /// Returns the number of free frames, without reclaiming. Owner only.
   public int available() {
     return freeCount;
   }
 
-  /// Frames that users hold, those released and not reclaimed yet included. Owner.
+  /// Returns the number of retained frames, including released ones that are not yet reclaimed.
+  /// Owner only.
   public int retained() {
     return retainedCount;
   }

@@ -7,40 +7,39 @@ import org.vexor.packet.Datagram;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.overload.SourceKey;
 
-/// Received frames on their way from the thread that drives an engine to one other thread, by
-/// reference: the bytes stay where they are, retained, until the taker is done with them.
+/// A lock-free, single-producer, single-consumer queue that passes received frames from an engine's
+/// thread to another thread without copying. Each frame stays retained until it is consumed.
 ///
 /// ```
 ///  handler: offer(datagram) ──retain──▶ [ segment, offset, length ] ──▶ drain(taker, limit) ──▶ engine.release
 /// ```
 ///
-/// One thread offers, one drains; nothing is allocated, copied or locked. What does not fit is
-/// refused, and is the caller's to count. The engine needs frames for all places, besides those
-/// that it receives into.
+/// The caller counts rejected offers. The engine needs enough receive frames to fill the queue and
+/// still receive.
 public final class FrameQueue {
-  /// What became of an offer.
+  /// The result of [#offer].
   public enum Offer {
-    /// It will be drained.
+    /// The frame was enqueued.
     TAKEN,
-    /// No place: the taker does not keep up, or has closed.
+    /// The queue is full or closed.
     FULL,
-    /// The engine has no frame to spare.
+    /// The engine has no spare frame.
     NOT_RETAINED
   }
 
-  /// Takes frames, on the thread that drains.
+  /// Consumes frames on the draining thread.
   @FunctionalInterface
   public interface Taker {
-    /// Takes one, lent until this returns.
+    /// Handles a frame, which is valid until this method returns.
     ///
-    /// @param receivedNs as [Datagram#receivedNs]
+    /// @param receivedNs see [Datagram#receivedNs]
     void onFrame(MemorySegment segment, long offset, int length, long receivedNs);
   }
 
   private static final VarHandle INDEX = MethodHandles.arrayElementVarHandle(int[].class);
 
-  /// The two indexes lie on cache lines of their own (128 bytes: neighbours are fetched in pairs),
-  /// since each is written by one thread for every datagram.
+  /// The two indexes are 128 bytes apart to avoid false sharing, including through adjacent-line
+  /// prefetch.
   private static final int PRODUCED = 32;
 
   private static final int CONSUMED = 64;
@@ -55,21 +54,21 @@ public final class FrameQueue {
   private final long[] times;
   private final long[] sources;
 
-  /// Places written and places drained, both free-running.
+  /// The free-running producer and consumer indexes.
   private final int[] indexes = new int[INDEXES];
 
-  /// What the offering thread last saw of those drained.
+  /// The producer's cached copy of the consumer index.
   private int drainedSeen;
 
   private volatile boolean closed;
 
-  /// @param engine gets the frames back
-  /// @param places a power of two
+  /// @param engine the engine to which frames are released
+  /// @param capacity a power of two
   public FrameQueue(PacketEngine engine, int places) {
     this(engine, places, 0);
   }
 
-  /// @param start where both indexes begin, so that a test need not count to 2^32
+  /// @param start the initial value of both indexes, for testing wraparound
   FrameQueue(PacketEngine engine, int places, int start) {
     if (places < 1 || Integer.bitCount(places) != 1) {
       throw new IllegalArgumentException("the capacity must be a power of two, got " + places);
@@ -87,7 +86,7 @@ public final class FrameQueue {
     drainedSeen = start;
   }
 
-  /// Hands a lent datagram on. The thread that drives the engine, from within a handler.
+  /// Retains and enqueues a datagram. Call it from a handler on the engine's thread.
   public Offer offer(Datagram datagram) {
     int at = indexes[PRODUCED];
     if (at - drainedSeen > mask) {
@@ -114,10 +113,10 @@ public final class FrameQueue {
     return Offer.TAKEN;
   }
 
-  /// Gives the oldest frames to `taker`, at most `limit`, and back to the engine after it. A frame
-  /// whose taker throws is given back too, and its place is free.
+  /// Passes up to `limit` frames to `taker` in order, releasing each afterwards, even if `taker`
+  /// throws.
   ///
-  /// @return how many
+  /// @return the number of frames
   public int drain(Taker taker, int limit) {
     int from = indexes[CONSUMED];
     int count = Math.min(acquire(PRODUCED) - from, limit);
@@ -134,18 +133,18 @@ public final class FrameQueue {
     return count;
   }
 
-  /// The [SourceKey] of the frame being drained; valid inside [Taker#onFrame].
+  /// Returns the [SourceKey] of the current frame. Valid only inside [Taker#onFrame].
   public long source() {
     return sources[indexes[CONSUMED] & mask];
   }
 
-  /// Frames offered and not drained yet. Any thread.
+  /// Returns the number of queued frames. Thread-safe.
   public int size() {
     int drained = acquire(CONSUMED);
     return acquire(PRODUCED) - drained;
   }
 
-  /// From now on offers are refused. The draining thread, which drains what is left.
+  /// Rejects further offers. The consumer calls it, and then drains the remaining frames.
   public void close() {
     closed = true;
   }

@@ -5,9 +5,10 @@ import org.vexor.packet.DropReason;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.TrafficCounters;
 
-/// A port whose datagrams leave by a [SendRing]: all of the contract's sending side but the flush.
+/// A base class for ports that queue outgoing datagrams in a [SendRing]. Subclasses implement
+/// [#flush].
 ///
-/// Owned as every port is; [#isOpen] and [#counters] from any thread.
+/// Not thread-safe, except for [#isOpen] and [#counters].
 public abstract class RingPort implements PacketPort {
   private final SendRing ring;
   private final TrafficCounters counters;
@@ -15,13 +16,13 @@ public abstract class RingPort implements PacketPort {
   private final AskedAddresses asked;
   private volatile boolean open = true;
 
-  /// @param ring the port's own
-  /// @param counters of the port; the ring counts on them too
+  /// @param ring the port's send queue
+  /// @param counters the port's counters, which the ring also updates
   protected RingPort(SendRing ring, TrafficCounters counters, int maxPayloadBytes) {
     this(ring, counters, maxPayloadBytes, AskedAddresses.NONE);
   }
 
-  /// @param asked where answers leave from
+  /// @param replyAddresses supplies the source addresses of replies
   protected RingPort(
       SendRing ring, TrafficCounters counters, int maxPayloadBytes, AskedAddresses asked) {
     this.asked = asked;
@@ -30,10 +31,10 @@ public abstract class RingPort implements PacketPort {
     this.maxPayloadBytes = maxPayloadBytes;
   }
 
-  /// Gives back what the port has of the system; called once, when the port is closed already.
+  /// Releases the port's resources. Called once, after the port has been marked as closed.
   protected abstract void release();
 
-  /// What was committed and is not flushed.
+  /// Returns the send queue.
   protected final SendRing ring() {
     return ring;
   }

@@ -7,8 +7,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.TrafficCounters;
 
-/// Datagrams of one port on their way out: a ring of fixed slots in one segment, first in first
-/// out. Owner only.
+/// A port's send queue: a FIFO ring of fixed-size slots in one segment. Not thread-safe.
 ///
 /// ```
 ///   slot: | headroom | payload                         |
@@ -32,8 +31,8 @@ public final class SendRing {
   private int count;
   private boolean reserved;
 
-  /// @param segment room for `slots * slotBytes`
-  /// @param headroomBytes before each payload, for headers
+  /// @param segment at least `slots * slotBytes` long
+  /// @param headroomBytes the space for headers before each payload
   public SendRing(
       MemorySegment segment,
       int slots,
@@ -68,7 +67,7 @@ public final class SendRing {
     this.counters = counters;
   }
 
-  /// One without headroom, in memory of its own.
+  /// Allocates a ring without headroom.
   public static SendRing allocate(EngineOptions options, TrafficCounters counters) {
     int slotBytes = (options.maxPayloadBytes() + LINE_BYTES - 1) & -LINE_BYTES;
     MemorySegment memory =
@@ -81,7 +80,7 @@ public final class SendRing {
     return segment;
   }
 
-  /// As [PacketPort#reserve], but for the closed port.
+  /// Implements [PacketPort#reserve] for an open port.
   public long reserve(int lengthBytes) {
     if (lengthBytes < 0 || lengthBytes > maxPayloadBytes) {
       counters.dropped(DropReason.SEND_TOO_LARGE, 1);
@@ -98,12 +97,12 @@ public final class SendRing {
     return offset(slot(count));
   }
 
-  /// As [PacketPort#commit].
+  /// Implements [PacketPort#commit].
   public void commit(int lengthBytes, long high, long low, int port) {
     commit(lengthBytes, high, low, port, 0, 0);
   }
 
-  /// As [PacketPort#commit] with an address that it leaves from.
+  /// Implements [PacketPort#commit] with an explicit source address.
   public void commit(int lengthBytes, long high, long low, int port, long fromHigh, long fromLow) {
     if (!reserved) {
       throw new IllegalStateException("commit without a reservation");
@@ -126,12 +125,12 @@ public final class SendRing {
     reserved = false;
   }
 
-  /// Datagrams committed and not popped.
+  /// Returns the number of queued datagrams.
   public int size() {
     return count;
   }
 
-  /// The slot of the datagram that is `ahead` places behind the oldest one.
+  /// Returns the slot at position `index` in the queue, where 0 is the oldest datagram.
   public int slot(int ahead) {
     int slot = head + ahead;
     return slot < lengths.length ? slot : slot - lengths.length;
@@ -157,7 +156,7 @@ public final class SendRing {
     return ports[slot];
   }
 
-  /// The address that it is to leave from, upper half; both are 0 when nobody chose one.
+  /// Returns the upper half of the source address. Both halves are 0 if it is unspecified.
   public long fromHigh(int slot) {
     return fromHighs[slot];
   }
@@ -166,13 +165,13 @@ public final class SendRing {
     return fromLows[slot];
   }
 
-  /// The choice of an address is void.
+  /// Clears the source address of a slot.
   public void forgetFrom(int slot) {
     fromHighs[slot] = 0;
     fromLows[slot] = 0;
   }
 
-  /// Frees the oldest `datagrams`.
+  /// Removes the oldest `datagrams` entries.
   public void pop(int datagrams) {
     head = slot(datagrams);
     count -= datagrams;

@@ -1,16 +1,15 @@
-/// Who has which frame: the bookkeeping that every backend shares.
+/// Frame pools and queues that all backends share.
 ///
 /// ```
 ///   receive:  free ──take──▶ engine ──retain──▶ users ──release (any thread)──▶ returned ──reclaim──▶ free
-///   send:     free ──reserve──▶ user ──commit──▶ queued ──taken──▶ free
+///   send:     free ──reserve──▶ user ──commit──▶ queued ──pop──▶ free
 /// ```
 ///
-/// Invariants: a frame is in exactly one place; only the owner takes, gives, reserves and commits;
-/// a release from any thread happens before the owner's reuse of that frame. Nothing allocates
-/// after construction. Entry types: [FrameLedger] and the [FrameDatagram] that lends its frames for
-/// reception, [FrameQueue] between two threads and [ByteRing] where bytes are copied, [SendRing]
-/// and the [RingPort] around it for sending, which [AskedAddresses] tells where answers leave from.
-/// Knows nothing of any backend.
+/// Reception uses [FrameLedger] and [FrameDatagram]; sending uses [SendRing] and [RingPort].
+/// [FrameQueue] passes frames between threads by reference, and [ByteRing] by copying.
+///
+/// Only the owner thread takes, gives, reserves and commits. A release on any thread happens-before
+/// the owner's reuse of the frame. Nothing allocates after construction.
 @NullMarked
 package org.vexor.packet.frame;
 

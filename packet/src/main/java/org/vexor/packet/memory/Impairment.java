@@ -1,17 +1,16 @@
 package org.vexor.packet.memory;
 
-/// What a simulated network does to datagrams.
+/// The loss, duplication and delay of a simulated network.
 ///
-/// @param loss probability that a datagram is thrown away
-/// @param duplication probability that it arrives twice
-/// @param delayNs how long every datagram is under way at least
-/// @param jitterNs up to how much longer, evenly distributed; datagrams overtake each other within
-///   it
-/// @param queueDatagrams how many can wait for one port; more are dropped as by a full socket
-///   buffer
+/// @param loss the probability that a datagram is dropped
+/// @param duplication the probability that a datagram is delivered twice
+/// @param delayNs the minimum delay
+/// @param jitterNs the maximum additional delay, which is uniformly distributed and causes
+///   reordering
+/// @param queueDatagrams the capacity of each port's receive queue
 public record Impairment(
     double loss, double duplication, long delayNs, long jitterNs, int queueDatagrams) {
-  /// Nothing lost, nothing late.
+  /// No loss, duplication or delay.
   public static final Impairment NONE = new Impairment(0, 0, 0, 0, 1 << 16);
 
   public Impairment {

@@ -12,8 +12,7 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
 
-/// A simulated IP network. Each engine made by [#engine] is a host on it; any address may be bound
-/// that nobody has.
+/// A simulated IP network. Each [#engine] is a host on it, and may bind any unused address.
 public final class MemoryNetwork {
   private static final int FIRST_EPHEMERAL_PORT = 49_152;
 
@@ -24,29 +23,29 @@ public final class MemoryNetwork {
   private long sequence;
   private long duplicates;
 
-  /// @param seed of all losses, delays and duplications
-  /// @param clockNs time that datagrams are due by; only differences matter
+  /// @param seed the random seed for loss, jitter and duplication
+  /// @param clockNs a monotonic clock
   public MemoryNetwork(long seed, LongSupplier clockNs) {
     this.random = new SplittableRandom(seed);
     this.clockNs = clockNs;
   }
 
-  /// On the system's clock.
+  /// Creates a network that uses `System.nanoTime`.
   public MemoryNetwork(long seed) {
     this(seed, System::nanoTime);
   }
 
-  /// A new host.
+  /// Creates a host.
   public PacketEngine engine(EngineOptions options) {
     return new MemoryEngine(this, options);
   }
 
-  /// Changes what happens to datagrams that are sent from now on.
+  /// Sets the impairment for datagrams sent from now on.
   public synchronized void impair(Impairment newImpairment) {
     impairment = newImpairment;
   }
 
-  /// How many datagrams were delivered once more than they were sent.
+  /// Returns the number of datagrams that were duplicated.
   public synchronized long duplicates() {
     return duplicates;
   }
@@ -78,7 +77,7 @@ public final class MemoryNetwork {
     bound.remove(endpoint);
   }
 
-  /// Sends a copy on its way; every copy that does not get there is counted at the sender.
+  /// Sends a copy of the payload. Drops are counted at the sender.
   synchronized void send(
       MemoryPort from, MemorySegment segment, long offset, int length, Endpoint to) {
     if (random.nextDouble() < impairment.loss()) {
@@ -109,7 +108,7 @@ public final class MemoryNetwork {
     }
   }
 
-  /// A datagram under way; of two that are due together the one sent first arrives first.
+  /// A datagram in flight, ordered by due time and then by send order.
   record Transit(long dueNs, long sequence, MemorySegment payload, Endpoint source)
       implements Comparable<Transit> {
     @Override

@@ -50,7 +50,7 @@ final class MemoryPort extends RingPort {
     return new SendRing(memory, options.sendFrames(), slotBytes, 0, slotBytes, counters);
   }
 
-  /// Called by the sender's thread.
+  /// Called on the sender's thread.
   boolean enqueue(Transit transit, int limit) {
     synchronized (inbound) {
       if (!isOpen() || inbound.size() >= limit) {
@@ -62,7 +62,7 @@ final class MemoryPort extends RingPort {
     return true;
   }
 
-  /// How long until the next datagram is due; `Long.MAX_VALUE` when none is under way.
+  /// Returns the time until the next datagram is due, or `Long.MAX_VALUE` if none is in flight.
   long dueInNs(long nowNs) {
     synchronized (inbound) {
       Transit next = inbound.peek();
@@ -156,7 +156,7 @@ final class MemoryPort extends RingPort {
     peer = Optional.empty();
   }
 
-  /// Nobody is at the destination of a datagram that this port sent.
+  /// Called when no port is bound to the destination of a datagram that this port sent.
   void nobodyAt(Endpoint destination) {
     counters().dropped(DropReason.NO_RECEIVER, 1);
     peerRefused |= peer.isPresent() && peer.get().equals(destination);

@@ -1,14 +1,13 @@
-/// [org.vexor.packet.PacketEngine] without a wire: a simulated network inside the process, for
-/// tests and whole clusters on a simulated clock.
+/// An in-process simulated network, for tests and for whole clusters on a simulated clock. Start
+/// with [MemoryNetwork].
 ///
 /// ```
 ///  MemoryEngine ──flush──▶ MemoryNetwork: loss, duplication, delay, reordering ──doWork, when due──▶ MemoryEngine
 /// ```
 ///
-/// Invariants: all chance comes from the seed and all time from the clock, so one thread driving
-/// all engines sees the same run each time; committed = delivered + each named drop, duplicates
-/// counted apart. Entry type: [MemoryNetwork]. A network may be used from several threads, at the
-/// cost of one lock.
+/// A run is deterministic for a given seed and clock if one thread drives all engines. Engines may
+/// also run on different threads, which then share one lock. Every committed datagram is delivered
+/// or counted as dropped; duplicates are counted separately.
 @NullMarked
 package org.vexor.packet.memory;
 

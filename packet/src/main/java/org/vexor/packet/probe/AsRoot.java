@@ -3,17 +3,17 @@ package org.vexor.packet.probe;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// How this user runs a command as root: what is to be pasted word for word.
+/// How the current user runs a command as root.
 public enum AsRoot {
-  /// The user is root.
+  /// The user is root already.
   DIRECTLY,
   SUDO,
   SU;
 
-  /// How this user does it on this host.
+  /// Selects the method for a user.
   ///
-  /// @param uid effective user
-  /// @param path folders with programs, as the environment variable PATH has them
+  /// @param uid the effective user ID
+  /// @param path the value of the PATH environment variable
   public static AsRoot of(long uid, String path) {
     if (uid == 0) {
       return DIRECTLY;
@@ -26,7 +26,7 @@ public enum AsRoot {
     return SU;
   }
 
-  /// A line that runs `command`, a line of sh.
+  /// Returns a command line that runs the shell command `command` as root.
   public String line(String command) {
     return switch (this) {
       case DIRECTLY -> command;
@@ -35,12 +35,12 @@ public enum AsRoot {
     };
   }
 
-  /// Whether no shell is needed to read it as one program with its arguments.
+  /// Returns whether the command is free of shell metacharacters.
   private static boolean isPlain(String command) {
     return command.chars().noneMatch(c -> "|&;<>()$`\\\"'*?[#~\n".indexOf(c) >= 0);
   }
 
-  /// A word of sh that means `text`.
+  /// Quotes `text` as a single shell word.
   public static String quote(String text) {
     return "'" + text.replace("'", "'\\''") + "'";
   }

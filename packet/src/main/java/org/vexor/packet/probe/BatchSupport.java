@@ -10,8 +10,8 @@ import org.vexor.linux.socket.ReceiveBatch;
 import org.vexor.linux.socket.SendBatch;
 import org.vexor.linux.socket.UdpSocket;
 
-/// Whether datagrams can be moved in batches by system calls: every kernel of today can, not every
-/// seccomp profile lets it.
+/// Probes recvmmsg and sendmmsg. Every supported kernel has them, but a seccomp profile may block
+/// them.
 public final class BatchSupport {
   private static final int MESSAGE_BYTES = 64;
 
@@ -23,7 +23,7 @@ public final class BatchSupport {
     refusals = new Refusals(privileges, remedy);
   }
 
-  /// Receives from a socket that nobody can send to, and sends nothing.
+  /// Calls both on an unbound socket, without transferring data.
   public Probe move() {
     Optional<Probe.Unsupported> deadly =
         DeadlyCalls.of(privileges).among(privileges, Syscall.RECVMMSG, Syscall.SENDMMSG);

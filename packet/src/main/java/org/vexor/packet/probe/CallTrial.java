@@ -5,12 +5,12 @@ import java.util.List;
 import org.vexor.linux.Syscall;
 import org.vexor.linux.process.ResourceLimit;
 
-/// The child process of [DeadlyCalls]: says the name of each call before it makes it.
+/// The child process of [FatalSyscalls]. It prints the name of each system call before making it.
 final class CallTrial {
-  /// The last line of one that lived.
+  /// The last line of a child that survived all calls.
   static final String ALIVE = "alive";
 
-  /// What is called in vain: no such command, no such descriptor.
+  /// The calls to test. Their first argument is invalid, so they have no effect.
   static final List<Syscall> CALLS =
       List.of(
           Syscall.BPF,
@@ -22,11 +22,11 @@ final class CallTrial {
 
   private CallTrial() {}
 
-  /// Makes the calls that are named, in that order.
+  /// Makes the given calls in order.
   ///
-  /// @param names of [Syscall]
+  /// @param names names of [Syscall] constants
   public static void main(String[] names) {
-    // SIGSYS writes a core file otherwise.
+    // Otherwise SIGSYS would dump core.
     new ResourceLimit(0, 0).set(ResourceLimit.Resource.RLIMIT_CORE);
     for (Syscall call : Arrays.stream(names).map(Syscall::valueOf).toList()) {
       say(call.name());

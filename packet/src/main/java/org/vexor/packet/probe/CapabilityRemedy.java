@@ -15,31 +15,30 @@ import java.util.stream.Collectors;
 import org.vexor.linux.process.Capability;
 import org.vexor.linux.process.FileCapabilities;
 
-/// How this process, started again, gets the capabilities that AF_XDP takes.
+/// Suggests how to restart this process with the capabilities that AF_XDP requires.
 ///
 /// ```
 ///  helper               a copy of setpriv with file capabilities that only this user can execute;
 ///                       Vexor's launchers start the JVM through it
-///  setpriv, systemd     ambient capabilities: for one start, nothing stays behind
-///  container            nothing in here helps: its runtime has taken them out of the bounding set
+///  setpriv, systemd     ambient capabilities for one start, with no permanent change
+///  container            only the runtime can help: it has removed them from the bounding set
 /// ```
 public final class CapabilityRemedy {
-  /// Followed by the user id. The launchers look for it there.
+  /// The helper's path without the user ID suffix. The launchers use the same path.
   private static final String HELPER = "/usr/local/libexec/vexor/xdp-";
 
   private final Privileges privileges;
   private final Optional<JavaLauncher> launcher;
   private final AsRoot root;
 
-  /// @param launcher empty when the running java program is not known
+  /// @param launcher empty if the `java` executable is unknown
   public CapabilityRemedy(Privileges privileges, Optional<JavaLauncher> launcher, AsRoot root) {
     this.privileges = privileges;
     this.launcher = launcher;
     this.root = root;
   }
 
-  /// The capabilities that a process needs for AF_XDP on this kernel, the one included that lifts
-  /// the limit of locked memory.
+  /// Returns the capabilities that AF_XDP requires on this kernel, including CAP_IPC_LOCK.
   public Set<Capability> wanted() {
     boolean split = privileges.kernel().map(version -> version.isAtLeast(5, 8)).orElse(true);
     return EnumSet.of(
@@ -49,24 +48,25 @@ public final class CapabilityRemedy {
         split ? Capability.CAP_BPF : Capability.CAP_SYS_ADMIN);
   }
 
-  /// Those that no program started from here can have.
+  /// Returns the required capabilities that are outside the bounding set, and so cannot be gained.
   public List<Capability> outOfReach() {
     return wanted().stream()
         .filter(capability -> !capability.in(privileges.status().bounding()))
         .toList();
   }
 
-  /// The launcher script that started this JVM; empty in a program that embeds the library.
+  /// Returns the launcher script that started this JVM, or empty if Vexor is embedded as a library.
   public static Optional<Path> script() {
     return Optional.ofNullable(System.getProperty("vexor.script")).map(Path::of);
   }
 
-  /// Whether setcap was applied to [#script], where Linux ignores it.
+  /// Returns whether [#script] has file capabilities, which Linux ignores on scripts.
   public static boolean isSetOnScript() {
     return script().filter(Files::isReadable).flatMap(FileCapabilities::of).isPresent();
   }
 
-  /// The command with which root installs the helper for this user; empty where it would not help.
+  /// Returns the root command that installs the helper for this user, or empty if it would not
+  /// help.
   public Optional<String> setcap() {
     if (script().isEmpty() || privileges.status().noNewPrivileges() || !outOfReach().isEmpty()) {
       return Optional.empty();
@@ -92,15 +92,15 @@ public final class CapabilityRemedy {
     return isInstalled ? "the capabilities are installed; restart Vexor to use them" : remedy;
   }
 
-  /// The command that undoes [#setcap].
+  /// Returns the command that undoes [#setcap].
   public String undoSetcap() {
     return "rm -f " + HELPER + privileges.uid();
   }
 
-  /// What root puts before the command that starts the program, to run it as this user with the
-  /// capabilities, for this start only; empty where it would not help.
+  /// Returns a command prefix with which root runs the program once as this user with the
+  /// capabilities, or empty if it would not help.
   ///
-  /// @param gid group of this user
+  /// @param gid this user's group ID
   public Optional<String> prefix(long gid) {
     if (!outOfReach().isEmpty()) {
       return Optional.empty();
@@ -111,13 +111,13 @@ public final class CapabilityRemedy {
             .formatted(privileges.uid(), gid, names, names));
   }
 
-  /// The lines of a systemd unit that give them.
+  /// Returns the systemd unit setting that grants the capabilities.
   public String unitLines() {
     String names = wanted().stream().map(Capability::name).collect(Collectors.joining(" "));
     return "AmbientCapabilities=" + names;
   }
 
-  /// One line for a report: what to paste.
+  /// Returns the best fix as one line.
   public String line() {
     if (!outOfReach().isEmpty()) {
       return privileges.container().isContainer()
@@ -133,7 +133,8 @@ public final class CapabilityRemedy {
         .orElseGet(() -> "run it as a systemd service with " + unitLines());
   }
 
-  /// Whether the java program gives them, and yet this process has not got them.
+  /// Returns whether the `java` executable has all required file capabilities. If the process still
+  /// lacks them, the kernel has ignored them.
   public boolean isGivenInVain() {
     return launcher
         .flatMap(JavaLauncher::capabilities)

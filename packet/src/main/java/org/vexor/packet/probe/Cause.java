@@ -2,36 +2,36 @@ package org.vexor.packet.probe;
 
 import java.util.Locale;
 
-/// Why something is not supported: what has to be told apart, since each is mended in another way.
+/// The reason why a feature is unsupported. Each cause needs a different fix.
 public enum Cause {
   /// The process lacks a capability.
   CAPABILITY,
-  /// Its capabilities count only inside its own user namespace.
+  /// The process's capabilities apply only inside its user namespace.
   USER_NAMESPACE,
-  /// The limit of locked memory.
+  /// RLIMIT_MEMLOCK is too low.
   LOCKED_MEMORY,
-  /// The kernel is too old, or built without it.
+  /// The kernel is too old, or was built without the feature.
   KERNEL,
-  /// A seccomp filter refuses the system call.
+  /// A seccomp filter blocks the system call.
   SECCOMP,
-  /// A security module (SELinux, AppArmor, lockdown) refuses it.
+  /// A Linux security module (SELinux, AppArmor, lockdown) denies it.
   SECURITY_MODULE,
-  /// A kernel setting (sysctl) switches it off.
+  /// A sysctl disables it.
   SETTING,
   /// There is no such interface in this network namespace.
   NO_INTERFACE,
   /// The interface is down or has no carrier.
   LINK_DOWN,
-  /// The driver cannot.
+  /// The driver does not support it.
   DRIVER,
-  /// The interface's MTU is too large for it.
+  /// The interface's MTU is too large.
   MTU,
-  /// Another AF_XDP socket has the queue.
+  /// Another AF_XDP socket is bound to the queue.
   QUEUE_TAKEN,
-  /// Another program is attached to the interface.
+  /// Another XDP program is attached to the interface.
   FOREIGN_PROGRAM;
 
-  /// The word for it in JSON: "foreign_program".
+  /// Returns the name used in JSON, such as `foreign_program`.
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

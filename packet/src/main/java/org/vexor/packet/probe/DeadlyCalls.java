@@ -11,12 +11,12 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.vexor.linux.Syscall;
 
-/// System calls for which the seccomp filter of this process kills it instead of answering, as
-/// `SystemCallFilter=` of a systemd unit does without `SystemCallErrorNumber=`.
+/// The system calls for which this process's seccomp filter kills it instead of returning an error,
+/// as systemd's `SystemCallFilter=` does without `SystemCallErrorNumber=`.
 ///
-/// Nothing in the process itself can tell, so with a filter in force a child process makes the
-/// calls, with arguments that do nothing; the one that it dies of is left out next time. Costs a
-/// fraction of a second, once.
+/// A process cannot test this on itself. If a filter is active, a child process makes the calls
+/// with harmless arguments, and is restarted after each fatal one. This takes a fraction of a
+/// second, once.
 final class DeadlyCalls {
   private static final DeadlyCalls NONE = new DeadlyCalls(Set.of());
   private static final long PATIENCE_SECONDS = 5;
@@ -27,7 +27,7 @@ final class DeadlyCalls {
     this.calls = calls;
   }
 
-  /// A filter stays for the life of the process, so what was found out does too.
+  /// Lazily caches the result, because a seccomp filter cannot be removed.
   private static final class Here {
     static final DeadlyCalls FOUND = find();
   }
@@ -36,7 +36,7 @@ final class DeadlyCalls {
     return privileges.isFiltered() ? Here.FOUND : NONE;
   }
 
-  /// The obstacle that the first deadly one of these calls is.
+  /// Returns the failure for the first of the given calls that is fatal, if any.
   Optional<Probe.Unsupported> among(Privileges privileges, Syscall... wanted) {
     for (Syscall call : wanted) {
       if (calls.contains(call)) {
@@ -65,7 +65,7 @@ final class DeadlyCalls {
     return new DeadlyCalls(deadly);
   }
 
-  /// The call that a child died of; empty when it lived, or could not be asked.
+  /// Returns the call that killed a child, or empty if the child survived or could not be run.
   private static Optional<Syscall> diedOf(List<Syscall> calls) {
     List<String> command =
         new ArrayList<>(
@@ -93,7 +93,7 @@ final class DeadlyCalls {
           ? Optional.empty()
           : Optional.of(Syscall.valueOf(lines.getLast()));
     } catch (IOException | IllegalArgumentException e) {
-      // No child to be had: the calls are then made as if there were nothing to fear.
+      // Without a child process, assume that no call is fatal.
       return Optional.empty();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -18,20 +18,19 @@ import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetdevFeatures;
 import org.vexor.linux.netlink.NetdevQueues;
 
-/// What kernel and driver tell of one interface; needs no privilege.
+/// The properties of an interface, as reported by the kernel and the driver. Reading them needs no
+/// privileges.
 ///
-/// @param driver empty when it does not say, as the loopback
-/// @param channels empty when the driver has no queues to count
-/// @param features empty when the kernel does not say (before 6.3)
-/// @param offloads as `ethtool -k` lists them
-/// @param rssQueues queues that the spread of received packets uses; empty when the driver tells of
-///   no spread
-/// @param takenQueues queues that AF_XDP sockets have, ours or another's; none where the kernel
-///   does not say (before 6.14)
-/// @param program the attached XDP program, ours or another's
-/// @param programName its name; empty when there is none or we may not ask (CAP_SYS_ADMIN)
-/// @param vlans sub-interfaces for VLANs over it
-/// @param node NUMA node of the device; -1 when there is none
+/// @param driver empty if not reported, as for the loopback
+/// @param channels empty if the driver does not report channels
+/// @param features the XDP features; empty before Linux 6.3
+/// @param offloads as listed by `ethtool -k`
+/// @param rssQueues the queues in the RSS indirection table; empty if none is reported
+/// @param takenQueues the queues that any AF_XDP socket is bound to; empty before Linux 6.14
+/// @param program the attached XDP program, whichever process owns it
+/// @param programName its name; empty if there is none, or without CAP_SYS_ADMIN
+/// @param vlans the VLAN interfaces on top of this one
+/// @param node the device's NUMA node, or -1
 public record DeviceFacts(
     Link link,
     Optional<DriverInfo> driver,
@@ -55,9 +54,9 @@ public record DeviceFacts(
     vlans = List.copyOf(vlans);
   }
 
-  /// Asks for an interface in the network namespace of the calling thread.
+  /// Reads the properties of an interface in the calling thread's network namespace.
   ///
-  /// @throws KernelException ENODEV when it has just gone
+  /// @throws KernelException ENODEV if the interface has been removed
   public static DeviceFacts read(Link link, HostFiles files) {
     String name = link.name();
     try (Ethtool ethtool = Ethtool.open()) {
@@ -77,8 +76,8 @@ public record DeviceFacts(
     }
   }
 
-  /// A queue that was closed a moment ago is still taken until a work queue of the kernel has run;
-  /// bind waits for it just as long.
+  /// The kernel releases the queue of a closed socket asynchronously, so this waits briefly, as
+  /// bind does.
   private static List<Integer> takenQueues(int interfaceIndex) {
     long deadline = System.nanoTime() + RELEASE_PATIENCE_NS;
     List<Integer> taken = NetdevQueues.withAfXdp(interfaceIndex);
@@ -96,7 +95,7 @@ public record DeviceFacts(
         : ProgramInfo.byId(program.programId()).map(ProgramInfo::name).orElse("");
   }
 
-  /// Lines of "eth0.5 | 5 | eth0" behind two of headings.
+  /// Parses lines such as `eth0.5 | 5 | eth0`.
   private static List<String> vlans(String name, HostFiles files) {
     return files
         .read(VLANS)
@@ -109,8 +108,8 @@ public record DeviceFacts(
         .toList();
   }
 
-  /// The files of /sys are those of the network namespace in which it was mounted: only the right
-  /// index tells that the interface of this name is the one.
+  /// sysfs shows the network namespace in which it was mounted, so the index is compared to confirm
+  /// that it is the same interface.
   private static int node(Link link, HostFiles files) {
     String folder = "sys/class/net/" + link.name() + "/";
     boolean same =
@@ -123,17 +122,17 @@ public record DeviceFacts(
         .orElse(-1);
   }
 
-  /// The name of the driver; empty when unknown.
+  /// Returns the driver name, or an empty string if it is unknown.
   public String driverName() {
     return driver.map(DriverInfo::driver).orElse("");
   }
 
-  /// Queues that packets come in by.
+  /// Returns the number of active receive queues.
   public int receiveQueues() {
     return channels.map(Channels::receiveQueues).filter(count -> count > 0).orElse(link.rxQueues());
   }
 
-  /// Whether an offload is in force.
+  /// Returns whether an offload is enabled.
   public boolean has(String offload) {
     return offloads.stream().anyMatch(one -> one.name().equals(offload) && one.active());
   }

@@ -7,23 +7,24 @@ import org.vexor.linux.bpf.XdpMode;
 import org.vexor.linux.netlink.NetdevFeatures;
 import org.vexor.packet.xdp.device.DriverPolicy;
 
-/// Whether an XDP program of ours would attach to an interface, and how, by what is known of it:
-/// trying would disturb the host's traffic.
+/// Predicts from [DeviceFacts] whether and in which mode the XDP program would attach. Actually
+/// attaching it would disturb the host's traffic.
 public final class DeviceProbe {
-  /// The largest MTU at which a frame and what the kernel keeps beside it fit into one page of 4
-  /// KiB, as native mode wants: 4096 less headroom (256), skb_shared_info (320) and Ethernet (14).
-  /// Measured on veth, Linux 6.18, where it is the other end's MTU that counts; drivers differ.
+  /// The largest MTU for single-buffer native XDP: a 4096-byte page minus headroom (256),
+  /// skb_shared_info (320) and the Ethernet header (14). Measured on veth with Linux 6.18, where
+  /// the peer's MTU is the one that counts. Other drivers differ.
   public static final int NATIVE_MTU = 3506;
 
   private final AsRoot root;
 
-  /// @param root how this user runs a command as root, for remedies
+  /// @param root how to run a suggested fix as root
   public DeviceProbe(AsRoot root) {
     this.root = root;
   }
 
-  /// Whether an XDP program would attach in some mode and bring packets; supported is `native` or
-  /// `generic`. To an interface that is down or without carrier it attaches, and waits.
+  /// Predicts whether an XDP program would attach and receive packets; if so, the mode is `native`
+  /// or `generic`. A link that is down or has no carrier is reported as unsupported, although the
+  /// program could attach to it.
   public Probe attach(DeviceFacts device) {
     String name = device.link().name();
     if (device.program().isPresent()) {
@@ -46,7 +47,7 @@ public final class DeviceProbe {
         : new Probe.Supported("generic");
   }
 
-  /// Whether these queues are free for AF_XDP sockets.
+  /// Checks that no AF_XDP socket is bound to the given queues.
   public Probe queues(DeviceFacts device, List<Integer> wanted) {
     List<Integer> taken = device.takenQueues().stream().filter(wanted::contains).toList();
     if (taken.isEmpty()) {
@@ -72,7 +73,7 @@ public final class DeviceProbe {
             + " shows its owner; stop that program, or use another interface");
   }
 
-  /// Whether the driver would run it itself.
+  /// Checks whether the driver supports native XDP at the current MTU.
   public Probe nativeMode(DeviceFacts device) {
     String driver = device.driver().map(info -> "driver " + info.driver()).orElse("this interface");
     if (device.link().isLoopback()) {
@@ -96,7 +97,7 @@ public final class DeviceProbe {
         : new Probe.Supported("native");
   }
 
-  /// Whether the NIC can put packets into our memory itself.
+  /// Checks whether the driver supports zero-copy.
   public Probe zeroCopy(DeviceFacts device) {
     if (device.features().isEmpty()) {
       return new Probe.Unknown("XDP features are reported only from Linux 6.3");

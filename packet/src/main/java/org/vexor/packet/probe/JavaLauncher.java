@@ -8,30 +8,30 @@ import org.vexor.linux.KernelException;
 import org.vexor.linux.host.HostFiles;
 import org.vexor.linux.process.FileCapabilities;
 
-/// The `java` program that runs us, to diagnose file capabilities on it.
+/// The `java` executable of this process, for diagnosing its file capabilities.
 ///
-/// A program with file capabilities is started in secure mode (AT_SECURE): the loader then ignores
-/// LD_LIBRARY_PATH, and `$ORIGIN` in its library path unless that lies under one of the loader's
-/// system folders (glibc, elf/dl-load.c). Those of Debian are /lib and /usr/lib, so a JDK under
-/// /usr/lib/jvm starts there; others have /lib64 and /usr/lib64. Elsewhere java says "libjli.so:
-/// cannot open shared object file" and exits.
+/// An executable with file capabilities runs in secure-execution mode (AT_SECURE). The loader then
+/// ignores LD_LIBRARY_PATH, and ignores `$ORIGIN` outside its trusted directories (glibc,
+/// elf/dl-load.c). Debian trusts /lib and /usr/lib, so a JDK in /usr/lib/jvm starts; other
+/// distributions trust /lib64 and /usr/lib64. Anywhere else, java fails with "libjli.so: cannot
+/// open shared object file".
 ///
-/// @param program the real file, links followed
-/// @param capabilities what the file gives; empty when it gives none
-/// @param nosuid whether its file system is mounted so that they are ignored
-/// @param findable whether the loader finds `libjli.so` also in secure mode
+/// @param program the real path, with symbolic links resolved
+/// @param capabilities its file capabilities, if any
+/// @param nosuid whether its file system is mounted nosuid, which disables them
+/// @param findable whether the loader finds `libjli.so` in secure-execution mode
 public record JavaLauncher(
     Path program, Optional<FileCapabilities> capabilities, boolean nosuid, boolean findable) {
   private static final List<String> SYSTEM_FOLDERS = List.of("/lib/", "/usr/lib/");
   private static final int MOUNT_POINT = 1;
   private static final int MOUNT_OPTIONS = 3;
 
-  /// That of the running process; empty when it was not started by one.
+  /// Returns the launcher of the running JVM, or empty if it has none.
   public static Optional<JavaLauncher> here(HostFiles files) {
     return at(Path.of(System.getProperty("java.home", "/"), "bin", "java"), files);
   }
 
-  /// That of a JDK; empty when there is no such file.
+  /// Inspects a `java` executable. Returns empty if it does not exist.
   static Optional<JavaLauncher> at(Path java, HostFiles files) {
     try {
       Path program = java.toRealPath();
@@ -51,7 +51,7 @@ public record JavaLauncher(
     return home.resolve("lib");
   }
 
-  /// The folder with its `libjli.so`.
+  /// Returns the directory that contains `libjli.so`.
   public Path libraries() {
     return libraries(program);
   }
@@ -72,8 +72,8 @@ public record JavaLauncher(
   }
 
   private static boolean isFindable(Path libraries, HostFiles files) {
-    // An entry in /etc/ld.so.conf.d counts once ldconfig has put it into the cache: a file of paths
-    // that end with a zero byte.
+    // Entries in /etc/ld.so.conf.d take effect only through ldconfig's cache, which contains
+    // NUL-terminated paths.
     String cache = files.read("etc/ld.so.cache").value().orElse("");
     boolean system =
         files.has("etc/debian_version")

@@ -11,13 +11,13 @@ import org.vexor.linux.process.Capability;
 import org.vexor.linux.process.ProcessStatus;
 import org.vexor.linux.process.ResourceLimit;
 
-/// What this process may do, and on which kernel.
+/// The privileges and limits of a process, and the kernel version.
 ///
-/// @param status capabilities, seccomp
-/// @param uid effective user
-/// @param container signs of a container, and of a user namespace
-/// @param lockedMemory bytes of memory it may lock, unless [Capability#CAP_IPC_LOCK]
-/// @param kernel empty when it does not say
+/// @param status capabilities and seccomp mode
+/// @param uid the effective user ID
+/// @param container evidence of a container or user namespace
+/// @param lockedMemory RLIMIT_MEMLOCK, which [Capability#CAP_IPC_LOCK] overrides
+/// @param kernel empty if unknown
 public record Privileges(
     ProcessStatus status,
     long uid,
@@ -25,7 +25,7 @@ public record Privileges(
     ResourceLimit lockedMemory,
     Optional<KernelVersion> kernel) {
 
-  /// Those of the running process.
+  /// Reads the privileges of the current process.
   public static Privileges here(HostFiles files) {
     return new Privileges(
         ProcessStatus.read(),
@@ -35,7 +35,7 @@ public record Privileges(
         KernelVersion.read(files));
   }
 
-  /// Something that takes a capability, or the older one that includes it.
+  /// An operation that requires a specific capability, or an older, broader one that includes it.
   enum Need {
     RAW_SOCKETS(Capability.CAP_NET_RAW, Capability.CAP_NET_RAW),
     NETWORK_ADMINISTRATION(Capability.CAP_NET_ADMIN, Capability.CAP_SYS_ADMIN),
@@ -54,7 +54,7 @@ public record Privileges(
     }
   }
 
-  /// The capabilities that are missing for these.
+  /// Returns the capabilities that the process lacks for these operations.
   List<Capability> missing(Need... needs) {
     List<Capability> missing = new ArrayList<>();
     for (Need need : needs) {
@@ -65,17 +65,18 @@ public record Privileges(
     return missing;
   }
 
-  /// The capabilities that are missing for AF_XDP, in the order in which they would be asked for.
+  /// Returns the capabilities that the process lacks for AF_XDP, in the order in which they are
+  /// needed.
   public List<Capability> missingForXdp() {
     return missing(Need.RAW_SOCKETS, Need.NETWORK_ADMINISTRATION, Need.BPF);
   }
 
-  /// Whether `bytes` of packet memory can be locked.
+  /// Returns whether the process may lock `bytes` of memory.
   public boolean mayLock(long bytes) {
     return status.has(Capability.CAP_IPC_LOCK) || reaches(lockedMemory.soft(), bytes);
   }
 
-  /// Whether the shell that starts the process may raise its own limit of locked memory so far.
+  /// Returns whether the hard limit allows raising the soft RLIMIT_MEMLOCK to `bytes`.
   public boolean mayRaiseTo(long bytes) {
     return reaches(lockedMemory.hard(), bytes);
   }
@@ -85,7 +86,7 @@ public record Privileges(
     return Long.compareUnsigned(limit, bytes) >= 0;
   }
 
-  /// Whether a seccomp filter stands between the process and the kernel.
+  /// Returns whether a seccomp filter is active.
   public boolean isFiltered() {
     return status.seccomp() == ProcessStatus.Seccomp.FILTER;
   }

@@ -2,23 +2,23 @@ package org.vexor.packet.probe;
 
 import java.util.Optional;
 
-/// What was found out about one thing that the system may support.
+/// The result of probing a system feature.
 public sealed interface Probe {
-  /// It works here.
+  /// The feature works.
   ///
-  /// @param how in which way; empty when there is only one
+  /// @param how the mode, or empty if there is only one
   record Supported(String how) implements Probe {}
 
-  /// It does not work.
+  /// The feature does not work.
   ///
-  /// @param why what was tried and what came of it, with the values that decide
-  /// @param remedy what to type or change; empty when nothing is known to help
+  /// @param why a description of the failure, with the relevant values
+  /// @param remedy a suggested fix, or empty
   record Unsupported(Cause cause, String why, String remedy) implements Probe {}
 
-  /// It could not be found out: not being allowed to look is not the same as not being there.
+  /// Support could not be determined, for example for lack of permission.
   record Unknown(String why) implements Probe {}
 
-  /// The obstacle, when there is one.
+  /// Returns this result if it is [Unsupported].
   default Optional<Unsupported> obstacle() {
     return this instanceof Unsupported found ? Optional.of(found) : Optional.empty();
   }

@@ -6,10 +6,10 @@ import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 import org.vexor.linux.process.Capability;
 
-/// Judges what a refusal of the kernel means: the same errno comes of several causes, which the
-/// process's own status tells apart.
+/// Maps a failed system call to a [Cause]. One errno can have several causes, which the process's
+/// privileges distinguish.
 final class Refusals {
-  /// With what else the process has locked.
+  /// The locked memory to allow for the BPF maps and whatever else the process has locked.
   private static final long MAP_BYTES = 4L << 20;
 
   private final Privileges privileges;
@@ -20,7 +20,7 @@ final class Refusals {
     this.remedy = remedy;
   }
 
-  /// @param needs what the call takes
+  /// @param needs the privileges that the call requires
   Probe judge(KernelException refused, Privileges.Need... needs) {
     return switch (refused.errno()) {
       case Errno.EPERM -> forbidden(refused, privileges.missing(needs));
@@ -38,7 +38,7 @@ final class Refusals {
     return refused.call().equals("bpf") && refused.failure().contains("verifier");
   }
 
-  /// The end of its log says what it did not like; all of it would fill a page.
+  /// Reports only the last line of the verifier's log, which holds the reason.
   private static Probe byVerifier(KernelException refused) {
     String last = refused.failure().lines().reduce("", (_, line) -> line);
     return new Probe.Unsupported(
@@ -83,14 +83,16 @@ final class Refusals {
         "find the denial with: journalctl -k --grep 'audit|apparmor|lockdown'");
   }
 
-  /// kernel/bpf/syscall.c, bpf_charge_memlock; ours take some 2 MiB.
+  /// Before Linux 5.11, BPF maps count against RLIMIT_MEMLOCK (bpf_charge_memlock in
+  /// kernel/bpf/syscall.c). Vexor's need about 2 MiB.
   private boolean mapsAreCharged() {
     boolean old = privileges.kernel().map(version -> !version.isAtLeast(5, 11)).orElse(false);
     return old && Long.compareUnsigned(privileges.lockedMemory().soft(), MAP_BYTES) < 0;
   }
 
   private Probe unknownCall(KernelException refused) {
-    // Both calls are in every kernel that this program starts on, if it was built with them.
+    // Every kernel that can run Vexor is recent enough for these calls, so ENOSYS means a filter or
+    // a build option.
     return privileges.isFiltered()
         ? filtered(refused, refused.failure() + ", and a seccomp filter is active")
         : new Probe.Unsupported(
@@ -100,7 +102,7 @@ final class Refusals {
             refused.remedy());
   }
 
-  /// A filter of address families answers as a kernel that has no such family.
+  /// systemd's `RestrictAddressFamilies=` returns the same error as a kernel without the family.
   private Probe unknownFamily(KernelException refused) {
     return privileges.isFiltered()
         ? new Probe.Unsupported(
@@ -115,7 +117,7 @@ final class Refusals {
     return new Probe.Unsupported(Cause.SECCOMP, why, allow(refused.call(), privileges));
   }
 
-  /// How a filter is made to let a call through.
+  /// Returns the fix that allows a call in the seccomp profile.
   static String allow(String call, Privileges privileges) {
     String allow = "allow " + call + " in the seccomp profile ";
     return privileges.container().isContainer()

@@ -3,18 +3,18 @@ package org.vexor.packet.probe;
 import java.util.Optional;
 import org.vexor.linux.host.HostFiles;
 
-/// Where and as whom this process runs: what every probe is judged by.
+/// The environment of this process, from which the probes are created.
 ///
-/// @param launcher the java program that runs us; empty when it is not known
-/// @param root how this user runs a command as root
+/// @param launcher the `java` executable, if known
+/// @param root how the user runs a command as root
 public record Surroundings(
     HostFiles files, Privileges privileges, Optional<JavaLauncher> launcher, AsRoot root) {
-  /// Those of the running process.
+  /// Returns the environment of the current process.
   public static Surroundings here() {
     return in(HostFiles.here());
   }
 
-  /// Those of the running process on a host that a folder stands for.
+  /// Returns the environment of the current process, reading host files through `files`.
   public static Surroundings in(HostFiles files) {
     Privileges privileges = Privileges.here(files);
     String path = Optional.ofNullable(System.getenv("PATH")).orElse("");
@@ -22,22 +22,22 @@ public record Surroundings(
         files, privileges, JavaLauncher.here(files), AsRoot.of(privileges.uid(), path));
   }
 
-  /// How to get the capabilities that are missing.
+  /// Returns the fixes for missing capabilities.
   public CapabilityRemedy capabilities() {
     return new CapabilityRemedy(privileges, launcher, root);
   }
 
-  /// Whether AF_XDP is open to this process.
+  /// Returns the AF_XDP probe.
   public XdpSupport xdp() {
     return new XdpSupport(privileges, capabilities());
   }
 
-  /// Whether io_uring is.
+  /// Returns the io_uring probe.
   public UringSupport uring() {
     return new UringSupport(privileges, capabilities(), files, root);
   }
 
-  /// Whether recvmmsg and sendmmsg are.
+  /// Returns the recvmmsg and sendmmsg probe.
   public BatchSupport batches() {
     return new BatchSupport(privileges, capabilities());
   }

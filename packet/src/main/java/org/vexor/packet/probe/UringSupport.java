@@ -9,7 +9,7 @@ import org.vexor.linux.process.Capability;
 import org.vexor.linux.uring.IoUring;
 import org.vexor.linux.uring.UringProbe;
 
-/// Whether io_uring can receive UDP here, and which of its many switches is off when it cannot.
+/// Probes whether io_uring can receive UDP and, if not, finds the cause.
 public final class UringSupport {
   private static final String SWITCH = "kernel.io_uring_disabled";
 
@@ -26,14 +26,14 @@ public final class UringSupport {
     this.root = root;
   }
 
-  /// Whether trying alone would be the end of this process.
+  /// Returns a failure if a seccomp filter would kill the process for using io_uring.
   public Optional<Probe.Unsupported> deadly() {
     return DeadlyCalls.of(privileges)
         .among(
             privileges, Syscall.IO_URING_SETUP, Syscall.IO_URING_ENTER, Syscall.IO_URING_REGISTER);
   }
 
-  /// Opens a ring, then receives a datagram with it.
+  /// Opens a ring and receives a datagram with it.
   public Probe receive() {
     Optional<Probe.Unsupported> deadly = deadly();
     if (deadly.isPresent()) {

@@ -7,10 +7,10 @@ import org.vexor.linux.xdp.XdpSocket;
 import org.vexor.linux.xdp.XdpSocketOptions;
 import org.vexor.linux.xdp.program.XdpFilter;
 
-/// Whether the kernel would let this process do AF_XDP at all, found out by opening a socket and
-/// loading the program, and closing both: nothing is bound or attached.
+/// Probes whether this process may use AF_XDP, by opening a socket and loading the program. Nothing
+/// is bound or attached.
 public final class XdpSupport {
-  /// Small enough for every limit of locked memory, so that a refusal has another cause.
+  /// Small enough for any RLIMIT_MEMLOCK, which rules that out as the cause of a failure.
   private static final XdpSocketOptions SMALL = new XdpSocketOptions(16, 2048, 8, 8, 8, 8);
 
   private final Privileges privileges;
@@ -23,7 +23,7 @@ public final class XdpSupport {
     refusals = new Refusals(privileges, remedy);
   }
 
-  /// An AF_XDP socket with packet memory and rings.
+  /// Opens and closes an AF_XDP socket with a UMEM and rings.
   public Probe socket() {
     try (XdpSocket _ = XdpSocket.open(SMALL)) {
       return new Probe.Supported("");
@@ -32,12 +32,12 @@ public final class XdpSupport {
     }
   }
 
-  /// Whether trying alone would be the end of this process.
+  /// Returns a failure if a seccomp filter would kill the process for calling bpf().
   public Optional<Probe.Unsupported> deadly() {
     return DeadlyCalls.of(privileges).among(privileges, Syscall.BPF);
   }
 
-  /// The maps and the XDP program.
+  /// Loads and unloads the BPF maps and the XDP program.
   public Probe program() {
     Optional<Probe.Unsupported> deadly = deadly();
     if (deadly.isPresent()) {
@@ -50,9 +50,10 @@ public final class XdpSupport {
     }
   }
 
-  /// Locked memory, by the limit: what other processes of this user have locked is not in it.
+  /// Compares a UMEM size with RLIMIT_MEMLOCK, ignoring memory that this user's other processes
+  /// have locked.
   ///
-  /// @param bytes how much packet memory is wanted
+  /// @param bytes the UMEM size
   public Probe memory(long bytes) {
     if (privileges.mayLock(bytes)) {
       return new Probe.Supported("");

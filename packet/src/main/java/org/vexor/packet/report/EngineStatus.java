@@ -16,16 +16,15 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.TrafficCounters;
 
-/// All that an engine can say of itself at one moment: what it runs on and why on nothing better,
-/// what it measured, what was lost. Numbers that were counted, none that is expected.
+/// A snapshot of an engine's backend, traffic and drops.
 ///
-/// @param ports where it receives
-/// @param backend what is in use, since when, and what was tried
-/// @param kernel release of the running kernel, as `uname -r`
-/// @param totals datagrams and bytes since it was opened
-/// @param drops by our own reasons, those above zero; what the kernel counts is in `backend`
-/// @param lastSecond empty in the first second
-/// @param lastMinute over a shorter time in the first minute
+/// @param ports the bound addresses
+/// @param backend the backend in use, and those that were tried
+/// @param kernel the kernel release, as printed by `uname -r`
+/// @param totals the traffic since the engine was opened
+/// @param drops the non-zero drop counts; the kernel's own counters are in `backend`
+/// @param lastSecond empty during the first second
+/// @param lastMinute covers a shorter period during the first minute
 public record EngineStatus(
     List<Endpoint> ports,
     BackendReport backend,
@@ -39,12 +38,12 @@ public record EngineStatus(
     drops = drops.isEmpty() ? Map.of() : new EnumMap<>(drops);
   }
 
-  /// Counts since the engine was opened.
+  /// The traffic since the engine was opened.
   public record Totals(long received, long receivedBytes, long sent, long sentBytes) {}
 
-  /// Asks an engine. Any thread.
+  /// Takes a snapshot. Thread-safe.
   ///
-  /// @param rates of the engine's counters
+  /// @param rates the sampler of the engine's counters
   public static EngineStatus of(PacketEngine engine, RateSampler rates) {
     TrafficCounters counters = engine.counters();
     return new EngineStatus(
@@ -58,13 +57,13 @@ public record EngineStatus(
         rates.lastMinute());
   }
 
-  /// The device that the packets come by; empty while they come by the kernel's sockets, also where
-  /// the engine waits for a device to come back.
+  /// Returns the AF_XDP device, or empty while kernel sockets are in use, including while the
+  /// engine waits for the device to return.
   public Optional<Device> deviceInUse() {
     return backend.backend() == Backend.AF_XDP ? backend.device() : Optional.empty();
   }
 
-  /// Attempts at backends that are better than the one in use, or that failed on the way to it.
+  /// Returns the failed attempts, excluding those of backends that rank below the one in use.
   public List<Attempt> obstacles() {
     return backend.attempts().stream()
         .filter(attempt -> !attempt.isInUse() && !isWorse(attempt.backend()))
@@ -75,7 +74,7 @@ public record EngineStatus(
     return other.compareTo(backend.backend()) > 0;
   }
 
-  /// Lines for a person: on what it runs, in what mode, and why not better.
+  /// Formats the status for an operator.
   public String toText() {
     var text = new StringBuilder();
     line(text, "port", ports.stream().map(Endpoint::toString).collect(Collectors.joining(", ")));

@@ -4,18 +4,17 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.vexor.packet.TrafficCounters;
 
-/// Measures what counters say over the last second and the last minute.
+/// Computes traffic rates over the last second and the last minute.
 ///
-/// [#sample] is to be called about once a second, by one thread; the rates are those between two
-/// readings, over the time that really passed. They may be read by any thread. The counters' owner
-/// notices nothing of it.
+/// One thread calls [#sample] about once per second. Rates use the time that actually elapsed
+/// between samples, and any thread may read them.
 public final class RateSampler {
   private static final long SECOND_NS = 1_000_000_000L;
 
-  /// A minute of samples, and the one before it.
+  /// One minute of one-second intervals.
   private static final int SAMPLES = 61;
 
-  /// A reading that comes this much too early still counts as the next second's.
+  /// The tolerance for a sample that is taken early.
   private static final long EARLY_NS = 100_000_000L;
 
   private static final int RECEIVED = 0;
@@ -30,25 +29,25 @@ public final class RateSampler {
   private final long[] timesNs = new long[SAMPLES];
   private final long[][] counts = new long[SAMPLES][COUNTS];
 
-  /// Samples taken; the newest is at one less, modulo [#SAMPLES].
+  /// The number of samples taken. The newest is at `sampleCount - 1`, modulo [#SAMPLES].
   private int taken;
 
   private volatile Measured measured = new Measured(Optional.empty(), Optional.empty());
 
   private record Measured(Optional<Rates> second, Optional<Rates> minute) {}
 
-  /// The first reading is taken at once.
+  /// Creates a sampler and takes the first sample.
   ///
-  /// @param clockNs monotonic nanoseconds
+  /// @param clockNs a monotonic clock
   public RateSampler(TrafficCounters counters, LongSupplier clockNs) {
     this.counters = counters;
     this.clockNs = clockNs;
     read(clockNs.getAsLong());
   }
 
-  /// Takes a reading, unless a second has not passed since the last one.
+  /// Takes a sample if about a second has passed since the last one.
   ///
-  /// @return whether it did
+  /// @return whether a sample was taken
   public boolean sample() {
     long nowNs = clockNs.getAsLong();
     if (nowNs - timesNs[index(taken - 1)] < SECOND_NS - EARLY_NS) {
@@ -90,12 +89,12 @@ public final class RateSampler {
         (counts[to][DROPS] - counts[from][DROPS]) / seconds);
   }
 
-  /// Over the last two readings; empty before the second one. Any thread.
+  /// Returns the rates between the last two samples, or empty if there is only one. Thread-safe.
   public Optional<Rates> lastSecond() {
     return measured.second();
   }
 
-  /// Over the last sixty seconds, or as long as there were readings. Any thread.
+  /// Returns the rates over up to 60 seconds, or empty if there is only one sample. Thread-safe.
   public Optional<Rates> lastMinute() {
     return measured.minute();
   }

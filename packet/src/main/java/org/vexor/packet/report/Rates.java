@@ -1,13 +1,13 @@
 package org.vexor.packet.report;
 
-/// Traffic per second, measured over a time that has passed.
+/// Measured traffic rates.
 ///
-/// @param seconds that it was measured over
-/// @param receivedPackets datagrams received, a second
-/// @param receivedBits bits of their payloads, a second
-/// @param sentPackets datagrams sent, a second
-/// @param sentBits bits of their payloads, a second
-/// @param drops datagrams dropped for all reasons together, a second
+/// @param seconds the length of the measurement
+/// @param receivedPackets datagrams received per second
+/// @param receivedBits payload bits received per second
+/// @param sentPackets datagrams sent per second
+/// @param sentBits payload bits sent per second
+/// @param drops datagrams dropped per second, for any reason
 public record Rates(
     double seconds,
     double receivedPackets,
@@ -15,7 +15,7 @@ public record Rates(
     double sentPackets,
     double sentBits,
     double drops) {
-  /// `1234 packets/s, 11.9 Mbit/s`, of what was received.
+  /// Formats the receive rates, such as `1234 packets/s, 11.9 Mbit/s`.
   public String receivedText() {
     return "%.0f packets/s, %.1f Mbit/s".formatted(receivedPackets, receivedBits / 1e6);
   }

@@ -1,12 +1,4 @@
-/// What an engine measured and what it can say of itself.
-///
-/// ```
-///  TrafficCounters ──once a second──▶ RateSampler ──▶ Rates of the last second, the last minute ─┐
-///  PacketEngine.report(), ports(), counters() ───────────────────────────────────────────────────┴─▶ EngineStatus
-/// ```
-///
-/// Invariant: every number was counted; a rate is over the time that really passed. Entry types:
-/// [RateSampler], [EngineStatus]. Depends on the contract only.
+/// Status snapshots ([EngineStatus]) and traffic rates ([RateSampler]) of a packet engine.
 @NullMarked
 package org.vexor.packet.report;
 

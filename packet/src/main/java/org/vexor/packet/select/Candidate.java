@@ -5,21 +5,21 @@ import org.vexor.packet.Backend;
 import org.vexor.packet.BackendReport.Attempt;
 import org.vexor.packet.PacketEngine;
 
-/// One backend that a [Ladder] may try.
+/// A backend that a [FallbackChain] can try.
 interface Candidate {
   Backend backend();
 
-  /// What would come of [#open] now, without opening anything that others could notice.
+  /// Predicts the result of [#open], without side effects.
   Prospect prospect(Selection selection);
 
-  /// Opens it.
+  /// Opens an engine.
   ///
-  /// @throws org.vexor.packet.PortException with outcome and remedy when it does not work here
+  /// @throws org.vexor.packet.PortException with the cause and a fix if the backend is unavailable
   Opened open(Selection selection);
 
-  /// An engine that is open.
+  /// An opened engine.
   ///
-  /// @param within attempts at what the engine is built on, for the report
+  /// @param nestedAttempts the failed attempts to open its underlying socket engine, for the report
   record Opened(PacketEngine engine, List<Attempt> within) {
     Opened(PacketEngine engine) {
       this(engine, List.of());

@@ -30,7 +30,7 @@ final class GroupView extends ForwardingEngine {
     return counters;
   }
 
-  /// Names the worst backend in the group, so that a fallback of one engine shows.
+  /// Reports the slowest backend in the group, so that a fallback of any one engine is visible.
   @Override
   public BackendReport report() {
     List<BackendReport> all = group.stream().map(PacketEngine::report).toList();

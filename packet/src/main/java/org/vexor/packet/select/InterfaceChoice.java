@@ -10,24 +10,24 @@ import org.vexor.linux.netlink.Route;
 import org.vexor.linux.netlink.RouteKind;
 import org.vexor.packet.Endpoint;
 
-/// Which device AF_XDP would work on: the one that was named, or the only one that can be meant.
+/// The interface for AF_XDP: the one that was named, or the only plausible one.
 sealed interface InterfaceChoice {
-  /// That one.
+  /// An interface was chosen.
   ///
-  /// @param why how it was found, for reports
+  /// @param why the reason, for reports
   record Chosen(Link link, String why) implements InterfaceChoice {}
 
-  /// None can be used, or told from the others.
+  /// No interface is usable, or the choice is ambiguous.
   record None(String outcome, String remedy) implements InterfaceChoice {}
 
-  /// Any address of the public Internet tells where the default route leads; these are of none of
-  /// its hosts that a route of its own could exist for (RFC 5737, RFC 3849).
+  /// Documentation addresses (RFC 5737, RFC 3849). They have no specific route, so looking them up
+  /// finds the default route.
   Endpoint SOMEWHERE_V4 = Endpoint.parse("192.0.2.1:9");
 
   Endpoint SOMEWHERE_V6 = Endpoint.parse("[2001:db8::1]:9");
 
-  /// Decides by what the kernel says of its links, addresses and routes. A device is guessed only
-  /// where there is one answer.
+  /// Chooses an interface from the kernel's links, addresses and routes. It never guesses between
+  /// several.
   static InterfaceChoice of(NetworkSnapshot network, Endpoint bind, Optional<String> named) {
     Endpoint somewhere = bind.isIpv4() ? SOMEWHERE_V4 : SOMEWHERE_V6;
     Route route = network.route(somewhere.high(), somewhere.low());
@@ -36,9 +36,9 @@ sealed interface InterfaceChoice {
     return of(network.links(), network.addresses(), byDefault, bind, named);
   }
 
-  /// The same from its parts.
+  /// Chooses an interface from the given links and addresses.
   ///
-  /// @param byDefault the link of the default route of the address's family
+  /// @param defaultRouteLink the link of the default route for `bind`'s address family
   static InterfaceChoice of(
       List<Link> links,
       List<OwnAddress> addresses,
@@ -56,7 +56,7 @@ sealed interface InterfaceChoice {
   private static InterfaceChoice byName(List<Link> links, String name) {
     for (Link link : links) {
       if (link.hasName(name)) {
-        // The loopback interface has Ethernet headers.
+        // The loopback interface has Ethernet headers, so generic XDP works on it.
         return link.isLoopback() ? new Chosen(link, "as requested") : fit(link, "as requested");
       }
     }
@@ -66,7 +66,7 @@ sealed interface InterfaceChoice {
   private static InterfaceChoice byAddress(
       List<Link> links, List<OwnAddress> addresses, Optional<Link> byDefault, Endpoint bind) {
     String host = bind.address().getHostAddress();
-    // On Linux all of 127.0.0.0/8 is this host.
+    // On Linux, all of 127.0.0.0/8 is local.
     if (bind.address().isLoopbackAddress()) {
       return new None(
           host + " is a loopback address: its packets reach no network device",
@@ -121,7 +121,8 @@ sealed interface InterfaceChoice {
     return new Chosen(link, why);
   }
 
-  /// Where service addresses are: packets to them come by others.
+  /// Loopback and dummy interfaces hold service addresses, whose packets arrive on another
+  /// interface.
   private static boolean isOnNoWire(Link link) {
     return link.isLoopback() || link.kind().equals("dummy");
   }

@@ -9,7 +9,7 @@ import org.vexor.packet.BackendReport.Attempt;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
 
-/// Candidates in order, best first: tries one after another and remembers what came of each.
+/// Tries backends in order of preference, and records the outcome of each attempt.
 final class Ladder {
   private final List<Candidate> candidates;
 
@@ -17,9 +17,9 @@ final class Ladder {
     this.candidates = List.copyOf(candidates);
   }
 
-  /// Opens the first that opens, or of a backend that was asked for, that one.
+  /// Opens the requested backend, or else the first one that works.
   ///
-  /// @throws PortException when none does; with the outcome and remedy of the last one tried
+  /// @throws PortException with the cause and fix of the last attempt, if all fail
   PacketEngine open(Selection selection) {
     Optional<Backend> only = selection.wanted().backend();
     List<Attempt> before = new ArrayList<>();
@@ -53,7 +53,7 @@ final class Ladder {
         selection.wanted().word() + " cannot be used: " + last.outcome(), last.remedy(), last);
   }
 
-  /// What [#open] would find, in the same order; candidates that were not asked for are left out.
+  /// Predicts the result of each attempt that [#open] could make, in order.
   List<Prospect> prospects(Selection selection) {
     Optional<Backend> only = selection.wanted().backend();
     try (var _ = EffectiveCapabilities.raise()) {

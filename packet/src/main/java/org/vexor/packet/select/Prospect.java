@@ -2,19 +2,19 @@ package org.vexor.packet.select;
 
 import org.vexor.packet.Backend;
 
-/// What would come of trying a backend now, as far as it can be told without opening it.
+/// The predicted result of opening a backend now.
 public sealed interface Prospect {
-  /// The backend in question.
+  /// Returns the backend.
   Backend backend();
 
-  /// Nothing speaks against it.
+  /// The backend appears to be available.
   ///
-  /// @param how what it would work on, as `interface eth0`
+  /// @param how details, such as `interface eth0`
   record Open(Backend backend, String how) implements Prospect {}
 
-  /// It would not be used.
+  /// The backend is unavailable.
   ///
-  /// @param outcome why not, with the values that decide
-  /// @param remedy what to type or change; empty when nothing is known to help
+  /// @param outcome the reason, with the relevant values
+  /// @param remedy a suggested fix, or empty
   record Closed(Backend backend, String outcome, String remedy) implements Prospect {}
 }

@@ -22,17 +22,17 @@ public sealed interface QueueChoice {
     }
   }
 
-  /// These, by number, ascending.
+  /// The given queue IDs, sorted and without duplicates.
   record Only(List<Integer> queues) implements QueueChoice {
     public Only {
       queues = List.copyOf(new TreeSet<>(queues));
     }
   }
 
-  /// Reads `auto`, `all`, a count such as `2`, or a list of numbers and ranges such as `0,2,4-7`. A
-  /// single queue other than the first is a range: `3-3`.
+  /// Parses `auto`, `all`, a count such as `2`, or a list of IDs and ranges such as `0,2,4-7`. To
+  /// select a single queue other than the first, use a range: `3-3`.
   ///
-  /// @throws IllegalArgumentException when it is none of these
+  /// @throws IllegalArgumentException if the text is malformed
   static QueueChoice parse(String text) {
     if (text.equals("auto")) {
       return new Auto();

@@ -9,12 +9,12 @@ import org.vexor.packet.ForwardingEngine;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.xdp.XdpEngine;
 
-/// An engine that knows what was tried before it: its report is the engine's own, which may change
-/// while it runs, with those attempts added.
+/// A decorator that adds the attempts made during selection to the engine's own report, which may
+/// change at run time.
 final class SelectedEngine extends ForwardingEngine {
   private final List<Attempt> before;
 
-  /// @param before attempts that are told as long as the engine itself says nothing of their
+  /// @param earlierAttempts each is reported unless the engine reports a newer attempt of its
   ///   backend
   SelectedEngine(PacketEngine engine, List<Attempt> before) {
     super(engine);
@@ -37,7 +37,7 @@ final class SelectedEngine extends ForwardingEngine {
         attempts.add(earlier);
       }
     }
-    // What is in use comes after what was tried and failed with the same backend.
+    // Within a backend, the successful attempt comes after the failed ones.
     attempts.sort(Comparator.comparing(Attempt::backend).thenComparing(Attempt::isInUse));
     return new BackendReport(
         own.backend(),

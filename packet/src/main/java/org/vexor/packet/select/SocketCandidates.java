@@ -15,18 +15,19 @@ import org.vexor.packet.probe.Surroundings;
 import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.uring.UringEngine;
 
-/// The backends on kernel sockets that need no privilege.
+/// The unprivileged backends, which use kernel sockets.
 final class SocketCandidates {
   static final String NEEDS_LINUX =
       "needs Linux, this is " + System.getProperty("os.name", "unknown");
 
   private SocketCandidates() {}
 
-  /// One that another engine can be built around. What it opens is what its `wrapping` makes of it.
+  /// A candidate whose engine AF_XDP can be layered on. Its `wrapping` function decorates the
+  /// engine.
   interface OfSockets extends Candidate {
-    /// Opens it as it is.
+    /// Opens the socket engine.
     ///
-    /// @throws PortException as [#open]
+    /// @throws PortException as [#open] does
     SocketEngine sockets(EngineOptions options);
 
     @Override
@@ -35,7 +36,7 @@ final class SocketCandidates {
     }
   }
 
-  /// io_uring, where kernel and surroundings have it.
+  /// io_uring.
   record Uring(UnaryOperator<SocketEngine> wrapping) implements OfSockets {
     @Override
     public Backend backend() {
@@ -62,12 +63,12 @@ final class SocketCandidates {
         throw new PortException("io_uring " + NEEDS_LINUX, "");
       }
       Surroundings here = Surroundings.here();
-      // Not even tried where a filter kills for it.
+      // Do not even try if a seccomp filter would kill the process.
       refuse(here.uring().deadly());
       try {
         return wrapping.apply(new UringEngine(options));
       } catch (PortException e) {
-        // The probe tells which of its many switches is off.
+        // The probe gives a more specific cause.
         if (here.uring().receive()
             instanceof Probe.Unsupported(Cause _, String why, String remedy)) {
           throw new PortException(why, remedy, e);
@@ -100,7 +101,7 @@ final class SocketCandidates {
 
     @Override
     public SocketEngine sockets(EngineOptions options) {
-      // Its calls are first made when a datagram is there: too late to choose another engine.
+      // Probe first: the engine would fail only on its first datagram, too late for a fallback.
       if (isLinux()
           && Surroundings.here().batches().move()
               instanceof Probe.Unsupported(Cause _, String why, String remedy)) {
@@ -110,7 +111,7 @@ final class SocketCandidates {
     }
   }
 
-  /// The JDK's own sockets, on every system.
+  /// The JDK's `DatagramChannel`, which works on every platform.
   static final class Channel implements Candidate {
     @Override
     public Backend backend() {
@@ -128,7 +129,7 @@ final class SocketCandidates {
     }
   }
 
-  /// @throws PortException when there is one
+  /// @throws PortException if `obstacle` is present
   static void refuse(Optional<Probe.Unsupported> obstacle) {
     if (obstacle.isPresent()) {
       throw new PortException(obstacle.get().why(), obstacle.get().remedy());

@@ -3,9 +3,9 @@ package org.vexor.packet.select;
 import java.util.Optional;
 import org.vexor.packet.Backend;
 
-/// Which backend a program asks for.
+/// The requested backend.
 public enum Wanted {
-  /// The best that this machine and process allow.
+  /// The fastest available backend.
   AUTO("auto", Optional.empty()),
   AF_XDP("af_xdp", Optional.of(Backend.AF_XDP)),
   IO_URING("io_uring", Optional.of(Backend.IO_URING)),
@@ -19,12 +19,12 @@ public enum Wanted {
     this.backend = backend;
   }
 
-  /// The word for it on command lines.
+  /// Returns the name used on the command line.
   public String word() {
     return word;
   }
 
-  /// The only one that will do; empty for [#AUTO].
+  /// Returns the required backend, or empty for [#AUTO].
   public Optional<Backend> backend() {
     return backend;
   }

@@ -21,23 +21,23 @@ import org.vexor.packet.xdp.XdpEngine;
 import org.vexor.packet.xdp.XdpOptions;
 import org.vexor.packet.xdp.device.NicLayout;
 
-/// AF_XDP on one interface, around the best engine on sockets.
+/// AF_XDP on one interface, layered on the best available socket engine.
 final class XdpCandidate implements Candidate {
-  /// What one queue holds at least, however many there are: a burst of one peer is one flow, and
-  /// comes by one queue.
+  /// The minimum ring size. It does not shrink with the number of queues, because one peer's burst
+  /// is one flow and lands on one queue.
   private static final int LEAST_ENTRIES = 2048;
 
-  /// What the drivers of NICs take at most, where they say; more is no use to anybody.
+  /// The largest ring size that NIC drivers report.
   private static final int MOST_ENTRIES = 8192;
 
-  /// Frames of all queues together at most: 512 MiB. More than 128 queues have smaller bursts.
+  /// Limits the UMEM to 512 MiB, which reduces the frames per queue beyond 128 queues.
   private static final int MOST_FRAMES = 1 << 18;
 
   private static final int TRANSMIT_ENTRIES = 2048;
 
   private final List<OfSockets> beneath;
 
-  /// @param beneath what it can be built around, best first
+  /// @param socketCandidates the socket backends to layer on, in order of preference
   XdpCandidate(List<OfSockets> beneath) {
     this.beneath = List.copyOf(beneath);
   }
@@ -93,7 +93,7 @@ final class XdpCandidate implements Candidate {
     return new Prospect.Open(Backend.AF_XDP, "interface " + link.name() + ", " + why);
   }
 
-  /// @throws PortException when the queues asked for are not there
+  /// @throws PortException if a requested queue does not exist
   private static XdpOptions options(Selection selection, DeviceFacts device) {
     String name = device.link().name();
     List<Integer> queues = numbers(selection.queues(), device, name);
@@ -105,14 +105,14 @@ final class XdpCandidate implements Candidate {
         .withConfirmation(selection.confirmSeconds());
   }
 
-  /// How many of these queues the device has in use now.
+  /// Returns how many of these queues are currently active.
   private static int used(List<Integer> queues, DeviceFacts device) {
     NicLayout nic = NicLayout.read(device.link().name());
     return new NicLayout(Math.max(nic.queues(), device.receiveQueues()), nic.ringEntries())
         .inUse(queues);
   }
 
-  /// With frames for a burst on each queue.
+  /// Returns the engine options with enough frames for a burst on each queue.
   private static EngineOptions engine(
       Selection selection, List<Integer> numbers, DeviceFacts device) {
     int queues = used(numbers, device);
@@ -178,7 +178,7 @@ final class XdpCandidate implements Candidate {
           XdpEngine.open(options, sockets, engine(selection, options.queues(), device)), within);
     } catch (PortException e) {
       sockets.close();
-      // The kernel's errno has several causes; the probes tell them apart.
+      // One errno can have several causes, which the probes distinguish.
       if (prospect(selection, link, why)
           instanceof Prospect.Closed(Backend _, String cause, String remedy)) {
         throw new PortException(cause, remedy, e);
@@ -200,8 +200,8 @@ final class XdpCandidate implements Candidate {
     throw last;
   }
 
-  /// Half of a queue's frames can hold packets that nobody looked at yet, the others wait for more;
-  /// with few, all can.
+  /// Returns the receive ring size: half of a queue's frames, so that the other half can wait in
+  /// the fill ring, within the ring size limits.
   static int entries(int framesOfQueue) {
     return Math.clamp(Integer.highestOneBit(framesOfQueue) / 2, LEAST_ENTRIES, MOST_ENTRIES);
   }
@@ -211,8 +211,8 @@ final class XdpCandidate implements Candidate {
     return choice instanceof QueueChoice.Auto ? QueueSharing.available(numbers, device) : numbers;
   }
 
-  /// @param there how many receive queues the device has; 0 when it does not say
-  /// @param possible how many it could have: all means those too, when they come into use
+  /// @param activeQueues the device's current number of receive queues, or 0 if unknown
+  /// @param maxQueues the number that it can have; `all` includes queues that become active later
   static List<Integer> numbers(QueueChoice choice, int there, int possible, String name) {
     List<Integer> wanted =
         switch (choice) {

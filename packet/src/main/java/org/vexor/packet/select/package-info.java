@@ -1,14 +1,9 @@
-/// Backend selection with fallback. The entry point is [PacketEngines].
-///
-/// ```
-///  Selection ──▶ Ladder: AF_XDP ─failed─▶ io_uring ─failed─▶ recvmmsg ─failed─▶ DatagramChannel
-///                           │                │ outcome, remedy   │                    │
-///                           └────────────────┴──▶ SelectedEngine ◀┴───────────────────┘   report() = engine's + attempts
-/// ```
+/// Backend selection with fallback: AF_XDP, then io_uring, recvmmsg and `DatagramChannel`. The
+/// entry point is [PacketEngines].
 ///
 /// `auto` always opens an engine. An explicitly requested backend opens or fails, without fallback.
-/// An ambiguous interface is never guessed. Probing ([Prospect]) and opening use the same
-/// [Candidate], so they agree.
+/// An ambiguous interface is never guessed. Probing ([Prospect]) and opening share their code, so
+/// they agree.
 @NullMarked
 package org.vexor.packet.select;
 

@@ -9,29 +9,30 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.frame.SendRing;
 
-/// Sends what a [SendRing] holds from where it lies, by sendmmsg(2).
+/// Sends the datagrams of a [SendRing] in place with sendmmsg(2).
 ///
-/// Neighbours of equal length and destination (the last may be shorter) go as one message that the
-/// kernel cuts (UDP_SEGMENT): one walk through its stack instead of up to 64. Where that is refused
-/// they go one by one. What fails is dropped alone, under the reason that its errno means; what the
-/// kernel has no room for stays in the ring.
+/// Up to 64 consecutive datagrams with the same length and destination (the last may be shorter)
+/// are sent as one GSO message (UDP_SEGMENT), which traverses the kernel's stack once. If that
+/// fails, they are retried individually. A datagram that fails is dropped and counted by its errno.
+/// If the socket buffer is full, the rest stay in the ring.
 ///
-/// Owner thread only; allocates nothing per call.
+/// Not thread-safe. Does not allocate.
 public final class BatchSender {
   private static final int BATCH = 128;
 
-  /// UDP_MAX_SEGMENTS of kernels up to 6.8 (linux/udp.h); later ones take 128.
+  /// UDP_MAX_SEGMENTS up to Linux 6.8 (linux/udp.h); later kernels allow 128.
   private static final int JOINED = 64;
 
-  /// Below 65507, the payload of the largest IPv4 datagram, which the joined one counts as.
+  /// Below 65507, because a GSO message must fit in one IPv4 datagram.
   private static final int JOINED_BYTES = 65_000;
 
-  /// What fits an Ethernet MTU of 1500; larger segments are refused on most paths.
+  /// Fits an Ethernet MTU of 1500. Larger segments fail on most paths.
   private static final int SEGMENT_BYTES_V4 = 1472;
 
   private static final int SEGMENT_BYTES_V6 = 1452;
 
-  /// Joining that is refused so often in a row is given up: the device has no checksum offload.
+  /// GSO is disabled after this many consecutive failures, which indicate a device without checksum
+  /// offload.
   private static final int REFUSALS = 8;
 
   private final BoundSocket socket;
@@ -42,16 +43,17 @@ public final class BatchSender {
   private final int segmentBytes;
   private final boolean ipv4;
 
-  /// Datagrams at the head that go one by one, because joined they were refused.
+  /// The number of datagrams at the head to send individually, because their GSO message failed.
   private int apart;
 
   private int refusals;
   private boolean reported;
 
-  /// Whether a send may fail by what an earlier one met, whoever it went to (IP_RECVERR).
+  /// Whether IP_RECVERR is set, so that a send can fail with the pending error of any earlier
+  /// datagram.
   private boolean othersReported;
 
-  /// Whether the datagram at the head failed before.
+  /// Whether the datagram at the head has already been retried.
   private boolean again;
 
   public BatchSender(BoundSocket socket, SendRing ring, TrafficCounters counters) {
@@ -63,9 +65,9 @@ public final class BatchSender {
     batch = new SendBatch(Arena.ofAuto(), BATCH, socket.family());
   }
 
-  /// Offers everything to the kernel.
+  /// Sends as many queued datagrams as possible.
   ///
-  /// @return how many datagrams it took
+  /// @return the number that the kernel accepted
   public int flush() {
     int sent = 0;
     while (ring.size() > 0) {
@@ -85,21 +87,21 @@ public final class BatchSender {
     return sent;
   }
 
-  /// Whether the kernel reported something of what was sent earlier, since the last call: a
-  /// connected peer's host refused it, or with [#othersReported] any host.
+  /// Returns and clears a flag that is set when a send hit the pending error of an earlier
+  /// datagram.
   boolean takeReported() {
     boolean taken = reported;
     reported = false;
     return taken;
   }
 
-  /// From now on a send may fail by what an earlier one to somebody else met; it goes out all the
-  /// same then.
+  /// Records whether IP_RECVERR is set. If it is, each failed send is retried once.
   void othersReported(boolean may) {
     othersReported = may;
   }
 
-  /// Sets messages for the datagrams at the head, up to the first that cannot be sent at all.
+  /// Builds messages for the datagrams at the head, stopping at the first with an unusable
+  /// destination.
   private int prepare() {
     int datagrams = Math.min(ring.size(), BATCH);
     int messages = 0;
@@ -129,7 +131,7 @@ public final class BatchSender {
     return ring.port(slot) != 0 && Endpoint.isIpv4(ring.high(slot), ring.low(slot)) == ipv4;
   }
 
-  /// How many datagrams from `at` on can go as one message.
+  /// Returns how many datagrams, starting at `at`, can be sent as one GSO message.
   private int joinable(int at, int end) {
     int first = ring.slot(at);
     int length = ring.length(first);
@@ -176,20 +178,20 @@ public final class BatchSender {
     return count;
   }
 
-  /// The first message failed: whether to go on with what is left.
+  /// Handles a failure of the first message, and returns whether to continue sending.
   private boolean refused(int errno) {
     if (later(errno)) {
       return false;
     }
     if (errno == Errno.ECONNREFUSED || (othersReported && !again)) {
-      // Of an earlier datagram, and cleared by this report; those in hand go out all the same.
+      // A pending error from an earlier datagram. It is cleared now, so retry.
       reported = true;
       again = true;
       return true;
     }
     again = false;
     if (isFromChosen(ring.slot(0)) && isOfAddress(errno)) {
-      // The host has not that address, or not any more: without it, then.
+      // The source address is not local (any more): retry with the default one.
       for (int i = 0; i < joined[0]; i++) {
         ring.forgetFrom(ring.slot(i));
       }
@@ -204,13 +206,13 @@ public final class BatchSender {
     return true;
   }
 
-  /// Whether a refusal means that the way out has no checksum offload (EIO), or the kernel no such
-  /// thing (EINVAL). Any other concerns the datagrams: a firewall, a path, a length.
+  /// Returns whether an errno indicates that GSO is unsupported: no checksum offload on the device
+  /// (EIO), or no support in the kernel (EINVAL).
   public static boolean isOfJoining(int errno) {
     return errno == Errno.EIO || errno == Errno.EINVAL;
   }
 
-  /// What kernels say of a source address that is not the host's, and of others' troubles as well.
+  /// Returns whether an errno may have been caused by a non-local source address.
   private static boolean isOfAddress(int errno) {
     return errno == Errno.EINVAL || reason(errno) == DropReason.SEND_UNREACHABLE;
   }
@@ -222,7 +224,7 @@ public final class BatchSender {
     };
   }
 
-  /// What the errno of a send means for its datagram.
+  /// Maps the errno of a failed send to a drop reason.
   static DropReason reason(int errno) {
     return switch (errno) {
       case Errno.EMSGSIZE -> DropReason.SEND_TOO_LARGE;

@@ -12,8 +12,8 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.PortSetting;
 
-/// A kernel UDP socket, bound and set up as [PortOptions] say. Owner thread only; closing twice is
-/// harmless.
+/// A kernel UDP socket, configured and bound according to [PortOptions]. Not thread-safe. Closing
+/// is idempotent.
 public final class BoundSocket implements AutoCloseable {
   private final UdpSocket socket;
   private final Endpoint local;
@@ -24,10 +24,10 @@ public final class BoundSocket implements AutoCloseable {
     this.local = local;
   }
 
-  /// Opens and binds one. IPv6 sockets carry IPv6 only, so that a port of either family can have
-  /// the same number.
+  /// Opens and binds a socket. IPv6 sockets are IPv6-only, so that both families can bind the same
+  /// port.
   ///
-  /// @throws PortException when the kernel refuses; the message says what to do
+  /// @throws PortException with a suggested fix if a system call fails
   public static BoundSocket open(PortOptions options) {
     Endpoint bind = options.bind();
     AddressFamily family = bind.isIpv4() ? AddressFamily.INET : AddressFamily.INET6;
@@ -43,7 +43,7 @@ public final class BoundSocket implements AutoCloseable {
       if (options.reuseAddress()) {
         socket.set(SocketOption.SO_REUSEADDR, 1);
       }
-      // The FORCE options pass sysctl net.core.rmem_max and wmem_max, and need CAP_NET_ADMIN.
+      // The FORCE options override net.core.rmem_max and wmem_max, and need CAP_NET_ADMIN.
       try (var _ = EffectiveCapabilities.raise()) {
         if (socket.trySet(SocketOption.SO_RCVBUFFORCE, options.receiveBufferBytes()) < 0) {
           socket.set(SocketOption.SO_RCVBUF, options.receiveBufferBytes());
@@ -78,8 +78,8 @@ public final class BoundSocket implements AutoCloseable {
     }
   }
 
-  /// A socket that is bound to a group hears it only as a member; on the interface by which the
-  /// group's route leads.
+  /// Binding to a group address is not enough to receive from it. Joins on the interface of the
+  /// group's route.
   private static void join(UdpSocket socket, Endpoint group) {
     try {
       socket.joinMulticast(group.high(), group.low(), 0);
@@ -96,7 +96,7 @@ public final class BoundSocket implements AutoCloseable {
     }
   }
 
-  /// The kernel's descriptor number.
+  /// Returns the file descriptor number.
   public int number() {
     return socket.number();
   }
@@ -109,17 +109,18 @@ public final class BoundSocket implements AutoCloseable {
     return socket.family();
   }
 
-  /// Where it is bound, with the number that the kernel chose.
+  /// Returns the bound address, with the actual port.
   public Endpoint local() {
     return local;
   }
 
-  /// How many datagrams the kernel dropped at this socket since the last call.
+  /// Returns the number of datagrams that the kernel dropped on this socket since the last call.
   ///
-  /// @param counter what SO_RXQ_OVFL says at a datagram just received, or [#dropped]: a counter of
-  ///   32 bits that wraps; negative when it says nothing, which is before the first loss
+  /// @param counter the wrapping 32-bit drop counter, from SO_RXQ_OVFL or [#dropped]; negative if
+  ///   absent, as it is before the first drop
   public long lost(long counter) {
-    // A datagram tells what was lost when it was queued, so it may say less than is known already.
+    // A datagram carries the counter from when it was queued, which may be older than the last
+    // value seen.
     int more = (int) counter - lostBefore;
     if (counter < 0 || more <= 0) {
       return 0;
@@ -128,8 +129,8 @@ public final class BoundSocket implements AutoCloseable {
     return more;
   }
 
-  /// What the kernel counts now as dropped at this socket, also when no datagram came after;
-  /// negative when it does not say.
+  /// Returns the socket's current drop counter, which needs no received datagram, or a negative
+  /// value if it is unavailable.
   public long dropped() {
     return socket.dropped();
   }
@@ -138,7 +139,7 @@ public final class BoundSocket implements AutoCloseable {
     return new PortException("UDP port " + local + ": " + what + " failed: " + e.getMessage(), e);
   }
 
-  /// As [org.vexor.packet.PacketPort#connect].
+  /// Implements [org.vexor.packet.PacketPort#connect].
   void connect(Endpoint peer) {
     try {
       socket.connect(peer.high(), peer.low(), peer.port());
@@ -147,11 +148,11 @@ public final class BoundSocket implements AutoCloseable {
     }
   }
 
-  /// As [org.vexor.packet.PacketPort#disconnect].
+  /// Implements [org.vexor.packet.PacketPort#disconnect].
   void disconnect() {
     try {
       socket.disconnect();
-      // The kernel takes back a number that it had chosen itself (__udp_disconnect).
+      // Disconnecting releases an ephemeral port (__udp_disconnect), so bind it again.
       if (socket.localPort() == 0) {
         socket.bind(local.high(), local.low(), local.port());
       }
@@ -160,7 +161,7 @@ public final class BoundSocket implements AutoCloseable {
     }
   }
 
-  /// As [org.vexor.packet.PacketPort#set].
+  /// Implements [org.vexor.packet.PacketPort#set].
   void set(PortSetting setting, int value) {
     boolean ipv4 = family() == AddressFamily.INET;
     SocketOption option =
@@ -190,7 +191,7 @@ public final class BoundSocket implements AutoCloseable {
     }
   }
 
-  /// As [org.vexor.packet.PacketPort#join].
+  /// Implements [org.vexor.packet.PacketPort#join].
   void join(Endpoint group, int interfaceIndex) {
     try {
       socket.joinMulticast(group.high(), group.low(), interfaceIndex);
@@ -199,7 +200,7 @@ public final class BoundSocket implements AutoCloseable {
     }
   }
 
-  /// As [org.vexor.packet.PacketPort#leave].
+  /// Implements [org.vexor.packet.PacketPort#leave].
   void leave(Endpoint group, int interfaceIndex) {
     try {
       socket.leaveMulticast(group.high(), group.low(), interfaceIndex);

@@ -7,16 +7,17 @@ import org.vexor.linux.socket.ReceiveBatch;
 import org.vexor.packet.DatagramHandler;
 import org.vexor.packet.Endpoint;
 
-/// Reads a socket's error queue and passes on what tells of closed ports. Owner thread only.
+/// Reads a socket's error queue and reports ICMP port unreachable errors to the handler. Not
+/// thread-safe.
 final class ErrorReader {
-  /// Of one call; more are rare, as hosts limit how many answers they give.
+  /// Errors per call. More are rare, because hosts rate-limit ICMP.
   private static final int BATCH = 16;
 
-  /// More than the payload that an ICMP message quotes of a datagram: 576 bytes with all headers
-  /// (RFC 1812 §4.3.2.3), and the beginning is enough.
+  /// How much of the quoted payload to keep. An ICMP error is at most 576 bytes (RFC 1812
+  /// §4.3.2.3), and the start is enough to identify the datagram.
   private static final int QUOTED_BYTES = 128;
 
-  /// Calls in a row: who forges answers must not keep the port from its work.
+  /// Bounds the work per read, so that spoofed ICMP errors cannot starve the port.
   private static final int CALLS = 4;
 
   private final ReceiveBatch batch = new ReceiveBatch(Arena.ofAuto(), BATCH, QUOTED_BYTES);

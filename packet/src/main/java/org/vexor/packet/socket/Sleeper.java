@@ -7,10 +7,9 @@ import org.vexor.linux.KernelException;
 import org.vexor.linux.process.EventFd;
 import org.vexor.linux.process.PollSet;
 
-/// Sleeps until one of a set of descriptors is ready, or another thread wakes it.
+/// Waits until one of a set of descriptors is ready, or another thread calls [#wakeup].
 ///
-/// Threading: [#wakeup] from any thread, all else by the owner. A wake-up costs a system call only
-/// while the owner sleeps.
+/// Only [#wakeup] is thread-safe. It makes a system call only while the owner is waiting.
 public final class Sleeper implements AutoCloseable {
   private final EventFd event = new EventFd();
   private PollSet set = pollSet(List.of());
@@ -18,12 +17,12 @@ public final class Sleeper implements AutoCloseable {
   private volatile boolean woken;
   private boolean closed;
 
-  /// What also ends a sleep when it is signalled. Lives as long as this.
+  /// Returns the eventfd that ends a wait when it is signaled. It is closed with this object.
   public EventFd event() {
     return event;
   }
 
-  /// Replaces the set; allocates.
+  /// Replaces the set of descriptors. Allocates.
   public void watch(List<FileDescriptor> files) {
     set.close();
     set = pollSet(files);
@@ -38,14 +37,13 @@ public final class Sleeper implements AutoCloseable {
     return fresh;
   }
 
-  /// Says whether descriptor `index` of the set is to end the sleep when it can be read, which it
-  /// does at first, and when it can be written.
+  /// Sets whether descriptor `index` ends the wait when it is readable (the default) or writable.
   public void interest(int index, boolean input, boolean output) {
     set.watch(index + 1, (input ? PollSet.POLLIN : 0) | (output ? PollSet.POLLOUT : 0));
   }
 
-  /// Sleeps for at most `timeoutNs`; not at all when that is not positive, or when [#wakeup] was
-  /// called since the last time.
+  /// Waits for at most `timeoutNs`. Returns at once if that is not positive, or if [#wakeup] was
+  /// called since the last wait.
   public void await(long timeoutNs) {
     if (begin() && timeoutNs > 0) {
       int ready = set.await(timeoutNs);
@@ -59,23 +57,23 @@ public final class Sleeper implements AutoCloseable {
     end();
   }
 
-  /// Begins a sleep of another kind, which the owner ends when [#event] is signalled, and takes
-  /// that back; [#end] is to follow.
+  /// Begins a wait that the owner implements itself. The owner must stop waiting when [#event] is
+  /// signaled, drain it, and call [#end].
   ///
-  /// @return false when there is to be no sleep, as [#wakeup] was called
+  /// @return false if [#wakeup] was called, so the owner must not wait
   public boolean begin() {
     sleeping = true;
     // Either this sees woken, or wakeup sees sleeping: both are volatile.
     return !woken;
   }
 
-  /// The sleep is over, or there was none.
+  /// Ends what [#begin] started, whether or not the owner waited.
   public void end() {
     sleeping = false;
     woken = false;
   }
 
-  /// Ends a present or the next [#await]. Any thread, also after the close.
+  /// Makes the current or next [#await] return. Thread-safe, and harmless after close.
   public void wakeup() {
     woken = true;
     if (sleeping) {
@@ -83,7 +81,7 @@ public final class Sleeper implements AutoCloseable {
     }
   }
 
-  // A descriptor closed between the look and the write could be somebody else's by then.
+  // Synchronized with close, so that it cannot write to a reused descriptor number.
   private synchronized void signal() {
     if (!closed) {
       event.signal();

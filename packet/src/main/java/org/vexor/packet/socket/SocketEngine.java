@@ -9,14 +9,13 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
 
-/// An engine whose ports are kernel sockets, and what another engine needs to be built around it: a
-/// backend that takes a device's packets past the kernel keeps one beneath, which holds the port
-/// numbers, receives what the kernel still gets, and sends what only the kernel can.
+/// An engine whose ports are kernel sockets. A kernel-bypass backend is layered on one, which
+/// reserves the ports, receives what still reaches the kernel, and sends what only the kernel can.
 public interface SocketEngine extends PacketEngine {
-  /// As [PacketEngine#open].
+  /// Like [PacketEngine#open], with additional counters.
   ///
-  /// @param alsoCounted take every count of the port; of the same owner
-  /// @throws PortException when the address cannot be bound
+  /// @param alsoCounted counters with the same writer, which receive all of the port's counts
+  /// @throws PortException if the address cannot be bound
   PacketPort open(PortOptions options, DatagramHandler handler, TrafficCounters... alsoCounted);
 
   @Override
@@ -24,7 +23,7 @@ public interface SocketEngine extends PacketEngine {
     return open(options, handler, new TrafficCounters[0]);
   }
 
-  /// From now on [#await] ends also when one of these can be read. They stay the caller's, who
-  /// replaces the list before closing one. Owner; allocates.
+  /// Sets additional descriptors that end [#await] when they are readable. The caller keeps
+  /// ownership, and must replace the list before closing one. Not thread-safe; allocates.
   void alsoAwait(List<FileDescriptor> descriptors);
 }

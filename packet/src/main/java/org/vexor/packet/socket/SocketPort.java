@@ -16,7 +16,7 @@ import org.vexor.packet.frame.FrameDatagram;
 import org.vexor.packet.frame.RingPort;
 import org.vexor.packet.frame.SendRing;
 
-/// One bound socket of an engine: where its datagrams go, and how others leave.
+/// A port that is backed by a kernel socket.
 public final class SocketPort extends RingPort {
   private final BoundSocket socket;
   private final DatagramHandler handler;
@@ -59,10 +59,10 @@ public final class SocketPort extends RingPort {
     return socket.local().isAnyLocal() ? AskedAddresses.create() : AskedAddresses.NONE;
   }
 
-  /// Says on a received datagram, whose source is set, where it was sent to, and remembers that for
-  /// answers.
+  /// Sets the destination address of a received datagram, and remembers it as the source address
+  /// for replies. The datagram's source must already be set.
   ///
-  /// @param info what the kernel told, if `told`
+  /// @param info the PKTINFO control message, valid only if `told` is true
   public void tellTarget(FrameDatagram datagram, PacketInfo info, boolean told) {
     if (bound) {
       datagram.target(socket.local().high(), socket.local().low(), 0);
@@ -81,7 +81,7 @@ public final class SocketPort extends RingPort {
     }
   }
 
-  /// Whether a datagram of that sender is taken; one that is not is counted.
+  /// Returns whether datagrams from this source are allowed, and counts a drop if they are not.
   public boolean admits(long high, long low) {
     boolean admitted = options.admits(high, low);
     if (!admitted) {
@@ -90,17 +90,17 @@ public final class SocketPort extends RingPort {
     return admitted;
   }
 
-  /// Whether [#tellTarget] wants what the kernel told.
+  /// Returns whether [#tellTarget] needs the PKTINFO control message.
   public boolean asksForTarget() {
     return !bound;
   }
 
-  /// Who gets what is received.
+  /// Returns the port's handler.
   public DatagramHandler handler() {
     return handler;
   }
 
-  /// The kernel's number of the socket, as long as the port is open.
+  /// Returns the file descriptor number, which is valid while the port is open.
   public int number() {
     return socket.number();
   }
@@ -126,7 +126,7 @@ public final class SocketPort extends RingPort {
     return taken;
   }
 
-  /// The socket reported an error of something sent earlier; reading it cleared it.
+  /// Handles a pending socket error that an earlier send caused.
   public void socketError(int errno) {
     if (errors.isPresent()) {
       errors.get().read(this, handler);
@@ -168,9 +168,9 @@ public final class SocketPort extends RingPort {
     return true;
   }
 
-  /// Counts what the kernel dropped at this socket, as told by a datagram of it.
+  /// Counts the datagrams that the kernel has dropped on this socket.
   ///
-  /// @param counter what SO_RXQ_OVFL says there; negative when it says nothing
+  /// @param counter the SO_RXQ_OVFL value of a received datagram, or negative if it has none
   public void countLost(long counter) {
     if (counter >= 0) {
       long lost = socket.lost(counter);
@@ -180,7 +180,7 @@ public final class SocketPort extends RingPort {
     }
   }
 
-  /// Asks the kernel what it dropped at this socket, and counts that.
+  /// Queries and counts the datagrams that the kernel has dropped on this socket.
   void countLost() {
     countLost(socket.dropped());
   }

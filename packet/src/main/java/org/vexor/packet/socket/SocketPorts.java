@@ -15,14 +15,14 @@ import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
 
-/// The open ports of an engine on sockets, what they counted, and what its owner sleeps on.
+/// The state that socket engines share: their open ports, total counters and idle wait.
 ///
-/// Owner thread only, but for [#wakeup], [#list] and [#counters].
+/// Not thread-safe, except for [#wakeup], [#list] and [#counters].
 public final class SocketPorts implements AutoCloseable {
   private static final SocketPort[] NONE = {};
 
-  /// How often idle owners ask for losses that no datagram tells of; the clock is read every 16th
-  /// turn, as it costs as much as an idle turn does besides.
+  /// While idle, the clock is read only every 16th cycle, because that costs as much as the rest of
+  /// an idle cycle.
   private static final int IDLE_TURNS = 15;
 
   private static final long LOSSES_NS = 100_000_000L;
@@ -38,17 +38,17 @@ public final class SocketPorts implements AutoCloseable {
   private int idleTurns;
   private long lossesNs = System.nanoTime();
 
-  /// @param awaitInput whether [#await] ends when a socket can be read
-  /// @throws org.vexor.linux.KernelException when the kernel gives no eventfd
+  /// @param awaitInput whether [#await] returns when a socket is readable
+  /// @throws org.vexor.linux.KernelException if an eventfd cannot be created
   public SocketPorts(EngineOptions options, boolean awaitInput) {
     this.options = options;
     this.awaitInput = awaitInput;
   }
 
-  /// Opens one.
+  /// Opens a port.
   ///
-  /// @param closing told when it is closed, while its socket is still open
-  /// @throws PortException when the address cannot be bound, or all is closed
+  /// @param closing called when the port is closed, before its socket is
+  /// @throws PortException if the address cannot be bound, or the engine is closed
   public SocketPort open(
       PortOptions portOptions,
       DatagramHandler handler,
@@ -89,61 +89,61 @@ public final class SocketPorts implements AutoCloseable {
     sleeper.watch(files);
   }
 
-  /// What is open now; to be read only. It is replaced, never changed, so whoever goes through it
-  /// may open and close ports.
+  /// Returns the open ports as a copy-on-write array, which must not be modified. Ports may be
+  /// opened and closed while iterating over it.
   public SocketPort[] now() {
     return ports;
   }
 
-  /// As [org.vexor.packet.PacketEngine#ports].
+  /// Implements [org.vexor.packet.PacketEngine#ports].
   public List<PacketPort> list() {
     return List.of(ports);
   }
 
-  /// The sum over all ports.
+  /// Returns the totals of all ports.
   public TrafficCounters counters() {
     return counters;
   }
 
-  /// As [SocketEngine#alsoAwait].
+  /// Implements [SocketEngine#alsoAwait].
   public void alsoAwait(List<FileDescriptor> descriptors) {
     others = List.copyOf(descriptors);
     watch();
   }
 
-  /// As [org.vexor.packet.PacketEngine#attend].
+  /// Implements [org.vexor.packet.PacketEngine#attend].
   public void attend(Companion companion) {
     companions.add(companion);
     watch();
   }
 
-  /// As [org.vexor.packet.PacketEngine#leave].
+  /// Implements [org.vexor.packet.PacketEngine#leave].
   public void leave(Companion companion) {
     if (companions.remove(companion) && !closed) {
       watch();
     }
   }
 
-  /// Has all companions do their work.
+  /// Polls all companions.
   ///
-  /// @return how much it was
+  /// @return the work count
   public int serve() {
     int work = 0;
-    // By number, as one may leave from within.
+    // Indexed, because a companion may remove itself.
     for (int i = 0; i < companions.size(); i++) {
       work += companions.get(i).doWork();
     }
     return work;
   }
 
-  /// What also ends [#await] when it is signalled. Lives as long as this is open.
+  /// Returns the eventfd that ends [#await] when it is signaled. It is closed with this object.
   public EventFd event() {
     return sleeper.event();
   }
 
-  /// Offers what was committed on all ports to the kernel.
+  /// Flushes all ports.
   ///
-  /// @return how many datagrams it took
+  /// @return the number of datagrams that the kernel accepted
   public int flush() {
     int sent = 0;
     for (SocketPort port : ports) {
@@ -152,7 +152,8 @@ public final class SocketPorts implements AutoCloseable {
     return sent;
   }
 
-  /// Whether the owner has nothing to wait for but what the engine itself knows of.
+  /// Returns whether there are no additional descriptors, companions or queued datagrams to wait
+  /// for.
   public boolean awaitsNothingElse() {
     boolean none = others.isEmpty() && companions.isEmpty();
     for (SocketPort port : ports) {
@@ -161,7 +162,7 @@ public final class SocketPorts implements AutoCloseable {
     return none;
   }
 
-  /// Sleeps as [org.vexor.packet.PacketEngine#await] says.
+  /// Implements [org.vexor.packet.PacketEngine#await].
   public void await(long timeoutNs) {
     countLosses();
     SocketPort[] now = ports;
@@ -171,20 +172,22 @@ public final class SocketPorts implements AutoCloseable {
     sleeper.await(timeoutNs);
   }
 
-  /// Begins a sleep of the engine's own kind, while [#awaitsNothingElse]; [#endSleep] is to follow.
+  /// Begins a wait that the engine implements itself, which requires [#awaitsNothingElse]. Must be
+  /// followed by [#endSleep].
   ///
-  /// @return false when there is to be no sleep
+  /// @return false if the engine must not wait
   public boolean beginSleep() {
     countLosses();
     return sleeper.begin();
   }
 
-  /// Ends what [#beginSleep] began.
+  /// Ends what [#beginSleep] started.
   public void endSleep() {
     sleeper.end();
   }
 
-  /// A turn without work is over: from time to time counts losses that no datagram told of.
+  /// Called after an idle duty cycle. Periodically counts kernel drops that no received datagram
+  /// has reported.
   public void idle() {
     if ((++idleTurns & IDLE_TURNS) == 0) {
       countLosses();
@@ -201,7 +204,7 @@ public final class SocketPorts implements AutoCloseable {
     }
   }
 
-  /// As [org.vexor.packet.PacketEngine#wakeup].
+  /// Implements [org.vexor.packet.PacketEngine#wakeup].
   public void wakeup() {
     sleeper.wakeup();
   }

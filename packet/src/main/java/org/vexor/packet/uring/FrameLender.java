@@ -9,14 +9,14 @@ import org.vexor.linux.uring.MultishotReceive;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.frame.FrameLedger;
 
-/// The receive frames of an engine, some of them lent to the kernel to receive into. Owner thread
-/// only.
+/// An engine's receive frames, some of which are provided to the kernel through a buffer ring. Not
+/// thread-safe.
 ///
 /// ```
-///   frame: | header, name, control (112 bytes, the kernel's) | payload |
+///   frame: | header, name, control (112 bytes, written by the kernel) | payload |
 /// ```
 final class FrameLender {
-  /// Ids of buffers are 16 bits.
+  /// Buffer IDs have 16 bits.
   private static final int MOST_FRAMES = 1 << 16;
 
   private static final int LINE_BYTES = 64;
@@ -32,14 +32,14 @@ final class FrameLender {
   private BufferRing buffers;
   private int count;
 
-  /// @param most frames that the kernel has at a time
+  /// @param maxProvided the maximum number of frames in the buffer ring
   FrameLender(EngineOptions options, int most, IoUring ring) {
     int total = Math.min(options.receiveFrames(), MOST_FRAMES);
     ledger = new FrameLedger(total, Math.max(1, total / 8));
     bufferBytes = MultishotReceive.PAYLOAD + options.maxPayloadBytes();
     frameBytes = (bufferBytes + LINE_BYTES - 1) & -LINE_BYTES;
-    // Collected when nobody refers to it any more, so a retained frame outlives the engine.
-    // Frames are reused last in, first out, so most of them never become resident.
+    // An automatic arena lets retained frames outlive the engine. Frames are reused in LIFO order,
+    // so most never become resident.
     frames = MappedMemory.mapOnDemand(Arena.ofAuto(), (long) total * frameBytes);
     address = frames.address();
     lent = new boolean[total];
@@ -59,14 +59,14 @@ final class FrameLender {
     return buffers;
   }
 
-  /// Where a frame begins in [#frames].
+  /// Returns the offset of a frame in [#frames].
   long offset(int frame) {
     return (long) frame * frameBytes;
   }
 
-  /// Lends free frames up to the most.
+  /// Refills the buffer ring with free frames.
   ///
-  /// @return whether the kernel has some
+  /// @return whether the kernel has any frames
   boolean lend() {
     if (count < entries) {
       int before = count;
@@ -86,19 +86,19 @@ final class FrameLender {
     return count > 0;
   }
 
-  /// The kernel has received into this frame: it is the owner's, as if just taken.
+  /// Marks a frame that the kernel has filled as taken by the owner.
   void received(int frame) {
     lent[frame] = false;
     count--;
   }
 
-  /// Takes back all that was lent to a ring which is closed now, and lends to another from now on.
+  /// Reclaims all frames from a closed io_uring, and registers a buffer ring with its replacement.
   void move(IoUring ring) {
     close();
     buffers = new BufferRing(ring, entries, GROUP);
   }
 
-  /// Takes back all that was lent to a ring which is closed now.
+  /// Reclaims all frames from a closed io_uring.
   void close() {
     buffers.close();
     for (int frame = 0; frame < lent.length && count > 0; frame++) {

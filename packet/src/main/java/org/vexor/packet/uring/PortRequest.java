@@ -2,13 +2,13 @@ package org.vexor.packet.uring;
 
 import org.vexor.packet.socket.SocketPort;
 
-/// The request that receives for a port, again and again.
+/// The multishot receive request of a port.
 final class PortRequest {
   private final SocketPort port;
   private final long number;
   private boolean armed;
 
-  /// @param number of the request within the ring's life
+  /// @param id the request's `user_data`, which is never reused
   PortRequest(SocketPort port, long number) {
     this.port = port;
     this.number = number;
@@ -22,7 +22,7 @@ final class PortRequest {
     return number;
   }
 
-  /// Whether the kernel has it.
+  /// Returns whether the request is active in the kernel.
   boolean armed() {
     return armed;
   }

@@ -19,30 +19,26 @@ import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.socket.SocketPort;
 import org.vexor.packet.socket.SocketPorts;
 
-/// A set of UDP sockets that one io_uring receives from, driven by one thread.
+/// An engine that receives from all of its UDP sockets through one io_uring.
 ///
-/// The kernel puts datagrams into frames that it was lent before and says so in shared memory;
-/// nothing is copied or allocated for each of them by this side. They are sent by sendmmsg(2),
-/// which joins neighbours of one destination into one walk through the kernel's stack. Datagrams to
-/// 64 different peers, too, cost less by it than as so many requests in one io_uring_enter(2): 2.6
-/// against 2.8 µs each (`FanOutBenchmark` of module bench, Linux 6.18).
+/// The kernel receives into provided buffers, with no copy or allocation in user space. Sending
+/// uses sendmmsg(2) with GSO. Even to 64 different peers that is cheaper than io_uring: 2.6 against
+/// 2.8 µs per datagram (`FanOutBenchmark` in the bench module, Linux 6.18).
 ///
-/// Of the receive frames it uses 65536 at most, as the kernel numbers buffers with 16 bits.
+/// It uses at most 65536 receive frames, because buffer IDs have 16 bits.
 ///
-/// The kernel serves the thread that first called [#doWork] or [#await]. When another one becomes
-/// the owner, the ring is made again for it. When a port is closed by a thread that did not drive
-/// the engine while the one that did is alive, the kernel gives the port's number free only when
-/// the ring is made again or closed, some milliseconds later.
+/// The ring belongs to the first thread that calls [#doWork] or [#await], and is recreated if
+/// another thread takes over. If another thread closes a port while the ring's thread is alive, the
+/// port stays bound until a few milliseconds after the ring is recreated or closed.
 public final class UringEngine implements SocketEngine {
   private final Instant since;
   private final UringReceiver receiver;
   private final SocketPorts ports;
 
-  /// Tries a multishot receive on the loopback interface first, which takes less than a
-  /// millisecond.
+  /// Creates an engine after testing multishot receive on the loopback interface, which takes less
+  /// than a millisecond.
   ///
-  /// @throws PortException when io_uring is not there, too old, or switched off; its remedy says
-  ///   what to do
+  /// @throws PortException with a suggested fix if io_uring is missing, too old or disabled
   public UringEngine(EngineOptions options, Clock clock) {
     since = clock.instant();
     if (UringProbe.run() instanceof UringProbe.Unsupported no) {

@@ -16,21 +16,21 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.frame.FrameDatagram;
 import org.vexor.packet.socket.SocketPort;
 
-/// Receives for all ports of an engine, by one request for each that the kernel keeps.
+/// Receives for all ports of an engine, with one multishot request per port.
 final class UringReceiver {
-  /// Frames that the kernel has at a time. It takes one only while the ring is entered, so this
-  /// bounds a turn, not a burst; few stay in the cache.
+  /// The size of the buffer ring. The kernel consumes buffers only during io_uring_enter, so this
+  /// limits a duty cycle, not a burst. A small ring stays in the CPU cache.
   private static final int LENT = 256;
 
-  /// A completion for each lent frame, and as many that come without one.
+  /// One completion per provided buffer, and as many again for those without a buffer.
   private static final int COMPLETIONS = 2 * LENT;
 
   private static final int REQUESTS = 64;
 
-  /// Received before what waits to be sent has its turn.
+  /// The maximum number of datagrams to receive before the send queues are flushed.
   private static final int TURN = 256;
 
-  /// The request that waits for a wake-up; those of ports are numbered from 0.
+  /// The `user_data` of the poll on the wakeup eventfd. Port requests count up from 0.
   private static final long WAKE = -1;
 
   private final MultishotReceive receive = new MultishotReceive(Arena.ofAuto());
@@ -46,7 +46,7 @@ final class UringReceiver {
   private boolean closed;
   private boolean wakeArmed;
 
-  /// @param event signalled when something is there, from when [#idle] said that nothing is
+  /// @param event signaled on a completion while [#signalling] is on
   UringReceiver(EngineOptions options, EventFd event) {
     this.event = event;
     ring = IoUring.open(REQUESTS, COMPLETIONS);
@@ -60,7 +60,7 @@ final class UringReceiver {
     datagram = new FrameDatagram(lender.frames(), lender.ledger());
   }
 
-  /// How the kernel runs it, for reports.
+  /// Describes the mode for reports.
   String mode() {
     return "multishot recvmsg, " + ring.mode() + "; sendmmsg";
   }
@@ -69,13 +69,14 @@ final class UringReceiver {
     lender.ledger().release(Math.toIntExact(frame));
   }
 
-  /// From the next turn on the port is received for.
+  /// Starts receiving for a port in the next duty cycle.
   void add(SocketPort port) {
     requests.add(new PortRequest(port, numbers++));
     allArmed = false;
   }
 
-  /// Ends the request of a port that is being closed; what was received and not delivered is lost.
+  /// Cancels the request of a port that is being closed, and counts its undelivered datagrams as
+  /// dropped.
   void remove(SocketPort port) {
     PortRequest request = requests.stream().filter(r -> r.port() == port).findFirst().orElseThrow();
     requests.remove(request);
@@ -94,7 +95,7 @@ final class UringReceiver {
     }
   }
 
-  /// Lets the kernel receive, and delivers.
+  /// Enters the ring as needed and delivers the received datagrams.
   int receive() {
     lender.ledger().reclaim();
     int work = 0;
@@ -108,14 +109,14 @@ final class UringReceiver {
     return work;
   }
 
-  /// Has the event signalled, or not, when something comes that [#idle] did not see.
+  /// Sets whether completions signal the eventfd.
   void signalling(boolean on) {
     ring.signalling(on);
   }
 
-  /// Readies the ring for a sleep that ends when a datagram comes.
+  /// Prepares the ring for a wait that ends when a datagram arrives.
   ///
-  /// @return false when something is there already
+  /// @return false if completions are already available
   boolean idle() {
     lender.ledger().reclaim();
     if (ring.available() == 0) {
@@ -129,7 +130,7 @@ final class UringReceiver {
     return ring.available() == 0;
   }
 
-  /// Sleeps on the ring alone: one system call waits for datagrams and receives them.
+  /// Waits in io_uring_enter, which receives the datagrams in the same system call.
   void sleep(long timeoutNs) {
     if (!wakeArmed) {
       wakeArmed = ring.poll(event.file(), PollSet.POLLIN, WAKE);
@@ -150,7 +151,8 @@ final class UringReceiver {
 
   private void arm() {
     allArmed = true;
-    // By index: an iterator each time the kernel ran out of frames would be garbage under load.
+    // Indexed to avoid allocating an iterator, because under load this runs whenever the buffer
+    // ring is exhausted.
     for (int i = 0; i < requests.size(); i++) {
       PortRequest request = requests.get(i);
       if (!request.armed()) {
@@ -162,7 +164,7 @@ final class UringReceiver {
     }
   }
 
-  /// @return false when the ring belongs to another thread
+  /// @return false if the ring belongs to another thread
   private boolean enter() {
     int taken = ring.enter();
     return switch (-taken) {
@@ -173,7 +175,7 @@ final class UringReceiver {
     };
   }
 
-  /// Makes the ring again, for this thread.
+  /// Recreates the ring for the calling thread.
   private void move() {
     IoUring fresh = IoUring.open(REQUESTS, COMPLETIONS);
     ring.close();
@@ -194,7 +196,7 @@ final class UringReceiver {
       long number = ring.userData(0);
       int result = ring.result(0);
       int flags = ring.flags(0);
-      // Off the queue before the handler runs, which may throw.
+      // Consume the completion first, because the handler may throw.
       ring.advance(1);
       work += complete(number, result, flags, receivedNs);
     }
@@ -213,7 +215,7 @@ final class UringReceiver {
     }
     int index = find(number);
     if (index < 0) {
-      // Of a port that is closed, which counted it then.
+      // The port is closed, and has already counted this datagram as dropped.
       if (frame >= 0) {
         lender.ledger().give(frame);
       }
@@ -278,8 +280,8 @@ final class UringReceiver {
     }
   }
 
-  /// A request that ended without a datagram: for want of frames, because of an error of something
-  /// sent earlier, or because it was cancelled, it is armed again; the rest are mistakes of ours.
+  /// Handles a request that ended without a datagram. It is rearmed after buffer exhaustion, a
+  /// pending send error or cancellation. Other errors indicate a bug.
   private static void check(int errno, PortRequest request) {
     switch (errno) {
       case Errno.EBADF, Errno.EFAULT, Errno.EINVAL, Errno.ENOTSOCK, Errno.EOPNOTSUPP ->
@@ -289,7 +291,7 @@ final class UringReceiver {
     }
   }
 
-  /// Gives the ring back to the kernel; all ports are removed by then.
+  /// Closes the ring. All ports must have been removed.
   void close() {
     if (!closed) {
       closed = true;

@@ -1,16 +1,14 @@
-/// [org.vexor.packet.PacketEngine] on io_uring(7): Linux 6.0 or newer, no privilege where it is not
-/// switched off.
+/// A [org.vexor.packet.PacketEngine] based on io_uring(7). It requires Linux 6.0, but no privileges
+/// unless io_uring is restricted. Start with [UringEngine].
 ///
 /// ```
-///  FrameLedger ──frames──▶ buffer ring ──▶ kernel ──completion──▶ handler    one multishot recvmsg for each port
-///  SendRing ──▶ BatchSender ──sendmmsg──▶ kernel                             from the ring's own memory
+///  FrameLedger ──frames──▶ buffer ring ──▶ kernel ──completion──▶ handler    one multishot recvmsg per port
+///  SendRing ──▶ BatchSender ──sendmmsg──▶ kernel                             directly from the ring's memory
 /// ```
 ///
-/// Invariants: one io_uring and one buffer ring for all ports; the id of a buffer is the frame's
-/// number, and a frame is in the ledger, with the kernel, or lent; a completion is taken off the
-/// queue before its handler runs, so a handler's exception loses no other; the ring is entered by
-/// its owner only, and only when it has something to do. Entry type: [UringEngine]. Depends on
-/// `org.vexor.linux`, the contract, `org.vexor.packet.frame` and `org.vexor.packet.socket`.
+/// All ports share one io_uring and one buffer ring, and a buffer's ID is its frame number. A
+/// completion is consumed before its handler runs, so an exception loses no other datagram. Only
+/// the owner thread enters the ring, and only when there is work.
 @NullMarked
 package org.vexor.packet.uring;
 

@@ -6,11 +6,12 @@ import org.vexor.packet.Datagram;
 import org.vexor.packet.DatagramHandler;
 import org.vexor.packet.PacketPort;
 
-/// Gives what a port's kernel socket received to the port's handler, as if it had come by AF_XDP.
+/// Passes datagrams from a port's kernel socket to the port's handler, as if they had arrived
+/// through AF_XDP.
 ///
-/// Frames retained here are told from those of AF_XDP by a bit, for the engine's `release`.
+/// Retained frames are tagged, so that the engine's `release` can tell them from UMEM frames.
 final class KernelSide implements DatagramHandler, Datagram {
-  /// In the ids of frames that are the socket engine's. Ids of both are small and not negative.
+  /// Marks the handles of the socket engine's frames. Untagged handles are small and non-negative.
   static final long TAG = 1L << 62;
 
   private final DatagramHandler handler;
@@ -23,7 +24,7 @@ final class KernelSide implements DatagramHandler, Datagram {
     this.traffic = traffic;
   }
 
-  /// Says which port the handler is to see.
+  /// Sets the port that is passed to the handler.
   void show(XdpPort port) {
     outer = Optional.of(port);
   }

@@ -9,18 +9,18 @@ import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.header.HeaderWriter;
 
-/// Sorts the datagrams that come by the kernel's sockets: those that rightly do, for a reason, and
-/// those that should have come by the rings. Owner thread only, but for [#note].
+/// Classifies the datagrams that arrive through kernel sockets, to tell expected ones from those
+/// that AF_XDP should have received. Not thread-safe, except for [#note].
 final class KernelTraffic {
-  /// Why a datagram cannot come by the rings.
+  /// The reason why a datagram did not arrive through AF_XDP.
   private enum Why {
-    /// A service address on the loopback, a bridge or another interface.
+    /// Its destination address is on the loopback, a bridge or another interface.
     ADDRESS("they are sent to addresses that %s does not have, such as %s", ""),
     INTERFACE(
         "they arrive on an interface other than %s", "select that interface with --interface"),
     LOCAL("they come from this host", ""),
     FRAGMENTS("they exceed the MTU of %s and arrive fragmented", ""),
-    /// Nothing speaks against the rings.
+    /// There is no known reason.
     NONE("the cause is unknown", "");
 
     private final String text;
@@ -32,13 +32,13 @@ final class KernelTraffic {
     }
   }
 
-  /// So many a second that should have come by the rings, and none by them, are no chance.
+  /// This many unexplained datagrams per second, with none through AF_XDP, indicate a fault.
   private static final int MANY = 100;
 
-  /// A reset of the NIC is over by then.
+  /// The number of consecutive faulty seconds before reporting, which outlasts a NIC reset.
   private static final int TICKS = 4;
 
-  /// How long a note looks back, in seconds: half of it is forgotten at a time.
+  /// The half-life of the counts behind the note.
   private static final int HALF = 30;
 
   private final TrafficCounters all;
@@ -56,8 +56,8 @@ final class KernelTraffic {
   private long sampleLow;
   private volatile Optional<Note> note = Optional.empty();
 
-  /// @param all what the engine received
-  /// @param byKernel what it received by the sockets beneath
+  /// @param total the engine's counters
+  /// @param socketCounters the counters of its socket engine
   KernelTraffic(TrafficCounters all, TrafficCounters byKernel, DeviceState device) {
     this.all = all;
     this.byKernel = byKernel;
@@ -68,9 +68,9 @@ final class KernelTraffic {
     device = now;
   }
 
-  /// Looks at one.
+  /// Classifies and counts a datagram.
   ///
-  /// @return whether it was sent to an address of this host alone
+  /// @return whether it was sent to a local unicast address
   boolean look(Datagram datagram) {
     boolean told = (datagram.targetHigh() | datagram.targetLow()) != 0;
     boolean own = told && device.network().isOwn(datagram.targetHigh(), datagram.targetLow());
@@ -97,9 +97,9 @@ final class KernelTraffic {
     return fits ? Why.NONE : Why.FRAGMENTS;
   }
 
-  /// Once a second.
+  /// Called once per second.
   ///
-  /// @return whether the rings seem to be dead
+  /// @return true when AF_XDP has just been found to receive nothing
   boolean tick() {
     long rings = all.received() - byKernel.received();
     long missed = counts[Why.NONE.ordinal()];
@@ -127,7 +127,7 @@ final class KernelTraffic {
     }
   }
 
-  /// Most of what came lately came by the kernel: why, and that it did.
+  /// Returns a note with the main reason, if most recent datagrams arrived through kernel sockets.
   private Optional<Note> judge(long rings) {
     Why most = Why.NONE;
     long sum = 0;
@@ -168,7 +168,7 @@ final class KernelTraffic {
     return counts[why.ordinal()] - countsBefore[why.ordinal()];
   }
 
-  /// What an operator should know of it. Any thread.
+  /// Returns the current note for the operator. Thread-safe.
   Optional<Note> note() {
     return note;
   }

@@ -9,18 +9,18 @@ import org.vexor.packet.xdp.device.RingSizes;
 import org.vexor.packet.xdp.device.XdpQueue;
 import org.vexor.packet.xdp.header.HeaderWriter;
 
-/// The packet memory that an engine will want.
+/// The UMEM layout of an engine.
 ///
-/// @param transmitFrames frames to send from, apart from those to receive into
+/// @param transmitFrames the number of transmit frames, in addition to the receive frames
 /// @param frameBytes 2048 or 4096
 public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) {
-  /// Frames of this size hold an MTU of 1500 behind the kernel's headroom of 256.
+  /// Fits an MTU of 1500 after the kernel's 256 bytes of headroom.
   private static final int SMALL_FRAME_BYTES = 2048;
 
   private static final int LARGE_FRAME_BYTES = 4096;
   private static final int KERNEL_HEADROOM_BYTES = 256;
 
-  /// For an engine that is opened with these options.
+  /// Computes the layout for the given options.
   public static MemoryPlan of(XdpOptions xdp, EngineOptions options) {
     int longest =
         Math.max(KERNEL_HEADROOM_BYTES, HeaderWriter.HEADROOM_BYTES)
@@ -31,7 +31,8 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
     boolean zeroCopy = xdp.mode() == DeviceMode.ZERO_COPY;
     return new MemoryPlan(
         options.receiveFrames() + (zeroCopy ? hostFrames(xdp) : 0),
-        // A port can queue all it may while the ring is full of others'.
+        // Enough for a port to fill its send queue while the TX ring is full of other ports'
+        // frames.
         xdp.transmitEntries() + 2 * options.sendFrames(),
         longest <= SMALL_FRAME_BYTES && !zeroCopy ? SMALL_FRAME_BYTES : LARGE_FRAME_BYTES);
   }
@@ -47,7 +48,7 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
     return new PacketMemory(receiveFrames, transmitFrames, notRetainable, frameBytes);
   }
 
-  /// The engine's queues, each with an equal share of the frames.
+  /// Creates the engine's queues, each with an equal share of the frames.
   List<XdpQueue> queues(XdpOptions xdp, PacketMemory memory) {
     NicLayout nic = NicLayout.read(xdp.networkInterface());
     int hostFrames = nic.hostFrames(xdp.mode());
@@ -71,15 +72,14 @@ public record MemoryPlan(int receiveFrames, int transmitFrames, int frameBytes) 
         .toList();
   }
 
-  /// All frames.
+  /// Returns the total number of frames.
   int frames() {
     return receiveFrames + transmitFrames;
   }
 
-  /// What counts against the limit of locked memory.
+  /// Returns the size that counts against RLIMIT_MEMLOCK.
   ///
-  /// @param engines how many of these there are; the sockets of one share its memory, whatever the
-  ///   number of queues
+  /// @param engines the number of engines. The sockets of one engine share its UMEM
   public long lockedBytes(int engines) {
     return (long) engines * frames() * frameBytes;
   }

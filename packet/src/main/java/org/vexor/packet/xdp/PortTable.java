@@ -3,13 +3,13 @@ package org.vexor.packet.xdp;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// The open ports of an engine by number and address. Lookups by the owner only; allocates when a
-/// port is added or removed.
+/// Maps a destination address and port to an open port. Only the owner thread looks up ports.
+/// Adding and removing a port allocates.
 final class PortTable {
   private static final int NUMBERS = 65536;
   private static final XdpPort[] EMPTY = {};
 
-  /// Where the ports of a number begin, one above; 0 for none.
+  /// For each port number, the index of its first entry plus one, or 0.
   private final short[] first = new short[NUMBERS];
 
   private int[] next = {};
@@ -38,7 +38,7 @@ final class PortTable {
     return null;
   }
 
-  /// The ports that are open now; the array is never changed. Any thread.
+  /// Returns the open ports as a copy-on-write array. Thread-safe.
   XdpPort[] all() {
     return ports;
   }

@@ -14,12 +14,13 @@ import org.vexor.packet.xdp.device.QueueSession;
 import org.vexor.packet.xdp.device.XdpDevice;
 import org.vexor.packet.xdp.device.XdpQueue;
 
-/// The engine's part in the life of one queue's sessions: takes over, gives up, counts what the
-/// kernel lost, notices when nothing moves. Owner thread only.
+/// The engine's side of a queue's lifecycle: it adopts and releases sessions, counts kernel drops
+/// and detects transmit stalls. Not thread-safe.
 final class QueueCare {
   private static final XdpStatistics NOTHING = new XdpStatistics(0, 0, 0, 0, 0, 0);
 
-  /// A driver that finishes nothing for so many seconds hangs; a reset takes one or two.
+  /// The number of seconds without a completion after which a driver counts as hung. A reset takes
+  /// one or two.
   private static final int STALLED_TICKS = 4;
 
   private final XdpQueue queue;
@@ -48,9 +49,10 @@ final class QueueCare {
     return queue;
   }
 
-  /// The session to receive from, if there is one; does what is the engine's turn otherwise.
+  /// Returns the session to receive from, if any. Otherwise it performs the engine's pending state
+  /// transition.
   ///
-  /// @param attachment the one that is valid as far as the engine has seen
+  /// @param attachment the current attachment, as last seen by the engine
   Optional<QueueSession> attend(int attachment) {
     Optional<QueueSession> now = queue.session();
     if (now.isEmpty()) {
@@ -59,7 +61,8 @@ final class QueueCare {
     QueueSession session = now.get();
     switch (session.state()) {
       case BOUND -> {
-        // A session may be newer than what the engine has seen: look again before giving it up.
+        // The session may be newer than the engine's view, so check the latest state before giving
+        // it up.
         if (session.attachment() == attachment
             || session.attachment() == device.state().attachment()) {
           using = session.attachment();
@@ -80,18 +83,18 @@ final class QueueCare {
         device.nudge();
       }
       case FILLED, GIVEN_UP -> {
-        // The control thread's turn.
+        // These states belong to the control thread.
       }
     }
     return Optional.empty();
   }
 
-  /// Which attachment's session is in use; 0 for none.
+  /// Returns the attachment of the session in use, or 0.
   int using() {
     return using;
   }
 
-  /// Gives up the session if [#attend] found it to be over. Nobody may wait at its descriptor.
+  /// Gives up the session if [#poll] found it stale. No thread may be waiting on its descriptor.
   void giveUpOld() {
     if (over) {
       over = false;
@@ -115,7 +118,7 @@ final class QueueCare {
     beneath.alsoAwait(descriptors);
   }
 
-  /// Once a second.
+  /// Called once per second.
   void tick(boolean carrying) {
     count(queue.sampled());
 
@@ -137,7 +140,7 @@ final class QueueCare {
     }
   }
 
-  /// Counts what the kernel lost since the last time.
+  /// Counts the kernel's drops since the last call.
   void count(XdpStatistics now) {
     drop(DropReason.RECEIVE_BUFFER_FULL, now.rxRingFull() - counted.rxRingFull());
     long dropped = now.rxDropped() - counted.rxDropped();

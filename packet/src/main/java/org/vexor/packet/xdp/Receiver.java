@@ -10,13 +10,13 @@ import org.vexor.packet.xdp.device.PacketMemory;
 import org.vexor.packet.xdp.device.QueueRings;
 import org.vexor.packet.xdp.header.FrameParser;
 
-/// Receives for all ports of an engine from the rings of its queues. Owner thread only; allocates
-/// nothing.
+/// Receives from the RX rings of an engine's queues and dispatches to its ports. Not thread-safe.
+/// Does not allocate.
 final class Receiver {
-  /// Packets of one look: the indexes are published once for all of them.
+  /// Packets per batch. The ring indexes are published once per batch.
   private static final int BATCH = 64;
 
-  /// Received from one queue before others have their turn.
+  /// The maximum number of packets from one queue per duty cycle, for fairness.
   private static final int TURN = 256;
 
   private final MemorySegment frames;
@@ -29,7 +29,7 @@ final class Receiver {
   private long receivedNs;
   private int interfaceIndex;
 
-  /// @param engineCounters take what no port can be blamed for
+  /// @param engineCounters counts the drops that cannot be attributed to a port
   Receiver(
       PacketMemory memory,
       PortTable ports,
@@ -44,19 +44,19 @@ final class Receiver {
     datagram = new FrameDatagram(memory.segment(), memory.receive());
   }
 
-  /// Says which interface the rings are of, and how it is used.
+  /// Sets the interface and its checksum policy.
   ///
-  /// @param driver of the interface
+  /// @param driver the interface's driver name
   void see(DeviceState device, String driver) {
     interfaceIndex = device.link().index();
     parser.verify(ChecksumPolicy.verifies(driver, device));
   }
 
-  /// Receives until the queue has no more, or others must have their turn. An exception of a
-  /// handler leaves the packets behind its own on the ring, for the next time.
+  /// Receives until the ring is empty or [#MAX_PER_CYCLE] is reached. If a handler throws, the
+  /// remaining packets stay on the ring.
   int receive(QueueRings rings) {
-    // Frames of the last turn: they were not given back there, as what a handler answers leaves
-    // sooner so, and a full ring has entries for many turns.
+    // Refill with the previous cycle's frames only now, so that replies were sent first. The fill
+    // ring has enough entries for many cycles.
     rings.refill();
     int work = 0;
     while (work < TURN && rings.available(1) > 0) {
@@ -79,7 +79,8 @@ final class Receiver {
     }
     XdpPort port = ports.find(parser.targetHigh(), parser.targetLow(), parser.targetPort());
     if (port == null) {
-      // The filter lets through only what is open: it was closed while this was on the ring.
+      // The filter redirects only open ports, so this one was closed while the packet was on the
+      // ring.
       engineCounters.dropped(DropReason.RECEIVE_PORT_CLOSED, 1);
       return;
     }

@@ -6,27 +6,27 @@ import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.xdp.device.PacketMemory;
 import org.vexor.packet.xdp.header.HeaderWriter;
 
-/// Datagrams of one port on their way out, each in a frame of the engine's pool; first in, first
-/// out. Owner thread only.
+/// A port's FIFO queue of outgoing datagrams, each in a UMEM transmit frame. Not thread-safe.
 ///
-/// The frame comes from the pool at the reservation, and goes to the kernel or back to the pool
-/// when the datagram is taken.
+/// A frame is taken from the pool on reservation. When its datagram is dequeued, it goes to the
+/// kernel or back to the pool.
 final class SendQueue {
-  /// Of a slot: a cache line.
+  /// One cache line per slot.
   private static final int WORDS = 8;
 
   private final PacketMemory memory;
   private final TrafficCounters counters;
   private final int maxPayloadBytes;
 
-  /// Frame, length, port, address upper and lower half, and the same of the address it leaves from.
+  /// Each slot holds the frame, length, port, destination address (two longs) and source address
+  /// (two longs).
   private final long[] slots;
 
   private int head;
   private int count;
   private int reserved = PacketMemory.NONE;
 
-  /// @param capacity datagrams that can be committed and not sent
+  /// @param capacity the maximum number of queued datagrams
   SendQueue(PacketMemory memory, int capacity, int maxPayloadBytes, TrafficCounters counters) {
     this.memory = memory;
     this.counters = counters;
@@ -34,7 +34,7 @@ final class SendQueue {
     slots = new long[WORDS * capacity];
   }
 
-  /// As [PacketPort#reserve], but for the closed port.
+  /// Implements [PacketPort#reserve] for an open port.
   long reserve(int lengthBytes) {
     if (lengthBytes < 0 || lengthBytes > maxPayloadBytes) {
       counters.dropped(DropReason.SEND_TOO_LARGE, 1);
@@ -53,7 +53,7 @@ final class SendQueue {
     return memory.offset(reserved) + HeaderWriter.HEADROOM_BYTES;
   }
 
-  /// As [PacketPort#commit].
+  /// Implements [PacketPort#commit].
   void commit(int lengthBytes, long high, long low, int port, long fromHigh, long fromLow) {
     if (reserved == PacketMemory.NONE) {
       throw new IllegalStateException("commit without a reservation");
@@ -88,7 +88,7 @@ final class SendQueue {
     return count;
   }
 
-  /// The slot of the datagram that is `ahead` places behind the oldest one.
+  /// Returns the slot at position `index` in the queue, where 0 is the oldest datagram.
   int slot(int ahead) {
     int slot = head + WORDS * ahead;
     return slot < slots.length ? slot : slot - slots.length;
@@ -114,7 +114,7 @@ final class SendQueue {
     return (int) slots[slot + 2];
   }
 
-  /// The address that it leaves from, upper half; both are 0 when nobody chose one.
+  /// Returns the upper half of the source address. Both halves are 0 if it is unspecified.
   long fromHigh(int slot) {
     return slots[slot + 5];
   }
@@ -123,13 +123,13 @@ final class SendQueue {
     return slots[slot + 6];
   }
 
-  /// Forgets the oldest `datagrams`; their frames have gone on.
+  /// Removes the oldest `datagrams` entries, whose frames the caller has passed on.
   void pop(int datagrams) {
     head = slot(datagrams);
     count -= datagrams;
   }
 
-  /// Drops all of it, counted as of a closed port.
+  /// Drops all queued datagrams as [DropReason#PORT_CLOSED].
   void abandon() {
     cancel();
     for (int i = 0; i < count; i++) {

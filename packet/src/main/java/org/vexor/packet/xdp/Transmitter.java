@@ -13,10 +13,11 @@ import org.vexor.packet.xdp.header.HeaderWriter;
 import org.vexor.packet.xdp.route.Destination;
 import org.vexor.packet.xdp.route.Destinations;
 
-/// Sends what the ports of an engine committed: by the rings of its first queue what a frame can be
-/// built for, by the port's kernel socket the rest. Owner thread only; allocates nothing.
+/// Sends the ports' committed datagrams: through the TX ring of the engine's first queue if their
+/// headers can be built, and otherwise through the port's kernel socket. Not thread-safe. Does not
+/// allocate.
 final class Transmitter {
-  /// Below this many free frames finished ones are looked for before a reservation.
+  /// With fewer free frames than this, a reservation first reaps completions.
   private static final int LOW_WATER = 32;
 
   private final PacketMemory memory;
@@ -33,29 +34,29 @@ final class Transmitter {
     this.device = device;
   }
 
-  /// Says what is true of the device from now on.
+  /// Sets the current device state.
   void see(DeviceState now) {
     device = now;
     destinations.use(now.network(), now.link());
   }
 
-  /// Sees to it that there are free frames, if that can be.
+  /// Reaps completions if few transmit frames are free.
   void replenish() {
     if (memory.transmitAvailable() < LOW_WATER && usable()) {
       int _ = queue.session().get().rings().complete();
     }
   }
 
-  /// Offers what a port committed to rings and kernel, and has both go on.
+  /// Submits a port's datagrams and kicks the kernel.
   ///
-  /// @return how many datagrams they took
+  /// @return the number accepted
   int flush(XdpPort port) {
     int sent = offer(port);
     kick();
     return sent;
   }
 
-  /// Offers what a port committed; [#kick] is to follow.
+  /// Submits a port's datagrams. The caller must then call [#kick].
   int offer(XdpPort port) {
     if (port.queue().size() == 0) {
       return port.beneath().queued() > 0 ? port.beneath().flush() : 0;
@@ -80,7 +81,8 @@ final class Transmitter {
       int framed = 0;
       int taken = 0;
       long bytes = 0;
-      // What is queued beneath may be to the same destination, and came first.
+      // Preserve order: datagrams queued on the socket are older, and may have the same
+      // destination.
       boolean mayFrame = device.carrying() && port.framing() && beneath.queued() == 0;
       while (taken < waiting.size()) {
         int slot = waiting.slot(taken);
@@ -115,7 +117,7 @@ final class Transmitter {
       }
       waiting.pop(taken);
       if (forwarded > 0) {
-        // What is on the ring may be to the same destination, and came first.
+        // Preserve order: frames on the TX ring are older, and may have the same destination.
         int _ = kick();
         int accepted = beneath.flush();
         sent += accepted;
@@ -161,9 +163,9 @@ final class Transmitter {
     return sent;
   }
 
-  /// Copies a datagram to the socket's port.
+  /// Copies a datagram to the kernel socket's send queue.
   ///
-  /// @return false when there is no room now
+  /// @return false if that queue is full
   private boolean forward(SendQueue waiting, int slot, PacketPort beneath) {
     int length = waiting.length(slot);
     long at = beneath.reserve(length);
@@ -186,9 +188,9 @@ final class Transmitter {
     return true;
   }
 
-  /// Has the kernel send what is on the ring, as far as it can now.
+  /// Asks the kernel to transmit the frames on the TX ring.
   ///
-  /// @return how many frames it took
+  /// @return the number that it consumed
   int kick() {
     if (!usable()) {
       return 0;
@@ -213,15 +215,15 @@ final class Transmitter {
     return before - left;
   }
 
-  /// Takes back what was sent; once a turn, when all that is in a hurry has left: other cores write
-  /// where this looks.
+  /// Reaps completions. Called once per duty cycle, after the urgent work, because other cores
+  /// write to the completion ring.
   void complete() {
     if (usable()) {
       int _ = queue.session().get().rings().complete();
     }
   }
 
-  /// Whether something waits here that only another [#kick] moves.
+  /// Returns whether the TX ring holds frames that need another [#kick].
   boolean hasPending() {
     return device.carrying()
         && usable()

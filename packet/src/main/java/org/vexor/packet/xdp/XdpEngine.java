@@ -27,33 +27,33 @@ import org.vexor.packet.xdp.header.FrameParser;
 import org.vexor.packet.xdp.header.HeaderWriter;
 import org.vexor.packet.xdp.route.Destinations;
 
-/// Datagrams by AF_XDP: from the queues of one interface straight to handlers, and from users'
-/// frames straight to the NIC. Built around a [SocketEngine], on which alone it goes on while
-/// AF_XDP is lost; see the package's map.
+/// An engine that uses AF_XDP on the queues of one interface. It is layered on a [SocketEngine], to
+/// which it falls back while AF_XDP is unavailable.
 ///
-/// Needs CAP_NET_RAW, CAP_NET_ADMIN and CAP_BPF, and locked memory for its frames. Linux 5.10 or
-/// later.
+/// It requires Linux 5.10, CAP_NET_RAW, CAP_NET_ADMIN, CAP_BPF, and locked memory for its UMEM.
 public final class XdpEngine implements PacketEngine {
-  /// A host that one can be locked out of is worse than a slow one.
+  /// Never redirected, so that the operator cannot be locked out.
   private static final int SSH = 22;
 
-  /// Next hops reported as in use at once.
+  /// The maximum number of next hops per report to the control thread.
   private static final int HOPS = 1024;
 
-  /// How often: more often than the control thread asks about them.
+  /// The interval between next hop reports, which is shorter than the control thread's refresh
+  /// interval.
   private static final int HOPS_TICKS = 10;
 
-  /// How often the sockets beneath are looked at while the rings carry: a hundredth of the time,
-  /// and a tenth of that where nothing comes by them.
+  /// The interval between polls of the kernel sockets while AF_XDP is active, which costs about 1%
+  /// of the time. It backs off tenfold while they are idle.
   private static final long BENEATH_NS = 50_000;
 
   private static final long LONGEST_BENEATH_NS = 500_000;
 
-  /// So long after something came by them each turn looks: whoever sent it may wait for an answer,
-  /// and send the next one.
+  /// After socket traffic, the sockets are polled in every duty cycle for this long, because the
+  /// peer may be in a request-response exchange.
   private static final long LIVELY_NS = 1_000_000;
 
-  /// How long a sleep lasts at most while frames wait for the device: nothing else ends it.
+  /// The longest wait while frames are pending on the TX ring, because no event signals their
+  /// progress.
   private static final long RETRY_NS = 1_000_000;
 
   private static final Note PAST_FIREWALL =
@@ -67,7 +67,7 @@ public final class XdpEngine implements PacketEngine {
   private final List<XdpQueue> queues;
   private final QueueCare[] cares;
 
-  /// Those of queues that the device has in use, or had.
+  /// The drivers of the queues that are active or still have a session.
   private QueueCare[] turn;
 
   private final long[] hops = new long[2 * HOPS];
@@ -111,24 +111,25 @@ public final class XdpEngine implements PacketEngine {
         new Receiver(
             memory, ports, new FrameParser(false), engineOptions.maxPayloadBytes(), counters);
     receiver.see(seen, device.driver());
-    // So that a sleep before the first doWork ends by a packet.
+    // Adopt the sessions now, so that a packet ends an await that precedes the first doWork.
     for (QueueCare care : turn) {
       Optional<QueueSession> _ = care.attend(seen.attachment());
     }
     QueueCare.watch(turn, beneath);
   }
 
-  /// Opens one in the calling thread's network namespace.
+  /// Opens an engine in the calling thread's network namespace.
   ///
-  /// @param beneath what it is built around; its, and closed with it, from when this returned
-  /// @param options receive frames are those of all queues together
-  /// @throws PortException when AF_XDP cannot be had, saying why and what mends it; nothing is left
-  ///   behind then, and `beneath` is as it was
+  /// @param beneath the socket engine. On success, this engine owns and closes it
+  /// @param options its receive frames are shared by all queues
+  /// @throws PortException with the cause and a fix if AF_XDP is unavailable. Nothing stays open,
+  ///   and `beneath` is unchanged
   public static XdpEngine open(XdpOptions xdp, SocketEngine beneath, EngineOptions options) {
     return open(xdp, beneath, options, Clock.systemUTC());
   }
 
-  /// As [#open(XdpOptions, SocketEngine, EngineOptions)], with the clock of its report.
+  /// Like [#open(XdpOptions, SocketEngine, EngineOptions)], with a clock for the report's
+  /// timestamps.
   public static XdpEngine open(
       XdpOptions xdp, SocketEngine beneath, EngineOptions options, Clock clock) {
     try {
@@ -199,8 +200,8 @@ public final class XdpEngine implements PacketEngine {
     ports.remove(port);
   }
 
-  /// Says that the machine can still be reached: the program stays attached although
-  /// [XdpOptions#confirmSeconds] are over. Any thread.
+  /// Confirms that the host is still reachable, so that the XDP program stays attached after
+  /// [XdpOptions#confirmSeconds]. Thread-safe.
   public void confirm() {
     device.confirm();
   }
@@ -249,7 +250,7 @@ public final class XdpEngine implements PacketEngine {
     }
     work += send();
     int brought = serveBeneath();
-    // What was brought may be answered: at once, not after another look at the rings.
+    // Send replies to socket traffic now, rather than after the next poll of the rings.
     return brought == 0 ? work : work + brought + send();
   }
 
@@ -270,7 +271,8 @@ public final class XdpEngine implements PacketEngine {
         .toArray(QueueCare[]::new);
   }
 
-  /// A look at the sockets is a system call: while the rings carry, one in a while is enough.
+  /// Polls the kernel sockets. That costs a system call, so it is rate-limited while AF_XDP is
+  /// active.
   private int serveBeneath() {
     long now = System.nanoTime();
     if (seen.carrying() && !awaited && now - servedNs < pauseNs && now - broughtNs >= LIVELY_NS) {
@@ -322,7 +324,7 @@ public final class XdpEngine implements PacketEngine {
     beneath.await(retry ? Math.min(timeoutNs, RETRY_NS) : timeoutNs);
   }
 
-  /// Looks before a sleep; has the kernel go on if it waits for us.
+  /// Checks the RX ring before a wait, and wakes the driver if it needs that.
   private static boolean hasPacket(Optional<QueueSession> session) {
     if (session.isEmpty() || session.get().state() != QueueSession.State.BOUND) {
       return false;

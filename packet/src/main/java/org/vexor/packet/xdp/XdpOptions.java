@@ -3,19 +3,17 @@ package org.vexor.packet.xdp;
 import java.util.List;
 import org.vexor.packet.xdp.device.DeviceMode;
 
-/// How an [XdpEngine] uses an interface.
+/// The options of an [XdpEngine].
 ///
-/// @param networkInterface its name in the network namespace of the opening thread
-/// @param mode which mode; AUTO takes what is known to be safe
-/// @param queues receive queues that this engine drives, by number; it sends by the first
-/// @param receiveEntries packets that can wait on the ring of each queue; a power of two
-/// @param fillEntries frames that can wait for packets on each queue; a power of two, at least
-///   `receiveEntries`
-/// @param transmitEntries packets that can wait to be sent; a power of two
-/// @param busyPollMicros how long the kernel polls the NIC within a call of ours (needs
-///   CAP_NET_ADMIN); 0 for not
-/// @param confirmSeconds the program detaches itself after so long unless [XdpEngine#confirm()] was
-///   called: for the first run on a machine that one could lock oneself out of; 0 for not
+/// @param networkInterface the interface name, in the opening thread's network namespace
+/// @param mode the XDP mode; `AUTO` selects one that is known to be safe
+/// @param queues the IDs of the receive queues. The first is also used for transmission
+/// @param receiveEntries the RX ring size of each queue; a power of two
+/// @param fillEntries the fill ring size of each queue; a power of two, at least `receiveEntries`
+/// @param transmitEntries the TX ring size; a power of two
+/// @param busyPollMicros the SO_BUSY_POLL time, which needs CAP_NET_ADMIN; 0 disables it
+/// @param confirmSeconds the program is detached after this timeout unless [XdpEngine#confirm()] is
+///   called, which prevents a lockout from a remote host; 0 disables it
 public record XdpOptions(
     String networkInterface,
     DeviceMode mode,
@@ -26,7 +24,8 @@ public record XdpOptions(
     int busyPollMicros,
     int confirmSeconds) {
 
-  /// A burst of 4096 packets is 40 ms of 100,000 shreds a second; as many as the default frames.
+  /// Holds 40 ms of traffic at 100,000 shreds per second, and equals the default number of receive
+  /// frames.
   private static final int ENTRIES = 4096;
 
   private static final int TRANSMIT_ENTRIES = 2048;
@@ -51,7 +50,7 @@ public record XdpOptions(
     }
   }
 
-  /// Defaults on the first queue of an interface.
+  /// Returns the default options for the first queue of an interface.
   public static XdpOptions on(String networkInterface) {
     return new XdpOptions(
         networkInterface,

@@ -13,7 +13,7 @@ import org.vexor.packet.frame.AskedAddresses;
 import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.header.HeaderWriter;
 
-/// A port of an [XdpEngine]: a kernel socket that holds the number, and the way past it.
+/// A port of an [XdpEngine]. A kernel socket reserves the port and serves as the fallback path.
 final class XdpPort implements PacketPort {
   private final XdpEngine engine;
   private final PacketPort beneath;
@@ -54,25 +54,26 @@ final class XdpPort implements PacketPort {
     writer = new HeaderWriter(bound, local.high(), local.low(), local.port());
   }
 
-  /// Whether a datagram to an address of this host, and to this port's number, is its.
+  /// Returns whether this port receives datagrams that are sent to the given local address and its
+  /// port number.
   boolean takes(long high, long low) {
     return bound
         ? low == local.low() && high == local.high()
         : Endpoint.isIpv4(high, low) == local.isIpv4();
   }
 
-  /// Whether it takes everybody's datagrams.
+  /// Returns whether all senders are allowed.
   boolean isForAll() {
     return isForAll;
   }
 
-  /// Whether a datagram of that sender is taken: the program may let pass what only ports can tell
-  /// apart.
+  /// Returns whether datagrams from this source are allowed. The XDP program's check can be
+  /// coarser, when ports share a number.
   boolean admits(long high, long low) {
     return isForAll || options.admits(high, low);
   }
 
-  /// Remembers at which of the host's own addresses a peer asked.
+  /// Remembers the local address that a peer sent to, as the source address for replies.
   void asked(Datagram datagram) {
     if (bound) {
       return;
@@ -85,13 +86,14 @@ final class XdpPort implements PacketPort {
         datagram.targetLow());
   }
 
-  /// Notes a datagram of a batch; [#settle] counts it.
+  /// Accumulates a received datagram for [#publishCounts].
   void received(int bytes) {
     received++;
     receivedBytes += bytes;
   }
 
-  /// Counts what was noted: once for a batch, as every count is a write that others see.
+  /// Publishes the accumulated counts. Called once per batch, because other threads read the
+  /// counters' cache line.
   void settle() {
     if (received > 0) {
       counters.received(received, receivedBytes);
@@ -100,8 +102,8 @@ final class XdpPort implements PacketPort {
     }
   }
 
-  /// Looks whether frames may carry its address as source: an address of the interface, or none of
-  /// its own.
+  /// Determines whether the port may send through AF_XDP: it must be bound to the wildcard, an
+  /// address of the interface, or a service address.
   void see(DeviceState device) {
     seen = device.version();
     framing = !bound;
@@ -114,17 +116,17 @@ final class XdpPort implements PacketPort {
     }
   }
 
-  /// Whether [#see] is to be called.
+  /// Returns whether [#updateDevice] must be called.
   boolean isBehind(DeviceState device) {
     return seen != device.version();
   }
 
-  /// Whether frames of this port may go out by the interface.
+  /// Returns whether the port may send through AF_XDP.
   boolean framing() {
     return framing;
   }
 
-  /// Whether frames of this port may go to a destination of that family.
+  /// Returns whether the port has the given address family.
   boolean sends(boolean ipv4) {
     return ipv4 == local.isIpv4();
   }
@@ -205,8 +207,8 @@ final class XdpPort implements PacketPort {
     return queue.size() + beneath.queued();
   }
 
-  /// Holds for what the kernel receives for this port; frames of others that come by AF_XDP are
-  /// delivered all the same.
+  /// Filters only the kernel socket. Datagrams from other peers that arrive through AF_XDP are
+  /// still delivered.
   @Override
   public boolean connect(Endpoint peer) {
     return beneath.connect(peer);
@@ -217,11 +219,11 @@ final class XdpPort implements PacketPort {
     beneath.disconnect();
   }
 
-  /// Those of what the kernel sends for this port alone: broadcast and multicast always are.
+  /// Most options apply only to the kernel socket, which sends all broadcast and multicast traffic.
   @Override
   public boolean set(PortSetting setting, int value) {
     return switch (setting) {
-      // Of errors that the port beneath knows nothing of.
+      // Unsupported: the socket does not see the datagrams that AF_XDP sends.
       case REPORT_UNDELIVERED -> false;
       case TRAFFIC_CLASS -> {
         boolean both = beneath.set(setting, value);
@@ -230,7 +232,7 @@ final class XdpPort implements PacketPort {
         }
         yield both;
       }
-      // Headers that are written here say so anyway.
+      // AF_XDP frames are never fragmented, so this cannot be turned off.
       case UNFRAGMENTED -> value != 0 && beneath.set(setting, value);
       // AF_XDP bypasses policy routing.
       case MARK -> false;

@@ -14,11 +14,11 @@ import org.vexor.packet.xdp.device.DeviceState;
 import org.vexor.packet.xdp.device.XdpDevice;
 import org.vexor.packet.xdp.device.XdpQueue;
 
-/// Says what carries an engine's datagrams: AF_XDP, or, while that is lost, the sockets beneath.
+/// Builds an engine's report, for AF_XDP or, during a fallback, for its socket engine.
 final class XdpReport {
   private XdpReport() {}
 
-  /// @param notes for as long as AF_XDP carries
+  /// @param notes included only while AF_XDP is active
   static BackendReport of(
       XdpDevice device, List<XdpQueue> queues, BackendReport beneath, List<Note> notes) {
     DeviceState state = device.state();
@@ -48,7 +48,7 @@ final class XdpReport {
         beneath.backend(), beneath.mode(), on, state.since(), attempts, counters);
   }
 
-  /// As the kernel names them, summed over the queues (struct xdp_statistics).
+  /// Sums `struct xdp_statistics` over the queues, under the kernel's field names.
   private static Map<String, Long> counters(List<XdpQueue> queues) {
     Map<String, Long> sum = new LinkedHashMap<>();
     for (XdpQueue queue : queues) {

@@ -145,7 +145,7 @@ final class ConnectedSocketsTest {
     assertEquals(3, next.size());
   }
 
-  /// As the kernel hands on what a peer sent in one call, or a network card put together.
+  /// GRO coalesces a peer's GSO message, or packets that the NIC has merged.
   @Test
   void datagramsThatTheKernelJoinedComeOneByOne() {
     try (UdpSocket far = UdpSocket.open(AddressFamily.INET);

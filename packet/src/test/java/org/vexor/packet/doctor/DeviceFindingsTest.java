@@ -24,7 +24,7 @@ final class DeviceFindingsTest {
   private static final NetdevFeatures NATIVE = new NetdevFeatures(1 | 2 | 4, 0, 0);
   private static final NetdevFeatures NONE = new NetdevFeatures(0, 0, 0);
 
-  /// Two nodes of two processors each.
+  /// Two NUMA nodes with two CPUs each.
   private static final CpuTopology FOUR =
       new CpuTopology(
           IntStream.range(0, 4)

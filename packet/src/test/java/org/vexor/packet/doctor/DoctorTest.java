@@ -15,7 +15,7 @@ import org.vexor.packet.select.Selection;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// The doctor on interfaces that are made for it.
+/// Runs the doctor on virtual interfaces.
 final class DoctorTest {
   private static final Selection V0 =
       Selection.automatic(Endpoint.parse("0.0.0.0:9004")).withInterface("v0");

@@ -80,7 +80,7 @@ final class FixScriptTest {
         script(
             Finding.of("one", State.WARN, "f", "m", Remedy.command("false", "u")),
             Finding.of("two", State.WARN, "f", "m", Remedy.command("touch reached", "u")));
-    // The check for root is not what is tested here.
+    // Disable the script's root check.
     Files.writeString(folder.resolve("fix.sh"), script.replace("-ne 0 ]", "-lt 0 ]"));
     assertEquals(1, run("sh", "fix.sh"));
     assertTrue(Files.exists(folder.resolve("reached")));

@@ -22,7 +22,7 @@ import org.vexor.packet.probe.JavaLauncher;
 import org.vexor.packet.probe.Privileges;
 import org.vexor.packet.probe.Surroundings;
 
-/// Findings of hosts and processes that are made up.
+/// Tests the findings for simulated hosts and processes.
 final class HostFindingsTest {
   private static final long ALL = -1;
   private static final long NET_RAW_ADMIN_BPF = 1L << 12 | 1L << 13 | 1L << 39;

@@ -20,8 +20,7 @@ import org.junit.jupiter.api.Test;
 final class FrameLedgerTest {
   private static final int FRAMES = 8;
 
-  /// Any order of takes, gives, retains and releases leaves each frame in one place, and none is
-  /// lost.
+  /// No sequence of take, give, retain and release duplicates or leaks a frame.
   @Property(tries = 500)
   void aFrameIsNeverInTwoPlaces(
       @ForAll @Size(max = 200) List<@IntRange(min = 0, max = 5) Integer> steps) {

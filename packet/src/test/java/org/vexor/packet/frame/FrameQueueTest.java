@@ -51,7 +51,6 @@ final class FrameQueueTest {
     taken.add(segment.get(ValueLayout.JAVA_INT_UNALIGNED, offset));
   }
 
-  /// The indexes are 32 bits that wrap: all is as before across it.
   @Test
   void keepsOrderAndBytesAcrossTheWrapOfItsIndexes() {
     var queue = new FrameQueue(engine, 8, -5);
@@ -146,7 +145,6 @@ final class FrameQueueTest {
     assertEquals(1, queue.drain(this::take, 8));
   }
 
-  /// Two threads: every frame that was taken arrives once, in order, with its bytes.
   @Test
   void twoThreadsSeeEveryFrameOnceAndInOrder() throws InterruptedException {
     var queue = new FrameQueue(engine, 16, -1000);

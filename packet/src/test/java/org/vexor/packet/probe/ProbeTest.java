@@ -74,7 +74,7 @@ final class ProbeTest {
         Cause.SECCOMP, cause(judge(process(ALL, Seccomp.FILTER, NO_CONTAINER), Errno.EPERM)));
     assertEquals(
         Cause.SECCOMP, cause(judge(process(ALL, Seccomp.FILTER, NO_CONTAINER), Errno.ENOSYS)));
-    // RestrictAddressFamilies= of systemd answers like a kernel without the family.
+    // systemd's RestrictAddressFamilies= returns the same error as a kernel without the family.
     assertEquals(
         Cause.SECCOMP,
         cause(judge(process(ALL, Seccomp.FILTER, NO_CONTAINER), Errno.EAFNOSUPPORT)));

@@ -12,7 +12,7 @@ import org.vexor.packet.TrafficCounters;
 final class RateSamplerTest {
   private static final long SECOND_NS = 1_000_000_000L;
 
-  /// Near where the clock wraps: only differences count.
+  /// Starts just before the clock wraps.
   private long nowNs = Long.MAX_VALUE - 5 * SECOND_NS;
 
   private final TrafficCounters counters = new TrafficCounters();

@@ -21,7 +21,7 @@ final class LadderTest {
 
   private final List<Backend> opened = new ArrayList<>();
 
-  /// Opens sockets under another name, or fails.
+  /// Returns a candidate that claims to be `backend` but opens JDK sockets.
   private Candidate works(Backend backend) {
     return new Fake(backend, true);
   }
@@ -107,7 +107,8 @@ final class LadderTest {
     }
   }
 
-  /// An engine that has lost AF_XDP says so itself: its word counts, not what held at the start.
+  /// The engine's own report, such as a later loss of AF_XDP, overrides the attempts made at
+  /// startup.
   @Test
   void theReportFollowsTheEngineWhileItRuns() {
     var changing =

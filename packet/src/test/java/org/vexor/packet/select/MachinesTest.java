@@ -17,18 +17,19 @@ import org.vexor.packet.PacketPort;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// Hosts as operators have them, with an engine that is chosen as for `0.0.0.0`: what is sent to
-/// any of their addresses arrives, is answered from there, and the report says how it came.
+/// Tests automatic backend selection for `0.0.0.0` on realistic network topologies. Datagrams to
+/// each local address must arrive and be answered from that address, and the report must name the
+/// path that they took.
 ///
-/// Kinds of interfaces that this kernel lacks are skipped; Debian's have all.
+/// Interface types that the kernel lacks are skipped. Debian's kernels have them all.
 @RequiresRoot
 final class MachinesTest {
-  /// Enough that a report has to say it when they come by the kernel.
+  /// Enough to trigger the report's note if they arrive through kernel sockets.
   private static final int QUESTIONS = 150;
 
   private static final int AT_ONCE = 50;
 
-  /// A second cable beside the first, and no addresses on them.
+  /// Adds a second veth pair, and removes the addresses.
   private static final String TWO_CABLES =
       """
       left link add v1 type veth peer name v1 netns RIGHT
@@ -58,8 +59,8 @@ final class MachinesTest {
     return TWO_CABLES + bond.replace("HOST", "left") + bond.replace("HOST", "right");
   }
 
-  /// A host: what is done on it and its neighbour, the interface that AF_XDP is to work on, and the
-  /// addresses that are asked.
+  /// A topology: the `ip` commands that create it, the expected AF_XDP interface, and the addresses
+  /// to test.
   enum Machine {
     PLAIN("left route add default via 10.77.0.2", "v0", "10.77.0.1"),
     BRIDGE(
@@ -155,7 +156,8 @@ final class MachinesTest {
         "v0",
         "10.99.0.1",
         "10.77.0.1"),
-    /// Two cards, the second with a rule for its address; clients are behind routers.
+    /// Two NICs, the second with a policy routing rule for its address. The client is behind a
+    /// router.
     SECOND_CARD(
         """
         left link add v1 type veth peer name v1 netns RIGHT
@@ -217,8 +219,7 @@ final class MachinesTest {
         """,
         "v0",
         "10.77.0.1"),
-    /// Two interfaces to one network, and packets come in by the one that the route back does not
-    /// take.
+    /// Asymmetric routing: requests arrive on one interface, and replies leave through another.
     OTHER_WAY_BACK(
         """
         left link add v1 type veth peer name v1 netns RIGHT
@@ -269,7 +270,7 @@ final class MachinesTest {
       throw e;
     }
 
-    /// Where clients are: behind routers, where there are such.
+    /// Returns the client's address, which is behind the router if the topology has one.
     String client() {
       return setup.contains("10.90.0.1") ? "10.90.0.1" : "0.0.0.0";
     }
@@ -292,11 +293,11 @@ final class MachinesTest {
           lab.ask(client, asked, AT_ONCE);
         }
         assertEquals(QUESTIONS, port.counters().received() - before, "none twice");
-        // The tunnel's own packets are datagrams too.
+        // VXLAN's outer packets count as UDP datagrams too.
         boolean wrapped = machine == Machine.VXLAN && asked.equals(machine.asked().getFirst());
         long others = byKernel(hosts.left()) - byKernel - (wrapped ? QUESTIONS : 0);
         if (others > 0) {
-          lab.ask(client, asked, AT_ONCE); // the report is about most, not about half
+          lab.ask(client, asked, AT_ONCE); // the note needs a clear majority
         }
         check(lab, machine, others);
       }
@@ -304,7 +305,7 @@ final class MachinesTest {
     }
   }
 
-  /// What is said is what the kernel counted at its sockets.
+  /// Checks that the report agrees with the kernel's UDP counters.
   private static void check(EchoLab lab, Machine machine, long byKernel) {
     BackendReport report = lab.near().report();
     assertEquals(Backend.AF_XDP, report.backend(), report::toText);
@@ -321,7 +322,7 @@ final class MachinesTest {
     return report.notes().toString().contains("arrive through kernel sockets");
   }
 
-  /// Datagrams that the host's sockets got so far.
+  /// Returns the number of UDP datagrams that the host's kernel has received.
   private static long byKernel(VirtualHosts.Host host) {
     Matcher counts = Pattern.compile("(?m)^Udp: (\\d+)").matcher(host.run("cat", "/proc/net/snmp"));
     assertTrue(counts.find());

@@ -21,7 +21,7 @@ import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// What is foretold and what opening finds, side by side.
+/// Checks that the predicted backend is the one that is opened.
 @RequiresRoot
 final class ProspectTest {
   private static final Selection V0 =

@@ -5,7 +5,7 @@ import org.vexor.packet.BackendReport;
 import org.vexor.packet.ForwardingEngine;
 import org.vexor.packet.PacketEngine;
 
-/// An engine that says of itself what a test wants.
+/// An engine with a stubbed report.
 final class ReportingEngine extends ForwardingEngine {
   private final Supplier<BackendReport> says;
 

@@ -21,8 +21,8 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 
-/// What the engines on kernel sockets promise beyond the contract of all: drops by their kernel
-/// reason, losses known without a later datagram, whole bursts.
+/// The additional contract of kernel socket engines: errors are counted by reason, kernel drops are
+/// counted without a later datagram, and bursts arrive intact.
 public abstract class SocketEngineContract {
   static final long PATIENCE_NS = 10_000_000_000L;
   static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(256, 512);
@@ -88,7 +88,7 @@ public abstract class SocketEngineContract {
 
   static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED;
 
-  /// Runs of 100 equal ones, each with a shorter one at the end, and some above an Ethernet MTU.
+  /// Runs of 100 equal lengths, each followed by a shorter one, to exercise GSO.
   private static int length(int i) {
     return i % 101 == 100 ? 40 : 1100 + i / 101 * 10;
   }
@@ -109,7 +109,7 @@ public abstract class SocketEngineContract {
         assertTrue(send(sender, 900, receiver.localEndpoint()));
       }
       drive(() -> sender.queued() == 0, large);
-      // The count travels with a datagram that came after the loss.
+      // The drop count arrives with a later datagram.
       drive(
           () -> {
             if (sender.queued() == 0) {

@@ -20,8 +20,8 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 
-/// What the engines on kernel sockets promise their owners: frames that never go astray, a change
-/// of the owner, nothing left open, nothing allocated.
+/// The threading and resource contract of kernel socket engines: ownership can be transferred,
+/// frames and descriptors never leak, and the steady state does not allocate.
 public abstract class SocketOwnerContract extends SocketEngineContract {
   @Test
   void anEngineMayHaveAnotherOwnerLater() throws InterruptedException {
@@ -37,7 +37,7 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
                 try {
                   exchangeOne(engine, sender, receiver, seen, 2);
                   steps.put(2);
-                  // Alive and idle, as a thread of a pool is.
+                  // Stay alive and idle, like a pooled thread.
                   steps.put(3);
                 } catch (InterruptedException e) {
                   Thread.currentThread().interrupt();
@@ -59,7 +59,7 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
     drive(() -> seen[0] == due, engine);
   }
 
-  /// Each sleeps until the other's datagram comes; a wake-up that gets lost takes all the patience.
+  /// Each side waits for the other's datagram, so a lost wakeup exhausts the timeout.
   @Test
   void whoSleepsIsWokenByADatagram() throws InterruptedException {
     int rounds = 300;
@@ -99,7 +99,7 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
     }
   }
 
-  /// The numbers are free at once, or as soon as the kernel has put its references away.
+  /// The ports become free at once, or as soon as the kernel has dropped its references.
   @Test
   void anEngineMayBeClosedByAThreadThatDidNotDriveIt() throws InterruptedException {
     PacketEngine engine = engine(OPTIONS);
@@ -138,8 +138,8 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
     driver.join();
   }
 
-  /// One thread releases what another retains; every frame that comes keeps its bytes until then,
-  /// and in the end all can be retained again.
+  /// Frames are retained on one thread and released on another. Each must keep its content until
+  /// then, and all must be reusable afterwards.
   @Test
   void framesNeverGoAstray() throws InterruptedException {
     var held = new ArrayBlockingQueue<long[]>(64);
@@ -260,7 +260,7 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
       PacketPort sender = open(engine, (_, _) -> {});
       exchange(engine, sender, receiver, 200_000);
       long allocated = Long.MAX_VALUE;
-      // Until the paths are compiled, the linker's own code allocates at each system call.
+      // Downcalls allocate until they are JIT-compiled.
       for (int round = 0; round < 30 && allocated > 5_000; round++) {
         long before = bean.getThreadAllocatedBytes(thread);
         exchange(engine, sender, receiver, 50_000);
@@ -300,7 +300,7 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
       while (committed < goal && committed - receiver.counters().received() < 150) {
         long at = sender.reserve(200);
         sender.sendSegment().set(INT, at, (int) committed);
-        // Every third has another length, so both joined and single messages are used.
+        // Every third datagram is shorter, so that both GSO and single messages are sent.
         sender.commit(committed % 3 == 0 ? 199 : 200, to.high(), to.low(), to.port());
         committed++;
       }

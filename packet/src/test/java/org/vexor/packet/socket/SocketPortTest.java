@@ -24,7 +24,7 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.PortSetting;
 import org.vexor.packet.batch.BatchEngine;
 
-/// What can be set on ports that are kernel sockets.
+/// Tests the socket options of kernel socket ports.
 final class SocketPortTest {
   private static final long PATIENCE_NS = 10_000_000_000L;
   private static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(16, 16);
@@ -50,7 +50,7 @@ final class SocketPortTest {
       drive(engine, 1);
       assertTrue(member.leave(to, index));
       send(sender, 2, to);
-      // Sent after it by the same way, so nothing of the group can still come.
+      // A marker: once it arrives, the earlier multicast datagram would have arrived too.
       Endpoint direct = any.isIpv4() ? Endpoint.loopback(0) : Endpoint.parse("[::1]:0");
       send(sender, 3, direct.withPort(to.port()));
       drive(engine, 2);

@@ -6,7 +6,7 @@ import org.vexor.linux.uring.UringProbe;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 
-/// Engines for the contracts, where the kernel has io_uring and lets this process use it.
+/// Creates io_uring engines for the contract tests, or skips the test if io_uring is unavailable.
 final class Uring {
   private Uring() {}
 

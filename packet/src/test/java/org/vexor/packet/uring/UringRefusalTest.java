@@ -18,8 +18,8 @@ import org.vexor.linux.Syscall;
 import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PortException;
 
-/// Where io_uring is refused, as containers and careful hosts do, it is said why and what mends it,
-/// and nothing is left open.
+/// When io_uring is blocked, as in many containers, the error names the cause and a fix, and no
+/// descriptor leaks.
 final class UringRefusalTest {
   private static final int PR_SET_NO_NEW_PRIVS = 38;
   private static final int SECCOMP_SET_MODE_FILTER = 1;
@@ -59,16 +59,16 @@ final class UringRefusalTest {
     return outcome.join();
   }
 
-  /// A filter of the calling thread alone, which ends with it: struct sock_filter is u16 code, u8
-  /// and u8 jumps, u32 value; struct sock_fprog is u16 length, pointer.
+  /// Installs a seccomp filter on the calling thread only. `struct sock_filter` is a u16 code, two
+  /// u8 jumps and a u32 value; `struct sock_fprog` is a u16 length and a pointer.
   private static void refuse(Syscall call, int errno) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment code =
           arena.allocateFrom(
               JAVA_INT,
-              0x20, // load the number of the call
+              0x20, // load the system call number
               0,
-              0x15 | 1 << 24, // if it is not that one, skip the next
+              0x15 | 1 << 24, // if it differs, skip the next instruction
               call.number(),
               0x06, // return
               SECCOMP_RET_ERRNO | errno,

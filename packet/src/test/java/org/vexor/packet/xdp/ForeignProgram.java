@@ -14,7 +14,7 @@ import org.vexor.linux.bpf.XdpLink;
 import org.vexor.linux.bpf.XdpMode;
 import org.vexor.testkit.net.VirtualHosts.Host;
 
-/// Another's XDP program on an interface, which passes everything.
+/// An XDP program that stands in for another process's, and passes all traffic.
 public record ForeignProgram(BpfProgram program, XdpLink link) implements AutoCloseable {
   private static final int XDP_PASS = 2;
   private static final Path BPFTOOL = Path.of("/usr/sbin/bpftool");
@@ -33,7 +33,7 @@ public record ForeignProgram(BpfProgram program, XdpLink link) implements AutoCl
     return program.info().id();
   }
 
-  /// Takes away the program that is attached in a host, as an operator would.
+  /// Detaches a host's XDP program with bpftool, as an operator would.
   public static void detachAny(Host host) {
     assumeTrue(Files.isExecutable(BPFTOOL), "needs " + BPFTOOL);
     int index = host.interfaceIndex();
@@ -48,7 +48,7 @@ public record ForeignProgram(BpfProgram program, XdpLink link) implements AutoCl
     host.run("bpftool", "link", "detach", "id", link.group(1));
   }
 
-  /// Takes the socket of queue 0 out of our program's map, as a fault of kernel or driver would.
+  /// Removes the socket of queue 0 from the XSKMAP, to simulate a kernel or driver fault.
   static void emptySlot(Host host) {
     assumeTrue(Files.isExecutable(BPFTOOL), "needs " + BPFTOOL);
     int index = host.interfaceIndex();

@@ -7,7 +7,7 @@ import org.vexor.linux.xdp.XdpSocket;
 import org.vexor.linux.xdp.XdpSocketOptions;
 import org.vexor.testkit.net.VirtualHosts.Host;
 
-/// Sends frames as they are, from a host whose `v0` has a free queue 0.
+/// Sends raw frames through queue 0 of a host's `v0`, which must be free.
 final class RawSender implements AutoCloseable {
   private final XdpSocket socket;
 

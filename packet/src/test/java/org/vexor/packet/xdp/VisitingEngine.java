@@ -8,7 +8,7 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 
-/// An engine of another host than the thread's own: its ports are opened there.
+/// A decorator that opens ports in another network namespace.
 final class VisitingEngine extends ForwardingEngine {
   private final Path namespace;
 

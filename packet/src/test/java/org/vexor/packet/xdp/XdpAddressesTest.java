@@ -12,7 +12,7 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.testkit.net.RequiresRoot;
 
-/// Addresses that are on another interface than the one that packets come by.
+/// Tests addresses that belong to an interface other than the receiving one.
 @RequiresRoot
 final class XdpAddressesTest {
   private static final String SERVICE = "10.99.0.1";

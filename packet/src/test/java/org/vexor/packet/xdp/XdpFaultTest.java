@@ -18,8 +18,8 @@ import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 import org.vexor.testkit.net.VirtualHosts.Host;
 
-/// What happens to AF_XDP while it runs: ports stay, datagrams go on as far as they can, the report
-/// says how it is, and AF_XDP comes back by itself.
+/// Tests runtime failures of AF_XDP: ports stay open, traffic falls back to kernel sockets, the
+/// report shows the state, and AF_XDP recovers automatically.
 @RequiresRoot
 final class XdpFaultTest {
   @Test
@@ -201,7 +201,7 @@ final class XdpFaultTest {
       PacketPort second = XdpLab.in(lab.hosts().left(), () -> lab.open(woken, "0.0.0.0", 0));
       lab.await(
           () -> {
-            // Flows of many ports, so that some come by the second queue.
+            // Use many source ports, so that RSS sends some flows to the second queue.
             PacketPort flow = lab.far(lab.hosts().right().ipv4(), 0);
             lab.exchange(
                 flow, "flow " + flow.localEndpoint(), lab.at(lab.hosts().left().ipv4(), second));

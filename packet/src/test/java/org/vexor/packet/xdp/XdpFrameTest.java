@@ -24,10 +24,11 @@ import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// No frame goes astray, however few there are and whatever happens; nothing is allocated for each.
+/// Checks that UMEM frames never leak, under exhaustion or faults, and that the packet path does
+/// not allocate.
 @RequiresRoot
 final class XdpFrameTest {
-  /// Frames on the fill ring: hardly any, as many as the ring holds, as many as there are.
+  /// The fill ring sizes are tiny, half of the frames, and all of them.
   @ParameterizedTest
   @ValueSource(ints = {8, 128, 256})
   void lossesForWantOfFramesAreCountedAndReceptionGoesOn(int fill) {
@@ -154,7 +155,8 @@ final class XdpFrameTest {
       lab.exchange(far, "m".repeat(3500), to);
       assertEquals(sent, XdpLab.byKernel(near).sent());
       assertEquals(0, XdpLab.byKernel(near).received());
-      // What no frame has room for is the kernel's, which counts what the port has no room for.
+      // A packet that exceeds the frame size goes to the kernel socket, which counts it as
+      // truncated.
       try (BatchEngine jumbo =
           lab.with(
               XdpLab.in(
@@ -192,7 +194,7 @@ final class XdpFrameTest {
                           (_, datagram) -> seen[0] += datagram.length()));
       Endpoint to = lab.at(lab.hosts().left().ipv4(), near);
       long least = Long.MAX_VALUE;
-      // Until the paths are compiled, the linker's own code allocates at each system call.
+      // Downcalls allocate until they are JIT-compiled.
       for (int round = 0; round < 300 && least > 5_000; round++) {
         long before = bean.getThreadAllocatedBytes(thread);
         for (int burst = 0; burst < 500; burst++) {

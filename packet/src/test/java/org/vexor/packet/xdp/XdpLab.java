@@ -21,10 +21,10 @@ import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// Two hosts: an AF_XDP engine in the left one, an engine on kernel sockets in the right one, which
-/// verifies all that the left one sends.
+/// Two virtual hosts: an AF_XDP engine on the left, and a kernel socket engine on the right, whose
+/// kernel validates everything that the left sends.
 ///
-/// Ports collect the text of what they receive.
+/// Ports record the text of the datagrams that they receive.
 final class XdpLab implements AutoCloseable {
   private static final long PATIENCE_NS = 10_000_000_000L;
   static final EngineOptions FRAMES = EngineOptions.DEFAULT.withFrames(256, 64);
@@ -40,7 +40,7 @@ final class XdpLab implements AutoCloseable {
     this(VirtualHosts.Options.standard(), options -> options.withMode(mode), FRAMES);
   }
 
-  /// With something done in the left host before the engine opens.
+  /// Runs `setup` on the left host before the engine is opened.
   XdpLab(DeviceMode mode, Consumer<VirtualHosts.Host> before) {
     this(VirtualHosts.Options.standard(), options -> options.withMode(mode), FRAMES, before);
   }
@@ -80,7 +80,7 @@ final class XdpLab implements AutoCloseable {
     return xdp;
   }
 
-  /// The engine that the AF_XDP one is built around.
+  /// Returns the socket engine underneath the AF_XDP engine.
   SocketEngine beneath() {
     return beneath;
   }
@@ -89,14 +89,14 @@ final class XdpLab implements AutoCloseable {
     return peer;
   }
 
-  /// Runs something inside a host.
+  /// Runs an action in a host's network namespace.
   static <T> T in(VirtualHosts.Host host, Supplier<T> action) {
     try (var _ = NetworkNamespace.enter(host.path())) {
       return action.get();
     }
   }
 
-  /// Drives one more engine, and closes it in the end.
+  /// Adds an engine to be driven and closed with the lab.
   <T extends PacketEngine> T with(T engine) {
     engines.add(engine);
     return engine;
@@ -134,7 +134,7 @@ final class XdpLab implements AutoCloseable {
         java.nio.charset.StandardCharsets.US_ASCII);
   }
 
-  /// Opens a port of the AF_XDP engine that shares its number with those of other engines.
+  /// Opens an SO_REUSEPORT port on an AF_XDP engine.
   PacketPort nearShared(XdpEngine engine, String address, int port) {
     return in(
         hosts.left(),
@@ -142,12 +142,12 @@ final class XdpLab implements AutoCloseable {
             engine.open(PortOptions.bind(endpoint(address, port)).withReusePort(), this::collect));
   }
 
-  /// The address that a port of the left host is reached at.
+  /// Returns an address with the number of the given port.
   Endpoint at(String address, PacketPort port) {
     return endpoint(address, port.localEndpoint().port());
   }
 
-  /// Sends by a port until frames go out by the rings: its neighbour is known then.
+  /// Sends until the neighbor is resolved, so that datagrams leave through AF_XDP.
   void settle(PacketPort near, Endpoint to) {
     await(
         () -> {
@@ -159,17 +159,16 @@ final class XdpLab implements AutoCloseable {
     await(() -> near.queued() == 0 && received.contains("settle"), "all of it arrived");
   }
 
-  /// What a port's kernel socket moved, of all that the port counts.
+  /// Returns the counters of a port's kernel socket, which are included in the port's.
   static TrafficCounters byKernel(PacketPort port) {
     return ((XdpPort) port).beneath().counters();
   }
 
-  /// What ports received, in order.
+  /// Returns the received texts, in order.
   List<String> received() {
     return received;
   }
 
-  /// Sends a text.
   static void send(PacketPort from, String text, Endpoint to) {
     byte[] bytes = text.getBytes(java.nio.charset.StandardCharsets.US_ASCII);
     if (!from.send(MemorySegment.ofArray(bytes), 0, bytes.length, to)) {
@@ -177,13 +176,13 @@ final class XdpLab implements AutoCloseable {
     }
   }
 
-  /// Sends a text and drives until it was received.
+  /// Sends a text and drives the engines until it is received.
   void exchange(PacketPort from, String text, Endpoint to) {
     send(from, text, to);
     await(() -> received.contains(text), text);
   }
 
-  /// Drives all engines until something holds.
+  /// Drives all engines until the condition holds.
   void await(BooleanSupplier until, String what) {
     long start = System.nanoTime();
     while (!until.getAsBoolean()) {

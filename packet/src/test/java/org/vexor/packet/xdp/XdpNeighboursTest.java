@@ -26,7 +26,7 @@ import org.vexor.packet.xdp.header.HeaderWriter;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts.Host;
 
-/// What shares an interface with AF_XDP: the traffic of others, and frames of odd forms.
+/// Tests other traffic on an interface with AF_XDP, and unusual frames.
 @RequiresRoot
 final class XdpNeighboursTest {
   @ParameterizedTest
@@ -35,7 +35,7 @@ final class XdpNeighboursTest {
     try (XdpLab lab = new XdpLab(mode)) {
       Host left = lab.hosts().left();
       PacketPort near = lab.near("0.0.0.0", 7300);
-      // ARP and neighbour discovery on the way.
+      // This also tests ARP and neighbor discovery.
       lab.hosts().right().run("ping", "-c", "1", "-W", "5", left.ipv4());
       lab.hosts().right().run("ping", "-c", "1", "-W", "5", left.ipv6());
       var tcp = new InetSocketAddress(left.ipv4(), 7300);
@@ -66,7 +66,7 @@ final class XdpNeighboursTest {
         ByteBuffer datagram = ByteBuffer.allocate(100);
         receiver.receive(datagram);
         assertEquals(17, datagram.position());
-        // Fragments are joined by the kernel, and still come to the port.
+        // The kernel reassembles fragments and delivers them to the port's socket.
         lab.hosts().right().ip("link", "set", "v0", "mtu", "600");
         byte[] large = new byte[1400];
         Arrays.fill(large, (byte) 'f');
@@ -89,7 +89,7 @@ final class XdpNeighboursTest {
       lab.await(() -> lab.received().contains("plain"), "a frame made by hand");
       raw.send(tagged(frame(lab, near, "tagged")));
       lab.await(() -> lab.received().contains("tagged"), "a tagged frame");
-      // The program looks at what it needs to decide; lengths and sums are looked at behind it.
+      // The XDP program does not validate lengths and checksums; the parser does.
       byte[] liar = frame.clone();
       liar[38] = 0x7f;
       raw.send(liar);

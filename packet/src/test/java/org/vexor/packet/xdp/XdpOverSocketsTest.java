@@ -11,15 +11,15 @@ import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// What the sockets beneath promise holds through the AF_XDP engine as well: here ports are bound
-/// to the loopback, so every datagram goes by the kernel.
+/// The socket engine contract must also hold through an AF_XDP engine. The ports are bound to the
+/// loopback, so all traffic uses kernel sockets.
 @RequiresRoot
 final class XdpOverSocketsTest extends SocketEngineContract {
   private final VirtualHosts hosts =
       VirtualHosts.create("packet-xdp", VirtualHosts.Options.standard().withQueues(2));
   private int engines;
 
-  /// An extension, because those run after the engines are closed.
+  /// An extension, because it must run after the engines are closed.
   @RegisterExtension final AfterEachCallback removal = _ -> hosts.close();
 
   @Override

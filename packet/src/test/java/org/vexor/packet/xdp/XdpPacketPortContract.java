@@ -15,7 +15,7 @@ import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// The contract with AF_XDP at both ends of a cable.
+/// The port contract with AF_XDP at both ends of a veth pair.
 @RequiresRoot
 abstract class XdpPacketPortContract extends PacketPortContract {
   private final VirtualHosts hosts = VirtualHosts.create("packet-xdp");
@@ -29,7 +29,7 @@ abstract class XdpPacketPortContract extends PacketPortContract {
     this.ipv6 = ipv6;
   }
 
-  /// An extension, because those run after the contract has closed its engines.
+  /// An extension, because it must run after the contract has closed its engines.
   @RegisterExtension final AfterEachCallback removal = _ -> hosts.close();
 
   @Override
@@ -50,7 +50,7 @@ abstract class XdpPacketPortContract extends PacketPortContract {
     }
   }
 
-  /// What the engine is built around.
+  /// Creates the underlying socket engine.
   SocketEngine beneath(EngineOptions options) {
     return new BatchEngine(options);
   }

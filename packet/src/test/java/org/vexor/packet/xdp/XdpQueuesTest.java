@@ -18,7 +18,7 @@ import org.vexor.packet.select.Wanted;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// Cards with many queues.
+/// Tests multi-queue interfaces.
 @RequiresRoot
 final class XdpQueuesTest {
   private static final long PATIENCE_NS = 10_000_000_000L;

@@ -21,7 +21,7 @@ import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// What cannot be opened says why and what mends it, and leaves nothing behind.
+/// A failure to open reports its cause and a fix, and leaves nothing open.
 @RequiresRoot
 final class XdpRefusalTest {
   private static VirtualHosts hosts;
@@ -53,7 +53,7 @@ final class XdpRefusalTest {
   private static PortException refused(XdpOptions options) {
     PortException refusal = assertThrows(PortException.class, () -> open(options).close());
     assertFalse(refusal.remedy().isEmpty(), refusal::getMessage);
-    // Whatever was opened on the way is closed again: generic mode works at once.
+    // Nothing leaked, so generic mode opens at once.
     open(XdpLab.rings().withMode(DeviceMode.GENERIC)).close();
     return refusal;
   }
@@ -78,7 +78,7 @@ final class XdpRefusalTest {
 
   @Test
   void anMtuTooLargeForNativeMode() {
-    // A veth looks at the MTU of its other end.
+    // veth checks the MTU of its peer.
     hosts.right().ip("link", "set", "v0", "mtu", "9000");
     try {
       says(refused(XdpLab.rings().withMode(DeviceMode.NATIVE)), "ERANGE", "mtu");

@@ -15,7 +15,8 @@ import org.vexor.packet.xdp.device.DeviceMode;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// What goes by the rings and what by the kernel, with a peer whose kernel verifies every checksum.
+/// Tests which datagrams use AF_XDP and which use kernel sockets. The peer's kernel verifies every
+/// checksum.
 @RequiresRoot
 final class XdpTrafficTest {
   @ParameterizedTest
@@ -26,7 +27,7 @@ final class XdpTrafficTest {
       PacketPort far = lab.far(ipv6 ? lab.hosts().right().ipv6() : lab.hosts().right().ipv4(), 0);
       Endpoint nearAddress =
           lab.at(ipv6 ? lab.hosts().left().ipv6() : lab.hosts().left().ipv4(), near);
-      // The first one asks for the neighbour, by the kernel.
+      // The first datagram uses the kernel socket, which resolves the neighbor.
       lab.settle(near, far.localEndpoint());
       long byKernel = lab.beneath().counters().sent();
       for (int i = 0; i < 200; i++) {
@@ -44,7 +45,7 @@ final class XdpTrafficTest {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
       PacketPort near = lab.near("0.0.0.0", 0);
       PacketPort far = lab.far(lab.hosts().right().ipv4(), 0);
-      // Others may end a sleep as well, such as news of the interface.
+      // Loop, because a device state change also ends the wait.
       Thread sleeping =
           new Thread(
               () -> {
@@ -98,7 +99,7 @@ final class XdpTrafficTest {
       XdpLab.send(near, "multicast", XdpLab.endpoint("224.0.0.251", 5353));
       XdpLab.send(near, "nobody", XdpLab.endpoint("10.77.0.99", 9));
       lab.await(() -> XdpLab.byKernel(near).sent() == before + 4, "multicast and a dead address");
-      // The path has less room than the port: the kernel cuts it up, and joins it over there.
+      // A datagram above the MTU goes to the kernel, which fragments it.
       lab.hosts().left().ip("link", "set", "v0", "mtu", "600");
       lab.await(
           () -> {
@@ -123,7 +124,7 @@ final class XdpTrafficTest {
       lab.hosts().left().ip("addr", "add", second + "/24", "dev", "v0");
       try (BatchEngine other =
           lab.with(XdpLab.in(lab.hosts().left(), () -> new BatchEngine(XdpLab.FRAMES)))) {
-        // The same number on another address is another's.
+        // The same port on another address belongs to another socket.
         PacketPort others = XdpLab.in(lab.hosts().left(), () -> lab.open(other, second, 7000));
         lab.exchange(far, "others by second", lab.at(second, others));
         assertEquals(1, others.counters().received());
@@ -185,7 +186,7 @@ final class XdpTrafficTest {
       assertEquals(flows, a.counters().received() + b.counters().received());
       assertEquals(0, XdpLab.byKernel(a).received() + XdpLab.byKernel(b).received());
       assertEquals(flows, alone.counters().received());
-      // What came in by the queue of the engine that has not that port.
+      // These arrived on the queue of the engine that does not have the port.
       long byKernel = XdpLab.byKernel(alone).received();
       assertTrue(byKernel > 0 && byKernel < flows, byKernel + " of " + flows + " by the kernel");
       second.close();

@@ -84,7 +84,7 @@ final class XdpZeroCopyTest extends PacketPortContract {
     return XdpLab.endpoint(setup[1], 0);
   }
 
-  /// Of the sending peer.
+  /// The backend of the peer, which sends through kernel sockets.
   @Override
   protected Backend backend() {
     return Backend.UDP;

@@ -5,13 +5,13 @@ import java.util.Optional;
 import org.vexor.linux.netlink.Link;
 import org.vexor.packet.PortException;
 
-/// What is looked at before a device is touched, so that the answer is in words and not an errno.
+/// Precondition checks that give a clear message where the kernel would give only an errno.
 final class Admission {
   private Admission() {}
 
-  /// The interface. One that is down will do: the program attaches, and waits with it.
+  /// Returns the interface. It may be down: the program attaches and waits for the link.
   ///
-  /// @throws PortException when there is none
+  /// @throws PortException if it does not exist
   static Link usable(String name, Optional<Link> found) {
     return found.orElseThrow(
         () ->
@@ -20,9 +20,10 @@ final class Admission {
                 "choose an interface that `ip link` lists"));
   }
 
-  /// Refuses queues that are not there or taken, and frames that differ from the others'.
+  /// Checks that a new member's queues exist and are free, and that its frames are at least as
+  /// large as the other members'.
   ///
-  /// @throws PortException with the remedy
+  /// @throws PortException with a suggested fix
   static void check(Link link, List<Member> members, Member member) {
     for (XdpQueue queue : member.queues()) {
       if (queue.number() < 0 || queue.number() >= link.rxQueues()) {

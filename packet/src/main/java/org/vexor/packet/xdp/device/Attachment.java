@@ -13,7 +13,7 @@ import org.vexor.linux.xdp.BindMode;
 import org.vexor.linux.xdp.program.FilterDrops;
 import org.vexor.linux.xdp.program.XdpFilter;
 
-/// Our XDP program for an interface, loaded and, once sockets wait behind it, attached.
+/// The XDP program of an interface. It is loaded first, and attached once sockets are bound.
 final class Attachment implements AutoCloseable {
   private final int number;
   private final int interfaceIndex;
@@ -36,10 +36,10 @@ final class Attachment implements AutoCloseable {
     programId = filter.program().info().id();
   }
 
-  /// Loads the program; everything passes until it is attached and something is opened.
+  /// Loads the program, which passes all traffic until a port is opened.
   ///
-  /// @param queues receive queues in use now
-  /// @param maxFrameBytes longer frames pass
+  /// @param queues the number of active receive queues
+  /// @param maxFrameBytes longer frames are passed to the kernel
   static Attachment load(
       int number, Link link, int queues, int maxFrameBytes, ModePlan plan, String driver) {
     XdpFilter filter =
@@ -51,13 +51,13 @@ final class Attachment implements AutoCloseable {
     return new Attachment(number, link.index(), queues, plan, filter);
   }
 
-  /// Attaches the program, again if need be.
+  /// Attaches or reattaches the program.
   void attach() {
     detach();
     link = Optional.of(filter.attach(interfaceIndex, plan.attach()));
   }
 
-  /// Everything passes to the kernel again.
+  /// Detaches the program, so that all traffic goes to the kernel.
   void detach() {
     link.ifPresent(XdpLink::close);
     link = Optional.empty();
@@ -67,7 +67,8 @@ final class Attachment implements AutoCloseable {
     return link.isPresent();
   }
 
-  /// Whether the kernel still has our program there: nobody is told when it is taken away.
+  /// Queries whether the program is still attached. The kernel sends no notification when it is
+  /// removed.
   boolean isInForce() {
     return AttachedXdp.query(interfaceIndex)
         .filter(there -> there.programId() == programId)
@@ -103,7 +104,7 @@ final class Attachment implements AutoCloseable {
     }
   }
 
-  /// Receive queues that the interface had in use when the program was attached.
+  /// Returns the number of receive queues that were active when the program was attached.
   int queues() {
     return queues;
   }
@@ -116,12 +117,12 @@ final class Attachment implements AutoCloseable {
     return plan;
   }
 
-  /// Notes what the kernel says that a bound socket is (XDP_OPTIONS).
+  /// Records whether the kernel reports a bound socket as zero-copy (XDP_OPTIONS).
   void obtained(boolean withoutCopy) {
     zeroCopy = withoutCopy;
   }
 
-  /// How it is used in fact, as `native, copy`.
+  /// Returns the actual mode, such as `native, copy`.
   String mode() {
     return (plan.attach() == XdpMode.GENERIC ? "generic" : "native")
         + (zeroCopy ? ", zero-copy" : ", copy");
@@ -131,7 +132,7 @@ final class Attachment implements AutoCloseable {
     return filter;
   }
 
-  /// Detaches and unloads.
+  /// Detaches and unloads the program.
   @Override
   public void close() {
     detach();

@@ -2,13 +2,12 @@ package org.vexor.packet.xdp.device;
 
 import java.util.Set;
 
-/// Whether the UDP checksums of packets that a driver gives are to be verified.
+/// Decides whether to verify the UDP checksums of packets that arrive through AF_XDP.
 ///
-/// Past the kernel nobody else does: XDP is not told what the NIC found. But a neighbour on the
-/// same machine (veth, tap, virtio, other paravirtual NICs) hands over packets whose checksum
-/// nobody has filled in yet (CHECKSUM_PARTIAL), which are good and look wrong. So they are verified
-/// for drivers of hardware, where every packet came over a wire, and in generic mode, where our
-/// program leaves such packets to the kernel.
+/// XDP does not get the NIC's verification result. However, virtual devices (veth, tap, virtio)
+/// deliver valid packets whose checksum has not been computed yet (CHECKSUM_PARTIAL). Checksums are
+/// therefore verified only for hardware drivers, and in generic mode, where the XDP program passes
+/// such packets to the kernel.
 public final class ChecksumPolicy {
   private static final Set<String> HARDWARE =
       Set.of(
@@ -39,12 +38,13 @@ public final class ChecksumPolicy {
 
   private ChecksumPolicy() {}
 
-  /// Whether to verify.
+  /// Returns whether to verify checksums in the device's current mode.
   public static boolean verifies(String driver, DeviceState device) {
     return verifies(driver) || device.isGeneric();
   }
 
-  /// Whether to verify in every mode; not for a driver that is not known.
+  /// Returns whether to verify checksums in every mode, which is the case for known hardware
+  /// drivers.
   public static boolean verifies(String driver) {
     return HARDWARE.contains(driver);
   }

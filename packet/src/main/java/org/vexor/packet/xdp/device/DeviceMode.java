@@ -2,18 +2,19 @@ package org.vexor.packet.xdp.device;
 
 import java.util.Locale;
 
-/// How an interface is to be used, best first in cost for each packet.
+/// The XDP mode of an interface. After `AUTO`, the modes are in order of increasing cost per
+/// packet.
 public enum DeviceMode {
-  /// Native or generic mode, as [DriverPolicy] says for the driver and kernel.
+  /// Native or generic mode, as [DriverPolicy] decides for the driver and kernel.
   AUTO,
-  /// In the driver, and the NIC writes into our memory; only where the driver can.
+  /// Native mode in which the NIC writes directly into the UMEM. Requires driver support.
   ZERO_COPY,
-  /// In the driver, before the kernel makes a socket buffer; one copy.
+  /// The program runs in the driver, before a socket buffer is allocated. Packets are copied once.
   NATIVE,
-  /// After the kernel made a socket buffer; on every device, one copy more.
+  /// The program runs on a socket buffer. Works with every driver, at the cost of another copy.
   GENERIC;
 
-  /// As configuration names it: `auto`, `zero-copy`, `native`, `generic`.
+  /// Returns the name used in configuration: `auto`, `zero-copy`, `native` or `generic`.
   public String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

@@ -6,19 +6,19 @@ import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetworkSnapshot;
 import org.vexor.linux.netlink.OwnAddress;
 
-/// What is true of a device now; a new one is published at each change.
+/// An immutable snapshot of a device. A new one is published on each change.
 ///
-/// @param version counts the states of the device
-/// @param network what the kernel knows of the network
+/// @param version incremented with each snapshot
+/// @param network the kernel's links, addresses, routes and neighbors
 /// @param link the interface, as last seen
-/// @param attachment which attachment of the program this is, 0 for none; sessions of another are
-///   to be given up
-/// @param allQueues whether engines of ours have every receive queue
-/// @param carrying whether frames can be sent and received
-/// @param mode how, as `native, copy`
-/// @param since when that became so
-/// @param outcome why not; empty when they can
-/// @param remedy what mends it; empty when nothing but waiting does
+/// @param attachment the generation of the XDP program, or 0 for none. Sessions of other
+///   generations must be given up
+/// @param allQueues whether this process's engines cover every receive queue
+/// @param carrying whether AF_XDP is active
+/// @param mode the XDP mode, such as `native, copy`
+/// @param since when the device entered this state
+/// @param outcome why AF_XDP is inactive, or empty
+/// @param remedy a suggested fix, or empty
 public record DeviceState(
     long version,
     NetworkSnapshot network,
@@ -54,7 +54,7 @@ public record DeviceState(
         version + 1, network, link, made.number(), allQueues, true, made.mode(), now, "", "");
   }
 
-  /// Frames stay where they are and wait.
+  /// Returns an inactive state that keeps the sessions.
   DeviceState paused(Trouble why, Instant now) {
     return new DeviceState(
         version + 1,
@@ -69,26 +69,25 @@ public record DeviceState(
         why.remedy());
   }
 
-  /// Sessions of any other attachment than `next` are to be given up.
+  /// Returns an inactive state in which the sessions of any attachment other than `next` must be
+  /// given up.
   DeviceState lost(int next, Trouble why, Instant now) {
     return new DeviceState(
         version + 1, network, link, next, allQueues, false, mode, now, why.outcome(), why.remedy());
   }
 
-  /// Whether the program runs after the kernel made a socket buffer.
+  /// Returns whether the program runs in generic mode.
   public boolean isGeneric() {
     return mode.startsWith("generic");
   }
 
-  /// Whether packets of another interface come by this one: it is this one, or one that this one is
-  /// a part of.
+  /// Returns whether the index is that of this interface or of its master (bond or bridge).
   public boolean isPartOf(int interfaceIndex) {
     return interfaceIndex == link.index()
         || (link.master() != 0 && interfaceIndex == link.master());
   }
 
-  /// Whether an address is one that packets come to by this interface: its own, or one of the bond
-  /// or bridge that it is a part of.
+  /// Returns whether an address belongs to this interface or to its master.
   public boolean hasAddress(long high, long low) {
     List<OwnAddress> addresses = network.addresses();
     for (int i = 0; i < addresses.size(); i++) {
@@ -100,9 +99,8 @@ public record DeviceState(
     return false;
   }
 
-  /// Whether an address of this host is on no wire, but on the loopback or a dummy, as those of
-  /// services are that are announced by BGP or moved between hosts: packets to it come by any
-  /// interface.
+  /// Returns whether a local address is a global address on a loopback or dummy interface, as is
+  /// usual for anycast and floating addresses. Packets for it can arrive on any interface.
   public boolean isServiceAddress(OwnAddress address) {
     boolean everywhere = address.scope() == 0;
     return everywhere

@@ -5,7 +5,7 @@ import org.vexor.linux.KernelException;
 import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetworkSnapshot;
 
-/// Says what is the matter with a device, if anything.
+/// Checks whether a device can be used for AF_XDP.
 final class Judge {
   private final String name;
   private final int confirmSeconds;
@@ -14,7 +14,7 @@ final class Judge {
   private volatile String suspicion = "";
   private volatile String end = "";
 
-  /// @param confirmSeconds 0 when nobody need confirm
+  /// @param confirmSeconds the confirmation timeout, or 0 for none
   Judge(String name, int confirmSeconds) {
     this.name = name;
     this.confirmSeconds = confirmSeconds;
@@ -22,24 +22,24 @@ final class Judge {
     confirmBeforeNs = System.nanoTime() + confirmSeconds * 1_000_000_000L;
   }
 
-  /// Any thread.
+  /// Cancels the confirmation timeout. Thread-safe.
   void confirm() {
     confirmed = true;
   }
 
-  /// The device cannot be used, as was found out: it is given up. Any thread.
+  /// Disables AF_XDP on the device permanently. Thread-safe.
   void end(String why) {
     end = why;
   }
 
-  /// An engine saw something stand still. Any thread.
+  /// Reports a stall, which causes a rebuild. Thread-safe.
   void suspect(String why) {
     suspicion = why;
   }
 
-  /// Control thread.
+  /// Returns the device's current problem, if any. Control thread only.
   ///
-  /// @param queues receive queues that the interface has in use
+  /// @param queues the number of active receive queues
   Trouble look(NetworkSnapshot network, int queues, Optional<Attachment> attachment) {
     if (!confirmed && System.nanoTime() - confirmBeforeNs >= 0) {
       return new Trouble(
@@ -87,7 +87,7 @@ final class Judge {
         return Trouble.none();
       }
     } catch (KernelException e) {
-      // Gone between two looks: the next snapshot says so.
+      // The interface has just been removed; the next snapshot will show that.
       return Trouble.refused(Trouble.Kind.PAUSED, e);
     }
     return new Trouble(

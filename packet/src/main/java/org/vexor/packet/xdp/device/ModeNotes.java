@@ -8,7 +8,7 @@ import org.vexor.linux.bpf.XdpMode;
 import org.vexor.linux.netlink.Link;
 import org.vexor.packet.BackendReport.Note;
 
-/// Says why an interface is used in generic mode, and what would bring native mode.
+/// Explains why an interface is in generic mode, and how to enable native mode.
 final class ModeNotes {
   private ModeNotes() {}
 
@@ -46,18 +46,19 @@ final class ModeNotes {
         : List.of();
   }
 
-  /// By what the drivers check before they take a program (their ndo_bpf).
+  /// Returns a fix, based on the checks in each driver's `ndo_bpf`.
   private static String remedy(int errno, Link link, String driver) {
     String name = link.name();
     if (errno == Errno.ERANGE) {
       return "lower the MTU, for veth on both ends: ip link set dev " + name + " mtu 1500";
     }
     return switch (driver) {
-      // ena_xdp_set, gve_xdp_set: native mode takes as many queues again to send by.
+      // ena_xdp_set, gve_xdp_set: native mode needs a transmit queue for each receive queue.
       case "ena", "gve" ->
           "use half of the channels that 'ethtool -l %s' allows: ethtool -L %s combined N"
               .formatted(name, name);
-      // ixgbe_xdp_setup, ice_xdp_setup_prog, bnxt_xdp_set: a queue for each processor besides.
+      // ixgbe_xdp_setup, ice_xdp_setup_prog, bnxt_xdp_set: native mode needs an extra queue per
+      // CPU.
       case "ixgbe", "ice", "bnxt_en" ->
           "use fewer channels: ethtool -L %s combined N".formatted(name);
       // mlx5e_xdp_allowed.

@@ -9,37 +9,39 @@ import org.vexor.linux.ethtool.Ethtool;
 import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetdevFeatures;
 
-/// Which modes are tried for a driver, in order.
+/// Decides which modes to try for a driver, and in which order.
 ///
-/// Native mode is used where [DriverPolicy] allows it and the driver supports redirects, except on
-/// a device that receives through others: its program would run on those others, and a socket takes
-/// packets of its own device only (net/xdp/xsk.c, xsk_rcv_check), so all were lost.
+/// Native mode is used if [DriverPolicy] allows it and the driver supports redirects. It is never
+/// chosen for an upper device such as a bond: the program would run on the lower devices, and a
+/// socket accepts packets only from its own device (net/xdp/xsk.c, xsk_rcv_check), so all would be
+/// lost.
 final class ModePolicy {
-  /// They take native programs and hand them down: drivers/net/bonding/bond_main.c (bond_xdp_set),
-  /// drivers/net/hyperv/netvsc_bpf.c (netvsc_vf_setxdp).
+  /// Drivers that propagate a native program to their lower devices:
+  /// drivers/net/bonding/bond_main.c (bond_xdp_set), drivers/net/hyperv/netvsc_bpf.c
+  /// (netvsc_vf_setxdp).
   private static final Set<String> HANDING_DOWN = Set.of("bonding", "hv_netvsc", "team");
 
   private ModePolicy() {}
 
-  /// The name of an interface's driver; empty when it does not say.
+  /// Returns an interface's driver name, or an empty string if it is unknown.
   static String driver(String name) {
     try (Ethtool ethtool = Ethtool.open()) {
       return ethtool.driver(name).map(DriverInfo::driver).orElse("");
     } catch (KernelException e) {
-      // Not told, as to a process without the right; the driver is then an unknown one.
+      // For example, permission denied.
       return "";
     }
   }
 
-  /// Whether an interface receives by others: a bond, a team, a bridge, or one whose driver may
-  /// have a second device below it.
+  /// Returns whether an interface receives through lower devices: a bond, a team, a bridge, or
+  /// netvsc with a virtual function.
   static boolean isAboveOthers(Link link, String driver, List<Link> all) {
     return HANDING_DOWN.contains(driver)
         || link.kind().equals("bond")
         || all.stream().anyMatch(other -> other.master() == link.index());
   }
 
-  /// @param aboveOthers as of [#isAboveOthers]
+  /// @param isUpperDevice see [#isUpperDevice]
   static List<ModePlan> plans(
       DeviceMode asked, String driver, int interfaceIndex, boolean aboveOthers) {
     if (aboveOthers && asked == DeviceMode.AUTO) {
@@ -64,7 +66,7 @@ final class ModePolicy {
     return List.of(ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY);
   }
 
-  /// Whether the program must declare multi-buffer support to attach at this MTU, and may.
+  /// Returns whether the program must, and may, declare multi-buffer support to attach at this MTU.
   static boolean usesMultiBuffer(Link link, String driver, ModePlan plan) {
     return plan.equals(ModePlan.NATIVE_COPY)
         && link.mtu() > DriverPolicy.SINGLE_BUFFER_MTU
@@ -72,7 +74,7 @@ final class ModePolicy {
         && features(link.index()).filter(NetdevFeatures::hasFragments).isPresent();
   }
 
-  /// Whether only the lack of evidence keeps the interface out of native mode.
+  /// Returns whether only [DriverPolicy] keeps the interface out of native mode.
   static boolean withholdsNative(Link link, String driver) {
     return !DriverPolicy.of(driver).nativeMode()
         && features(link.index()).map(NetdevFeatures::hasRedirect).orElse(link.kind().isEmpty());

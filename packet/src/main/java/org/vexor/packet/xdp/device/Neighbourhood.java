@@ -7,10 +7,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.vexor.linux.netlink.NeighbourResolver;
 
-/// Keeps the kernel's neighbour entries alive that frames are sent to: it does not see those
-/// frames, so an entry would grow stale and vanish.
+/// Refreshes the kernel's neighbor entries of next hops in use. The kernel does not see AF_XDP
+/// traffic, so they would otherwise expire.
 final class Neighbourhood implements AutoCloseable {
-  /// Entries are reachable for 15 to 45 s (net.ipv4.neigh.*.base_reachable_time_ms).
+  /// An entry stays reachable for 15 to 45 s (net.ipv4.neigh.*.base_reachable_time_ms).
   private static final int PERIOD_TICKS = 30;
 
   private record Hop(long high, long low) {}
@@ -18,12 +18,12 @@ final class Neighbourhood implements AutoCloseable {
   private final Queue<long[]> reports = new ConcurrentLinkedQueue<>();
   private final NeighbourResolver resolver = NeighbourResolver.open();
 
-  /// Next hops in use, two longs each. Any thread.
+  /// Reports next hops in use, as two longs each. Thread-safe.
   void inUse(long[] hops, int count) {
     reports.add(Arrays.copyOf(hops, 2 * count));
   }
 
-  /// Asks the kernel to look at them, every 30 s. Control thread.
+  /// Asks the kernel to resolve the reported next hops, every 30 s. Control thread only.
   void refresh(int interfaceIndex, long ticks) {
     if (ticks % PERIOD_TICKS != 0) {
       return;
@@ -35,7 +35,7 @@ final class Neighbourhood implements AutoCloseable {
       }
     }
     for (Hop hop : hops) {
-      // A refusal leaves an entry that vanishes, and then datagrams that go by the kernel.
+      // On failure the entry expires, and its datagrams are sent through the kernel socket.
       int _ = resolver.resolve(interfaceIndex, hop.high, hop.low);
     }
   }

@@ -12,11 +12,11 @@ import org.vexor.linux.process.EffectiveCapabilities;
 import org.vexor.linux.process.EventFd;
 import org.vexor.linux.process.PollSet;
 
-/// The control thread of a device: reads the network again when it changes, and has its owner look
-/// at it, once a second in any case and as often as that wants.
+/// The control thread of a device. It rereads the network configuration when it changes, and runs a
+/// task after each change, nudge or requested delay.
 ///
-/// Everything is opened by the constructor, on a thread of the right network namespace, which the
-/// control thread then inherits from the thread that starts it.
+/// The constructor opens all descriptors, and must run in the device's network namespace. The
+/// control thread inherits the namespace of the thread that starts it.
 final class NetworkWatch implements AutoCloseable, Runnable {
   private static final Logger LOG = System.getLogger(NetworkWatch.class.getName());
   private static final long RETRY_NS = 1_000_000_000L;
@@ -31,10 +31,10 @@ final class NetworkWatch implements AutoCloseable, Runnable {
   private boolean changed;
   private volatile boolean closed;
 
-  /// @param owner looks, and says in how many nanoseconds it wants to again
+  /// @param task returns the delay in nanoseconds until it should run again
   NetworkWatch(String name, LongSupplier owner) {
     this.owner = owner;
-    // Before the first snapshot, so that no change falls between.
+    // Subscribe before taking the first snapshot, so that no change is missed.
     events = ChangeEvents.open();
     try {
       reader = NetworkReader.open();
@@ -51,19 +51,19 @@ final class NetworkWatch implements AutoCloseable, Runnable {
     thread.start();
   }
 
-  /// What the network was when it was last read. Any thread.
+  /// Returns the latest snapshot. Thread-safe.
   NetworkSnapshot network() {
     return network;
   }
 
-  /// Whether it was read again since the last call. Control thread.
+  /// Returns whether the snapshot has changed since the last call. Control thread only.
   boolean takeChanged() {
     boolean was = changed;
     changed = false;
     return was;
   }
 
-  /// Has the owner look soon. Any thread.
+  /// Makes the task run soon. Thread-safe.
   synchronized void nudge() {
     if (!closed) {
       nudge.signal();
@@ -99,18 +99,18 @@ final class NetworkWatch implements AutoCloseable, Runnable {
       }
       return owner.getAsLong();
     } catch (KernelException e) {
-      // Tables that never hold still, or a kernel short of memory: the next look tries again.
+      // The tables kept changing during the dump, or the kernel is short of memory.
       LOG.log(
           Level.WARNING, "cannot read the network configuration, retrying: {0}", e.getMessage());
       return RETRY_NS;
     } catch (RuntimeException e) {
-      // A mistake of ours must not end the watch: nothing would bring AF_XDP back then.
+      // Keep running after a bug, because nothing else would restore AF_XDP.
       LOG.log(Level.ERROR, "the network monitor failed; retrying", e);
       return RETRY_NS;
     }
   }
 
-  /// Ends the thread and waits for it, unless called on it.
+  /// Stops the thread and waits for it to exit. Must not be called on that thread.
   @Override
   public void close() {
     synchronized (this) {

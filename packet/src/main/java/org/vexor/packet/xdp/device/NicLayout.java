@@ -31,12 +31,13 @@ public record NicLayout(int queues, int ringEntries) {
     }
   }
 
-  /// How many of these queues will be in use; at least 1.
+  /// Returns how many of these queues will be active; at least 1.
   public int inUse(List<Integer> numbers) {
     return (int) Math.max(1, numbers.stream().filter(number -> number < queues).count());
   }
 
-  /// Frames per queue that must stay with the driver so that the host's own traffic flows.
+  /// Returns the frames per queue that must stay with the driver so that the host's own traffic
+  /// flows.
   public int hostFrames(DeviceMode mode) {
     return mode == DeviceMode.ZERO_COPY ? ringEntries + QueueSession.UNPUBLISHED : 0;
   }

@@ -5,16 +5,16 @@ import java.util.Optional;
 import org.vexor.linux.xdp.Umem;
 import org.vexor.packet.frame.FrameLedger;
 
-/// The packet memory of one engine: frames to receive into, and behind them frames to send from.
+/// The UMEM of an engine, divided into receive and transmit frames.
 ///
 /// ```
-///   | 0 … receiveFrames-1 : FrameLedger | receiveFrames … : pool to send from |
+///   | 0 … receiveFrames-1: FrameLedger | receiveFrames …: transmit pool |
 /// ```
 ///
-/// The two never mix, so a frame that a user retains is never sent from. Owner thread of the engine
-/// only, but for the release of retained frames.
+/// The two pools never mix, so a retained frame is never used for transmission. Not thread-safe,
+/// except for releasing retained frames.
 public final class PacketMemory {
-  /// [#takeTransmit]: every frame is out.
+  /// Returned by [#takeTransmit] if no frame is free.
   public static final int NONE = -1;
 
   private final Umem umem;
@@ -24,18 +24,19 @@ public final class PacketMemory {
   private final int[] pool;
   private int pooled;
 
-  /// The session whose socket registered it last: the others of that attachment share that.
+  /// The session whose socket last registered the UMEM. The attachment's other sessions share that
+  /// registration.
   private Optional<QueueSession> registered = Optional.empty();
 
-  /// Maps it; the calling thread touches every page.
+  /// Maps the memory, and touches every page on the calling thread.
   ///
-  /// @param reserve receive frames that users can never retain
+  /// @param reserve the number of receive frames that cannot be retained
   /// @param frameBytes 2048 or 4096
   public PacketMemory(int receiveFrames, int transmitFrames, int reserve, int frameBytes) {
     this.receiveFrames = receiveFrames;
     receive = new FrameLedger(receiveFrames, reserve);
     frameShift = Integer.numberOfTrailingZeros(frameBytes);
-    // Two frames of 2048 bytes are a page: an odd one at the end is left unused.
+    // Round up to whole pages, which hold two 2048-byte frames.
     umem = Umem.map((receiveFrames + transmitFrames + 1) & ~1, frameBytes);
     pool = new int[transmitFrames];
     for (int i = transmitFrames - 1; i >= 0; i--) {
@@ -51,7 +52,8 @@ public final class PacketMemory {
     return receiveFrames;
   }
 
-  /// The session of an attachment that registered this memory. Supervisor.
+  /// Returns the session of an attachment that registered this UMEM, if it is still open.
+  /// Supervisor only.
   Optional<QueueSession> registered(int attachment) {
     return registered.filter(
         session ->
@@ -64,12 +66,12 @@ public final class PacketMemory {
     registered = Optional.of(session);
   }
 
-  /// All frames.
+  /// Returns the memory of all frames.
   public MemorySegment segment() {
     return umem.segment();
   }
 
-  /// Who has which receive frame.
+  /// Returns the pool of receive frames.
   public FrameLedger receive() {
     return receive;
   }
@@ -78,38 +80,39 @@ public final class PacketMemory {
     return frame < receiveFrames;
   }
 
-  /// Takes a frame to send from, or [#NONE].
+  /// Returns a free transmit frame, or [#NONE].
   public int takeTransmit() {
     return pooled == 0 ? NONE : pool[--pooled];
   }
 
-  /// Gives one back.
+  /// Returns a transmit frame to the pool.
   public void giveTransmit(int frame) {
     pool[pooled++] = frame;
   }
 
-  /// Frames that [#takeTransmit] can give.
+  /// Returns the number of free transmit frames.
   public int transmitAvailable() {
     return pooled;
   }
 
-  /// Frames that are neither free nor retained by users: with the kernel, queued, or lost.
+  /// Returns the number of frames that are neither free nor retained: held by the kernel, queued or
+  /// leaked.
   public int outstanding() {
     int _ = receive.reclaim();
     return receiveFrames - receive.available() - receive.retained() + pool.length - pooled;
   }
 
-  /// Where a frame begins in [#segment].
+  /// Returns the offset of a frame in [#segment].
   public long offset(int frame) {
     return (long) frame << frameShift;
   }
 
-  /// The frame that an offset lies in.
+  /// Returns the frame that contains an offset.
   public int frame(long offset) {
     return (int) (offset >>> frameShift);
   }
 
-  /// Bytes of a frame.
+  /// Returns the frame size.
   public int frameBytes() {
     return 1 << frameShift;
   }

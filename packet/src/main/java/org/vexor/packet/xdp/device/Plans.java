@@ -5,8 +5,7 @@ import java.util.Optional;
 import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 
-/// The modes that a device may be used in, and which of them is tried now. Guarded by its
-/// supervisor.
+/// The modes to try for a device, and the current one. Guarded by the supervisor's lock.
 final class Plans {
   private List<ModePlan> plans;
   private String disproof = "";
@@ -21,19 +20,19 @@ final class Plans {
     return plans.get(current);
   }
 
-  /// What was said against the best mode, while a lesser one is tried or in use.
+  /// Returns the error with which the preferred mode failed, while a fallback mode is current.
   Optional<KernelException> refusal() {
     return current == 0 ? Optional.empty() : refusal;
   }
 
-  /// What was seen against a better mode, as it brought no packets; empty when that was not so.
+  /// Returns the evidence that a preferred mode received no packets, or an empty string.
   String disproof() {
     return disproof;
   }
 
-  /// The present mode brings no packets: goes to a lesser one, and never back.
+  /// Permanently discards the current mode, because it receives no packets, and moves to the next.
   ///
-  /// @return false when there is none
+  /// @return false if there is no other mode
   boolean lesser(String why) {
     if (current + 1 == plans.size()) {
       return false;
@@ -44,10 +43,10 @@ final class Plans {
     return true;
   }
 
-  /// Goes to the next mode if the refusal may be of the mode: drivers say so with many an errno.
-  /// From the last to the first again.
+  /// Moves to the next mode, wrapping around, if the error may be specific to the mode. Drivers use
+  /// many different errnos for that.
   ///
-  /// @return whether there is one that was not tried since the first
+  /// @return whether an untried mode is left
   boolean fallBack(KernelException refused) {
     if (!isOfMode(refused)) {
       return false;
@@ -61,7 +60,7 @@ final class Plans {
 
   private static boolean isOfMode(KernelException refused) {
     return switch (refused.errno()) {
-      // No right, another program or socket, no such device: no mode would change that.
+      // Missing permission, a conflict or a missing device: independent of the mode.
       case Errno.EPERM,
           Errno.EACCES,
           Errno.EBUSY,

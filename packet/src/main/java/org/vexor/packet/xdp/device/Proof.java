@@ -4,17 +4,17 @@ import java.util.List;
 import java.util.Optional;
 import org.vexor.linux.xdp.program.FilterCounts;
 
-/// Whether packets really come by the rings, found by what the program gave to the sockets, what
-/// those got, and what engines missed. Supervisor, but for [#missing].
+/// Detects that AF_XDP receives nothing, by comparing what the program redirected, what the sockets
+/// received, and what engines received through kernel sockets. Supervisor only, except for
+/// [#missing].
 final class Proof {
-  /// What was found.
+  /// A detected receive failure.
   ///
-  /// @param heard whether packets came by the rings before: then they may again when all is made
-  ///   anew
-  /// @param what it is, for reports
+  /// @param workedBefore whether this attachment has received packets, so that a rebuild may help
+  /// @param description the evidence, for reports
   record Disproof(boolean heard, String what) {}
 
-  /// A packet that is on its way between two looks is no loss.
+  /// Tolerates packets that are in flight when the counters are read.
   private static final int FEW = 8;
 
   private static final int TICKS = 2;
@@ -25,12 +25,13 @@ final class Proof {
   private int silent;
   private volatile String missing = "";
 
-  /// Engines saw datagrams that should have come by the rings, and none by them. Any thread.
+  /// Reports that engines received datagrams through kernel sockets and none through AF_XDP.
+  /// Thread-safe.
   void missing(String what) {
     missing = what;
   }
 
-  /// Once a second while the device carries.
+  /// Called once per second while AF_XDP is active.
   Optional<Disproof> tick(Attachment made, List<Member> members) {
     if (made.number() != attachment) {
       attachment = made.number();
@@ -42,7 +43,7 @@ final class Proof {
     List<XdpQueue> ours =
         members.stream().flatMap(m -> m.among(made.bindableQueues()).stream()).toList();
     heard |= ours.stream().anyMatch(XdpQueue::wasUsed);
-    // Of queues without a socket the kernel gets all, and rightly.
+    // Only queues with a socket count; the others are expected to pass everything to the kernel.
     FilterCounts counts =
         ours.stream()
             .map(queue -> made.filter().counts(queue.number()))
@@ -59,7 +60,7 @@ final class Proof {
     passedBefore = counts.unfinished();
     String what = missing;
     missing = "";
-    // What the program leaves to the kernel comes by the kernel.
+    // Socket traffic is expected while the program deliberately passes packets to the kernel.
     return what.isEmpty() || passes ? Optional.empty() : Optional.of(new Disproof(heard, what));
   }
 }

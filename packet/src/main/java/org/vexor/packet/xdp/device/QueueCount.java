@@ -5,14 +5,14 @@ import org.vexor.linux.ethtool.Channels;
 import org.vexor.linux.ethtool.Ethtool;
 import org.vexor.linux.netlink.Link;
 
-/// How many receive queues an interface has in use. Netlink tells only how many it could have: 128
-/// for ena, one for each processor for veth.
+/// Queries the number of active receive queues of an interface. Netlink reports only the maximum:
+/// 128 for ena, one per CPU for veth.
 ///
-/// Asks in the network namespace of the thread that made it. Supervisor.
+/// It uses the network namespace of the thread that created it. Supervisor only.
 final class QueueCount implements AutoCloseable {
   private final Ethtool ethtool = Ethtool.open();
 
-  /// As the driver says; where it does not, all there could be.
+  /// Returns the driver's channel count, or the maximum if the driver does not report one.
   int of(Link link) {
     try {
       return ethtool
@@ -21,7 +21,7 @@ final class QueueCount implements AutoCloseable {
           .filter(count -> count > 0)
           .orElse(Math.max(1, link.rxQueues()));
     } catch (KernelException e) {
-      // Not told, as to a process without the right.
+      // For example, permission denied.
       return Math.max(1, link.rxQueues());
     }
   }

@@ -8,27 +8,28 @@ import org.vexor.linux.xdp.ReceiveRing;
 import org.vexor.linux.xdp.TransmitRing;
 import org.vexor.packet.frame.FrameLedger;
 
-/// The four rings of a queue, and which frames the kernel has by them.
+/// The four rings of an AF_XDP socket, and the frames that the kernel holds through them.
 ///
 /// ```
-///  FrameLedger ──refill──▶ fill ring ──▶ kernel ──▶ receive ring ──receive──▶ FrameLedger
-///  pool ──put, submit──▶ transmit ring ──▶ kernel ──▶ completion ring ──complete──▶ pool
+///  FrameLedger ──refill──▶ fill ring ──▶ kernel ──▶ RX ring ──receive──▶ FrameLedger
+///  pool ──put, submit──▶ TX ring ──▶ kernel ──▶ completion ring ──complete──▶ pool
 /// ```
 ///
-/// Every frame that is on a ring or in the kernel is marked, so all of them come back when the
-/// socket is closed. The engine's thread only; allocates nothing.
+/// Every frame given to the kernel is tracked, so that all can be reclaimed after the socket is
+/// closed. Used only by the engine's thread. Does not allocate.
 public final class QueueRings {
-  /// Who looks at packets.
+  /// Receives packets from the RX ring.
   @FunctionalInterface
   public interface Arrival {
-    /// A packet came.
+    /// Handles a packet.
     ///
-    /// @param frame that it lies in; on loan
-    /// @param address where in the memory of all frames it begins
+    /// @param frame its frame, which is recycled after the call unless it is retained
+    /// @param address its offset in the UMEM
     void onPacket(int frame, long address, int length);
   }
 
-  /// Frames given to the kernel together: each time costs both a cache line that the other writes.
+  /// The minimum refill batch, because each refill moves a cache line between the kernel and this
+  /// thread.
   private static final int TOGETHER = 64;
 
   private static final int MAX_BATCH = 64;
@@ -50,7 +51,7 @@ public final class QueueRings {
   @SuppressWarnings("UnusedVariable") // keeps the compiler from removing the loads of prefetch
   private int prefetched;
 
-  /// @param target frames kept with the kernel to receive into
+  /// @param target the number of receive frames to keep with the kernel
   public QueueRings(
       PacketMemory memory,
       FillRing fill,
@@ -68,42 +69,42 @@ public final class QueueRings {
     withKernel = new boolean[memory.umem().frames()];
   }
 
-  /// Frames that wait for packets, or hold some that were not looked at.
+  /// Returns the number of frames on the fill ring, in the driver, or on the RX ring.
   public int filled() {
     return filled;
   }
 
-  /// Packets that can still arrive without filling the RX ring or using the last `hostFrames`.
+  /// Returns how many more packets can arrive without filling the RX ring or using the last
+  /// `hostFrames`.
   int spare(int hostFrames) {
     int entries = receive.size() - Math.min(QueueSession.UNPUBLISHED, receive.size() / 2);
     return Math.max(0, Math.min(entries, filled - hostFrames) - receive.backlog());
   }
 
-  /// Packets on their way out.
+  /// Returns the number of submitted packets that have not completed.
   public int sending() {
     return sending;
   }
 
-  /// Packets that were sent.
+  /// Returns the total number of completed transmissions.
   public long completed() {
     return completed;
   }
 
-  /// How many packets are there, at most `limit`.
+  /// Returns the number of packets on the RX ring, up to `limit`.
   public int available(int limit) {
     return receive.available(limit);
   }
 
-  /// Whether the kernel has brought anything since these were made. Any thread, while they are
-  /// there.
+  /// Returns whether the RX ring has ever had a packet. Thread-safe while the socket is open.
   boolean wasUsed() {
     return receive.wasUsed();
   }
 
-  /// Hands packets to `arrival`, at most `limit` and 64; each one's frame goes back to the ledger
-  /// when it returned. After an exception of it the rest are still there.
+  /// Passes up to `limit` packets, and at most 64, to `arrival`, recycling each frame afterwards.
+  /// If it throws, the remaining packets stay on the ring.
   ///
-  /// @return how many
+  /// @return the number of packets
   public int receive(int limit, Arrival arrival) {
     int count = receive.available(Math.min(limit, MAX_BATCH));
     prefetch(count);
@@ -143,7 +144,7 @@ public final class QueueRings {
     prefetched = sum;
   }
 
-  /// Gives the kernel free frames until it has as many as it should, when a good number is missing.
+  /// Refills the fill ring up to the target, if enough frames are missing for a batch.
   public void refill() {
     int wanted = target - filled;
     if (wanted < Math.min(TOGETHER, Math.max(1, Math.min(target, receive.size()) / 8))) {
@@ -165,31 +166,31 @@ public final class QueueRings {
     }
   }
 
-  /// Room for how many of `wanted` packets to send.
+  /// Reserves up to `wanted` TX ring entries, and returns their number.
   public int room(int wanted) {
     return transmit.reserve(wanted);
   }
 
-  /// Puts a packet as entry `index` of those there is room for.
+  /// Writes the reserved TX ring entry `index`.
   public void put(int index, int frame, long address, int length) {
     withKernel[frame] = true;
     transmit.put(index, address, length);
   }
 
-  /// Hands `count` packets to the kernel; [QueueSession#kick] makes it look.
+  /// Publishes `count` TX ring entries. [QueueSession#kick] then starts the transmission.
   public void submit(int count) {
     transmit.submit(count);
     sending += count;
   }
 
-  /// Packets that the kernel has not looked at.
+  /// Returns the number of TX ring entries that the kernel has not consumed.
   public int pending() {
     return transmit.pending();
   }
 
-  /// Takes back the frames of packets that were sent.
+  /// Returns the frames on the completion ring to the pool.
   ///
-  /// @return how many
+  /// @return their number
   public int complete() {
     if (sending == 0) {
       return 0;
@@ -210,7 +211,7 @@ public final class QueueRings {
     return total;
   }
 
-  /// Takes back every frame that the kernel had.
+  /// Reclaims every frame that the kernel held. The socket must be closed.
   public void reclaim() {
     for (int frame = 0; frame < withKernel.length; frame++) {
       if (withKernel[frame]) {

@@ -8,19 +8,18 @@ import org.vexor.linux.xdp.XdpSocketOptions;
 import org.vexor.linux.xdp.XdpStatistics;
 import org.vexor.linux.xdp.program.RedirectCredit;
 
-/// One AF_XDP socket on one queue, from its opening to the return of its last frame.
+/// The lifecycle of one AF_XDP socket on one queue, from opening to the reclamation of its frames.
 ///
 /// ```
 ///   OPENED ──fill (engine)──▶ FILLED ──bind (control)──▶ BOUND ──giveUp (engine)──▶ GIVEN_UP
-///                                └────── refused ──────────────────────────────────────┤
+///                                └────── failure ──────────────────────────────────────┤
 ///                                                    reclaim (engine) ◀── CLOSED ◀── close (control)
 /// ```
 ///
-/// [#state] says whose it is: the engine's when OPENED, BOUND or CLOSED, else the control thread's
-/// (or that of who opens or closes the engine). When the socket is closed, [QueueRings#reclaim]
-/// takes back all frames.
+/// The [#state] determines the owner: the engine's thread in OPENED, BOUND and CLOSED, and
+/// otherwise the control thread (or the thread that opens or closes the engine).
 public final class QueueSession {
-  /// Where in its life it is.
+  /// The lifecycle state.
   public enum State {
     OPENED,
     FILLED,
@@ -29,13 +28,13 @@ public final class QueueSession {
     CLOSED
   }
 
-  /// The kernel's own NAPI budget.
+  /// The kernel's default NAPI budget.
   private static final int BUSY_POLL_BUDGET = 64;
 
   /// Packets that may be redirected but not yet visible on the RX ring: one NAPI poll, doubled.
   static final int UNPUBLISHED = 2 * BUSY_POLL_BUDGET;
 
-  /// What the kernel charges for one of an Ethernet MTU: its buffer and its bookkeeping.
+  /// What the kernel charges to the send buffer for an MTU-sized packet, including overhead.
   private static final int BYTES_OF_A_PACKET = 4096;
 
   private final int attachment;
@@ -61,10 +60,10 @@ public final class QueueSession {
     busyPoll = sizes.busyPollMicros() > 0;
   }
 
-  /// Opens a socket over the engine's memory, in the calling thread's network namespace.
+  /// Opens a socket on the engine's UMEM, in the calling thread's network namespace.
   ///
-  /// @throws org.vexor.linux.KernelException EPERM without CAP_NET_RAW, ENOBUFS above the limit of
-  ///   locked memory
+  /// @throws org.vexor.linux.KernelException EPERM without CAP_NET_RAW, ENOBUFS above
+  ///   RLIMIT_MEMLOCK
   static QueueSession open(PacketMemory memory, RingSizes sizes, int attachment) {
     boolean first = memory.registered(attachment).isEmpty();
     var options =
@@ -84,7 +83,7 @@ public final class QueueSession {
         socket.preferBusyPoll(sizes.busyPollMicros(), BUSY_POLL_BUDGET);
       }
       socket.sendBuffer(sizes.transmit() * BYTES_OF_A_PACKET);
-      // Where it is not known a call sends 32, and is repeated.
+      // Kernels without this option send 32 frames per call, so the kick is repeated.
       boolean _ = socket.transmitBudget(sizes.transmit());
     } catch (RuntimeException e) {
       socket.close();
@@ -97,23 +96,23 @@ public final class QueueSession {
     return session;
   }
 
-  /// The attachment of the program that it belongs to.
+  /// Returns the generation of the XDP program that this session belongs to.
   public int attachment() {
     return attachment;
   }
 
-  /// Whose it is. Any thread.
+  /// Returns the state. Thread-safe.
   public State state() {
     return state;
   }
 
-  /// The rings, and which frames are on them. Engine.
+  /// Returns the rings. Engine thread only.
   public QueueRings rings() {
     return rings;
   }
 
-  /// Puts frames on the fill ring before the bind: some Intel drivers mishandle an empty one.
-  /// Engine.
+  /// Populates the fill ring before the bind, because some Intel drivers mishandle an empty one.
+  /// Engine thread only.
   public void fill() {
     rings.refill();
     // A socket without frames would swallow its queue's traffic: stay unbound until there are some.
@@ -141,9 +140,9 @@ public final class QueueSession {
     }
   }
 
-  /// Binds it. Control.
+  /// Binds the socket. Control thread only.
   ///
-  /// @param first the session that registered the packet memory: this one, or one that is bound
+  /// @param first the session that registered the UMEM: this one, or one that is already bound
   void bind(int interfaceIndex, int queue, BindMode mode, QueueSession first) {
     if (first == this) {
       socket.bind(interfaceIndex, queue, mode);
@@ -153,42 +152,42 @@ public final class QueueSession {
     kickAlways = !socket.zeroCopy();
   }
 
-  /// It can be used. Control.
+  /// Passes the session to the engine. Control thread only.
   void hand() {
     state = State.BOUND;
   }
 
-  /// The engine is done with its rings.
+  /// Passes the session back to the control thread. The engine must not use its rings afterwards.
   public void giveUp() {
     state = State.GIVEN_UP;
   }
 
-  /// Closes the socket. Control.
+  /// Closes the socket. Control thread only.
   void close() {
     socket.close();
     state = State.CLOSED;
   }
 
-  /// Has the kernel go on when it waits for us, or poll the NIC.
+  /// Wakes the driver if the fill ring needs it, or busy-polls the NIC.
   ///
   /// @return 0, or `-errno`
   public int wakeReceive() {
     return busyPoll || rings.fillNeedsWakeup() ? socket.wakeReceive() : 0;
   }
 
-  /// Whether the kernel is to poll the NIC within our calls.
+  /// Returns whether busy polling is enabled.
   public boolean isBusyPolling() {
     return busyPoll;
   }
 
-  /// Has the kernel send.
+  /// Asks the kernel to process the TX ring.
   ///
-  /// @return 0, or `-errno` as of [XdpSocket#wakeTransmit]
+  /// @return 0, or `-errno` as for [XdpSocket#wakeTransmit]
   public int kick() {
     return kickAlways || rings.transmitNeedsWakeup() ? socket.wakeTransmit() : 0;
   }
 
-  /// What to poll for POLLIN.
+  /// Returns the socket's descriptor, to poll for POLLIN.
   public FileDescriptor descriptor() {
     return socket.file();
   }

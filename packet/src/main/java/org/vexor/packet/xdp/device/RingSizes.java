@@ -1,12 +1,13 @@
 package org.vexor.packet.xdp.device;
 
-/// How much an engine keeps on the rings of each of its queues; powers of two.
+/// The ring sizes of each queue of an engine, which are powers of two.
 ///
-/// @param receive packets that wait for us
-/// @param fill frames that wait for packets; twice `receive` rides out a pause
-/// @param transmit packets that wait for the kernel, and as many that it has finished
-/// @param filled frames kept with the kernel, on the fill ring, the NIC's ring and the RX ring
-/// @param busyPollMicros how long the kernel polls the NIC within a call of ours; 0 for not
+/// @param receive the RX ring size
+/// @param fill the fill ring size; twice `receive` bridges a pause of the engine
+/// @param transmit the size of the TX ring and of the completion ring
+/// @param filled the number of frames to keep on the fill ring, the NIC's ring and the RX ring
+///   together
+/// @param busyPollMicros the SO_BUSY_POLL time; 0 disables it
 public record RingSizes(int receive, int fill, int transmit, int filled, int busyPollMicros) {
   RingSizes withFilled(int frames) {
     return new RingSizes(receive, fill, transmit, frames, busyPollMicros);

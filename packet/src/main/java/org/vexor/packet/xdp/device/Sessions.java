@@ -7,7 +7,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// Steps of the queue sessions of a device that its supervisor takes.
+/// The supervisor's transitions of a device's queue sessions.
 final class Sessions {
   private Sessions() {}
 
@@ -30,11 +30,10 @@ final class Sessions {
     stop(member.queues(), Optional.of(made));
   }
 
-  /// Ends the sessions of queues whatever their state, when their engine does nothing more with
-  /// them.
+  /// Closes the queues' sessions in any state. Their engine must have stopped using them.
   static void stop(List<XdpQueue> queues, Optional<Attachment> attachment) {
     List<XdpQueue> open = queues.stream().filter(queue -> queue.session().isPresent()).toList();
-    // Out of the map first: a closed socket that is still in it swallows packets.
+    // Remove them from the XSKMAP first, because a closed socket in the map drops packets.
     attachment.ifPresent(made -> open.forEach(queue -> made.filter().clearSocket(queue.number())));
     close(open);
     for (XdpQueue queue : open) {
@@ -43,8 +42,8 @@ final class Sessions {
     }
   }
 
-  /// Closes their sockets at once: each close waits until no processor can be in the midst of a
-  /// packet (net/xdp/xsk.c, xsk_unbind_dev), some 20 ms, which all can share.
+  /// Closes the sockets in parallel, because each close waits about 20 ms for an RCU grace period
+  /// (net/xdp/xsk.c, xsk_unbind_dev).
   private static void close(List<XdpQueue> queues) {
     if (queues.size() == 1) {
       queues.getFirst().close();
@@ -62,16 +61,17 @@ final class Sessions {
     try {
       Object _ = closing.get();
     } catch (InterruptedException e) {
-      // The executor's own close waits for the rest.
+      // Closing the executor waits for the remaining tasks.
       Thread.currentThread().interrupt();
     } catch (ExecutionException e) {
       throw new IllegalStateException("cannot close an AF_XDP socket", e.getCause());
     }
   }
 
-  /// Closes what engines have given up, and what was filled for an attempt that failed.
+  /// Closes the sessions that engines have given up, and those that were filled for a failed
+  /// attempt.
   ///
-  /// @param wanted the attachment whose sessions are good
+  /// @param current the attachment whose sessions are kept
   static void closeOld(List<Member> members, int wanted) {
     for (Member member : members) {
       List<XdpQueue> old = new ArrayList<>();
@@ -90,11 +90,11 @@ final class Sessions {
     }
   }
 
-  /// Opens sessions where there are none, and binds those that were filled. An engine that sleeps
-  /// and has not given up its old one holds up nobody else: its queue goes by the kernel meanwhile.
+  /// Opens missing sessions and binds filled ones. An engine that has not given up its old session
+  /// does not block the others; its queue uses the kernel sockets meanwhile.
   ///
-  /// @return whether one is bound
-  /// @throws org.vexor.linux.KernelException when one is refused
+  /// @return whether any session is bound
+  /// @throws org.vexor.linux.KernelException if a socket cannot be opened or bound
   static boolean advance(List<Member> members, Attachment made) {
     boolean bound = false;
     for (Member member : members) {

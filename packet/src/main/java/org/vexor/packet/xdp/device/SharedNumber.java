@@ -14,10 +14,10 @@ import java.util.Set;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 
-/// Sees to it that a number shared by SO_REUSEPORT is shared with engines of this process only:
-/// past the kernel we would take the datagrams of another program's socket too.
+/// Checks that an SO_REUSEPORT port is shared only within this process, because AF_XDP would also
+/// take the datagrams of another process's socket.
 ///
-/// Without SO_REUSEPORT the kernel refuses the second bind itself. Reads /proc/net/udp and udp6 of
+/// Without SO_REUSEPORT, the kernel rejects the second bind itself. Reads /proc/net/udp and udp6 of
 /// the calling thread's network namespace (net/ipv4/udp.c, udp4_format_sock).
 public final class SharedNumber {
   private static final Path TABLES = Path.of("/proc/thread-self/net");
@@ -27,9 +27,9 @@ public final class SharedNumber {
 
   private SharedNumber() {}
 
-  /// Refuses a number that is shared with others.
+  /// Checks that no other process shares the port.
   ///
-  /// @throws PortException when another program has a socket that gets the same datagrams
+  /// @throws PortException if another process has a socket that receives the same datagrams
   public static void check(Endpoint bind) {
     if (bind.port() == 0) {
       return;
@@ -69,8 +69,8 @@ public final class SharedNumber {
     return inodes.stream().findFirst();
   }
 
-  /// Sockets bound to one address each, with one of these numbers: the kernel gives them what comes
-  /// to that address, also beside one that is bound to all (net/ipv4/udp.c, compute_score).
+  /// Returns the specific (non-wildcard) addresses that any socket has bound with one of these
+  /// ports. The kernel prefers such a socket to a wildcard one (net/ipv4/udp.c, compute_score).
   static Set<Endpoint> specific(Set<Integer> numbers) {
     Set<Endpoint> found = new HashSet<>();
     for (String table : List.of("udp", "udp6")) {
@@ -81,14 +81,14 @@ public final class SharedNumber {
             .filter(local -> numbers.contains(local.port()) && !local.isAnyLocal())
             .forEach(found::add);
       } catch (IOException | UncheckedIOException e) {
-        // Without /proc nobody is seen, as before.
+        // Without /proc, assume that there are no other sockets.
         return found;
       }
     }
     return found;
   }
 
-  /// Words of the address in the order of the machine, `:`, the port: `0100007F:1F90`.
+  /// Parses an address in host-order 32-bit words and a port, such as `0100007F:1F90`.
   static Endpoint endpoint(String text) {
     int colon = text.indexOf(':');
     int port = HexFormat.fromHexDigits(text, colon + 1, text.length());
@@ -113,7 +113,7 @@ public final class SharedNumber {
             inodes.add(target.substring("socket:[".length(), target.length() - 1));
           }
         } catch (NoSuchFileException e) {
-          // Closed between the listing and the look.
+          // Closed since the directory was listed.
         }
       }
     }

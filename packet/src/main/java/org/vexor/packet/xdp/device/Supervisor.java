@@ -13,20 +13,21 @@ import org.vexor.linux.netlink.NetworkSnapshot;
 import org.vexor.packet.BackendReport.Note;
 import org.vexor.packet.PortException;
 
-/// Keeps a device in use for its members: attaches, watches, gives up, tries again.
+/// Manages AF_XDP on a device for its member engines: it attaches the program, monitors the device,
+/// and rebuilds after a failure.
 ///
-/// The lock `work` is for what may take long (bind, attach, dumps), held by openers, closers and
-/// the control thread. What ports need at once waits for [Takings] alone, which is never held over
-/// a slow call, and taken after `work`.
+/// `lock` guards the slow operations (bind, attach, netlink dumps) of opening and closing threads
+/// and of the control thread. Opening a port needs only the [RedirectRules] monitor, which is never
+/// held during a slow call and is acquired after `lock`.
 final class Supervisor implements AutoCloseable {
   private static final Logger LOG = System.getLogger(Supervisor.class.getName());
   private static final long SECOND_NS = 1_000_000_000L;
 
-  /// How often it looks for what engines did, on the way back; they nudge as well.
+  /// The polling interval during recovery. Engines also nudge the control thread.
   private static final long STEP_NS = 20_000_000L;
 
-  /// Who detached the program is to see that it is gone before it comes back, and so is who asks
-  /// for the state once a second.
+  /// The delay before reattaching a detached program, so that whoever detached it, and a
+  /// once-per-second status poll, can see that it is gone.
   private static final long DETACHED_NS = 2 * SECOND_NS;
 
   private final Object work = new Object();
@@ -48,7 +49,7 @@ final class Supervisor implements AutoCloseable {
   private final Proof proof = new Proof();
   private Optional<Attachment> attachment = Optional.empty();
 
-  /// Under construction after a loss.
+  /// The attachment that is being built during recovery.
   private Optional<Attachment> next = Optional.empty();
 
   private int attachments;
@@ -56,9 +57,9 @@ final class Supervisor implements AutoCloseable {
   private final AtomicLong ticks = new AtomicLong();
   private volatile DeviceState state;
 
-  /// Looks at the interface; attaches nothing yet.
+  /// Inspects the interface, without attaching anything.
   ///
-  /// @throws PortException when it is not there or down
+  /// @throws PortException if the interface does not exist
   Supervisor(String name, DeviceMode mode, int confirmSeconds, Clock clock) {
     this.name = name;
     this.clock = clock;
@@ -80,7 +81,7 @@ final class Supervisor implements AutoCloseable {
     }
   }
 
-  /// Receive queues that can have a socket. Thread-safe.
+  /// Returns the number of receive queues that can have a socket. Thread-safe.
   int queues() {
     return bindable;
   }
@@ -101,7 +102,7 @@ final class Supervisor implements AutoCloseable {
     return driver;
   }
 
-  /// What an operator should know of the way in use. Any thread.
+  /// Returns notes about the current mode. Thread-safe.
   List<Note> notes() {
     return notes;
   }
@@ -120,7 +121,7 @@ final class Supervisor implements AutoCloseable {
     watch.nudge();
   }
 
-  /// As [Proof#missing].
+  /// See [ReceiveWatchdog#missing].
   void missing(String what) {
     proof.missing(what);
   }
@@ -133,7 +134,7 @@ final class Supervisor implements AutoCloseable {
     return takings;
   }
 
-  /// @throws KernelException when queues or program are refused; nothing is left then
+  /// @throws KernelException if a socket or the program cannot be set up; nothing stays open then
   void add(Member member) {
     synchronized (work) {
       Admission.check(state.link(), members, member);
@@ -199,9 +200,9 @@ final class Supervisor implements AutoCloseable {
     LOG.log(Level.INFO, "AF_XDP in use on {0}: {1}, driver={2}", name, state.mode(), driver);
   }
 
-  /// Ends the use by the engine with these queues.
+  /// Removes the member with these queues.
   ///
-  /// @return whether nobody is left
+  /// @return whether it was the last member
   boolean remove(List<XdpQueue> queues) {
     synchronized (work) {
       attachment.ifPresent(made -> made.reportDrops(members));
@@ -233,9 +234,9 @@ final class Supervisor implements AutoCloseable {
     next = Optional.empty();
   }
 
-  /// The control thread's turn: the network changed, an engine nudged, or a second is over.
+  /// Runs on the control thread after a network change, a nudge or a timeout.
   ///
-  /// @return nanoseconds until it wants another
+  /// @return the delay in nanoseconds until the next run
   private long look() {
     synchronized (work) {
       if (members.isEmpty()) {
@@ -279,8 +280,8 @@ final class Supervisor implements AutoCloseable {
     }
   }
 
-  /// Packets do not come by the rings. What worked before is made anew; what never did is tried in
-  /// a lesser mode, and in the end left to the sockets, for good.
+  /// Handles a receive failure. An attachment that worked before is rebuilt. One that never worked
+  /// falls back to the next mode, and finally to kernel sockets for good.
   private void doubt(Proof.Disproof found) {
     if (found.heard() || plans.lesser(found.what())) {
       judge.suspect(found.what());
@@ -297,7 +298,7 @@ final class Supervisor implements AutoCloseable {
     }
   }
 
-  /// Nothing is the matter, so what is not in use yet is brought into use, step by step.
+  /// Advances recovery by one step while the device is healthy.
   private void progress() {
     try {
       if (attachment.isPresent()) {
@@ -350,12 +351,13 @@ final class Supervisor implements AutoCloseable {
     }
   }
 
-  /// One step on the way back; the engines do theirs in between.
+  /// Performs the control thread's next step of a rebuild. The engines perform theirs in between.
   private void rebuild() {
     if (next.isEmpty()) {
       next = Optional.of(load(state.link(), members.getFirst()));
       countQueues();
-      // Before there are sessions of it, so that nobody takes those for old ones.
+      // Publish the generation before its sessions exist, so that engines do not treat them as
+      // stale.
       publish(state.lost(next.get().number(), Trouble.now(state), state.since()));
     }
     Attachment made = next.get();

@@ -14,19 +14,19 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.Subnet;
 
-/// Which datagrams are to be taken past the kernel, and what of that a filter was told. Any thread.
+/// The addresses and ports that the XDP program redirects, kept in sync with its maps. Thread-safe.
 ///
-/// A port that is bound to no address is open on each that the interface has, or the bond or bridge
-/// that it is a part of, as they come and go; one that is bound to an address only on that, and
-/// only while it is there or, as a service address, on no wire: those may be balanced by the kernel
-/// (IPVS), so who wants them says so. What another socket is bound to alone stays its.
+/// A wildcard port is redirected on each current address of the interface or its master. A port
+/// with a specific address is redirected while that is an address of the interface or a service
+/// address. Service addresses need an explicit bind, because the kernel may load-balance them
+/// (IPVS). An address that another socket has bound specifically is left to that socket.
 final class Takings {
-  /// Of the mapped form.
+  /// The length of the IPv4-mapped prefix.
   private static final int IPV4_BITS_MORE = 96;
 
   private record Opening(Endpoint local, int queue) {}
 
-  /// How many ports (of engines that share a number) want each.
+  /// A reference count per rule, because engines can share a port.
   private final Map<Opening, Integer> wanted = new HashMap<>();
 
   private Set<Opening> shown = new HashSet<>();
@@ -34,24 +34,24 @@ final class Takings {
   private final Map<Integer, List<Subnet>> senders = new HashMap<>();
   private final Map<Integer, Integer> shredVersions = new HashMap<>();
 
-  /// Numbers that other sockets may have too, each on an address of its own (SO_REUSEADDR).
+  /// Ports with SO_REUSEADDR, which other sockets may bind on specific addresses.
   private final Set<Integer> sharedNumbers = new HashSet<>();
 
-  /// Addresses where they do.
+  /// The specific addresses at which those ports are bound.
   private Set<Endpoint> others = Set.of();
 
-  /// Whether the filter was told so, as it is at first.
+  /// Whether the filter's rules are per queue, as they are initially.
   private boolean queuesCount = true;
 
   private final Supplier<DeviceState> device;
   private Optional<XdpFilter> filter = Optional.empty();
 
-  /// @param device what is true of it at each moment
+  /// @param device supplies the current device state
   Takings(Supplier<DeviceState> device) {
     this.device = device;
   }
 
-  /// Has another filter take what is wanted from now on; the one before may be closed then.
+  /// Installs the rules in another filter. The previous one may be closed afterwards.
   synchronized void use(Optional<XdpFilter> other) {
     if (!other.equals(filter)) {
       filter = other;
@@ -62,7 +62,7 @@ final class Takings {
     show();
   }
 
-  /// Looks for sockets that have a shared number on an address of their own.
+  /// Rescans for sockets that have bound a shared port on a specific address.
   synchronized void lookForOthers() {
     if (findOthers()) {
       show();
@@ -76,9 +76,9 @@ final class Takings {
     return changed;
   }
 
-  /// Datagrams to a bound port are wanted.
+  /// Starts redirecting datagrams to a bound port.
   ///
-  /// @throws org.vexor.linux.KernelException E2BIG when that is more than a filter can hold
+  /// @throws org.vexor.linux.KernelException E2BIG if the filter's map is full
   synchronized void add(Endpoint local, List<XdpQueue> queues, PortOptions options) {
     if (options.reuseAddress()) {
       sharedNumbers.add(local.port());
@@ -89,7 +89,7 @@ final class Takings {
     show();
   }
 
-  /// They are not any more.
+  /// Stops redirecting datagrams to a port.
   synchronized void remove(Endpoint local, List<XdpQueue> queues) {
     for (XdpQueue queue : queues) {
       var opening = new Opening(local, queue.number());
@@ -122,14 +122,14 @@ final class Takings {
         .toList();
   }
 
-  /// Says whose datagrams a port that is about to be added takes. Where ports of one number differ
-  /// in that, only they themselves can tell.
+  /// Sets the allowed senders of a port that is about to be added. If ports with the same number
+  /// disagree, the filter allows all and each port checks for itself.
   private void restrict(int number, List<Subnet> only) {
     boolean first = wanted.keySet().stream().noneMatch(other -> other.local.port() == number);
     senders.merge(number, only, (one, other) -> first || one.equals(other) ? other : List.of());
   }
 
-  /// Has the filter take what is wanted, and no more.
+  /// Brings the filter's maps up to date.
   synchronized void show() {
     if (filter.isPresent()) {
       boolean matter = queuesMatter();
@@ -142,7 +142,7 @@ final class Takings {
     }
   }
 
-  /// Whether datagrams are wanted by one queue that are not by another: with several engines only.
+  /// Returns whether different queues redirect different ports, which takes several engines.
   private boolean queuesMatter() {
     Map<Integer, Set<Endpoint>> byQueue = new HashMap<>();
     wanted

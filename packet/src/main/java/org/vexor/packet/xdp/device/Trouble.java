@@ -2,21 +2,21 @@ package org.vexor.packet.xdp.device;
 
 import org.vexor.linux.KernelException;
 
-/// Why a device does not carry frames.
+/// The reason why AF_XDP is inactive on a device.
 ///
-/// @param kind what is to be done about it
-/// @param outcome what is the matter
-/// @param remedy what mends it; empty when nothing but waiting does
+/// @param kind the required recovery
+/// @param outcome a description
+/// @param remedy a suggested fix, or empty
 record Trouble(Kind kind, String outcome, String remedy) {
   enum Kind {
     NONE,
-    /// The link has to come back; rings and program stay.
+    /// The link is down. The sockets and the program are kept.
     PAUSED,
-    /// The program is to be attached again; rings stay.
+    /// The program must be reattached. The sockets are kept.
     DETACHED,
-    /// Everything is to be made anew.
+    /// The program and the sockets must be rebuilt.
     LOST,
-    /// As LOST, but only when the operator says so.
+    /// Like `LOST`, but without automatic recovery.
     ENDED
   }
 
@@ -26,12 +26,12 @@ record Trouble(Kind kind, String outcome, String remedy) {
     return NONE;
   }
 
-  /// What a state says.
+  /// Returns the problem that a state describes.
   static Trouble now(DeviceState state) {
     return new Trouble(Kind.LOST, state.outcome(), state.remedy());
   }
 
-  /// What to log of it.
+  /// Returns the log message.
   String text(String device) {
     return "AF_XDP not in use on %s, falling back to kernel sockets: %s%s"
         .formatted(device, outcome, remedy.isEmpty() ? "" : "; fix: " + remedy);

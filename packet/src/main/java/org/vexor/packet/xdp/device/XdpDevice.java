@@ -13,13 +13,12 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 
-/// A network interface that engines of this process receive from and send by, past the kernel.
+/// A network interface on which this process's engines use AF_XDP.
 ///
-/// Shared: whoever asks for the same interface in the same network namespace gets the same one, and
-/// the last [#leave] detaches. Threading: any thread; none of it is for each packet, but [#state],
-/// which is one volatile read.
+/// There is one instance per interface and network namespace, and the last [#leave] detaches the
+/// program. Thread-safe. Only [#state], which is one volatile read, is meant for the hot path.
 public final class XdpDevice {
-  /// An interface has one program, so a process has one of these for it: hence the one static map.
+  /// Static, because an interface can have only one XDP program.
   private static final Map<Key, XdpDevice> OPEN = new HashMap<>();
 
   private record Key(String namespace, String name) {}
@@ -34,13 +33,14 @@ public final class XdpDevice {
     this.supervisor = supervisor;
   }
 
-  /// Begins to use an interface of the calling thread's network namespace: opens a session on each
-  /// queue, and attaches the program if nobody did before.
+  /// Starts using an interface of the calling thread's network namespace. Opens a session on each
+  /// queue, and attaches the program for the first engine.
   ///
-  /// @param confirmSeconds after so long the program is detached unless [#confirm] was called; 0
-  ///   for never
-  /// @param wake ends a sleep of the engine, when something changes that it should look at
-  /// @throws PortException when it cannot be used, with the remedy; nothing is left behind then
+  /// @param confirmSeconds the program is detached after this timeout unless [#confirm] is called;
+  ///   0 disables it
+  /// @param wake wakes the engine's thread when the device's state changes
+  /// @throws PortException with a suggested fix if the interface cannot be used; nothing stays open
+  ///   then
   public static XdpDevice join(
       String name,
       DeviceMode mode,
@@ -94,8 +94,8 @@ public final class XdpDevice {
     }
   }
 
-  /// Ends the use by one engine; its sessions are closed and their frames its own when this
-  /// returned. Engine.
+  /// Removes an engine, closing its sessions and reclaiming their frames. Called on the engine's
+  /// thread.
   public void leave(List<XdpQueue> queues) {
     boolean last;
     synchronized (OPEN) {
@@ -109,22 +109,22 @@ public final class XdpDevice {
     }
   }
 
-  /// Takes datagrams to a bound address from now on.
+  /// Starts redirecting datagrams to a bound address.
   ///
-  /// @throws KernelException E2BIG when the program has no room for more
+  /// @throws KernelException E2BIG if the program's map is full
   public void take(Endpoint local, List<XdpQueue> queues) {
     take(local, queues, PortOptions.bind(local));
   }
 
-  /// As [#take(Endpoint, List)].
+  /// Like [#take(Endpoint, List)], with port options.
   ///
-  /// @param options of the port: whose datagrams it takes, and whether other sockets may have the
-  ///   number on addresses of their own, where what comes stays theirs
+  /// @param options supplies the allowed senders and SO_REUSEADDR. With the latter, addresses that
+  ///   other sockets have bound specifically are not redirected
   public void take(Endpoint local, List<XdpQueue> queues, PortOptions options) {
     supervisor.takings().add(local, queues, options);
   }
 
-  /// Leaves them to the kernel again.
+  /// Stops redirecting datagrams to an address.
   public void spare(Endpoint local, List<XdpQueue> queues) {
     supervisor.takings().remove(local, queues);
   }
@@ -134,62 +134,62 @@ public final class XdpDevice {
     supervisor.takings().requireShreds(port, shredVersion);
   }
 
-  /// The program may stay attached.
+  /// Cancels the confirmation timeout.
   public void confirm() {
     supervisor.confirm();
   }
 
-  /// Has the control thread look: a session is given up, filled, or reclaimed.
+  /// Wakes the control thread after a session was given up, filled or reclaimed.
   public void nudge() {
     supervisor.nudge();
   }
 
-  /// A queue does not do what it should: everything is made anew.
+  /// Reports a stalled queue, which causes a rebuild.
   public void suspect(String why) {
     supervisor.suspect(why);
   }
 
-  /// Datagrams that should come by the rings come by the kernel, and none by the rings.
+  /// Reports that datagrams arrive through kernel sockets and none through AF_XDP.
   public void missing(String what) {
     supervisor.missing(what);
   }
 
-  /// What is true now.
+  /// Returns the current state.
   public DeviceState state() {
     return supervisor.state();
   }
 
-  /// Counts seconds, for what engines do once a second.
+  /// Returns a counter that is incremented once per second, for the engines' periodic work.
   public long ticks() {
     return supervisor.ticks();
   }
 
-  /// Next hops in use, two longs each: the kernel does not see that, and would forget them.
+  /// Reports next hops in use, as two longs each, so that their neighbor entries are refreshed.
   public void inUse(long[] hops, int count) {
     supervisor.inUse(hops, count);
   }
 
-  /// Receive queues that it has in use; may change.
+  /// Returns the number of receive queues that can have a socket, which may change.
   public int queues() {
     return supervisor.queues();
   }
 
-  /// What an operator should know of the way it is used.
+  /// Returns notes for the operator about the current mode.
   public List<Note> notes() {
     return supervisor.notes();
   }
 
-  /// How it was to be used.
+  /// Returns the requested mode.
   public DeviceMode asked() {
     return asked;
   }
 
-  /// The interface's name.
+  /// Returns the interface name.
   public String name() {
     return key.name;
   }
 
-  /// The driver's name; empty when it does not say.
+  /// Returns the driver name, or an empty string if it is unknown.
   public String driver() {
     return supervisor.driver();
   }

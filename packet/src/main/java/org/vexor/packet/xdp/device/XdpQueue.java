@@ -4,12 +4,12 @@ import java.util.Optional;
 import org.vexor.linux.xdp.XdpStatistics;
 import org.vexor.linux.xdp.program.FilterDrops;
 
-/// One receive queue of a device, as one engine uses it: its session, and those before it.
+/// A receive queue that an engine uses, with its current session and cumulative statistics.
 ///
-/// Threading: the engine reads [#session] and ends it by [#forget]; the control thread begins one
+/// The engine reads [#session] and clears it with [#forget]. The control thread opens a session
 /// when there is none.
 public final class XdpQueue {
-  /// What the kernel keeps free in front of each packet it receives.
+  /// The headroom that the kernel reserves before each received packet.
   private static final int XDP_PACKET_HEADROOM = 256;
 
   private static final XdpStatistics NOTHING = new XdpStatistics(0, 0, 0, 0, 0, 0);
@@ -23,7 +23,7 @@ public final class XdpQueue {
   private final int hostFrames;
   private volatile FilterDrops drops = FilterDrops.NONE;
 
-  /// A queue for copy mode.
+  /// Creates a queue for copy mode.
   public XdpQueue(int number, PacketMemory memory, RingSizes sizes) {
     this(number, memory, sizes, 0);
   }
@@ -36,22 +36,22 @@ public final class XdpQueue {
     this.sizes = sizes;
   }
 
-  /// The kernel's number of it.
+  /// Returns the queue ID.
   public int number() {
     return number;
   }
 
-  /// What it has now; whose that is its state says.
+  /// Returns the current session, whose state determines its owner.
   public Optional<QueueSession> session() {
     return session;
   }
 
-  /// The frames of a closed session are reclaimed: it is over. Engine.
+  /// Clears a closed session after its frames have been reclaimed. Engine thread only.
   public void forget() {
     session = Optional.empty();
   }
 
-  /// The longest packet that a frame has room for.
+  /// Returns the longest packet that fits in a frame.
   int maxFrameBytes() {
     return memory.frameBytes() - XDP_PACKET_HEADROOM;
   }
@@ -60,7 +60,7 @@ public final class XdpQueue {
     return session.isPresent() && session.get().state() == wanted;
   }
 
-  /// Opens a session and fills, binds and hands it at once, where one thread may do all of it.
+  /// Opens, fills and binds a session in one step, for a thread that owns both sides.
   void start(Attachment attachment, int queues) {
     open(attachment, queues);
     QueueSession opened = session.orElseThrow();
@@ -75,7 +75,7 @@ public final class XdpQueue {
     }
   }
 
-  /// @param queues of its engine that are in use: they share the frames
+  /// @param queues the number of the engine's active queues, which share its frames
   synchronized void open(Attachment attachment, int queues) {
     RingSizes own = sizes.withFilled(Math.min(sizes.filled(), memory.receiveFrames() / queues));
     QueueSession opened = QueueSession.open(memory, own, attachment.number());
@@ -84,8 +84,8 @@ public final class XdpQueue {
     session = Optional.of(opened);
   }
 
-  /// Whether [#bind] can be called: the session that registered the packet memory is bound, or this
-  /// one's.
+  /// Returns whether [#bind] may be called: the session that registered the UMEM is this one, or is
+  /// already bound.
   boolean mayBind(Attachment attachment) {
     Optional<QueueSession> first = memory.registered(attachment.number());
     return first.isPresent()
@@ -107,14 +107,15 @@ public final class XdpQueue {
     filled.hand();
   }
 
-  /// Whether its present session has received anything, or lost it for want of room. Supervisor.
+  /// Returns whether the current session has received a packet, or the kernel has dropped one on
+  /// this queue. Supervisor only.
   boolean wasUsed() {
     return is(QueueSession.State.BOUND)
         && (session.orElseThrow().rings().wasUsed()
             || sampled.rxDropped() + sampled.rxRingFull() > 0);
   }
 
-  /// Reads what the kernel counted. Control.
+  /// Samples the kernel's statistics. Control thread only.
   void sample() {
     sampled = statistics();
   }
@@ -123,23 +124,23 @@ public final class XdpQueue {
     drops = drops.plus(more);
   }
 
-  /// What the XDP program dropped, as of the last sample. Thread-safe.
+  /// Returns the XDP program's drops, as of the last sample. Thread-safe.
   public FilterDrops drops() {
     return drops;
   }
 
-  /// Packets that the program dropped a moment ago or before, since their senders are not allowed.
-  /// Any thread.
+  /// Returns the number of packets that the program dropped because of their sender, as of the last
+  /// sample. Thread-safe.
   public long refused() {
     return drops.notAllowed();
   }
 
-  /// What the kernel had counted a moment ago. Any thread, without waiting.
+  /// Returns the kernel's statistics, as of the last sample. Thread-safe and non-blocking.
   public XdpStatistics sampled() {
     return sampled;
   }
 
-  /// Closes the session's socket, if there is one open; the frames are the engine's to reclaim.
+  /// Closes the session's socket, if it is open. The engine must then reclaim the frames.
   synchronized void close() {
     if (session.isPresent() && !is(QueueSession.State.CLOSED)) {
       before = sum(before, session.get().statistics());
@@ -147,7 +148,7 @@ public final class XdpQueue {
     }
   }
 
-  /// What the kernel counted for all sessions. Any thread.
+  /// Returns the kernel's statistics, summed over all sessions. Thread-safe.
   public synchronized XdpStatistics statistics() {
     return session
         .filter(now -> now.state() != QueueSession.State.CLOSED)

@@ -1,7 +1,7 @@
 package org.vexor.packet.xdp.header;
 
-/// What the headers of all datagrams to one destination have in common, made ready for
-/// [HeaderWriter]. Set anew for another destination; owner thread only.
+/// A precomputed template of the headers for one destination, for [HeaderWriter]. Reusable. Not
+/// thread-safe.
 public final class FrameHeader {
   boolean ipv4;
   long targetHigh;
@@ -9,17 +9,17 @@ public final class FrameHeader {
   long sourceHigh;
   long sourceLow;
 
-  /// The Ethernet header's first eight bytes, and its last six with two of IPv4 behind.
+  /// The first 16 bytes of the frame: the Ethernet header and the start of the IP header.
   long first;
 
   long second;
   long targetSum;
   long sourceSum;
 
-  /// Points it at a destination; addresses in the form of [org.vexor.packet.Endpoint], of one
-  /// family, MACs in the low 48 bits.
+  /// Sets the destination. The addresses have the same family and are encoded as in
+  /// [org.vexor.packet.Endpoint]; MAC addresses use the low 48 bits.
   ///
-  /// @param newSourceHigh source of those ports that are bound to no address, upper half
+  /// @param newSourceHigh the upper half of the source address for wildcard ports
   public void set(
       long toMac,
       long fromMac,
@@ -33,7 +33,8 @@ public final class FrameHeader {
     sourceHigh = newSourceHigh;
     sourceLow = newSourceLow;
     first = toMac << 16 | fromMac >>> 32;
-    // Version 4, header of five words, no type of service; IPv6 overwrites these two bytes.
+    // EtherType, then version 4, IHL 5 and TOS 0. For IPv6, the last two bytes are overwritten
+    // later.
     second = fromMac << 32 | (ipv4 ? 0x0800_4500L : 0x86dd_6000L);
     targetSum = InternetChecksum.ofAddress(ipv4, targetHigh, targetLow);
     sourceSum = InternetChecksum.ofAddress(ipv4, sourceHigh, sourceLow);

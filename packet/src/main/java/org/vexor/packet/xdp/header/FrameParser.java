@@ -2,11 +2,11 @@ package org.vexor.packet.xdp.header;
 
 import java.lang.foreign.MemorySegment;
 
-/// Reads one received frame after another: a whole UDP datagram over IPv4 or IPv6, untagged or with
-/// one 802.1Q tag. What it is not sure of it refuses. Owner thread only; allocates nothing.
+/// A reusable parser for Ethernet frames that carry an unfragmented UDP datagram over IPv4 or IPv6,
+/// with at most one 802.1Q tag. It rejects anything else. Not thread-safe. Does not allocate.
 ///
-/// The header of IPv4 is verified; the checksum of UDP only on demand, because a frame of a
-/// neighbour on the same machine (veth, virtio) may carry an unfinished one (CHECKSUM_PARTIAL).
+/// The IPv4 header checksum is always verified. The UDP checksum is optional, because frames from a
+/// virtual device (veth, virtio) may carry an incomplete one (CHECKSUM_PARTIAL).
 public final class FrameParser {
   private static final int MORE_FRAGMENTS_OR_OFFSET = 0x3fff;
   private static final long MAPPED = 0xffffL << 32;
@@ -22,20 +22,20 @@ public final class FrameParser {
   private long targetLow;
   private int targetPort;
 
-  /// @param verify whether UDP checksums are verified
+  /// @param verify whether to verify UDP checksums
   public FrameParser(boolean verify) {
     this.verify = verify;
   }
 
-  /// Whether UDP checksums are verified from now on.
+  /// Sets whether to verify UDP checksums.
   public void verify(boolean now) {
     verify = now;
   }
 
-  /// Reads a frame.
+  /// Parses a frame.
   ///
-  /// @param at offset of its Ethernet header
-  /// @return whether it is such a datagram; the fields are good until the next call then
+  /// @param at the offset of its Ethernet header
+  /// @return whether it is a valid datagram. If so, the accessors describe it until the next call
   public boolean parse(MemorySegment memory, long at, int length) {
     if (length < Wire.ETHERNET_BYTES + Wire.IPV4_BYTES + Wire.UDP_BYTES) {
       return false;
@@ -103,12 +103,12 @@ public final class FrameParser {
     sourceLow = memory.get(Wire.LONG, ip + 16);
     targetHigh = memory.get(Wire.LONG, ip + 24);
     targetLow = memory.get(Wire.LONG, ip + 32);
-    // On the wire a mapped address is a forgery of an IPv4 one.
+    // An IPv4-mapped source address on the wire would spoof an IPv4 sender.
     boolean mapped = sourceHigh == 0 && sourceLow >>> 32 == 0xffff;
     return !mapped && udp(memory, ip + Wire.IPV6_BYTES, total);
   }
 
-  /// @param room bytes that IP says there are from `udp` on
+  /// @param ipPayloadBytes the length of the IP payload, which starts at `udp`
   private boolean udp(MemorySegment memory, long udp, int room) {
     long header = memory.get(Wire.LONG, udp);
     int length = (int) (header >>> 16) & 0xffff;
@@ -136,7 +136,7 @@ public final class FrameParser {
     return InternetChecksum.fold(sum) == 0xffff;
   }
 
-  /// Where the payload begins.
+  /// Returns the offset of the payload.
   public long payloadOffset() {
     return payloadOffset;
   }
@@ -145,7 +145,7 @@ public final class FrameParser {
     return payloadBytes;
   }
 
-  /// The sender's address in the form of [org.vexor.packet.Endpoint].
+  /// Returns the upper half of the source address, encoded as in [org.vexor.packet.Endpoint].
   public long sourceHigh() {
     return sourceHigh;
   }
@@ -158,7 +158,7 @@ public final class FrameParser {
     return sourcePort;
   }
 
-  /// The address it was sent to, in the form of [org.vexor.packet.Endpoint].
+  /// Returns the upper half of the destination address, encoded as in [org.vexor.packet.Endpoint].
   public long targetHigh() {
     return targetHigh;
   }

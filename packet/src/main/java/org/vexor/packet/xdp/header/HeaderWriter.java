@@ -2,25 +2,26 @@ package org.vexor.packet.xdp.header;
 
 import java.lang.foreign.MemorySegment;
 
-/// Writes Ethernet, IP and UDP headers in front of a payload, checksums and all; for one source
-/// port. Allocates nothing.
+/// Writes the Ethernet, IP and UDP headers, with checksums, in front of a payload. There is one
+/// instance per source port. Does not allocate.
 ///
-/// IPv4 goes with DF, without identification (RFC 6864), TTL 64; UDP always with a checksum, so
-/// that what a NIC or a memory corrupts does not reach a handler.
+/// IPv4 packets have DF set, an ID of 0 (RFC 6864) and a TTL of 64. The UDP checksum is always
+/// computed, so that the receiver detects corruption by a NIC or in memory.
 public final class HeaderWriter {
-  /// Before each payload: enough for Ethernet, IPv6 and UDP, and whole cache lines.
+  /// The space before each payload: enough for Ethernet, IPv6 and UDP headers, rounded up to a
+  /// cache line.
   public static final int HEADROOM_BYTES = 64;
 
   private static final int IPV4_HEADERS = Wire.IPV4_BYTES + Wire.UDP_BYTES;
   private static final int IPV6_HEADERS = Wire.IPV6_BYTES + Wire.UDP_BYTES;
 
-  /// No identification, DF, no offset, TTL 64, UDP.
+  /// ID 0, DF, fragment offset 0, TTL 64, protocol UDP.
   private static final long IPV4_REST = 0x0000_4000_4011L;
 
   /// Next header UDP, hop limit 64.
   private static final long IPV6_REST = 0x1140L;
 
-  /// The sum of the 16-bit words of an IPv4 header that never change.
+  /// The sum of the constant 16-bit words of the IPv4 header.
   private static final long IPV4_SUM = 0x4500 + 0x4000 + 0x4011;
 
   private final int sourcePort;
@@ -30,7 +31,7 @@ public final class HeaderWriter {
   private final long sourceSum;
   private int trafficClass;
 
-  /// @param bound whether the source address is the one given, and not that of each path
+  /// @param bound whether to use the given source address rather than each [FrameHeader]'s
   public HeaderWriter(boolean bound, long sourceHigh, long sourceLow, int sourcePort) {
     this.bound = bound;
     this.sourceHigh = sourceHigh;
@@ -40,23 +41,23 @@ public final class HeaderWriter {
     sourceSum = InternetChecksum.ofAddress(ipv4, sourceHigh, sourceLow);
   }
 
-  /// Sets the byte of the IP header that holds DSCP and ECN, 0 at first.
+  /// Sets the DSCP and ECN byte of the IP header, which is initially 0.
   public void trafficClass(int value) {
     trafficClass = value & 0xff;
   }
 
-  /// IP and UDP headers in bytes.
+  /// Returns the size of the IP and UDP headers.
   public static int headerBytes(boolean ipv4) {
     return ipv4 ? IPV4_HEADERS : IPV6_HEADERS;
   }
 
-  /// Bytes of the frame before the payload.
+  /// Returns the size of the Ethernet, IP and UDP headers.
   public static int frameBytes(boolean ipv4) {
     return Wire.ETHERNET_BYTES + headerBytes(ipv4);
   }
 
-  /// Writes the headers of a payload that lies at `payload`, which is [#HEADROOM_BYTES] into its
-  /// frame or more; the frame begins [#frameBytes] before the payload.
+  /// Writes the headers in the [#frameBytes] bytes before the offset `payload`, which must be at
+  /// least [#HEADROOM_BYTES] into its frame.
   public void write(
       MemorySegment memory, long payload, int length, FrameHeader header, int targetPort) {
     int udpLength = length + Wire.UDP_BYTES;
@@ -69,7 +70,7 @@ public final class HeaderWriter {
             + targetPort
             + InternetChecksum.of(memory, payload, length);
     int checksum = InternetChecksum.fold(sum) ^ 0xffff;
-    // Zero would mean "none"; both are zero in one's complement.
+    // A zero would mean "no checksum"; 0xffff is equivalent in one's complement (RFC 768).
     checksum = checksum == 0 ? 0xffff : checksum;
     long ports = (long) sourcePort << 48 | (long) targetPort << 32;
     memory.set(Wire.LONG, payload - 8, ports | (long) udpLength << 16 | checksum);

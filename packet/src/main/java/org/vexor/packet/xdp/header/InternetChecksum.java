@@ -4,18 +4,18 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
-/// The one's complement sum of IP and UDP (RFC 1071).
+/// The one's complement checksum of IP and UDP (RFC 1071).
 ///
-/// A sum here is a long that is not folded yet: sums of parts are added, [#fold] ends it. Words may
-/// be summed in pairs and fours, and swapping their bytes is a shift by eight (mod 65535).
+/// Partial sums are unfolded longs, which can be added together before [#fold]. Modulo 65535,
+/// 16-bit words can be summed in 32-bit groups, and swapping their bytes is a shift by eight.
 final class InternetChecksum {
   private static final ValueLayout.OfLong LONG =
       ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   private InternetChecksum() {}
 
-  /// The sum of some bytes, of which the first is the upper half of a word; fewer than eight must
-  /// have others before them in `memory`, as what follows a header has.
+  /// Returns the partial sum of a range of big-endian words. A range shorter than eight bytes must
+  /// be preceded by other bytes in `memory`, as a payload is by its header.
   static long of(MemorySegment memory, long offset, int length) {
     long even = 0;
     long odd = 0;
@@ -26,7 +26,7 @@ final class InternetChecksum {
       odd += word >>> 32;
     }
     if (whole < length) {
-      // One read of the last eight, of which some were there before.
+      // Read the last eight bytes, and shift out those that were already summed.
       int others = Byte.SIZE * (Long.BYTES - (length - whole));
       long last = memory.get(LONG, offset + length - Long.BYTES) >>> others;
       even += last & Wire.INT_MASK;
@@ -35,15 +35,16 @@ final class InternetChecksum {
     return (even + odd) << Byte.SIZE;
   }
 
-  /// The sum of an address in the form of [org.vexor.packet.Endpoint], as its family writes it.
+  /// Returns the partial sum of the wire form of an address that is encoded as in
+  /// [org.vexor.packet.Endpoint].
   static long ofAddress(boolean ipv4, long high, long low) {
     long lower = low & Wire.INT_MASK;
     return ipv4 ? lower : lower + (low >>> 32) + (high & Wire.INT_MASK) + (high >>> 32);
   }
 
-  /// The sum in 16 bits; what a header carries is its complement.
+  /// Folds a partial sum to 16 bits. A header carries the complement of the result.
   static int fold(long sum) {
-    // Both halves are added in the upper one, which takes the carry of the lower one.
+    // Adding the rotated value sums both halves, with the end-around carry, in the upper half.
     int half = (int) ((sum + Long.rotateLeft(sum, 32)) >>> 32);
     return (half + Integer.rotateLeft(half, 16)) >>> 16;
   }

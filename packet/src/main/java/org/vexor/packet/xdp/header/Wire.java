@@ -3,7 +3,7 @@ package org.vexor.packet.xdp.header;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
-/// Numbers and field layouts of the wire.
+/// Protocol constants and big-endian layouts.
 final class Wire {
   static final ValueLayout.OfShort SHORT =
       ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);

@@ -7,7 +7,7 @@ import org.vexor.linux.netlink.RouteKind;
 import org.vexor.packet.xdp.header.FrameHeader;
 import org.vexor.packet.xdp.header.HeaderWriter;
 
-/// One destination as a snapshot of the network shows it. Owner thread only.
+/// A cached route and header template for one destination. Not thread-safe.
 public final class Destination {
   private final FrameHeader header = new FrameHeader();
   private long high;
@@ -30,15 +30,15 @@ public final class Destination {
         && fromHigh == otherFromHigh;
   }
 
-  /// By which snapshot it was looked up; 0 for none.
+  /// Returns the generation of the snapshot that it was resolved from, or 0.
   int generation() {
     return generation;
   }
 
-  /// Looks it up.
+  /// Resolves a destination.
   ///
-  /// @param out the interface that frames can be sent by
-  /// @param newGeneration the number of that snapshot
+  /// @param out the interface that AF_XDP sends on
+  /// @param newGeneration the generation of `network`
   void set(
       long newHigh,
       long newLow,
@@ -47,7 +47,7 @@ public final class Destination {
       NetworkSnapshot network,
       Link out,
       int newGeneration) {
-    // A newer snapshot does not change that it was used.
+    // Keep the flag if only the snapshot has changed.
     used &= is(newHigh, newLow, newFromHigh, newFromLow);
     high = newHigh;
     low = newLow;
@@ -77,12 +77,14 @@ public final class Destination {
     maxPayloadBytes = route.mtuBytes() - HeaderWriter.headerBytes(header.isIpv4());
   }
 
-  /// Whether a frame can be built for so long a payload; if not, the datagram is the kernel's.
+  /// Returns whether a payload of this size can be sent through AF_XDP. If not, the kernel socket
+  /// must send it.
   public boolean takes(int payloadBytes) {
     return framed && payloadBytes <= maxPayloadBytes;
   }
 
-  /// What the headers of its frames have in common; when it [#takes].
+  /// Returns the header template and marks the next hop as used. Valid only if [#takes] returned
+  /// true.
   public FrameHeader header() {
     used = true;
     return header;
@@ -96,7 +98,7 @@ public final class Destination {
     return hopLow;
   }
 
-  /// Whether frames were sent there since the last call.
+  /// Returns and clears the flag that [#header] sets.
   boolean takeUsed() {
     boolean was = used;
     used = false;

@@ -3,12 +3,12 @@ package org.vexor.packet.xdp.route;
 import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetworkSnapshot;
 
-/// The destinations that an engine sends to, each looked up once for a snapshot of the network.
+/// A direct-mapped cache of the destinations that an engine sends to.
 ///
-/// A table of fixed size in which two destinations of one slot take turns; a miss costs a route
-/// lookup, about a microsecond. Owner thread only; allocates nothing after construction.
+/// A miss costs a route lookup, which takes about a microsecond. Not thread-safe, and does not
+/// allocate after construction.
 public final class Destinations {
-  /// Twice the peers of a mainnet node in a turbine tree's layer (200), eight times over.
+  /// About 20 times the Turbine fanout of 200, which keeps collisions rare.
   private static final int SLOTS = 4096;
 
   private final Destination[] slots = new Destination[SLOTS];
@@ -16,7 +16,7 @@ public final class Destinations {
   private NetworkSnapshot network;
   private Link out;
 
-  /// @param out the interface that frames are sent by, as `network` shows it
+  /// @param out the interface that AF_XDP sends on, from `network`
   public Destinations(NetworkSnapshot network, Link out) {
     this.network = network;
     this.out = out;
@@ -25,23 +25,22 @@ public final class Destinations {
     }
   }
 
-  /// From now on by this snapshot; entries of another are looked up anew.
+  /// Switches to a new snapshot, which invalidates all entries.
   public void use(NetworkSnapshot newest, Link newOut) {
     network = newest;
     out = newOut;
     generation++;
   }
 
-  /// The destination of an address in the form of [org.vexor.packet.Endpoint]; good until the next
-  /// call.
+  /// Returns the entry for an address that is encoded as in [org.vexor.packet.Endpoint]. It is
+  /// valid until the next call.
   public Destination find(long high, long low) {
     return find(high, low, 0, 0);
   }
 
-  /// As [#find(long, long)], for datagrams that leave from an address of this host: there may be
-  /// rules for it.
+  /// Like [#find(long, long)], with a source address, which policy routing may depend on.
   ///
-  /// @param fromLow with `fromHigh` that address; both 0 when it is the route's to say
+  /// @param fromLow with `fromHigh`, the source address; both are 0 to use the route's
   public Destination find(long high, long low, long fromHigh, long fromLow) {
     int slot = slot(high, low ^ fromLow);
     Destination found = slots[slot];
@@ -51,10 +50,10 @@ public final class Destinations {
     return found;
   }
 
-  /// Writes the next hops of frames sent since the last call to `hops`, two longs each, one hop
-  /// perhaps several times; as many as fit.
+  /// Writes the next hops that were used since the last call to `hops`, as two longs each, as far
+  /// as they fit. There may be duplicates.
   ///
-  /// @return how many
+  /// @return the number written
   public int takeUsed(long[] hops) {
     int count = 0;
     for (int slot = 0; slot < SLOTS && 2 * count < hops.length; slot++) {
@@ -68,7 +67,7 @@ public final class Destinations {
   }
 
   private static int slot(long high, long low) {
-    // Fibonacci multipliers, as neighbouring addresses are the usual case.
+    // Fibonacci hashing, because consecutive addresses are common.
     long hash = (low ^ high * 0xC2B2_AE3D_27D4_EB4FL) * 0x9E37_79B9_7F4A_7C15L;
     return (int) (hash >>> 40) & (SLOTS - 1);
   }

@@ -1,15 +1,8 @@
-/// How datagrams leave: ready headers for each destination in use, from what the kernel knows of
-/// the network.
+/// Resolves destinations to header templates, from a snapshot of the kernel's routes and neighbors.
+/// Start with [Destinations].
 ///
-/// ```
-/// NetworkSnapshot (published by the control thread) ──▶ Destinations.find ──▶ frame, or by the kernel
-///                                                              │
-///                            next hops in use ──▶ control thread ──▶ NeighbourResolver
-/// ```
-///
-/// Invariants: a frame is built only when route, source, MAC and MTU are all known for certain; an
-/// entry is as old as its snapshot, never older. Nothing allocates after construction. Entry type:
-/// [Destinations].
+/// A datagram is sent through AF_XDP only if its route, source address, MAC address and MTU are all
+/// known. Cache entries never outlive their snapshot.
 @NullMarked
 package org.vexor.packet.xdp.route;
 

@@ -14,13 +14,13 @@ import org.vexor.linux.xdp.ReceiveRing;
 import org.vexor.linux.xdp.RingOffsets;
 import org.vexor.linux.xdp.TransmitRing;
 
-/// The kernel's side of four rings in plain memory, whose indexes start where it is told: takes
-/// frames, brings packets in them, sends and completes in any order.
+/// Simulates the kernel's side of the four AF_XDP rings in plain memory, with a configurable
+/// initial index. It consumes and produces entries in random order.
 final class FakeKernel {
   private static final RingOffsets OFFSETS = new RingOffsets(0, 128, 320, 196);
   private static final int DESCRIPTOR_BYTES = 16;
 
-  /// Where the kernel lets a packet begin in its frame.
+  /// XDP_PACKET_HEADROOM.
   private static final int HEADROOM_BYTES = 256;
 
   private final Ring fill;
@@ -29,7 +29,7 @@ final class FakeKernel {
   private final Ring completion;
   private final SplittableRandom random;
 
-  /// Frames, by address, that it took to receive into, and to send.
+  /// The addresses of the frames that it has taken from the fill ring and from the TX ring.
   private final List<Long> empty = new ArrayList<>();
 
   private final List<Long> sent = new ArrayList<>();
@@ -88,7 +88,7 @@ final class FakeKernel {
     }
   }
 
-  /// Every address that it has, or that lies on a ring.
+  /// Returns every frame address that it holds or that is on a ring.
   List<Long> addresses() {
     List<Long> all = new ArrayList<>(empty);
     all.addAll(sent);
@@ -100,7 +100,6 @@ final class FakeKernel {
     return all;
   }
 
-  /// One ring in memory.
   private static final class Ring {
     private final MemorySegment memory;
     private final int size;

@@ -13,8 +13,8 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
-/// No frame is ever in two places, and none is lost: any order of steps of engine, kernel and
-/// users, handlers that throw or retain, a close in the middle, indexes that pass 2^32.
+/// No frame is duplicated or leaked under any interleaving of engine, kernel and application steps,
+/// including handlers that throw or retain, socket replacement and index wraparound.
 final class FrameHomesTest {
   private static final int RECEIVE_FRAMES = 12;
   private static final int TRANSMIT_FRAMES = 8;
@@ -22,7 +22,7 @@ final class FrameHomesTest {
   private static final int RING = 8;
   private static final int TARGET = 6;
 
-  /// What an engine does, and what happens to it.
+  /// An action of the engine, the kernel or the application.
   enum Step {
     REFILL,
     KERNEL_TAKES,
@@ -103,7 +103,7 @@ final class FrameHomesTest {
               });
       case USER_RELEASES -> {
         if (!retained.isEmpty()) {
-          memory.receive().release(retained.remove(/* index */ random.nextInt(retained.size())));
+          memory.receive().release(retained.remove(/* by index */ random.nextInt(retained.size())));
         }
       }
       case OWNER_RECLAIMS -> memory.receive().reclaim();
@@ -132,7 +132,7 @@ final class FrameHomesTest {
     try {
       int _ = rings.receive(random.nextInt(RING) + 1, arrival);
     } catch (Refusal e) {
-      // As an engine's caller would see it; the state is what matters.
+      // Expected; only the resulting state is checked.
     }
   }
 
@@ -146,8 +146,7 @@ final class FrameHomesTest {
     rings.submit(count);
   }
 
-  /// The kernel's frames, those of users and those committed are all different ones, and with the
-  /// free ones they are all there are.
+  /// Checks that the kernel's, retained, committed and free frames partition the pool.
   private void check() {
     Set<Integer> seen = new HashSet<>();
     int receiving = 0;
@@ -179,7 +178,7 @@ final class FrameHomesTest {
     assertTrue(free.stream().allMatch(seen::add), "a free frame is elsewhere too");
   }
 
-  /// The free frames: takes them and gives them back.
+  /// Returns the free frames, by taking them all and giving them back.
   private Set<Integer> free(boolean receive) {
     List<Integer> taken = new ArrayList<>();
     int frame;

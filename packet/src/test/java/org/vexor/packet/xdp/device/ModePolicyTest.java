@@ -69,7 +69,8 @@ final class ModePolicyTest {
 
   @Test
   void whateverADriverSaysAgainstNativeModeGenericIsTried() {
-    // ixgbe, ice and bnxt short of queues; veth with a peer of more queues; ena with all channels.
+    // ixgbe, ice and bnxt without spare queues; veth whose peer has more queues; ena with all
+    // channels in use.
     for (int errno : new int[] {Errno.ENOMEM, Errno.ENOSPC, Errno.EINVAL, Errno.EIO}) {
       var plans = new Plans(List.of(ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY));
       assertTrue(plans.fallBack(refusal(errno)), Errno.name(errno));

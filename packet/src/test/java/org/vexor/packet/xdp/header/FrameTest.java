@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.packet.Endpoint;
 
-/// Headers written and read again, bytes of a known packet, and frames of any bytes.
+/// Tests [HeaderWriter] and [FrameParser] with round trips, a known packet and corrupted frames.
 final class FrameTest {
   private static final long MAC_A = 0x0a1b_2c3d_4e5fL;
   private static final long MAC_B = 0xf0e1_d2c3_b4a5L;
@@ -27,7 +27,7 @@ final class FrameTest {
     return Endpoint.parse((ipv4 ? "10.1.2." + last : "[fd00::1:" + last + "]") + ":" + port);
   }
 
-  /// The frame begins at the offset that is returned.
+  /// Writes a frame with a random payload, and returns its offset.
   private int write(Endpoint from, Endpoint to, boolean bound, int length) {
     for (int i = 0; i < length; i++) {
       memory.set(ValueLayout.JAVA_BYTE, PAYLOAD_AT + i, (byte) random.nextInt());
@@ -65,8 +65,8 @@ final class FrameTest {
     }
   }
 
-  /// A bit that changes anywhere behind the Ethernet header is noticed, but for the fields that no
-  /// checksum of IPv6 covers.
+  /// Checks that a flipped bit after the Ethernet header is detected, except in IPv6 fields that no
+  /// checksum covers.
   private void flip(int where, FrameParser parser, int at, int bytes) {
     byte before = memory.get(ValueLayout.JAVA_BYTE, where);
     memory.set(ValueLayout.JAVA_BYTE, where, (byte) (before ^ (1 << random.nextInt(8))));
@@ -78,7 +78,7 @@ final class FrameTest {
     memory.set(ValueLayout.JAVA_BYTE, where, before);
   }
 
-  /// Worked out by hand from RFC 791 and 768.
+  /// The expected bytes were computed by hand from RFC 791 and 768.
   @Test
   void writesTheBytesOfTheStandards() {
     byte[] payload = {'v', 'e', 'x', 'o', 'r'};
@@ -102,7 +102,7 @@ final class FrameTest {
     assertEquals(expected, HexFormat.of().formatHex(frame));
   }
 
-  /// RFC 768 and 1071 word by word, of a frame over IPv4 with a payload of odd length.
+  /// A reference UDP checksum (RFC 768, 1071) for an IPv4 frame.
   private static int slowSum(byte[] frame) {
     long sum = 17L + (frame.length - 34);
     for (int i = 26; i < frame.length; i += 2) {
@@ -126,7 +126,7 @@ final class FrameTest {
     assertEquals(6, parser.targetPort());
   }
 
-  /// Every read stays inside the frame: it lies at the end of a segment of its own.
+  /// Each frame is parsed as an exact slice, so any read outside it throws.
   @Test
   void anyBytesAreReadWithoutLeavingTheFrame() {
     var parser = new FrameParser(true);

@@ -14,7 +14,7 @@ import org.vexor.packet.xdp.header.FrameHeader;
 import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
-/// Which destinations frames are built for, by what a kernel says of its network.
+/// Tests which destinations can use AF_XDP, with routes and neighbors from a real kernel.
 @RequiresRoot
 final class DestinationsTest {
   @Test
