@@ -112,7 +112,7 @@ public record BackendReport(
   /// Formats the backend in use, followed by each failed attempt and note with its fix.
   public String toText() {
     var text = new StringBuilder(backend.label()).append(" (").append(mode).append(')');
-    device.ifPresent(on -> text.append(" on ").append(on.networkInterface()));
+    device.ifPresent(nic -> text.append(" on ").append(nic.networkInterface()));
     for (Attempt attempt : attempts) {
       if (!attempt.isInUse()) {
         text.append("\n  ")

@@ -16,7 +16,7 @@ import java.nio.ByteBuffer;
 /// @param low bytes 8 to 15 of the address
 /// @param port 0 to 65535
 public record Endpoint(long high, long low, int port) {
-  private static final long MAPPED = 0xffffL << 32;
+  private static final long IPV4_MAPPED_PREFIX = 0xffffL << 32;
 
   public Endpoint {
     if (port < 0 || port > 0xffff) {
@@ -77,7 +77,7 @@ public record Endpoint(long high, long low, int port) {
 
   /// Returns the [#low] half of an IPv4 address that is given in host byte order.
   public static long ipv4Low(int address) {
-    return MAPPED | (address & 0xffffffffL);
+    return IPV4_MAPPED_PREFIX | (address & 0xffffffffL);
   }
 
   /// Returns whether the two halves form an IPv4-mapped address.
@@ -91,7 +91,7 @@ public record Endpoint(long high, long low, int port) {
 
   /// Returns whether the address is 0.0.0.0 or `::`.
   public boolean isAnyLocal() {
-    return high == 0 && (low == 0 || low == MAPPED);
+    return high == 0 && (low == 0 || low == IPV4_MAPPED_PREFIX);
   }
 
   /// Returns whether the address is multicast: 224.0.0.0/4 or ff00::/8.

@@ -61,9 +61,9 @@ public record PortOptions(
     return new PortOptions(bind, receiveBufferBytes, sendBufferBytes, true, reuseAddress, senders);
   }
 
-  public PortOptions withSenders(List<Subnet> only) {
+  public PortOptions withSenders(List<Subnet> allowed) {
     return new PortOptions(
-        bind, receiveBufferBytes, sendBufferBytes, reusePort, reuseAddress, only);
+        bind, receiveBufferBytes, sendBufferBytes, reusePort, reuseAddress, allowed);
   }
 
   /// Returns whether datagrams from this source address are allowed.

@@ -38,13 +38,13 @@ public record Subnet(long high, long low, int bits) {
           "'" + text + "' is not a valid address or network, such as 192.0.2.7 or 10.0.0.0/8", e);
     }
     Endpoint first = Endpoint.of(address, 0);
-    int most = first.isIpv4() ? BITS - MAPPED_BITS : BITS;
-    String length = slash < 0 ? Integer.toString(most) : text.substring(slash + 1);
-    if (!length.matches("\\d{1,3}") || Integer.parseInt(length) > most) {
+    int maxLength = first.isIpv4() ? BITS - MAPPED_BITS : BITS;
+    String length = slash < 0 ? Integer.toString(maxLength) : text.substring(slash + 1);
+    if (!length.matches("\\d{1,3}") || Integer.parseInt(length) > maxLength) {
       throw new IllegalArgumentException(
-          "'" + text + "': the prefix length must be between 0 and " + most);
+          "'" + text + "': the prefix length must be between 0 and " + maxLength);
     }
-    return new Subnet(first.high(), first.low(), Integer.parseInt(length) + BITS - most);
+    return new Subnet(first.high(), first.low(), Integer.parseInt(length) + BITS - maxLength);
   }
 
   /// Returns whether the subnet contains an address that is encoded as in [Endpoint].

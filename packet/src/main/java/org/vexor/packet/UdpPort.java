@@ -18,7 +18,7 @@ import org.vexor.packet.select.Selection;
 public final class UdpPort implements AutoCloseable {
   /// The longest wait, so that the engine's periodic work runs. Datagrams and [#stop] end it
   /// earlier.
-  private static final long SLEEP_NS = 100_000_000;
+  private static final long MAX_WAIT_NS = 100_000_000;
 
   private final PacketEngine engine;
   private final PacketPort port;
@@ -62,7 +62,7 @@ public final class UdpPort implements AutoCloseable {
   /// Receives and sends until [#stop].
   public void run() {
     while (!stopped) {
-      var _ = poll(SLEEP_NS);
+      var _ = poll(MAX_WAIT_NS);
     }
   }
 
@@ -70,12 +70,12 @@ public final class UdpPort implements AutoCloseable {
   ///
   /// @return the number of datagrams received and sent
   public int poll(long timeoutNs) {
-    int moved = engine.doWork();
-    if (moved == 0 && !stopped) {
+    int work = engine.doWork();
+    if (work == 0 && !stopped) {
       engine.await(timeoutNs);
-      moved = engine.doWork();
+      work = engine.doWork();
     }
-    return moved;
+    return work;
   }
 
   /// Makes [#run] return.

@@ -12,7 +12,7 @@ import org.vexor.testkit.net.VirtualHosts;
 /// they sent to.
 public final class EchoLab implements AutoCloseable {
   public static final int PORT = 9004;
-  private static final long PATIENCE_NS = 60_000_000_000L;
+  private static final long TIMEOUT_NS = 60_000_000_000L;
   private static final int BYTES = 200;
 
   private final VirtualHosts hosts;
@@ -21,9 +21,9 @@ public final class EchoLab implements AutoCloseable {
 
   /// @param engineUnderTest called in the left host. The engine and the hosts are closed with the
   ///   lab
-  public EchoLab(VirtualHosts hosts, Supplier<PacketEngine> tried) {
+  public EchoLab(VirtualHosts hosts, Supplier<PacketEngine> engineUnderTest) {
     this.hosts = hosts;
-    near = in(hosts.left(), tried);
+    near = in(hosts.left(), engineUnderTest);
     far = in(hosts.right(), () -> new BatchEngine(EngineOptions.DEFAULT.withFrames(2048, 1024)));
   }
 
@@ -42,7 +42,7 @@ public final class EchoLab implements AutoCloseable {
   /// Opens an echo port.
   ///
   /// @param address such as `0.0.0.0`
-  public PacketPort answer(String address) {
+  public PacketPort openEcho(String address) {
     return open(
         address,
         (port, datagram) -> {
@@ -66,13 +66,13 @@ public final class EchoLab implements AutoCloseable {
   /// Opens a port on the right host that is connected to `server`.
   ///
   /// @param from an address of the right host, or the wildcard
-  public PacketPort client(String from, String asked) {
+  public PacketPort client(String from, String server) {
     Endpoint bind = at(from).withPort(0);
     return in(
         hosts.right(),
         () -> {
           PacketPort port = far.open(PortOptions.bind(bind), (_, _) -> {});
-          if (!port.connect(at(asked))) {
+          if (!port.connect(at(server))) {
             throw new AssertionError("not connected");
           }
           return port;
@@ -80,32 +80,32 @@ public final class EchoLab implements AutoCloseable {
   }
 
   /// Sends requests until one is answered, so that links are up and neighbors are resolved.
-  public void settle(String asked) {
-    PacketPort client = client("0.0.0.0", asked);
+  public void warmUp(String server) {
+    PacketPort client = client("0.0.0.0", server);
     long before = client.counters().received();
     long[] sentNs = {0};
     drive(
         () -> {
           if (System.nanoTime() - sentNs[0] > 100_000_000) {
             sentNs[0] = System.nanoTime();
-            send(client, asked);
+            send(client, server);
           }
           return client.counters().received() > before;
         },
-        "a first answer of " + asked);
+        "a first answer of " + server);
   }
 
   /// Sends `count` requests and waits for as many replies.
-  public void ask(PacketPort client, String asked, int count) {
+  public void roundTrip(PacketPort client, String server, int count) {
     long goal = client.counters().received() + count;
     for (int i = 0; i < count; i++) {
-      send(client, asked);
+      send(client, server);
     }
-    drive(() -> client.counters().received() >= goal, "%d answers of %s".formatted(count, asked));
+    drive(() -> client.counters().received() >= goal, "%d answers of %s".formatted(count, server));
   }
 
-  public static void send(PacketPort client, String asked) {
-    if (!client.send(MemorySegment.ofArray(new byte[BYTES]), 0, BYTES, at(asked))) {
+  public static void send(PacketPort client, String server) {
+    if (!client.send(MemorySegment.ofArray(new byte[BYTES]), 0, BYTES, at(server))) {
       throw new AssertionError("no room for a question");
     }
   }
@@ -123,7 +123,7 @@ public final class EchoLab implements AutoCloseable {
       if (near.doWork() + far.doWork() == 0) {
         Thread.onSpinWait();
       }
-      if (System.nanoTime() - start > PATIENCE_NS) {
+      if (System.nanoTime() - start > TIMEOUT_NS) {
         throw new AssertionError(
             "waited in vain: %s; %s; received %d, drops %s; at the other end %d, %s"
                 .formatted(

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 final class EndpointTest {
   @Test
-  void readsBothFamilies() {
+  void parsesBothFamilies() {
     assertEquals("127.0.0.1:9004", Endpoint.parse("127.0.0.1:9004").toString());
     assertEquals(Endpoint.loopback(9004), Endpoint.parse("127.0.0.1:9004"));
     assertFalse(Endpoint.parse("[::1]:8001").isIpv4());
@@ -24,7 +24,7 @@ final class EndpointTest {
   }
 
   @Test
-  void refusesWhatIsNoAddressAndPort() {
+  void rejectsMalformedText() {
     for (String text :
         new String[] {"", ":", "1.2.3.4", "1.2.3.4:", "1.2.3.4:65536", "1.2.3.4:-1", "1.2.3.4:x"}) {
       assertThrows(IllegalArgumentException.class, () -> Endpoint.parse(text), text);
@@ -32,7 +32,7 @@ final class EndpointTest {
   }
 
   @Property(tries = 200)
-  void printedFormReadsBack(
+  void toStringRoundTrips(
       @ForAll long high, @ForAll long low, @ForAll @IntRange(min = 0, max = 65535) int port) {
     var v6 = new Endpoint(high, low, port);
     assertEquals(v6, Endpoint.parse(v6.toString()));
@@ -42,7 +42,7 @@ final class EndpointTest {
   }
 
   @FuzzTest
-  void anyTextIsReadOrRefused(byte[] data) {
+  void anyTextRoundTripsOrIsRejected(byte[] data) {
     String text = "[" + new String(data, StandardCharsets.ISO_8859_1).replace("]", "") + "]:1";
     if (!text.contains(":")) {
       return;

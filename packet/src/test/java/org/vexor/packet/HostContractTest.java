@@ -51,38 +51,38 @@ final class HostContractTest {
 
     /// Returns a burst size that the receive buffer is certain to hold. The JDK's buffer is capped
     /// by `net.core.rmem_max`; the other backends override that.
-    int unread() {
+    int safeBurst() {
       return this == CHANNEL ? 50 : BURST;
     }
   }
 
-  private static VirtualHosts hosts(VirtualHosts.Options cable) {
-    return VirtualHosts.create("packet-host", cable);
+  private static VirtualHosts hosts(VirtualHosts.Options link) {
+    return VirtualHosts.create("packet-host", link);
   }
 
   @ParameterizedTest
   @EnumSource
-  void anAnswerLeavesFromTheAddressThatWasAsked(Engine engine) {
+  void repliesFromRequestDestinationAddress(Engine engine) {
     VirtualHosts hosts = hosts(VirtualHosts.Options.standard());
     hosts.left().ip("addr", "add", "10.77.0.11/24", "dev", "v0");
     hosts.left().ip("addr", "add", "10.99.0.1/32", "dev", "lo");
     hosts.right().ip("route", "add", "10.99.0.1", "via", "10.77.0.1");
     hosts.left().ip("-6", "addr", "add", "fd77::11/64", "dev", "v0", "nodad");
     try (var lab = new EchoLab(hosts, engine::open)) {
-      PacketPort ipv4 = lab.answer("0.0.0.0");
-      for (String asked : new String[] {"10.77.0.1", "10.77.0.11", "10.99.0.1"}) {
-        lab.ask(lab.client("0.0.0.0", asked), asked, 20);
+      PacketPort ipv4 = lab.openEcho("0.0.0.0");
+      for (String server : new String[] {"10.77.0.1", "10.77.0.11", "10.99.0.1"}) {
+        lab.roundTrip(lab.client("0.0.0.0", server), server, 20);
       }
       assertEquals(60, ipv4.counters().received());
       // An address that is added while the port is open. The first replies may still use another
       // source.
       hosts.left().ip("addr", "add", "10.77.0.12/24", "dev", "v0");
-      lab.settle("10.77.0.12");
-      lab.ask(lab.client("0.0.0.0", "10.77.0.12"), "10.77.0.12", 20);
+      lab.warmUp("10.77.0.12");
+      lab.roundTrip(lab.client("0.0.0.0", "10.77.0.12"), "10.77.0.12", 20);
       ipv4.close();
-      PacketPort ipv6 = lab.answer("::");
-      for (String asked : new String[] {"fd77::1", "fd77::11"}) {
-        lab.ask(lab.client("::", asked), asked, 20);
+      PacketPort ipv6 = lab.openEcho("::");
+      for (String server : new String[] {"fd77::1", "fd77::11"}) {
+        lab.roundTrip(lab.client("::", server), server, 20);
       }
       assertEquals(40, ipv6.counters().received());
     }
@@ -102,7 +102,7 @@ final class HostContractTest {
     "CHANNEL, 1",
     "CHANNEL, 64"
   })
-  void aBurstOfOnePeerIsKeptWhateverTheNumberOfQueues(Engine engine, int queues) {
+  void absorbsSinglePeerBurstWithAnyQueueCount(Engine engine, int queues) {
     try (var lab =
         new EchoLab(hosts(VirtualHosts.Options.standard().withQueues(queues)), engine::open)) {
       PacketPort receiver = lab.open("10.77.0.1", (_, _) -> {});
@@ -112,7 +112,7 @@ final class HostContractTest {
       EchoLab.send(sender, "10.77.0.1");
       lab.drive(() -> receiver.counters().received() == 1, "a first one");
       for (int sent = 0; sent < BURST; ) {
-        for (int i = 0; i < engine.unread(); i++, sent++) {
+        for (int i = 0; i < engine.safeBurst(); i++, sent++) {
           EchoLab.send(sender, "10.77.0.1");
         }
         // Send the whole burst without polling the receiver.
@@ -128,7 +128,7 @@ final class HostContractTest {
 
   @ParameterizedTest
   @EnumSource
-  void whatANeighbourJoinedArrivesApart(Engine engine) {
+  void gsoPacketsFromLocalSenderAreSegmented(Engine engine) {
     // With offloads on, a local sender passes GSO packets with incomplete checksums.
     try (var lab =
         new EchoLab(hosts(new VirtualHosts.Options(1, 1500, true, true)), engine::open)) {
@@ -148,20 +148,20 @@ final class HostContractTest {
 
   @ParameterizedTest
   @EnumSource
-  void aProgramMayComeAndGo(Engine engine) {
+  void keepsWorkingWhileForeignXdpProgramIsAttached(Engine engine) {
     VirtualHosts hosts = hosts(VirtualHosts.Options.standard());
     try (var lab = new EchoLab(hosts, engine::open)) {
-      PacketPort port = lab.answer("0.0.0.0");
+      PacketPort port = lab.openEcho("0.0.0.0");
       PacketPort client = lab.client("0.0.0.0", "10.77.0.1");
-      lab.ask(client, "10.77.0.1", 20);
+      lab.roundTrip(client, "10.77.0.1", 20);
       if (engine.wanted == Wanted.AF_XDP) {
         // An interface has only one XDP program, so detach ours first.
         ForeignProgram.detachAny(hosts.left());
       }
       try (var _ = ForeignProgram.attach(hosts.left(), XdpMode.GENERIC)) {
-        lab.ask(client, "10.77.0.1", 20);
+        lab.roundTrip(client, "10.77.0.1", 20);
       }
-      lab.ask(client, "10.77.0.1", 20);
+      lab.roundTrip(client, "10.77.0.1", 20);
       assertEquals(60, port.counters().received());
     }
   }

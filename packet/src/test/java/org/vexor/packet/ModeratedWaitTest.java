@@ -33,7 +33,7 @@ final class ModeratedWaitTest {
   }
 
   @Test
-  void blocksWhenAPauseBringsNothingAndStopsPausingWhenTheRateFalls() {
+  void blocksAfterAnEmptyPauseAndStopsPausingWhenTheRateFalls() {
     receive(5_000, 10_000);
     awaits = 0;
     pauses = 0;

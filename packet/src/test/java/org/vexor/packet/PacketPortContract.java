@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /// The contract of every [PacketEngine]. A subclass supplies two engines that can reach each other.
 public abstract class PacketPortContract {
   private static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(64, 32);
-  private static final long PATIENCE_NS = 10_000_000_000L;
+  private static final long TIMEOUT_NS = 10_000_000_000L;
 
   private PacketEngine near;
   private PacketEngine far;
@@ -48,7 +48,7 @@ public abstract class PacketPortContract {
   }
 
   /// Returns whether a wildcard port learns the destination address of each datagram.
-  protected boolean answersForAllAddresses() {
+  protected boolean supportsWildcardBind() {
     return true;
   }
 
@@ -79,7 +79,7 @@ public abstract class PacketPortContract {
   }
 
   @Test
-  void keepsBoundariesFromEmptyToTheLargestPayload() {
+  void preservesBoundariesFromEmptyToMaxPayload() {
     PacketPort receiver = collecting();
     PacketPort sender = sender();
     int[] lengths = {0, 1, 2, 63, 64, 1203, 1228, 1232, sender.maxPayloadBytes()};
@@ -93,7 +93,7 @@ public abstract class PacketPortContract {
   }
 
   @Test
-  void refusesAndCountsWhatIsTooLarge() {
+  void rejectsAndCountsOversizedPayload() {
     PacketPort sender = sender();
     assertEquals(PacketPort.TOO_LARGE, sender.reserve(sender.maxPayloadBytes() + 1));
     assertEquals(1, sender.counters().dropped(DropReason.SEND_TOO_LARGE));
@@ -101,7 +101,7 @@ public abstract class PacketPortContract {
   }
 
   @Test
-  void saysFullAndLosesNothingThen() {
+  void reportsFullQueueWithoutLosingDatagrams() {
     PacketPort receiver = collecting();
     PacketPort sender = sender();
     int committed = 0;
@@ -121,7 +121,7 @@ public abstract class PacketPortContract {
   }
 
   @Test
-  void aCancelledReservationIsAsIfNeverMade() {
+  void cancelledReservationSendsNothing() {
     PacketPort receiver = collecting();
     PacketPort sender = sender();
     assertTrue(sender.reserve(10) >= 0);
@@ -133,7 +133,7 @@ public abstract class PacketPortContract {
   }
 
   @Test
-  void aSecondReservationBeforeCommitIsAMistakeThatIsTold() {
+  void unbalancedReserveAndCommitThrow() {
     PacketPort sender = sender();
     assertTrue(sender.reserve(10) >= 0);
     assertThrows(IllegalStateException.class, () -> sender.reserve(10));
@@ -155,7 +155,7 @@ public abstract class PacketPortContract {
   }
 
   @Test
-  void countsWhatItMovedOnBothSides() {
+  void countsSentAndReceivedTraffic() {
     PacketPort receiver = collecting();
     PacketPort sender = sender();
     for (int i = 0; i < 20; i++) {
@@ -171,7 +171,7 @@ public abstract class PacketPortContract {
   }
 
   @Test
-  void answersFromWithinTheHandler() {
+  void repliesFromWithinHandler() {
     PacketPort echo =
         far.open(
             PortOptions.bind(farAddress()),
@@ -194,12 +194,12 @@ public abstract class PacketPortContract {
   }
 
   @Test
-  void anAnswerLeavesFromTheAddressThatWasAsked() {
+  void repliesFromRequestDestinationAddress() {
     var targets = new ArrayList<Endpoint>();
-    Endpoint all = answersForAllAddresses() ? farAddress().anyLocal() : farAddress();
+    Endpoint bindAddress = supportsWildcardBind() ? farAddress().anyLocal() : farAddress();
     PacketPort echo =
         far.open(
-            PortOptions.bind(all),
+            PortOptions.bind(bindAddress),
             (port, datagram) -> {
               targets.add(new Endpoint(datagram.targetHigh(), datagram.targetLow(), 0));
               assertTrue(
@@ -221,10 +221,10 @@ public abstract class PacketPortContract {
   }
 
   @Test
-  void aDatagramLeavesFromTheAddressThatItsSenderChose() {
-    Endpoint all = answersForAllAddresses() ? farAddress().anyLocal() : farAddress();
+  void sendsFromExplicitSourceAddress() {
+    Endpoint bindAddress = supportsWildcardBind() ? farAddress().anyLocal() : farAddress();
     PacketPort receiver = near.open(PortOptions.bind(nearAddress()), this::collect);
-    PacketPort sender = far.open(PortOptions.bind(all), (_, _) -> {});
+    PacketPort sender = far.open(PortOptions.bind(bindAddress), (_, _) -> {});
     Endpoint to = receiver.localEndpoint();
     for (Endpoint from : farAddresses()) {
       int expected = received.size() + 1;
@@ -235,20 +235,20 @@ public abstract class PacketPortContract {
     }
     // A non-local source address falls back to the default.
     int expected = received.size() + 1;
-    Endpoint nobody = Endpoint.parse(to.isIpv4() ? "192.0.2.7:0" : "[2001:db8::7]:0");
+    Endpoint nonLocal = Endpoint.parse(to.isIpv4() ? "192.0.2.7:0" : "[2001:db8::7]:0");
     assertTrue(sender.reserve(5) >= 0);
-    sender.commit(5, to.high(), to.low(), to.port(), nobody.high(), nobody.low());
+    sender.commit(5, to.high(), to.low(), to.port(), nonLocal.high(), nonLocal.low());
     drive(() -> received.size() == expected);
   }
 
   @Test
-  void takesOnlyWhatItsSendersAreAllowedToSend() {
+  void dropsDatagramsFromDisallowedSenders() {
     Endpoint client = nearAddress();
-    Subnet near1 = new Subnet(client.high(), client.low(), 128);
+    Subnet clientOnly = new Subnet(client.high(), client.low(), 128);
     Subnet others = Subnet.parse(client.isIpv4() ? "198.51.100.0/24" : "2001:db8::/32");
     PortOptions options = PortOptions.bind(farAddress());
     PacketPort closed = far.open(options.withSenders(List.of(others)), this::collect);
-    PacketPort open = far.open(options.withSenders(List.of(others, near1)), this::collect);
+    PacketPort open = far.open(options.withSenders(List.of(others, clientOnly)), this::collect);
     PacketPort sender = sender();
     assertTrue(send(sender, bytes(7, 1), closed.localEndpoint()));
     assertTrue(send(sender, bytes(8, 2), open.localEndpoint()));
@@ -259,7 +259,7 @@ public abstract class PacketPortContract {
   }
 
   @Test
-  void keepsManyPortsOfOneEngineApart() {
+  void dispatchesToTheRightPort() {
     var counts = new int[8];
     var ports = new ArrayList<PacketPort>();
     for (int i = 0; i < counts.length; i++) {
@@ -318,7 +318,7 @@ public abstract class PacketPortContract {
   }
 
   @Test
-  void receptionGoesOnWhenUsersKeepEverythingTheyCan() {
+  void keepsReceivingWhenAllRetainableFramesAreRetained() {
     var frames = new ArrayList<Long>();
     var refused = new int[1];
     PacketPort receiver =
@@ -350,7 +350,7 @@ public abstract class PacketPortContract {
   }
 
   @Test
-  void aFrameReleasedTwiceIsAMistakeThatIsTold() {
+  void doubleReleaseThrows() {
     var frame = new long[1];
     PacketPort receiver =
         far.open(
@@ -366,7 +366,7 @@ public abstract class PacketPortContract {
   }
 
   @Test
-  void anExceptionOfAHandlerLeavesTheEngineUsable() {
+  void handlerExceptionLeavesEngineUsable() {
     var fail = new boolean[] {true};
     PacketPort receiver =
         far.open(
@@ -389,7 +389,7 @@ public abstract class PacketPortContract {
   }
 
   @Test
-  void aClosedPortRefusesAndItsNumberCanBeBoundAgain() {
+  void closedPortRejectsSendsAndCanBeRebound() {
     PacketPort receiver = collecting();
     Endpoint endpoint = receiver.localEndpoint();
     receiver.close();
@@ -431,7 +431,7 @@ public abstract class PacketPortContract {
   }
 
   @Test
-  void closingAnEngineClosesItsPortsTwiceIfAsked() {
+  void closingEngineClosesPortsAndIsIdempotent() {
     PacketPort receiver = collecting();
     far.close();
     far.close();
@@ -441,25 +441,25 @@ public abstract class PacketPortContract {
   }
 
   @Test
-  void aNumberInUseIsRefusedWithWhatToDo() {
+  void bindConflictNamesTheAddress() {
     PacketPort receiver = collecting();
-    var refusal =
+    var error =
         assertThrows(
             PortException.class,
             () -> far.open(PortOptions.bind(receiver.localEndpoint()), this::collect));
-    String message = String.valueOf(refusal.getMessage());
+    String message = String.valueOf(error.getMessage());
     assertTrue(message.contains(receiver.localEndpoint().toString()), message);
   }
 
   @Test
   void wakeupFromAnotherThreadEndsAwait() throws InterruptedException {
     collecting();
-    Thread waiting = new Thread(() -> far.await(PATIENCE_NS));
+    Thread waiting = new Thread(() -> far.await(TIMEOUT_NS));
     long start = System.nanoTime();
     waiting.start();
     far.wakeup();
     waiting.join();
-    assertTrue(System.nanoTime() - start < PATIENCE_NS / 2, "await did not end by wakeup");
+    assertTrue(System.nanoTime() - start < TIMEOUT_NS / 2, "await did not end by wakeup");
   }
 
   @Test
@@ -468,16 +468,16 @@ public abstract class PacketPortContract {
     assertTrue(send(sender(), bytes(3, 3), receiver.localEndpoint()));
     near.doWork();
     long start = System.nanoTime();
-    while (received.isEmpty() && System.nanoTime() - start < PATIENCE_NS) {
-      far.await(PATIENCE_NS);
+    while (received.isEmpty() && System.nanoTime() - start < TIMEOUT_NS) {
+      far.await(TIMEOUT_NS);
       far.doWork();
     }
-    assertTrue(System.nanoTime() - start < PATIENCE_NS / 2, "await did not end by arrival");
+    assertTrue(System.nanoTime() - start < TIMEOUT_NS / 2, "await did not end by arrival");
     assertEquals(1, received.size());
   }
 
   @Test
-  void survivesArbitraryTrafficBothWaysWithAccountsClosed() {
+  void countersReconcileAfterRandomTraffic() {
     var random = new SplittableRandom(7);
     PacketPort a = near.open(PortOptions.bind(nearAddress()), this::collect);
     PacketPort b = far.open(PortOptions.bind(farAddress()), this::collect);
@@ -501,7 +501,7 @@ public abstract class PacketPortContract {
   }
 
   @Test
-  void reportsWhatIsInUse() {
+  void reportsBackendInUse() {
     collecting();
     BackendReport report = far.report();
     assertEquals(backend(), report.backend());
@@ -511,14 +511,14 @@ public abstract class PacketPortContract {
   }
 
   @Test
-  void choosesANumberWhenAskedForZero() {
+  void bindsEphemeralPortForZero() {
     assertNotEquals(0, collecting().localEndpoint().port());
     assertNotEquals(
         collecting().localEndpoint(), collecting().localEndpoint(), "two ports, two numbers");
   }
 
   @Test
-  void tellsWhenTheHostOfTheConnectedPeerRefuses() {
+  void reportsPortUnreachableOnConnectedPort() {
     var refusals = new int[1];
     PacketPort sender =
         near.open(
@@ -559,7 +559,7 @@ public abstract class PacketPortContract {
       if (near.doWork() + far.doWork() == 0) {
         Thread.onSpinWait();
       }
-      if (System.nanoTime() - start > PATIENCE_NS) {
+      if (System.nanoTime() - start > TIMEOUT_NS) {
         throw new AssertionError(
             "waited in vain; received "
                 + received.size()

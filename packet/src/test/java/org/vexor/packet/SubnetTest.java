@@ -11,25 +11,26 @@ import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
 final class SubnetTest {
-  private static boolean holds(String subnet, String address) {
-    Endpoint one = Endpoint.parse((address.contains(":") ? "[" + address + "]" : address) + ":0");
-    return Subnet.parse(subnet).holds(one.high(), one.low());
+  private static boolean contains(String subnet, String address) {
+    Endpoint endpoint =
+        Endpoint.parse((address.contains(":") ? "[" + address + "]" : address) + ":0");
+    return Subnet.parse(subnet).holds(endpoint.high(), endpoint.low());
   }
 
   @Test
-  void holdsWhatBeginsAlike() {
-    assertTrue(holds("10.0.0.0/8", "10.200.3.4"));
-    assertFalse(holds("10.0.0.0/8", "11.0.0.1"));
-    assertTrue(holds("192.0.2.7", "192.0.2.7"));
-    assertFalse(holds("192.0.2.7", "192.0.2.6"));
-    assertTrue(holds("0.0.0.0/0", "203.0.113.9"));
-    assertFalse(holds("0.0.0.0/0", "2001:db8::1"));
-    assertTrue(holds("2001:db8::/32", "2001:db8:7::1"));
-    assertFalse(holds("2001:db8::/32", "2001:db9::1"));
+  void containsAddressesWithSamePrefix() {
+    assertTrue(contains("10.0.0.0/8", "10.200.3.4"));
+    assertFalse(contains("10.0.0.0/8", "11.0.0.1"));
+    assertTrue(contains("192.0.2.7", "192.0.2.7"));
+    assertFalse(contains("192.0.2.7", "192.0.2.6"));
+    assertTrue(contains("0.0.0.0/0", "203.0.113.9"));
+    assertFalse(contains("0.0.0.0/0", "2001:db8::1"));
+    assertTrue(contains("2001:db8::/32", "2001:db8:7::1"));
+    assertFalse(contains("2001:db8::/32", "2001:db9::1"));
   }
 
   @Test
-  void refusesWhatIsNone() {
+  void rejectsMalformedText() {
     for (String wrong :
         new String[] {"", "localhost", "10.0.0.0/33", "10.0.0.0/", "::/129", "/8"}) {
       assertThrows(IllegalArgumentException.class, () -> Subnet.parse(wrong), wrong);
@@ -37,7 +38,7 @@ final class SubnetTest {
   }
 
   @Property
-  void isReadAsItIsWritten(@ForAll int address, @ForAll @IntRange(max = 32) int bits) {
+  void toStringRoundTrips(@ForAll int address, @ForAll @IntRange(max = 32) int bits) {
     var subnet = new Subnet(0, Endpoint.ipv4Low(address), 96 + bits);
     assertEquals(subnet, Subnet.parse(subnet.toString()));
     assertTrue(subnet.holds(0, Endpoint.ipv4Low(address)));

@@ -88,7 +88,7 @@ public final class BatchEngine implements SocketEngine {
 
   @Override
   public void await(long timeoutNs) {
-    if (!ports.isClosed() && !receiver.interrupted()) {
+    if (!ports.isClosed() && !receiver.hasUndelivered()) {
       ports.await(timeoutNs);
     }
   }

@@ -19,12 +19,12 @@ import org.vexor.packet.socket.SocketPort;
 final class Receiver {
   /// Messages per recvmmsg. At this size, the system call overhead is small next to the UDP
   /// stack's.
-  private static final int BATCH = 64;
+  private static final int BATCH_SIZE = 64;
 
   /// The maximum number of datagrams from one port per duty cycle, for fairness.
-  private static final int TURN = 256;
+  private static final int MAX_PER_CYCLE = 256;
 
-  private static final int LINE_BYTES = 64;
+  private static final int CACHE_LINE_BYTES = 64;
 
   private final FrameLedger ledger;
   private final MemorySegment frames;
@@ -47,11 +47,11 @@ final class Receiver {
   Receiver(EngineOptions options) {
     int total = options.receiveFrames();
     ledger = new FrameLedger(total, Math.max(1, total / 8));
-    frameBytes = (options.maxPayloadBytes() + LINE_BYTES - 1) & -LINE_BYTES;
+    frameBytes = (options.maxPayloadBytes() + CACHE_LINE_BYTES - 1) & -CACHE_LINE_BYTES;
     // An automatic arena lets retained frames outlive the engine. Frames are reused in LIFO order,
     // so most never become resident.
     frames = MappedMemory.mapOnDemand(Arena.ofAuto(), (long) total * frameBytes);
-    slots = new int[Math.min(BATCH, total)];
+    slots = new int[Math.min(BATCH_SIZE, total)];
     Arrays.fill(slots, FrameLedger.NONE);
     batch = new ReceiveBatch(Arena.ofAuto(), slots.length, frames, options.maxPayloadBytes());
     datagram = new FrameDatagram(frames, ledger);
@@ -62,7 +62,7 @@ final class Receiver {
   }
 
   /// Returns whether a handler's exception left datagrams undelivered.
-  boolean interrupted() {
+  boolean hasUndelivered() {
     return next < count;
   }
 
@@ -74,23 +74,23 @@ final class Receiver {
   /// Receives until the socket is drained or [#MAX_PER_CYCLE] is reached.
   int receive(SocketPort from) {
     int work = 0;
-    while (from.isOpen() && work < TURN) {
-      int places = fill();
-      int got = places == 0 ? -Errno.EAGAIN : batch.receive(from.number(), places);
-      if (got <= 0) {
-        check(-got, from);
+    while (from.isOpen() && work < MAX_PER_CYCLE) {
+      int capacity = fill();
+      int received = capacity == 0 ? -Errno.EAGAIN : batch.receive(from.number(), capacity);
+      if (received <= 0) {
+        handleError(-received, from);
         return work;
       }
       if (port.isEmpty() || port.get() != from) {
         port = Optional.of(from);
       }
       next = 0;
-      count = got;
+      count = received;
       receivedNs = System.nanoTime();
       // The drop counter is cumulative, so the last message covers the batch.
-      from.countLost(batch.dropped(got - 1));
+      from.countLost(batch.dropped(received - 1));
       work += deliver();
-      if (got < places) {
+      if (received < capacity) {
         return work;
       }
     }
@@ -131,8 +131,8 @@ final class Receiver {
         datagram.payload(frame, batch.offset(message), length, receivedNs);
         datagram.source(
             batch.sourceHigh(message), batch.sourceLow(message), batch.sourcePort(message));
-        boolean told = to.asksForTarget() && batch.readTarget(message, info);
-        to.tellTarget(datagram, info, told);
+        boolean hasTarget = to.asksForTarget() && batch.readTarget(message, info);
+        to.tellTarget(datagram, info, hasTarget);
         to.handler().onDatagram(to, datagram);
       } finally {
         ledger.give(frame);
@@ -172,13 +172,13 @@ final class Receiver {
 
   /// Throws for errors that indicate a bug. Others are pending socket errors from earlier sends,
   /// which this call has cleared without losing a datagram.
-  private static void check(int errno, SocketPort from) {
-    boolean mistake =
+  private static void handleError(int errno, SocketPort from) {
+    boolean isBug =
         switch (errno) {
           case Errno.EBADF, Errno.EFAULT, Errno.EINVAL, Errno.ENOTSOCK -> true;
           default -> false;
         };
-    if (mistake) {
+    if (isBug) {
       throw new KernelException("recvmmsg", errno, "receiving on " + from.localEndpoint(), "");
     }
     from.socketError(errno);

@@ -29,7 +29,7 @@ public final class ChannelEngine implements PacketEngine {
   public static final String MODE = "DatagramChannel";
 
   private final EngineOptions options;
-  private final List<BackendReport.Attempt> before;
+  private final List<BackendReport.Attempt> failedAttempts;
   private final Selector selector;
   private final Instant since;
   private final FrameLedger ledger;
@@ -41,9 +41,10 @@ public final class ChannelEngine implements PacketEngine {
 
   /// @param failedAttempts earlier attempts to open preferred backends, for the report
   /// @throws PortException if a selector cannot be opened (too many open files)
-  public ChannelEngine(EngineOptions options, Clock clock, List<BackendReport.Attempt> before) {
+  public ChannelEngine(
+      EngineOptions options, Clock clock, List<BackendReport.Attempt> failedAttempts) {
     this.options = options;
-    this.before = List.copyOf(before);
+    this.failedAttempts = List.copyOf(failedAttempts);
     this.since = clock.instant();
     this.ledger =
         new FrameLedger(options.receiveFrames(), Math.max(1, options.receiveFrames() / 8));
@@ -132,7 +133,7 @@ public final class ChannelEngine implements PacketEngine {
 
   @Override
   public BackendReport report() {
-    var attempts = new ArrayList<>(before);
+    var attempts = new ArrayList<>(failedAttempts);
     attempts.add(BackendReport.Attempt.inUse(Backend.UDP));
     return new BackendReport(Backend.UDP, MODE, since, attempts);
   }

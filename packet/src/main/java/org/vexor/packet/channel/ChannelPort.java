@@ -31,7 +31,7 @@ final class ChannelPort extends RingPort {
   private final ChannelEngine engine;
   private final PortChannels channels;
   private final Endpoint local;
-  private final AskedAddresses asked;
+  private final AskedAddresses replyAddresses;
   private final PortOptions portOptions;
   private final DatagramHandler handler;
   private final ByteBuffer sendBuffer;
@@ -44,7 +44,7 @@ final class ChannelPort extends RingPort {
       EngineOptions options,
       DatagramHandler handler,
       TrafficCounters counters) {
-    this(engine, channels, portOptions, options, handler, counters, asked(channels));
+    this(engine, channels, portOptions, options, handler, counters, replyAddresses(channels));
   }
 
   private ChannelPort(
@@ -54,9 +54,9 @@ final class ChannelPort extends RingPort {
       EngineOptions options,
       DatagramHandler handler,
       TrafficCounters counters,
-      AskedAddresses asked) {
-    super(ring(options, counters), counters, options.maxPayloadBytes(), asked);
-    this.asked = asked;
+      AskedAddresses replyAddresses) {
+    super(ring(options, counters), counters, options.maxPayloadBytes(), replyAddresses);
+    this.replyAddresses = replyAddresses;
     this.engine = engine;
     this.portOptions = portOptions;
     this.channels = channels;
@@ -66,7 +66,7 @@ final class ChannelPort extends RingPort {
     this.datagram = new FrameDatagram(engine.frames(), engine.ledger());
   }
 
-  private static AskedAddresses asked(PortChannels channels) {
+  private static AskedAddresses replyAddresses(PortChannels channels) {
     return channels.local().isAnyLocal() ? AskedAddresses.create() : AskedAddresses.NONE;
   }
 
@@ -86,8 +86,8 @@ final class ChannelPort extends RingPort {
   /// Receives until each channel is drained or has reached [#RECEIVE_LIMIT].
   int receive() {
     int sum = 0;
-    boolean byFirst = false;
-    boolean emptied = true;
+    boolean receivedOnPrimary = false;
+    boolean drained = true;
     for (int i = 0; i < channels.count(); i++) {
       PortChannels.Bound from = channels.get(i);
       int received = 0;
@@ -95,11 +95,11 @@ final class ChannelPort extends RingPort {
         received++;
       }
       sum += received;
-      byFirst |= i == 0 && received > 0;
-      emptied &= received < RECEIVE_LIMIT;
+      receivedOnPrimary |= i == 0 && received > 0;
+      drained &= received < RECEIVE_LIMIT;
     }
-    if (byFirst && emptied && isOpen()) {
-      channels.look();
+    if (receivedOnPrimary && drained && isOpen()) {
+      channels.rescanIfDue();
     }
     return sum;
   }
@@ -139,7 +139,7 @@ final class ChannelPort extends RingPort {
       counters().received(length);
       datagram.payload(frame, (long) frame * buffer.capacity(), length, System.nanoTime());
       datagram.source(sender.high(), sender.low(), sender.port());
-      tellTarget(from.local(), sender);
+      setTarget(from.local(), sender);
       handler.onDatagram(this, datagram);
       return true;
     } finally {
@@ -147,12 +147,12 @@ final class ChannelPort extends RingPort {
     }
   }
 
-  private void tellTarget(Endpoint target, Endpoint sender) {
+  private void setTarget(Endpoint target, Endpoint sender) {
     if (target.isAnyLocal()) {
       datagram.target(0, 0, 0);
     } else {
       datagram.target(target.high(), target.low(), 0);
-      asked.note(sender.high(), sender.low(), sender.port(), target.high(), target.low());
+      replyAddresses.note(sender.high(), sender.low(), sender.port(), target.high(), target.low());
     }
   }
 
@@ -177,7 +177,7 @@ final class ChannelPort extends RingPort {
     while (ring.size() > 0) {
       int slot = ring.slot(0);
       Outcome outcome = sendOne(slot);
-      if (outcome == Outcome.LATER) {
+      if (outcome == Outcome.WOULD_BLOCK) {
         return sent;
       }
       if (outcome == Outcome.SENT) {
@@ -191,7 +191,7 @@ final class ChannelPort extends RingPort {
 
   private enum Outcome {
     SENT,
-    LATER,
+    WOULD_BLOCK,
     DROPPED
   }
 
@@ -208,8 +208,8 @@ final class ChannelPort extends RingPort {
     var to =
         new InetSocketAddress(Endpoint.address(ring.high(slot), ring.low(slot)), ring.port(slot));
     try {
-      int taken = channels.from(ring.fromHigh(slot), ring.fromLow(slot)).send(sendBuffer, to);
-      return taken == 0 && length > 0 ? Outcome.LATER : Outcome.SENT;
+      int written = channels.from(ring.fromHigh(slot), ring.fromLow(slot)).send(sendBuffer, to);
+      return written == 0 && length > 0 ? Outcome.WOULD_BLOCK : Outcome.SENT;
     } catch (IOException e) {
       counters().dropped(reason(e), 1);
       return Outcome.DROPPED;

@@ -15,7 +15,7 @@ import org.vexor.packet.Endpoint;
 final class HostAddresses {
   /// The JDK reads `/proc/net`, which belongs to the main thread. That lists the wrong IPv6
   /// addresses if only the calling thread has entered a namespace.
-  private static final Path OWN_IPV6 = Path.of("/proc/thread-self/net/if_inet6");
+  private static final Path THREAD_IF_INET6 = Path.of("/proc/thread-self/net/if_inet6");
 
   private static final int HEX_DIGITS = 32;
 
@@ -25,8 +25,8 @@ final class HostAddresses {
   static Set<Endpoint> of(Endpoint bind) {
     Set<Endpoint> found = new HashSet<>();
     try (Stream<InetAddress> all =
-        !bind.isIpv4() && Files.isReadable(OWN_IPV6)
-            ? Files.readAllLines(OWN_IPV6).stream().map(HostAddresses::parse)
+        !bind.isIpv4() && Files.isReadable(THREAD_IF_INET6)
+            ? Files.readAllLines(THREAD_IF_INET6).stream().map(HostAddresses::parse)
             : NetworkInterface.networkInterfaces().flatMap(NetworkInterface::inetAddresses)) {
       all.filter(address -> !address.isLinkLocalAddress())
           .map(address -> Endpoint.of(address, bind.port()))

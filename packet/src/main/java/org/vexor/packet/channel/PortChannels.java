@@ -34,30 +34,30 @@ final class PortChannels {
 
   /// Limits the cost of polling every channel in each duty cycle. Further addresses are served by
   /// the primary channel.
-  private static final int MOST = 64;
+  private static final int MAX_CHANNELS = 64;
 
   /// The minimum interval between scans of the local addresses.
-  private static final long LOOK_NS = 1_000_000_000L;
+  private static final long RESCAN_INTERVAL_NS = 1_000_000_000L;
 
   private final PortOptions options;
   private final Selector selector;
-  private final Bound first;
+  private final Bound primary;
   private final List<Bound> all = new ArrayList<>();
   private boolean unfragmented;
-  private long lookedNs;
+  private long lastScanNs;
 
   private PortChannels(PortOptions options, Selector selector) throws IOException {
     this.options = options;
     this.selector = selector;
-    first = open(options.bind(), options.reuseAddress());
-    all.add(first);
+    primary = open(options.bind(), options.reuseAddress());
+    all.add(primary);
   }
 
   /// @throws PortException if the port cannot be bound
   static PortChannels open(PortOptions options, Selector selector) {
     try {
       var channels = new PortChannels(options, selector);
-      channels.follow();
+      channels.syncWithLocalAddresses();
       return channels;
     } catch (IOException | UnsupportedOperationException e) {
       throw new PortException(
@@ -103,9 +103,9 @@ final class PortChannels {
   /// Joins the group on every multicast-capable interface, because the caller does not specify one.
   private static void join(DatagramChannel channel, InetAddress group) throws IOException {
     int joined = 0;
-    for (NetworkInterface one : NetworkInterface.networkInterfaces().toList()) {
-      if (hasMulticast(one)) {
-        var _ = channel.join(group, one);
+    for (NetworkInterface candidate : NetworkInterface.networkInterfaces().toList()) {
+      if (hasMulticast(candidate)) {
+        var _ = channel.join(group, candidate);
         joined++;
       }
     }
@@ -114,9 +114,9 @@ final class PortChannels {
     }
   }
 
-  private static boolean hasMulticast(NetworkInterface one) {
+  private static boolean hasMulticast(NetworkInterface candidate) {
     try {
-      return one.isUp() && one.supportsMulticast();
+      return candidate.isUp() && candidate.supportsMulticast();
     } catch (SocketException e) {
       return false; // the interface has been removed
     }
@@ -124,7 +124,7 @@ final class PortChannels {
 
   /// Returns the address of the primary channel.
   Endpoint local() {
-    return first.local;
+    return primary.local;
   }
 
   int count() {
@@ -143,43 +143,44 @@ final class PortChannels {
         return all.get(i).channel;
       }
     }
-    return first.channel;
+    return primary.channel;
   }
 
   /// Rescans the local addresses, at most once per [#RESCAN_INTERVAL_NS]. Call it when the primary
   /// channel has received a datagram, possibly for a new address, and the other channels are
   /// drained.
-  void look() {
-    if (System.nanoTime() - lookedNs >= LOOK_NS) {
-      follow();
+  void rescanIfDue() {
+    if (System.nanoTime() - lastScanNs >= RESCAN_INTERVAL_NS) {
+      syncWithLocalAddresses();
     }
   }
 
   /// Opens and closes channels to match the current local addresses. Does nothing with
   /// SO_REUSEADDR, because another socket may be bound to one of those addresses.
-  private void follow() {
-    if (!first.local.isAnyLocal() || options.reuseAddress()) {
+  private void syncWithLocalAddresses() {
+    if (!primary.local.isAnyLocal() || options.reuseAddress()) {
       return;
     }
-    Set<Endpoint> missing = HostAddresses.of(first.local);
-    lookedNs = System.nanoTime();
-    for (Bound gone : all.stream().skip(1).filter(one -> !missing.remove(one.local)).toList()) {
-      all.remove(gone);
-      close(gone.channel);
+    Set<Endpoint> missing = HostAddresses.of(primary.local);
+    lastScanNs = System.nanoTime();
+    for (Bound stale :
+        all.stream().skip(1).filter(candidate -> !missing.remove(candidate.local)).toList()) {
+      all.remove(stale);
+      close(stale.channel);
     }
     if (missing.isEmpty()) {
       return;
     }
     // SO_REUSEADDR is set only while binding, so that no other socket can share the port.
-    share(true);
+    setReuseAddress(true);
     missing.stream()
-        .limit(MOST - all.size())
-        .flatMap(address -> openOwn(address).stream())
+        .limit(MAX_CHANNELS - all.size())
+        .flatMap(address -> tryOpen(address).stream())
         .forEach(all::add);
-    share(false);
+    setReuseAddress(false);
   }
 
-  private Optional<Bound> openOwn(Endpoint address) {
+  private Optional<Bound> tryOpen(Endpoint address) {
     try {
       return Optional.of(open(address, true));
     } catch (IOException | UnsupportedOperationException e) {
@@ -188,12 +189,13 @@ final class PortChannels {
     }
   }
 
-  private void share(boolean on) {
-    for (Bound one : all) {
+  private void setReuseAddress(boolean on) {
+    for (Bound candidate : all) {
       try {
-        one.channel.setOption(StandardSocketOptions.SO_REUSEADDR, on);
+        candidate.channel.setOption(StandardSocketOptions.SO_REUSEADDR, on);
       } catch (IOException e) {
-        throw new PortException("port " + one.local + " cannot be shared: " + e.getMessage(), e);
+        throw new PortException(
+            "port " + candidate.local + " cannot be shared: " + e.getMessage(), e);
       }
     }
   }
@@ -203,25 +205,25 @@ final class PortChannels {
   /// @return false if the platform does not support the option
   boolean unfragmented(boolean on) throws IOException {
     SocketOption<Boolean> option = ExtendedSocketOptions.IP_DONTFRAGMENT;
-    if (!first.channel.supportedOptions().contains(option)) {
+    if (!primary.channel.supportedOptions().contains(option)) {
       return false;
     }
-    for (Bound one : all) {
-      one.channel.setOption(option, on);
+    for (Bound candidate : all) {
+      candidate.channel.setOption(option, on);
     }
     unfragmented = on;
     return true;
   }
 
   void close() {
-    all.forEach(one -> close(one.channel));
+    all.forEach(candidate -> close(candidate.channel));
   }
 
   private void close(DatagramChannel channel) {
     try {
       channel.close();
     } catch (IOException e) {
-      throw new PortException("closing port " + first.local + " failed: " + e.getMessage(), e);
+      throw new PortException("closing port " + primary.local + " failed: " + e.getMessage(), e);
     }
   }
 }

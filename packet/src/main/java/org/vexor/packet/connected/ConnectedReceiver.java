@@ -16,27 +16,27 @@ import org.vexor.packet.TrafficCounters;
 final class ConnectedReceiver {
   /// The maximum number of datagrams from one socket per duty cycle. The last coalesced message may
   /// exceed it.
-  private static final int TURN = 512;
+  private static final int MAX_PER_CYCLE = 512;
 
   /// Messages per recvmmsg.
-  private static final int BATCH = 64;
+  private static final int BATCH_SIZE = 64;
 
   /// Fits the largest UDP payload; unused pages are never touched. The odd number of extra cache
   /// lines maps the slots to different cache sets.
-  private static final int PLACE_BYTES =
-      ConnectedSockets.HEADROOM + ConnectedSockets.MESSAGE_BYTES + 17 * 64;
+  private static final int SLOT_BYTES =
+      ConnectedSockets.HEADROOM + ConnectedSockets.MAX_MESSAGE_BYTES + 17 * 64;
 
   private final TrafficCounters counters;
   private final MemorySegment frames =
-      Arena.ofAuto().allocate((long) BATCH * PLACE_BYTES, ConnectedSockets.HEADROOM);
+      Arena.ofAuto().allocate((long) BATCH_SIZE * SLOT_BYTES, ConnectedSockets.HEADROOM);
   private final ByteBuffer view = frames.asByteBuffer();
   private final ReceiveBatch batch =
-      new ReceiveBatch(Arena.ofAuto(), BATCH, frames, ConnectedSockets.MESSAGE_BYTES);
+      new ReceiveBatch(Arena.ofAuto(), BATCH_SIZE, frames, ConnectedSockets.MAX_MESSAGE_BYTES);
 
   ConnectedReceiver(TrafficCounters counters) {
     this.counters = counters;
-    for (int i = 0; i < BATCH; i++) {
-      batch.point(i, (long) i * PLACE_BYTES + ConnectedSockets.HEADROOM);
+    for (int i = 0; i < BATCH_SIZE; i++) {
+      batch.point(i, (long) i * SLOT_BYTES + ConnectedSockets.HEADROOM);
     }
   }
 
@@ -51,17 +51,17 @@ final class ConnectedReceiver {
   int receive(ConnectedSocket socket) {
     int work = 0;
     boolean more = true;
-    while (more && work < TURN) {
-      int places = Math.clamp((TURN - work) / socket.joined, 1, BATCH);
-      int got = batch.receive(socket.socket().number(), places);
-      if (got <= 0) {
-        if (got != 0 && -got != Errno.EAGAIN && -got != Errno.EINTR) {
-          socket.handler().failed(socket, -got);
+    while (more && work < MAX_PER_CYCLE) {
+      int capacity = Math.clamp((MAX_PER_CYCLE - work) / socket.lastGroSegments, 1, BATCH_SIZE);
+      int messages = batch.receive(socket.socket().number(), capacity);
+      if (messages <= 0) {
+        if (messages != 0 && -messages != Errno.EAGAIN && -messages != Errno.EINTR) {
+          socket.handler().failed(socket, -messages);
         }
         break;
       }
-      work += deliver(socket, got);
-      more = got == places && !socket.isClosed();
+      work += deliver(socket, messages);
+      more = messages == capacity && !socket.isClosed();
     }
     if (work > 0 && !socket.isClosed()) {
       socket.handler().batchEnd(socket);
@@ -75,30 +75,33 @@ final class ConnectedReceiver {
       counters.dropped(DropReason.RECEIVE_BUFFER_FULL, lost);
     }
     int work = 0;
-    int unheard = 0;
+    int undelivered = 0;
     for (int message = 0; message < messages; message++) {
       int length = batch.length(message);
       int segment = batch.segmentBytes(message);
-      int each = segment == 0 ? length : segment;
-      int datagrams = each == 0 ? 1 : (length + each - 1) / each;
-      socket.joined = datagrams;
+      int segmentLength = segment == 0 ? length : segment;
+      int datagrams = segmentLength == 0 ? 1 : (length + segmentLength - 1) / segmentLength;
+      socket.lastGroSegments = datagrams;
       int offset = (int) batch.offset(message);
       for (int i = 0; i < datagrams; i++) {
         if (socket.isClosed()) {
-          unheard++;
+          undelivered++;
         } else {
-          hear(socket, offset + i * each, Math.min(each, length - i * each));
+          deliverOne(
+              socket,
+              offset + i * segmentLength,
+              Math.min(segmentLength, length - i * segmentLength));
           work++;
         }
       }
     }
-    if (unheard > 0) {
-      counters.dropped(DropReason.RECEIVE_PORT_CLOSED, unheard);
+    if (undelivered > 0) {
+      counters.dropped(DropReason.RECEIVE_PORT_CLOSED, undelivered);
     }
     return work;
   }
 
-  private void hear(ConnectedSocket socket, int offset, int length) {
+  private void deliverOne(ConnectedSocket socket, int offset, int length) {
     counters.received(length);
     socket.countReceived(length);
     socket.handler().received(socket, view.clear().position(offset).limit(offset + length));

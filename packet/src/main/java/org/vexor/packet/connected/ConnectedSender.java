@@ -12,13 +12,13 @@ import org.vexor.packet.socket.BatchSender;
 /// sent as one GSO message (UDP_SEGMENT), or individually if that fails. If the socket buffer is
 /// full they are dropped, because waiting would delay the relay's other clients.
 final class ConnectedSender {
-  private static final int BATCH = 128;
+  private static final int BATCH_SIZE = 128;
 
   /// UDP_MAX_SEGMENTS of kernels up to 6.8 (linux/udp.h).
-  private static final int JOINED = 64;
+  private static final int MAX_GSO_SEGMENTS = 64;
 
   /// Below 65507, because a GSO message must fit in one IPv4 datagram.
-  private static final int JOINED_BYTES = 65_000;
+  private static final int MAX_GSO_BYTES = 65_000;
 
   /// Fits an Ethernet MTU of 1500. Larger segments fail on most paths.
   private static final int SEGMENT_BYTES_V4 = 1472;
@@ -27,17 +27,17 @@ final class ConnectedSender {
 
   /// GSO is disabled after this many consecutive failures, which indicate a device without checksum
   /// offload.
-  private static final int REFUSALS = 8;
+  private static final int MAX_GSO_FAILURES = 8;
 
   private final Staging staging;
   private final TrafficCounters counters;
 
   /// The address family is irrelevant, because the messages carry no address.
-  private final SendBatch batch = new SendBatch(Arena.ofAuto(), BATCH, AddressFamily.INET);
+  private final SendBatch batch = new SendBatch(Arena.ofAuto(), BATCH_SIZE, AddressFamily.INET);
 
-  private final int[] slots = new int[BATCH];
-  private final int[] joined = new int[BATCH];
-  private int refusals;
+  private final int[] slots = new int[BATCH_SIZE];
+  private final int[] segmentCounts = new int[BATCH_SIZE];
+  private int gsoFailures;
   private int messages;
 
   ConnectedSender(Staging staging, TrafficCounters counters) {
@@ -55,7 +55,7 @@ final class ConnectedSender {
     socket.tail = Staging.NONE;
     while (slot != Staging.NONE && !socket.isClosed()) {
       int count = 0;
-      for (; slot != Staging.NONE && count < BATCH; slot = staging.next(slot)) {
+      for (; slot != Staging.NONE && count < BATCH_SIZE; slot = staging.next(slot)) {
         slots[count] = slot;
         batch.payload(count, staging.area(), staging.offset(slot), staging.length(slot));
         count++;
@@ -76,27 +76,27 @@ final class ConnectedSender {
   private int send(ConnectedSocket socket, int count) {
     int sent = 0;
     int at = 0;
-    int apart = 0;
+    int noGsoUntil = 0;
     int failures = 0;
     while (at < count && !socket.isClosed()) {
-      prepare(socket, at, count, apart);
-      int taken = batch.send(socket.socket().number(), 0, messages);
-      for (int message = 0; message < taken; message++) {
-        at = settle(socket, message, at);
-        sent += joined[message];
+      prepare(socket, at, count, noGsoUntil);
+      int accepted = batch.send(socket.socket().number(), 0, messages);
+      for (int message = 0; message < accepted; message++) {
+        at = countSent(socket, message, at);
+        sent += segmentCounts[message];
       }
-      if (taken > 0) {
+      if (accepted > 0) {
         continue;
       }
-      int errno = -taken;
-      if (pending(errno) && failures++ == 0) {
+      int errno = -accepted;
+      if (mayBePendingError(errno) && failures++ == 0) {
         // A pending error from an earlier datagram. It is cleared now, so retry.
         socket.handler().failed(socket, errno);
-      } else if (joined[0] > 1 && !full(errno)) {
-        refusals += BatchSender.isOfJoining(errno) ? 1 : 0;
-        apart = at + joined[0];
+      } else if (segmentCounts[0] > 1 && !isBufferFull(errno)) {
+        gsoFailures += BatchSender.isOfJoining(errno) ? 1 : 0;
+        noGsoUntil = at + segmentCounts[0];
       } else {
-        int lost = full(errno) ? count - at : 1;
+        int lost = isBufferFull(errno) ? count - at : 1;
         counters.dropped(reason(errno), lost);
         at += lost;
       }
@@ -107,33 +107,33 @@ final class ConnectedSender {
     return sent;
   }
 
-  private void prepare(ConnectedSocket socket, int from, int count, int apart) {
+  private void prepare(ConnectedSocket socket, int from, int count, int noGsoUntil) {
     int segmentBytes = socket.peer().isIpv4() ? SEGMENT_BYTES_V4 : SEGMENT_BYTES_V6;
     messages = 0;
     int at = from;
     while (at < count) {
-      int together = at < apart ? 1 : joinable(at, count, segmentBytes);
-      batch.messageConnected(messages, at, together);
-      if (together > 1) {
+      int segments = at < noGsoUntil ? 1 : gsoRunLength(at, count, segmentBytes);
+      batch.messageConnected(messages, at, segments);
+      if (segments > 1) {
         batch.segment(messages, staging.length(slots[at]));
       }
-      joined[messages++] = together;
-      at += together;
+      segmentCounts[messages++] = segments;
+      at += segments;
     }
   }
 
-  private int joinable(int at, int end, int segmentBytes) {
+  private int gsoRunLength(int at, int end, int segmentBytes) {
     int length = staging.length(slots[at]);
-    if (refusals >= REFUSALS || length == 0 || length > segmentBytes) {
+    if (gsoFailures >= MAX_GSO_FAILURES || length == 0 || length > segmentBytes) {
       return 1;
     }
     int count = 1;
     int total = length;
     int last = length;
-    while (at + count < end && count < JOINED && last == length) {
+    while (at + count < end && count < MAX_GSO_SEGMENTS && last == length) {
       last = staging.length(slots[at + count]);
       total += last;
-      if (last == 0 || last > length || total > JOINED_BYTES) {
+      if (last == 0 || last > length || total > MAX_GSO_BYTES) {
         return count;
       }
       count++;
@@ -141,28 +141,28 @@ final class ConnectedSender {
     return count;
   }
 
-  private int settle(ConnectedSocket socket, int message, int from) {
-    int count = joined[message];
+  private int countSent(ConnectedSocket socket, int message, int from) {
+    int count = segmentCounts[message];
     for (int i = from; i < from + count; i++) {
       int bytes = staging.length(slots[i]);
       counters.sent(bytes);
       socket.countSent(bytes);
     }
     if (count > 1) {
-      refusals = 0;
+      gsoFailures = 0;
     }
     return from + count;
   }
 
   /// Returns whether the error may be the socket's pending error, caused by an earlier datagram.
-  private static boolean pending(int errno) {
+  private static boolean mayBePendingError(int errno) {
     return switch (errno) {
       case Errno.ECONNREFUSED, Errno.EHOSTUNREACH, Errno.ENETUNREACH -> true;
       default -> false;
     };
   }
 
-  private static boolean full(int errno) {
+  private static boolean isBufferFull(int errno) {
     return switch (errno) {
       case Errno.EAGAIN, Errno.EINTR, Errno.ENOBUFS, Errno.ENOMEM -> true;
       default -> false;

@@ -7,14 +7,14 @@ import org.vexor.packet.Endpoint;
 /// A UDP socket that is connected to one peer. It belongs to the engine's thread; other threads may
 /// read its counters, and may see stale values.
 public final class ConnectedSocket implements AutoCloseable {
-  private final ConnectedSockets all;
+  private final ConnectedSockets owner;
   private final UdpSocket socket;
   private final Endpoint local;
   private final Endpoint peer;
   private final PeerHandler handler;
   private final int index;
   private boolean closed;
-  private int lostBefore;
+  private int lastDropCounter;
   private long received;
   private long receivedBytes;
   private long sent;
@@ -26,16 +26,16 @@ public final class ConnectedSocket implements AutoCloseable {
   int tail = Staging.NONE;
 
   /// The number of datagrams in the last received GRO message.
-  int joined = 1;
+  int lastGroSegments = 1;
 
   ConnectedSocket(
-      ConnectedSockets all,
+      ConnectedSockets owner,
       UdpSocket socket,
       Endpoint local,
       Endpoint peer,
       PeerHandler handler,
       int index) {
-    this.all = all;
+    this.owner = owner;
     this.socket = socket;
     this.local = local;
     this.peer = peer;
@@ -56,7 +56,7 @@ public final class ConnectedSocket implements AutoCloseable {
   ///
   /// @return false if the datagram is too large or the socket is closed
   public boolean send(ByteBuffer payload) {
-    return !closed && all.stage(this, payload);
+    return !closed && owner.stage(this, payload);
   }
 
   /// Returns the number of datagrams delivered to the handler.
@@ -107,12 +107,12 @@ public final class ConnectedSocket implements AutoCloseable {
   ///
   /// @param counter the SO_RXQ_OVFL value, or negative if there is none
   int lost(long counter) {
-    int more = (int) counter - lostBefore;
-    if (counter < 0 || more <= 0) {
+    int delta = (int) counter - lastDropCounter;
+    if (counter < 0 || delta <= 0) {
       return 0;
     }
-    lostBefore = (int) counter;
-    return more;
+    lastDropCounter = (int) counter;
+    return delta;
   }
 
   /// Closes the socket, and counts its staged datagrams as dropped. Idempotent.
@@ -120,7 +120,7 @@ public final class ConnectedSocket implements AutoCloseable {
   public void close() {
     if (!closed) {
       closed = true;
-      all.closed(this);
+      owner.closed(this);
       socket.close();
     }
   }

@@ -22,23 +22,23 @@ public final class ConnectedSockets implements AutoCloseable {
   public static final int HEADROOM = 64;
 
   /// The maximum number of sockets per duty cycle. The rest come first in the next cycle.
-  private static final int READY = 128;
+  private static final int MAX_READY_SOCKETS = 128;
 
   /// An upper bound on the size of a UDP payload.
-  static final int MESSAGE_BYTES = 65_536;
+  static final int MAX_MESSAGE_BYTES = 65_536;
 
   /// Absorbs a peer's bursts. Capped by `net.core.rmem_max`.
   private static final int RECEIVE_BUFFER_BYTES = 1 << 20;
 
-  private final EpollSet epoll = new EpollSet(READY);
+  private final EpollSet epoll = new EpollSet(MAX_READY_SOCKETS);
   private final TrafficCounters counters = new TrafficCounters();
   private final Staging staging = new Staging();
   private final ConnectedSender sender = new ConnectedSender(staging, counters);
   private final ConnectedReceiver receiver = new ConnectedReceiver(counters);
-  private final List<ConnectedSocket> waiting = new ArrayList<>();
+  private final List<ConnectedSocket> socketsToFlush = new ArrayList<>();
   private ConnectedSocket[] sockets = new ConnectedSocket[64];
-  private final List<Integer> free = new ArrayList<>();
-  private int highest;
+  private final List<Integer> freeIndexes = new ArrayList<>();
+  private int nextIndex;
   private final AtomicInteger open = new AtomicInteger();
   private boolean closed;
 
@@ -55,8 +55,8 @@ public final class ConnectedSockets implements AutoCloseable {
     UdpSocket socket = null;
     try {
       socket = UdpSocket.open(peer.isIpv4() ? AddressFamily.INET : AddressFamily.INET6);
-      setUp(socket, peer);
-      int index = free.isEmpty() ? highest++ : free.removeLast();
+      configure(socket, peer);
+      int index = freeIndexes.isEmpty() ? nextIndex++ : freeIndexes.removeLast();
       if (index == sockets.length) {
         sockets = Arrays.copyOf(sockets, 2 * sockets.length);
       }
@@ -74,7 +74,7 @@ public final class ConnectedSockets implements AutoCloseable {
     }
   }
 
-  private static void setUp(UdpSocket socket, Endpoint peer) {
+  private static void configure(UdpSocket socket, Endpoint peer) {
     boolean ipv4 = peer.isIpv4();
     socket.set(
         ipv4 ? SocketOption.IP_MTU_DISCOVER : SocketOption.IPV6_MTU_DISCOVER,
@@ -110,7 +110,7 @@ public final class ConnectedSockets implements AutoCloseable {
 
   boolean stage(ConnectedSocket socket, ByteBuffer payload) {
     int length = payload.remaining();
-    if (length > MESSAGE_BYTES) {
+    if (length > MAX_MESSAGE_BYTES) {
       counters.dropped(DropReason.SEND_TOO_LARGE, 1);
       return false;
     }
@@ -122,7 +122,7 @@ public final class ConnectedSockets implements AutoCloseable {
       }
     }
     if (socket.tail == Staging.NONE) {
-      waiting.add(socket);
+      socketsToFlush.add(socket);
     }
     staging.add(socket, payload);
     return true;
@@ -137,10 +137,10 @@ public final class ConnectedSockets implements AutoCloseable {
     }
     int sent = 0;
     // Indexed, because a handler that is notified of a failure may send, which appends to the list.
-    for (int i = 0; i < waiting.size(); i++) {
-      sent += sender.send(waiting.get(i));
+    for (int i = 0; i < socketsToFlush.size(); i++) {
+      sent += sender.send(socketsToFlush.get(i));
     }
-    waiting.clear();
+    socketsToFlush.clear();
     staging.clear();
     return sent;
   }
@@ -165,12 +165,12 @@ public final class ConnectedSockets implements AutoCloseable {
 
   void closed(ConnectedSocket socket) {
     sockets[socket.index()] = null;
-    free.add(socket.index());
+    freeIndexes.add(socket.index());
     int _ = open.decrementAndGet();
     sender.drop(socket.head);
     socket.head = Staging.NONE;
     if (socket.tail != Staging.NONE) {
-      waiting.remove(socket);
+      socketsToFlush.remove(socket);
       socket.tail = Staging.NONE;
     }
   }

@@ -15,9 +15,9 @@ final class Staging {
   /// Fits one duty cycle of MTU-sized datagrams, or 32 of the maximum size.
   private static final int AREA_BYTES = 2 << 20;
 
-  private static final int LINE_BYTES = 64;
+  private static final int CACHE_LINE_BYTES = 64;
 
-  private final MemorySegment area = Arena.ofAuto().allocate(AREA_BYTES, LINE_BYTES);
+  private final MemorySegment area = Arena.ofAuto().allocate(AREA_BYTES, CACHE_LINE_BYTES);
   private final ByteBuffer bytes = area.asByteBuffer();
   private final int[] offsets = new int[SLOTS];
   private final int[] lengths = new int[SLOTS];
@@ -37,7 +37,7 @@ final class Staging {
     lengths[slot] = length;
     nexts[slot] = NONE;
     bytes.put(used, payload, payload.position(), length);
-    used += (length + LINE_BYTES - 1) & -LINE_BYTES;
+    used += (length + CACHE_LINE_BYTES - 1) & -CACHE_LINE_BYTES;
     if (socket.tail == NONE) {
       socket.head = slot;
     } else {

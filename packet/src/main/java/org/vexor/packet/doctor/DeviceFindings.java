@@ -38,10 +38,10 @@ final class DeviceFindings {
     findings.add(program());
     findings.add(mtu());
     findings.add(queues());
-    findings.add(spread());
-    findings.add(merging());
+    findings.add(rss());
+    findings.add(offloads());
     vlan().ifPresent(findings::add);
-    node().ifPresent(findings::add);
+    numa().ifPresent(findings::add);
     return findings;
   }
 
@@ -64,7 +64,7 @@ final class DeviceFindings {
           "down",
           "no backend can receive on it",
           Remedy.command("ip link set dev " + name + " up", "ip link set dev " + name + " down")
-              .thatDisturbs("check first that it is not down on purpose"));
+              .disruptive("check first that it is not down on purpose"));
     }
     return device.link().isRunning()
         ? on("link", State.OK, "up, with carrier", "the link is usable")
@@ -90,20 +90,21 @@ final class DeviceFindings {
       return on("driver", State.UNKNOWN, driver, "XDP features are reported only from Linux 6.3");
     }
     NetdevFeatures features = device.features().get();
-    List<String> can = new ArrayList<>();
+    List<String> supported = new ArrayList<>();
     if (features.hasNativeXdp()) {
-      can.add("native XDP");
+      supported.add("native XDP");
     }
     if (features.hasRedirect()) {
-      can.add("redirect");
+      supported.add("redirect");
     }
     if (features.hasZeroCopy()) {
-      can.add("zero-copy");
+      supported.add("zero-copy");
     }
     if (features.hasFragments()) {
-      can.add("multi-buffer");
+      supported.add("multi-buffer");
     }
-    String fact = driver + ": " + (can.isEmpty() ? "no native XDP" : String.join(", ", can));
+    String fact =
+        driver + ": " + (supported.isEmpty() ? "no native XDP" : String.join(", ", supported));
     DriverPolicy policy = DriverPolicy.of(device.driverName());
     if (features.hasRedirect() && !policy.nativeMode()) {
       return on("driver", State.OK, fact, "AF_XDP in generic mode, because " + policy.evidence());
@@ -155,7 +156,7 @@ final class DeviceFindings {
             Remedy.command(
                     "ip link set dev " + name + " mtu 1500",
                     "ip link set dev " + name + " mtu " + device.link().mtu())
-                .thatDisturbs("all hosts on the network segment must use the same MTU"))
+                .disruptive("all hosts on the network segment must use the same MTU"))
         : on("mtu", State.OK, fact, "fits");
   }
 
@@ -166,7 +167,7 @@ final class DeviceFindings {
             + (queues == 1 ? " receive queue" : " receive queues")
             + device
                 .channels()
-                .map(channels -> " of " + Math.max(queues, most(channels)))
+                .map(channels -> " of " + Math.max(queues, maxQueues(channels)))
                 .orElse("");
     List<Integer> all = IntStream.range(0, Math.max(1, queues)).boxed().toList();
     Optional<Probe.Unsupported> taken = probe.queues(device, all).obstacle();
@@ -188,15 +189,15 @@ final class DeviceFindings {
             Remedy.command(
                     "ethtool -L " + name + " combined " + processors,
                     "ethtool -L " + name + " combined " + queues)
-                .thatDisturbs("briefly resets the link on some NICs"))
+                .disruptive("briefly resets the link on some NICs"))
         : on("queues", State.OK, fact, "one AF_XDP socket per queue");
   }
 
-  private static int most(Channels channels) {
+  private static int maxQueues(Channels channels) {
     return channels.maxReceive() + channels.maxCombined();
   }
 
-  private Finding spread() {
+  private Finding rss() {
     if (device.rssQueues().isEmpty()) {
       return on(
           "rss",
@@ -215,29 +216,31 @@ final class DeviceFindings {
         "each of these queues needs an AF_XDP socket");
   }
 
-  private Finding merging() {
-    List<String> wrong = new ArrayList<>();
+  private Finding offloads() {
+    List<String> enabled = new ArrayList<>();
     if (device.has("rx-udp-gro-forwarding")) {
-      wrong.add("rx-udp-gro-forwarding");
+      enabled.add("rx-udp-gro-forwarding");
     }
     if (device.has("rx-lro")) {
-      wrong.add("rx-lro");
+      enabled.add("rx-lro");
     }
-    if (wrong.isEmpty()) {
+    if (enabled.isEmpty()) {
       return on("offloads", State.OK, "receive coalescing is off", "XDP sees individual datagrams");
     }
     return on(
         "offloads",
         State.WARN,
-        String.join(" and ", wrong) + " on",
+        String.join(" and ", enabled) + " on",
         "datagrams are coalesced before XDP sees them, and LRO prevents native XDP",
-        Remedy.command(toggle(wrong, "off"), toggle(wrong, "on")));
+        Remedy.command(toggle(enabled, "off"), toggle(enabled, "on")));
   }
 
   private String toggle(List<String> features, String state) {
     return "ethtool -K "
         + name
-        + features.stream().map(one -> " " + one + " " + state).collect(Collectors.joining());
+        + features.stream()
+            .map(feature -> " " + feature + " " + state)
+            .collect(Collectors.joining());
   }
 
   private Optional<Finding> vlan() {
@@ -256,11 +259,11 @@ final class DeviceFindings {
                 "ethtool -K " + name + " rxvlan off", "ethtool -K " + name + " rxvlan on")));
   }
 
-  private Optional<Finding> node() {
+  private Optional<Finding> numa() {
     if (device.node() < 0 || topology.nodes() < 2) {
       return Optional.empty();
     }
-    String near =
+    String localCpus =
         topology.cpus().stream()
             .filter(cpu -> cpu.node() == device.node())
             .map(cpu -> Integer.toString(cpu.number()))
@@ -270,7 +273,7 @@ final class DeviceFindings {
             "numa",
             State.OK,
             "on NUMA node " + device.node(),
-            "the CPUs local to this NIC are " + near,
-            Remedy.prefix("taskset -c " + near, false)));
+            "the CPUs local to this NIC are " + localCpus,
+            Remedy.prefix("taskset -c " + localCpus, false)));
   }
 }

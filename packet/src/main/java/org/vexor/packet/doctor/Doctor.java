@@ -20,10 +20,10 @@ import org.vexor.packet.xdp.XdpOptions;
 /// Checks the process, the host and the interfaces of the calling thread's network namespace. It
 /// changes nothing, and takes tens of milliseconds. Linux only.
 public final class Doctor {
-  private final Surroundings here;
+  private final Surroundings environment;
 
-  public Doctor(Surroundings here) {
-    this.here = here;
+  public Doctor(Surroundings environment) {
+    this.environment = environment;
   }
 
   /// Checks everything that affects backend selection.
@@ -32,16 +32,18 @@ public final class Doctor {
   ///   checked
   public Diagnosis examine(Selection selection) {
     List<Finding> findings = new ArrayList<>();
-    PrivilegeFindings privileges = new PrivilegeFindings(here);
+    PrivilegeFindings privileges = new PrivilegeFindings(environment);
     findings.addAll(privileges.all());
-    findings.addAll(new KernelFindings(here).all());
-    findings.addAll(new MemoryFindings(here, oneQueue(selection), privileges.remedies()).all());
+    findings.addAll(new KernelFindings(environment).all());
+    findings.addAll(
+        new MemoryFindings(environment, singleQueueUmemBytes(selection), privileges.remedies())
+            .all());
     int port = selection.bind().port();
     if (port != 0) {
       findings.add(FirewallFindings.of(port, FirewallRules.read()));
     }
     findings.addAll(devices(selection.networkInterface()));
-    return new Diagnosis(here, findings, PacketEngines.prospects(selection));
+    return new Diagnosis(environment, findings, PacketEngines.prospects(selection));
   }
 
   /// Checks the host for another validator's use of AF_XDP.
@@ -52,16 +54,16 @@ public final class Doctor {
       Validator validator, Selection selection, Optional<Path> program) {
     List<Finding> findings = new ArrayList<>();
     findings.add(new ProgramFinding(validator).of(program));
-    findings.addAll(new KernelFindings(here).forOthers());
-    for (Link link : examined(selection)) {
-      DeviceFacts device = DeviceFacts.read(link, here.files());
+    findings.addAll(new KernelFindings(environment).forOtherValidators());
+    for (Link link : interfacesToCheck(selection)) {
+      DeviceFacts device = DeviceFacts.read(link, environment.files());
       findings.addAll(new ValidatorFindings(validator, device).all());
     }
     return findings;
   }
 
   /// Returns the named interface, or else all non-loopback interfaces that are up.
-  private static List<Link> examined(Selection selection) {
+  private static List<Link> interfacesToCheck(Selection selection) {
     try (NetworkReader reader = NetworkReader.open()) {
       Optional<String> named = selection.networkInterface();
       return reader.read().links().stream()
@@ -72,7 +74,7 @@ public final class Doctor {
   }
 
   /// Returns the UMEM size for an interface with one queue.
-  private static long oneQueue(Selection selection) {
+  private static long singleQueueUmemBytes(Selection selection) {
     XdpOptions options = XdpOptions.on(selection.networkInterface().orElse(""));
     return MemoryPlan.of(options, selection.engine()).lockedBytes(1);
   }
@@ -128,7 +130,9 @@ public final class Doctor {
   private List<Finding> device(Link link) {
     try {
       return new DeviceFindings(
-              DeviceFacts.read(link, here.files()), here.root(), CpuTopology.read(here.files()))
+              DeviceFacts.read(link, environment.files()),
+              environment.root(),
+              CpuTopology.read(environment.files()))
           .all();
     } catch (KernelException e) {
       return List.of(

@@ -6,28 +6,30 @@ import java.util.Optional;
 /// Checks for firewall rules on a port, which AF_XDP would bypass.
 final class FirewallFindings {
   private static final String TOPIC = "firewall";
-  private static final String PAST = "AF_XDP bypasses the firewall: XDP runs before netfilter";
+  private static final String BYPASS_WARNING =
+      "AF_XDP bypasses the firewall: XDP runs before netfilter";
 
   private FirewallFindings() {}
 
   static Finding of(int port, Optional<FirewallRules> rules) {
     if (rules.isEmpty()) {
-      return Finding.of(TOPIC, State.UNKNOWN, "this user cannot read the firewall rules", PAST);
+      return Finding.of(
+          TOPIC, State.UNKNOWN, "this user cannot read the firewall rules", BYPASS_WARNING);
     }
-    List<String> naming = rules.get().naming(port);
-    if (naming.isEmpty()) {
-      return Finding.of(TOPIC, State.OK, "no rule matches UDP port " + port, PAST);
+    List<String> matching = rules.get().naming(port);
+    if (matching.isEmpty()) {
+      return Finding.of(TOPIC, State.OK, "no rule matches UDP port " + port, BYPASS_WARNING);
     }
     return Finding.of(
         TOPIC,
         State.WARN,
         "%d %s UDP port %d: %s"
             .formatted(
-                naming.size(),
-                naming.size() == 1 ? "rule matches" : "rules match",
+                matching.size(),
+                matching.size() == 1 ? "rule matches" : "rules match",
                 port,
-                naming.getFirst()),
-        PAST,
+                matching.getFirst()),
+        BYPASS_WARNING,
         Remedy.advice(
             "restrict senders with --tvu-allow CIDR, or use sockets, where the rules apply: --backend"
                 + " io_uring"));

@@ -20,23 +20,23 @@ public record FirewallRules(String text) {
   private static final List<List<String>> TOOLS =
       List.of(List.of("nft", "list", "ruleset"), List.of("iptables-save"));
 
-  private static final List<String> FOLDERS = List.of("/usr/sbin", "/sbin", "/usr/bin");
-  private static final int MOST_BYTES = 1 << 22;
-  private static final long PATIENCE_MS = 2_000;
+  private static final List<String> DIRECTORIES = List.of("/usr/sbin", "/sbin", "/usr/bin");
+  private static final int MAX_OUTPUT_BYTES = 1 << 22;
+  private static final long TIMEOUT_MS = 2_000;
 
   /// `udp dport 9004`, `udp dport { 53, 8000-10000 }`; `--dport 9004`, `--dports 53,8000:10000`.
   private static final Pattern PORTS =
       Pattern.compile("udp dport (?<nft>\\{[^}]*}|[\\w-]+)|-p udp .*--dports? (?<tables>[\\d:,]+)");
 
-  private static final Pattern REFUSAL = Pattern.compile("\\b(drop|reject|DROP|REJECT)\\b");
+  private static final Pattern DROP_OR_REJECT = Pattern.compile("\\b(drop|reject|DROP|REJECT)\\b");
   private static final Pattern RANGE = Pattern.compile("(\\d+)(?:\\s*[-:]\\s*(\\d+))?");
 
   /// Reads the rules of this process's network namespace, which takes a few milliseconds. Returns
   /// empty if no tool is installed or the process lacks CAP_NET_ADMIN.
   public static Optional<FirewallRules> read() {
     for (List<String> tool : TOOLS) {
-      for (String folder : FOLDERS) {
-        Path program = Path.of(folder, tool.getFirst());
+      for (String directory : DIRECTORIES) {
+        Path program = Path.of(directory, tool.getFirst());
         if (Files.isExecutable(program)) {
           List<String> command = new ArrayList<>(tool);
           command.set(0, program.toString());
@@ -58,11 +58,11 @@ public record FirewallRules(String text) {
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         process.getOutputStream().close();
-        boolean ended = process.waitFor(PATIENCE_MS, TimeUnit.MILLISECONDS);
-        if (!ended) {
+        boolean exited = process.waitFor(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        if (!exited) {
           process.destroyForcibly();
         }
-        return ended && process.exitValue() == 0 && Files.size(file) <= MOST_BYTES
+        return exited && process.exitValue() == 0 && Files.size(file) <= MAX_OUTPUT_BYTES
             ? Optional.of(Files.readString(file, StandardCharsets.ISO_8859_1))
             : Optional.empty();
       } finally {
@@ -78,15 +78,15 @@ public record FirewallRules(String text) {
 
   /// Returns the rules that match a UDP destination port, as the tool prints them.
   public List<String> naming(int port) {
-    return text.lines().map(String::strip).filter(line -> names(line, port)).toList();
+    return text.lines().map(String::strip).filter(line -> matchesPort(line, port)).toList();
   }
 
   /// Returns the rules that drop or reject datagrams to a UDP port.
   public List<String> refusing(int port) {
-    return naming(port).stream().filter(line -> REFUSAL.matcher(line).find()).toList();
+    return naming(port).stream().filter(line -> DROP_OR_REJECT.matcher(line).find()).toList();
   }
 
-  private static boolean names(String line, int port) {
+  private static boolean matchesPort(String line, int port) {
     Matcher rule = PORTS.matcher(line);
     if (!rule.find()) {
       return false;

@@ -6,7 +6,7 @@ import java.util.Optional;
 /// is preceded by its finding and its undo command. The script is idempotent. Commands that may
 /// interrupt traffic are commented out.
 public final class FixScript {
-  private static final String HEAD =
+  private static final String HEADER =
       """
       #!/bin/sh
       # Fixes suggested by 'vexor doctor'. Review them, then run as root: sh fix.sh
@@ -24,7 +24,7 @@ public final class FixScript {
 
   /// Returns the script.
   public static String of(Diagnosis diagnosis) {
-    StringBuilder script = new StringBuilder(HEAD);
+    StringBuilder script = new StringBuilder(HEADER);
     diagnosis.findings().stream()
         .filter(finding -> finding.state() == State.WARN || finding.state() == State.PROBLEM)
         .forEach(finding -> append(script, finding));

@@ -18,29 +18,29 @@ import org.vexor.packet.probe.Surroundings;
 final class KernelFindings {
   /// The first version in which sockets on different queues can share a UMEM. XDP bpf_link, which
   /// detaches the program when the process dies, came in 5.9.
-  private static final int[] SHARED_MEMORY = {5, 10};
+  private static final int[] SHARED_UMEM_VERSION = {5, 10};
 
   /// The first version with multishot recvmsg.
-  private static final int[] MULTISHOT = {6, 0};
+  private static final int[] MULTISHOT_VERSION = {6, 0};
 
   /// What the TVU requests for its socket.
   private static final long RECEIVE_BUFFER_BYTES = 32L << 20;
 
-  private static final String SETTINGS_FILE = "/etc/sysctl.d/90-vexor.conf";
+  private static final String SYSCTL_FILE = "/etc/sysctl.d/90-vexor.conf";
 
-  private final Surroundings here;
+  private final Surroundings environment;
   private final HostFiles files;
 
-  KernelFindings(Surroundings here) {
-    this.here = here;
-    files = here.files();
+  KernelFindings(Surroundings environment) {
+    this.environment = environment;
+    files = environment.files();
   }
 
   List<Finding> all() {
-    Probe socket = here.xdp().socket();
-    Probe program = here.xdp().program();
-    Probe uring = here.uring().receive();
-    Probe batches = here.batches().move();
+    Probe socket = environment.xdp().socket();
+    Probe program = environment.xdp().program();
+    Probe uring = environment.uring().receive();
+    Probe batches = environment.batches().move();
     List<Finding> findings = new ArrayList<>();
     findings.add(version());
     findings.add(probed("af_xdp_socket", "an AF_XDP socket", socket));
@@ -49,7 +49,7 @@ final class KernelFindings {
     findings.add(probed("udp_batches", "batched UDP", batches));
     findings.add(seccomp(Stream.of(socket, program, uring, batches)));
     findings.add(lockdown());
-    findings.add(uringSwitch());
+    findings.add(uringDisabled());
     findings.add(unprivilegedBpf());
     findings.add(jit());
     findings.add(receiveBuffer());
@@ -57,19 +57,19 @@ final class KernelFindings {
   }
 
   /// Returns the checks that also apply to other users of AF_XDP.
-  List<Finding> forOthers() {
+  List<Finding> forOtherValidators() {
     return List.of(version(), lockdown(), jit());
   }
 
   private Finding version() {
-    Optional<KernelVersion> kernel = here.privileges().kernel();
+    Optional<KernelVersion> kernel = environment.privileges().kernel();
     if (kernel.isEmpty()) {
       return Finding.of(
           "kernel", State.UNKNOWN, "the kernel version is unknown", "check that /proc is mounted");
     }
     KernelVersion version = kernel.get();
     String fact = "Linux " + version.release();
-    if (!version.isAtLeast(SHARED_MEMORY[0], SHARED_MEMORY[1])) {
+    if (!version.isAtLeast(SHARED_UMEM_VERSION[0], SHARED_UMEM_VERSION[1])) {
       return Finding.of(
           "kernel",
           State.PROBLEM,
@@ -77,7 +77,7 @@ final class KernelFindings {
           "AF_XDP needs Linux 5.10 to share a UMEM between queues",
           Remedy.advice("run Linux 6.1 or newer"));
     }
-    return version.isAtLeast(MULTISHOT[0], MULTISHOT[1])
+    return version.isAtLeast(MULTISHOT_VERSION[0], MULTISHOT_VERSION[1])
         ? Finding.of("kernel", State.OK, fact, "supports all backends")
         : Finding.of(
             "kernel",
@@ -108,8 +108,8 @@ final class KernelFindings {
   }
 
   private Finding seccomp(Stream<Probe> probes) {
-    ProcessStatus.Seccomp mode = here.privileges().status().seccomp();
-    List<Probe.Unsupported> refused =
+    ProcessStatus.Seccomp mode = environment.privileges().status().seccomp();
+    List<Probe.Unsupported> blocked =
         probes
             .flatMap(probe -> probe.obstacle().stream())
             .filter(found -> found.cause() == Cause.SECCOMP)
@@ -118,7 +118,7 @@ final class KernelFindings {
       case OFF ->
           Finding.of("seccomp", State.OK, "no seccomp filter", "no system call is filtered");
       case STRICT, FILTER ->
-          refused.isEmpty()
+          blocked.isEmpty()
               ? Finding.of(
                   "seccomp",
                   State.OK,
@@ -129,11 +129,11 @@ final class KernelFindings {
                   Optional.empty(),
                   State.PROBLEM,
                   "a seccomp filter is active and blocks: "
-                      + refused.stream()
+                      + blocked.stream()
                           .map(Probe.Unsupported::why)
                           .collect(Collectors.joining("; ")),
                   "the kernel supports the call, but the filter blocks it",
-                  List.of(Remedy.advice(refused.getFirst().remedy())));
+                  List.of(Remedy.advice(blocked.getFirst().remedy())));
       case UNKNOWN ->
           Finding.of(
               "seccomp",
@@ -162,7 +162,7 @@ final class KernelFindings {
     };
   }
 
-  private Finding uringSwitch() {
+  private Finding uringDisabled() {
     String name = "kernel.io_uring_disabled";
     return switch (files.sysctl(name)) {
       case Reading.Value(String value) when value.equals("0") ->
@@ -176,7 +176,7 @@ final class KernelFindings {
               value.equals("1")
                   ? "io_uring requires CAP_SYS_ADMIN or membership in kernel.io_uring_group"
                   : "io_uring is disabled for all processes",
-              setting(name, "0", value));
+              sysctlFix(name, "0", value));
       case Reading.Absent() ->
           Finding.of(
               "io_uring_disabled",
@@ -223,7 +223,7 @@ final class KernelFindings {
               value.equals("0")
                   ? "the XDP program is interpreted for every packet of the interface"
                   : "debug mode: the kernel logs every compiled program",
-              setting(name, "1", value));
+              sysctlFix(name, "1", value));
       case Reading.Absent() ->
           Finding.of(
               "bpf_jit_enable",
@@ -242,7 +242,7 @@ final class KernelFindings {
       case Reading.Value(String value) -> {
         boolean enough =
             value.matches("\\d{1,18}") && Long.parseLong(value) >= RECEIVE_BUFFER_BYTES;
-        boolean lifted = here.privileges().status().has(Capability.CAP_NET_ADMIN);
+        boolean lifted = environment.privileges().status().has(Capability.CAP_NET_ADMIN);
         yield enough || lifted
             ? Finding.of(
                 topic,
@@ -254,7 +254,7 @@ final class KernelFindings {
                 State.WARN,
                 name + "=" + value,
                 "this caps socket receive buffers: io_uring and UDP drop longer bursts",
-                setting(name, Long.toString(RECEIVE_BUFFER_BYTES), value));
+                sysctlFix(name, Long.toString(RECEIVE_BUFFER_BYTES), value));
       }
       case Reading.Absent() ->
           Finding.of(
@@ -268,9 +268,9 @@ final class KernelFindings {
   }
 
   /// Returns a fix that sets a sysctl until the next reboot, with a note on how to persist it.
-  private static Remedy setting(String name, String wanted, String now) {
-    return Remedy.command("sysctl -w " + name + "=" + wanted, "sysctl -w " + name + "=" + now)
+  private static Remedy sysctlFix(String name, String wanted, String current) {
+    return Remedy.command("sysctl -w " + name + "=" + wanted, "sysctl -w " + name + "=" + current)
         .withNote(
-            "to persist it across reboots, add " + name + "=" + wanted + " to " + SETTINGS_FILE);
+            "to persist it across reboots, add " + name + "=" + wanted + " to " + SYSCTL_FILE);
   }
 }

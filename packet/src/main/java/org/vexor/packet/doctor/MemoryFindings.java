@@ -14,17 +14,17 @@ import org.vexor.packet.probe.Surroundings;
 final class MemoryFindings {
   private static final int HUGE_PAGE_BYTES = 1 << 21;
 
-  private final Surroundings here;
+  private final Surroundings environment;
   private final Privileges privileges;
-  private final long wantedBytes;
+  private final long umemBytes;
   private final List<Remedy> capabilityRemedies;
 
   /// @param umemBytes the UMEM size of an AF_XDP engine
   /// @param capabilityRemedies the fixes that grant CAP_IPC_LOCK
-  MemoryFindings(Surroundings here, long wantedBytes, List<Remedy> capabilityRemedies) {
-    this.here = here;
-    privileges = here.privileges();
-    this.wantedBytes = wantedBytes;
+  MemoryFindings(Surroundings environment, long umemBytes, List<Remedy> capabilityRemedies) {
+    this.environment = environment;
+    privileges = environment.privileges();
+    this.umemBytes = umemBytes;
     this.capabilityRemedies = capabilityRemedies;
   }
 
@@ -43,35 +43,33 @@ final class MemoryFindings {
     if (privileges.status().has(Capability.CAP_IPC_LOCK)) {
       return Finding.of("memlock", State.OK, fact, "lifted by CAP_IPC_LOCK");
     }
-    if (privileges.mayLock(wantedBytes)) {
-      return Finding.of("memlock", State.OK, fact, "enough for " + mebibytes(wantedBytes));
+    if (privileges.mayLock(umemBytes)) {
+      return Finding.of("memlock", State.OK, fact, "enough for " + mebibytes(umemBytes));
     }
-    List<Remedy> ways = new ArrayList<>();
-    if (privileges.mayRaiseTo(wantedBytes)) {
-      ways.add(Remedy.inShell("ulimit -l " + wantedBytes / 1024));
+    List<Remedy> fixes = new ArrayList<>();
+    if (privileges.mayRaiseTo(umemBytes)) {
+      fixes.add(Remedy.inShell("ulimit -l " + umemBytes / 1024));
     }
     // If other capabilities are missing too, their fix also grants CAP_IPC_LOCK.
-    if (!here.capabilities().outOfReach().isEmpty()) {
-      ways.add(Remedy.advice("--ulimit memlock=-1 (docker), or 'prlimit --memlock' in its shell"));
+    if (!environment.capabilities().outOfReach().isEmpty()) {
+      fixes.add(Remedy.advice("--ulimit memlock=-1 (docker), or 'prlimit --memlock' in its shell"));
     } else if (privileges.missingForXdp().isEmpty()) {
-      ways.addAll(capabilityRemedies);
+      fixes.addAll(capabilityRemedies);
     } else {
-      ways.add(Remedy.advice("apply the fix for 'capabilities', which includes CAP_IPC_LOCK"));
+      fixes.add(Remedy.advice("apply the fix for 'capabilities', which includes CAP_IPC_LOCK"));
     }
-    ways.add(Remedy.advice("start it with LimitMEMLOCK=infinity (systemd)"));
+    fixes.add(Remedy.advice("start it with LimitMEMLOCK=infinity (systemd)"));
     return new Finding(
         "memlock",
         Optional.empty(),
         State.PROBLEM,
         fact,
-        "AF_XDP needs "
-            + mebibytes(wantedBytes)
-            + " of locked memory for its UMEM, or CAP_IPC_LOCK",
-        ways);
+        "AF_XDP needs " + mebibytes(umemBytes) + " of locked memory for its UMEM, or CAP_IPC_LOCK",
+        fixes);
   }
 
   private Finding hugePages() {
-    Optional<HugePages> found = HugePages.read(here.files());
+    Optional<HugePages> found = HugePages.read(environment.files());
     if (found.isEmpty()) {
       return Finding.of(
           "huge_pages",
@@ -80,30 +78,28 @@ final class MemoryFindings {
           "the UMEM uses regular pages");
     }
     HugePages pages = found.get();
-    long wanted = (wantedBytes + HUGE_PAGE_BYTES - 1) / HUGE_PAGE_BYTES;
+    long neededPages = (umemBytes + HUGE_PAGE_BYTES - 1) / HUGE_PAGE_BYTES;
     String fact =
         "%d of %d huge pages of 2 MiB are free; transparent: %s"
             .formatted(
                 pages.free(),
                 pages.total(),
                 pages.transparent().isEmpty() ? "unknown" : pages.transparent());
-    if (pages.free() >= wanted) {
+    if (pages.free() >= neededPages) {
       return Finding.of("huge_pages", State.OK, fact, "the UMEM will use huge pages");
     }
-    long total = pages.total() + wanted - pages.free();
+    long total = pages.total() + neededPages - pages.free();
     return Finding.of(
         "huge_pages",
         State.WARN,
         fact,
-        "the UMEM ("
-            + mebibytes(wantedBytes)
-            + ") will use regular pages, which is slightly slower",
+        "the UMEM (" + mebibytes(umemBytes) + ") will use regular pages, which is slightly slower",
         Remedy.command(
             "sysctl -w vm.nr_hugepages=" + total, "sysctl -w vm.nr_hugepages=" + pages.total()));
   }
 
   private Finding processors() {
-    CpuTopology topology = CpuTopology.read(here.files());
+    CpuTopology topology = CpuTopology.read(environment.files());
     int usable = Runtime.getRuntime().availableProcessors();
     if (topology.cpus().isEmpty()) {
       return Finding.of(

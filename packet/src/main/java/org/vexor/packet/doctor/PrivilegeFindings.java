@@ -17,16 +17,16 @@ import org.vexor.packet.probe.Surroundings;
 
 /// Checks the process's capabilities, file capabilities on `java`, and container restrictions.
 final class PrivilegeFindings {
-  private final Surroundings here;
+  private final Surroundings environment;
   private final Privileges privileges;
   private final ProcessStatus status;
   private final CapabilityRemedy remedy;
 
-  PrivilegeFindings(Surroundings here) {
-    this.here = here;
-    privileges = here.privileges();
+  PrivilegeFindings(Surroundings environment) {
+    this.environment = environment;
+    privileges = environment.privileges();
     status = privileges.status();
-    remedy = here.capabilities();
+    remedy = environment.capabilities();
   }
 
   List<Finding> all() {
@@ -35,7 +35,7 @@ final class PrivilegeFindings {
     if (status.noNewPrivileges()) {
       findings.add(noNewPrivileges());
     }
-    here.launcher().ifPresent(java -> findings.add(launcher(java)));
+    environment.launcher().ifPresent(java -> findings.add(launcher(java)));
     if (CapabilityRemedy.isSetOnScript()) {
       String script = CapabilityRemedy.script().orElseThrow().toString();
       findings.add(
@@ -86,30 +86,30 @@ final class PrivilegeFindings {
   /// Returns the ways to obtain the missing capabilities, starting with the one that needs no
   /// change to the command line.
   List<Remedy> remedies() {
-    List<Remedy> ways = new ArrayList<>();
+    List<Remedy> fixes = new ArrayList<>();
     remedy
         .setcap()
         .ifPresent(
             command ->
-                ways.add(
+                fixes.add(
                     Remedy.command(command, remedy.undoSetcap())
                         .withNote(
                             "grants them to this user only and survives upgrades; for a single start use sudo vexor run --user NAME")));
     remedy
-        .prefix(gid(here.files()))
+        .prefix(gid(environment.files()))
         .ifPresent(
             prefix ->
-                ways.add(
+                fixes.add(
                     Remedy.prefix(prefix, true)
                         .withNote("applies to a single start and changes nothing on the host")));
-    ways.add(
+    fixes.add(
         remedy.outOfReach().isEmpty()
             ? Remedy.advice(
                 "run it as a systemd service with "
                     + remedy.unitLines()
                     + " (packaging/vexor.service)")
             : Remedy.advice(remedy.line()));
-    return ways;
+    return fixes;
   }
 
   /// Returns the effective GID, the third field of `Gid: real effective saved fs`.
@@ -181,12 +181,12 @@ final class PrivilegeFindings {
   }
 
   private Finding container() {
-    boolean mapped = privileges.container().ownUserNamespace().orElse(false);
+    boolean inUserNamespace = privileges.container().ownUserNamespace().orElse(false);
     List<String> signs = privileges.container().signs();
     String fact =
         (signs.isEmpty() ? "no container detected" : String.join(", ", signs))
-            + (mapped ? "; running in a user namespace" : "");
-    if (mapped) {
+            + (inUserNamespace ? "; running in a user namespace" : "");
+    if (inUserNamespace) {
       return Finding.of(
           "container",
           State.PROBLEM,

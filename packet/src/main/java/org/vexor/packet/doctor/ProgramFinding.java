@@ -22,13 +22,13 @@ final class ProgramFinding {
   }
 
   /// @param executable its path; if empty, PATH is searched
-  Finding of(Optional<Path> named) {
-    Optional<Path> found = named.filter(Files::isRegularFile).or(this::inPath);
+  Finding of(Optional<Path> executable) {
+    Optional<Path> found = executable.filter(Files::isRegularFile).or(this::inPath);
     if (found.isEmpty()) {
       return Finding.of(
           TOPIC,
           State.UNKNOWN,
-          named.map(path -> path + " does not exist").orElse("no " + names() + " in PATH"),
+          executable.map(path -> path + " does not exist").orElse("no " + names() + " in PATH"),
           "cannot read its capabilities",
           Remedy.advice("specify the executable: --program PATH"));
     }
@@ -39,17 +39,18 @@ final class ProgramFinding {
   }
 
   private Finding capabilities(Path program) {
-    long given;
+    long permitted;
     try {
-      given = FileCapabilities.of(program.toRealPath()).map(FileCapabilities::permitted).orElse(0L);
+      permitted =
+          FileCapabilities.of(program.toRealPath()).map(FileCapabilities::permitted).orElse(0L);
     } catch (java.io.IOException | KernelException e) {
       return Finding.of(TOPIC, State.UNKNOWN, program + ": " + e.getMessage(), "not checked");
     }
     List<Capability> missing =
-        validator.capabilities().stream().filter(one -> !one.in(given)).toList();
+        validator.capabilities().stream().filter(capability -> !capability.in(permitted)).toList();
     String list =
         validator.capabilities().stream()
-            .map(one -> one.name().toLowerCase(Locale.ROOT))
+            .map(capability -> capability.name().toLowerCase(Locale.ROOT))
             .collect(Collectors.joining(","));
     return missing.isEmpty()
         ? Finding.of(
@@ -68,8 +69,8 @@ final class ProgramFinding {
   private Optional<Path> inPath() {
     String path = Optional.ofNullable(System.getenv("PATH")).orElse("");
     return Stream.of(path.split(":", -1))
-        .filter(folder -> !folder.isEmpty())
-        .flatMap(folder -> validator.programs().stream().map(name -> Path.of(folder, name)))
+        .filter(directory -> !directory.isEmpty())
+        .flatMap(directory -> validator.programs().stream().map(name -> Path.of(directory, name)))
         .filter(Files::isExecutable)
         .findFirst();
   }

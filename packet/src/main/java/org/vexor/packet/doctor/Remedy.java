@@ -54,12 +54,12 @@ public record Remedy(
     return new Remedy(Kind.ADVICE, text, false, Optional.empty(), false, "");
   }
 
-  Remedy withNote(String words) {
-    return new Remedy(kind, text, asRoot, undo, disturbs, words);
+  Remedy withNote(String note) {
+    return new Remedy(kind, text, asRoot, undo, disturbs, note);
   }
 
-  Remedy thatDisturbs(String words) {
-    return new Remedy(kind, text, asRoot, undo, true, words);
+  Remedy disruptive(String note) {
+    return new Remedy(kind, text, asRoot, undo, true, note);
   }
 
   /// Returns the command line for this user to paste. In a prefix, `COMMAND` stands for the command

@@ -30,7 +30,7 @@ final class ValidatorFindings {
     findings.add(queues());
     if (validator == Validator.FIREDANCER) {
       findings.add(channels());
-      findings.add(merging());
+      findings.add(offloads());
     }
     return findings;
   }
@@ -60,7 +60,7 @@ final class ValidatorFindings {
       return on("driver", State.UNKNOWN, driver, "XDP features are reported only from Linux 6.3");
     }
     boolean zeroCopy = device.features().get().hasZeroCopy() && !WITHOUT_ZERO_COPY.contains(driver);
-    boolean inDriver =
+    boolean nativeXdp =
         device.features().get().hasNativeXdp() && device.features().get().hasRedirect();
     if (driver.equals("ice")) {
       return on(
@@ -85,9 +85,9 @@ final class ValidatorFindings {
             "the validator can transmit in copy mode: omit --xdp-zero-copy")
         : on(
             "driver",
-            inDriver ? State.OK : State.WARN,
-            driver + (inDriver ? ": native XDP" : ": no native XDP"),
-            inDriver
+            nativeXdp ? State.OK : State.WARN,
+            driver + (nativeXdp ? ": native XDP" : ": no native XDP"),
+            nativeXdp
                 ? "net.xdp.xdp_mode = \"drv\", without zero-copy"
                 : "net.xdp.xdp_mode = \"skb\": works, at a higher cost per packet");
   }
@@ -96,14 +96,14 @@ final class ValidatorFindings {
     if (device.program().isEmpty()) {
       return on("xdp_program", State.OK, "none attached", "the validator can attach its program");
     }
-    String who =
+    String description =
         "program id "
             + device.program().get().programId()
             + (device.programName().isEmpty() ? "" : " (" + device.programName() + ")");
     return on(
         "xdp_program",
         State.PROBLEM,
-        who + " is attached",
+        description + " is attached",
         "an interface can have only one XDP program: "
             + (validator == Validator.AGAVE
                 ? "the validator can use only copy mode"
@@ -134,7 +134,7 @@ final class ValidatorFindings {
   private Finding channels() {
     int queues = device.receiveQueues();
     boolean settable =
-        device.channels().map(Channels::maxCombined).filter(most -> most > 0).isPresent();
+        device.channels().map(Channels::maxCombined).filter(max -> max > 0).isPresent();
     String fact = queues + (queues == 1 ? " channel" : " channels");
     return on(
         "channels",
@@ -145,7 +145,7 @@ final class ValidatorFindings {
             : "the channel count is fixed: layout.net_tile_count must be " + queues);
   }
 
-  private Finding merging() {
+  private Finding offloads() {
     return device.has("rx-udp-gro-forwarding")
         ? on(
             "offloads",

@@ -13,62 +13,62 @@ public final class AskedAddresses {
   public static final int UNKNOWN = -1;
 
   /// Many times the number of peers that a busy server sees between a request and its reply.
-  private static final int PLACE_BITS = 12;
+  private static final int INDEX_BITS = 12;
 
   /// The peer's hash and the two halves of the address, padded so that an entry fits one cache
   /// line.
-  private static final int WORDS = 4;
+  private static final int LONGS_PER_ENTRY = 4;
 
-  private final long[] places;
+  private final long[] entries;
 
   private AskedAddresses(int count) {
-    places = new long[WORDS * count];
+    entries = new long[LONGS_PER_ENTRY * count];
   }
 
   /// Creates an empty cache.
   public static AskedAddresses create() {
-    return new AskedAddresses(1 << PLACE_BITS);
+    return new AskedAddresses(1 << INDEX_BITS);
   }
 
   /// Records that a peer sent a datagram to the local address `high`, `low`.
   public void note(long peerHigh, long peerLow, int peerPort, long high, long low) {
-    if (places.length == 0) {
+    if (entries.length == 0) {
       return;
     }
-    long peer = peer(peerHigh, peerLow, peerPort);
-    int place = place(peer);
-    if (places[place] != peer || places[place + 2] != low || places[place + 1] != high) {
-      places[place] = peer;
-      places[place + 1] = high;
-      places[place + 2] = low;
+    long peerHash = peerHash(peerHigh, peerLow, peerPort);
+    int entry = entry(peerHash);
+    if (entries[entry] != peerHash || entries[entry + 2] != low || entries[entry + 1] != high) {
+      entries[entry] = peerHash;
+      entries[entry + 1] = high;
+      entries[entry + 2] = low;
     }
   }
 
   /// Returns a peer's entry, for [#high] and [#low], or [#UNKNOWN].
   public int find(long peerHigh, long peerLow, int peerPort) {
-    if (places.length == 0) {
+    if (entries.length == 0) {
       return UNKNOWN;
     }
-    long peer = peer(peerHigh, peerLow, peerPort);
-    int place = place(peer);
-    return places[place] == peer ? place : UNKNOWN;
+    long peerHash = peerHash(peerHigh, peerLow, peerPort);
+    int entry = entry(peerHash);
+    return entries[entry] == peerHash ? entry : UNKNOWN;
   }
 
-  public long high(int place) {
-    return places[place + 1];
+  public long high(int entry) {
+    return entries[entry + 1];
   }
 
-  public long low(int place) {
-    return places[place + 2];
+  public long low(int entry) {
+    return entries[entry + 2];
   }
 
   /// Returns a non-zero hash of an address and port. Collisions are negligible at 63 bits.
-  private static long peer(long high, long low, int port) {
+  private static long peerHash(long high, long low, int port) {
     long hash = (low ^ (long) port << 40) * 0x9E37_79B9_7F4A_7C15L;
     return (hash ^ hash >>> 32 ^ high) * 0xC2B2_AE3D_27D4_EB4FL | 1;
   }
 
-  private static int place(long peer) {
-    return (int) (peer >>> (Long.SIZE - PLACE_BITS)) * WORDS;
+  private static int entry(long peerHash) {
+    return (int) (peerHash >>> (Long.SIZE - INDEX_BITS)) * LONGS_PER_ENTRY;
   }
 }

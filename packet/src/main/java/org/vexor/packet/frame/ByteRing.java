@@ -27,7 +27,7 @@ public final class ByteRing {
   private final AtomicLong read = new AtomicLong();
   private volatile boolean sleeping;
   private volatile boolean woken;
-  private volatile @Nullable Thread sleeper;
+  private volatile @Nullable Thread consumer;
 
   /// Receives messages on the consumer's thread.
   @FunctionalInterface
@@ -91,15 +91,15 @@ public final class ByteRing {
       if (length == 0) {
         break;
       }
-      int taken = length < 0 ? -length : HEADER_BYTES + (length + 7 & -8);
+      int consumed = length < 0 ? -length : HEADER_BYTES + (length + 7 & -8);
       try {
         if (length > 0) {
           messages++;
           reader.message((int) at + HEADER_BYTES, length);
         }
       } finally {
-        memory.asSlice(at, taken).fill((byte) 0);
-        read.lazySet(from + taken);
+        memory.asSlice(at, consumed).fill((byte) 0);
+        read.lazySet(from + consumed);
       }
     }
     return messages;
@@ -116,7 +116,7 @@ public final class ByteRing {
     // flag.
     VarHandle.fullFence();
     if (sleeping) {
-      LockSupport.unpark(sleeper);
+      LockSupport.unpark(consumer);
     }
   }
 
@@ -128,7 +128,7 @@ public final class ByteRing {
 
   /// Waits for [#signal], [#wakeup] or the timeout, unless the ring is non-empty. Consumer only.
   public void await(long timeoutNs) {
-    sleeper = Thread.currentThread();
+    consumer = Thread.currentThread();
     sleeping = true;
     VarHandle.fullFence();
     if (!woken && isEmpty() && timeoutNs > 0) {

@@ -26,7 +26,7 @@ public final class FrameLedger {
   private final int[] free;
 
   /// The reference count of each retained frame. It includes the owner until [#give].
-  private final AtomicIntegerArray holders;
+  private final AtomicIntegerArray refCounts;
 
   private final int[] nextReturned;
   private final boolean[] retained;
@@ -43,7 +43,7 @@ public final class FrameLedger {
           "the reserve (" + reserve + ") must be less than the frame count (" + frames + ")");
     }
     this.free = new int[frames];
-    this.holders = new AtomicIntegerArray(frames);
+    this.refCounts = new AtomicIntegerArray(frames);
     this.nextReturned = new int[frames];
     this.retained = new boolean[frames];
     this.reserve = reserve;
@@ -65,7 +65,7 @@ public final class FrameLedger {
   public void give(int frame) {
     if (retainedCount == 0 || !retained[frame]) {
       free[freeCount++] = frame;
-    } else if (holders.getAcquire(frame) == 1 || holders.decrementAndGet(frame) == 0) {
+    } else if (refCounts.getAcquire(frame) == 1 || refCounts.decrementAndGet(frame) == 0) {
       // The decrement reaches zero if the last user released the frame after the first read.
       freeRetained(frame);
     }
@@ -76,14 +76,14 @@ public final class FrameLedger {
   /// @return false if only the reserved frames are left
   public boolean retain(int frame) {
     if (!retained[frame]) {
-      if (retainedCount >= holders.length() - reserve && reclaim() == 0) {
+      if (retainedCount >= refCounts.length() - reserve && reclaim() == 0) {
         return false;
       }
       retained[frame] = true;
       retainedCount++;
-      holders.setPlain(frame, 1);
+      refCounts.setPlain(frame, 1);
     }
-    holders.incrementAndGet(frame);
+    refCounts.incrementAndGet(frame);
     return true;
   }
 
@@ -91,15 +91,15 @@ public final class FrameLedger {
   ///
   /// @throws IllegalStateException if the frame is not retained
   public void release(int frame) {
-    int left = holders.decrementAndGet(frame);
-    if (left == 0) {
+    int remaining = refCounts.decrementAndGet(frame);
+    if (remaining == 0) {
       int head;
       do {
         head = (int) RETURNED.getVolatile(this);
         nextReturned[frame] = head;
       } while (!RETURNED.compareAndSet(this, head, frame));
-    } else if (left < 0) {
-      holders.incrementAndGet(frame);
+    } else if (remaining < 0) {
+      refCounts.incrementAndGet(frame);
       throw new IllegalStateException("frame " + frame + " is released more often than retained");
     }
   }
@@ -136,7 +136,7 @@ public final class FrameLedger {
   private void freeRetained(int frame) {
     retained[frame] = false;
     retainedCount--;
-    holders.setPlain(frame, 0);
+    refCounts.setPlain(frame, 0);
     free[freeCount++] = frame;
   }
 }

@@ -58,40 +58,40 @@ public final class FrameQueue {
   private final int[] indexes = new int[INDEXES];
 
   /// The producer's cached copy of the consumer index.
-  private int drainedSeen;
+  private int cachedConsumerIndex;
 
   private volatile boolean closed;
 
   /// @param engine the engine to which frames are released
   /// @param capacity a power of two
-  public FrameQueue(PacketEngine engine, int places) {
-    this(engine, places, 0);
+  public FrameQueue(PacketEngine engine, int capacity) {
+    this(engine, capacity, 0);
   }
 
   /// @param start the initial value of both indexes, for testing wraparound
-  FrameQueue(PacketEngine engine, int places, int start) {
-    if (places < 1 || Integer.bitCount(places) != 1) {
-      throw new IllegalArgumentException("the capacity must be a power of two, got " + places);
+  FrameQueue(PacketEngine engine, int capacity, int start) {
+    if (capacity < 1 || Integer.bitCount(capacity) != 1) {
+      throw new IllegalArgumentException("the capacity must be a power of two, got " + capacity);
     }
     this.engine = engine;
-    mask = places - 1;
-    segments = new MemorySegment[places];
-    offsets = new long[places];
-    lengths = new int[places];
-    frames = new long[places];
-    times = new long[places];
-    sources = new long[places];
+    mask = capacity - 1;
+    segments = new MemorySegment[capacity];
+    offsets = new long[capacity];
+    lengths = new int[capacity];
+    frames = new long[capacity];
+    times = new long[capacity];
+    sources = new long[capacity];
     indexes[PRODUCED] = start;
     indexes[CONSUMED] = start;
-    drainedSeen = start;
+    cachedConsumerIndex = start;
   }
 
   /// Retains and enqueues a datagram. Call it from a handler on the engine's thread.
   public Offer offer(Datagram datagram) {
     int at = indexes[PRODUCED];
-    if (at - drainedSeen > mask) {
-      drainedSeen = acquire(CONSUMED); // pairs with the release in drain
-      if (at - drainedSeen > mask) {
+    if (at - cachedConsumerIndex > mask) {
+      cachedConsumerIndex = acquire(CONSUMED); // pairs with the release in drain
+      if (at - cachedConsumerIndex > mask) {
         return Offer.FULL;
       }
     }
@@ -102,13 +102,13 @@ public final class FrameQueue {
     if (frame == Datagram.NOT_RETAINED) {
       return Offer.NOT_RETAINED;
     }
-    int place = at & mask;
-    segments[place] = datagram.segment();
-    offsets[place] = datagram.offset();
-    lengths[place] = datagram.length();
-    times[place] = datagram.receivedNs();
-    frames[place] = frame;
-    sources[place] = SourceKey.of(datagram);
+    int slot = at & mask;
+    segments[slot] = datagram.segment();
+    offsets[slot] = datagram.offset();
+    lengths[slot] = datagram.length();
+    times[slot] = datagram.receivedNs();
+    frames[slot] = frame;
+    sources[slot] = SourceKey.of(datagram);
     release(PRODUCED, at + 1); // pairs with the acquire in drain
     return Offer.TAKEN;
   }
@@ -121,10 +121,10 @@ public final class FrameQueue {
     int from = indexes[CONSUMED];
     int count = Math.min(acquire(PRODUCED) - from, limit);
     for (int i = 0; i < count; i++) {
-      int place = (from + i) & mask;
-      long frame = frames[place];
+      int slot = (from + i) & mask;
+      long frame = frames[slot];
       try {
-        taker.onFrame(segments[place], offsets[place], lengths[place], times[place]);
+        taker.onFrame(segments[slot], offsets[slot], lengths[slot], times[slot]);
       } finally {
         release(CONSUMED, from + i + 1);
         engine.release(frame);

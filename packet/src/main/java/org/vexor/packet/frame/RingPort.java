@@ -13,7 +13,7 @@ public abstract class RingPort implements PacketPort {
   private final SendRing ring;
   private final TrafficCounters counters;
   private final int maxPayloadBytes;
-  private final AskedAddresses asked;
+  private final AskedAddresses replyAddresses;
   private volatile boolean open = true;
 
   /// @param ring the port's send queue
@@ -24,8 +24,8 @@ public abstract class RingPort implements PacketPort {
 
   /// @param replyAddresses supplies the source addresses of replies
   protected RingPort(
-      SendRing ring, TrafficCounters counters, int maxPayloadBytes, AskedAddresses asked) {
-    this.asked = asked;
+      SendRing ring, TrafficCounters counters, int maxPayloadBytes, AskedAddresses replyAddresses) {
+    this.replyAddresses = replyAddresses;
     this.ring = ring;
     this.counters = counters;
     this.maxPayloadBytes = maxPayloadBytes;
@@ -56,18 +56,19 @@ public abstract class RingPort implements PacketPort {
 
   @Override
   public final void commit(int lengthBytes, long high, long low, int port) {
-    int place = asked.find(high, low, port);
-    if (place == AskedAddresses.UNKNOWN) {
+    int entry = replyAddresses.find(high, low, port);
+    if (entry == AskedAddresses.UNKNOWN) {
       ring.commit(lengthBytes, high, low, port);
     } else {
-      ring.commit(lengthBytes, high, low, port, asked.high(place), asked.low(place));
+      ring.commit(
+          lengthBytes, high, low, port, replyAddresses.high(entry), replyAddresses.low(entry));
     }
   }
 
   @Override
   public final void commit(
       int lengthBytes, long high, long low, int port, long fromHigh, long fromLow) {
-    if ((fromHigh | fromLow) == 0 || asked == AskedAddresses.NONE) {
+    if ((fromHigh | fromLow) == 0 || replyAddresses == AskedAddresses.NONE) {
       commit(lengthBytes, high, low, port);
     } else {
       ring.commit(lengthBytes, high, low, port, fromHigh, fromLow);

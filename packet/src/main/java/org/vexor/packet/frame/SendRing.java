@@ -14,7 +14,7 @@ import org.vexor.packet.TrafficCounters;
 ///                    ▲ offset(slot)
 /// ```
 public final class SendRing {
-  private static final int LINE_BYTES = 64;
+  private static final int CACHE_LINE_BYTES = 64;
 
   private final MemorySegment segment;
   private final int slotBytes;
@@ -69,9 +69,9 @@ public final class SendRing {
 
   /// Allocates a ring without headroom.
   public static SendRing allocate(EngineOptions options, TrafficCounters counters) {
-    int slotBytes = (options.maxPayloadBytes() + LINE_BYTES - 1) & -LINE_BYTES;
+    int slotBytes = (options.maxPayloadBytes() + CACHE_LINE_BYTES - 1) & -CACHE_LINE_BYTES;
     MemorySegment memory =
-        Arena.ofAuto().allocate((long) options.sendFrames() * slotBytes, LINE_BYTES);
+        Arena.ofAuto().allocate((long) options.sendFrames() * slotBytes, CACHE_LINE_BYTES);
     return new SendRing(
         memory, options.sendFrames(), slotBytes, 0, options.maxPayloadBytes(), counters);
   }
@@ -131,8 +131,8 @@ public final class SendRing {
   }
 
   /// Returns the slot at position `index` in the queue, where 0 is the oldest datagram.
-  public int slot(int ahead) {
-    int slot = head + ahead;
+  public int slot(int index) {
+    int slot = head + index;
     return slot < lengths.length ? slot : slot - lengths.length;
   }
 

@@ -54,8 +54,8 @@ public final class MemoryNetwork {
     return clockNs.getAsLong();
   }
 
-  synchronized Endpoint bind(MemoryPort port, Endpoint wanted) {
-    Endpoint endpoint = wanted.port() == 0 ? ephemeral(wanted) : wanted;
+  synchronized Endpoint bind(MemoryPort port, Endpoint requested) {
+    Endpoint endpoint = requested.port() == 0 ? ephemeral(requested) : requested;
     if (bound.putIfAbsent(endpoint, port) != null) {
       throw new PortException(
           "cannot bind simulated port " + endpoint + ": Address already in use");
@@ -63,14 +63,14 @@ public final class MemoryNetwork {
     return endpoint;
   }
 
-  private Endpoint ephemeral(Endpoint wanted) {
+  private Endpoint ephemeral(Endpoint requested) {
     for (int number = FIRST_EPHEMERAL_PORT; number <= 0xffff; number++) {
-      if (!bound.containsKey(wanted.withPort(number))) {
-        return wanted.withPort(number);
+      if (!bound.containsKey(requested.withPort(number))) {
+        return requested.withPort(number);
       }
     }
     throw new PortException(
-        "cannot bind simulated port " + wanted + ": all ephemeral ports are in use");
+        "cannot bind simulated port " + requested + ": all ephemeral ports are in use");
   }
 
   synchronized void unbind(Endpoint endpoint) {
@@ -96,23 +96,23 @@ public final class MemoryNetwork {
   private void deliver(MemoryPort from, MemorySegment payload, Endpoint to) {
     MemoryPort receiver = bound.get(to);
     if (receiver == null) {
-      from.nobodyAt(to);
+      from.onPortUnreachable(to);
       return;
     }
     long jitter = impairment.jitterNs() == 0 ? 0 : random.nextLong(impairment.jitterNs());
     long dueNs = nowNs() + impairment.delayNs() + jitter;
     if (!receiver.enqueue(
-        new Transit(dueNs, sequence++, payload, from.localEndpoint()),
+        new InFlight(dueNs, sequence++, payload, from.localEndpoint()),
         impairment.queueDatagrams())) {
       from.counters().dropped(DropReason.RECEIVE_BUFFER_FULL, 1);
     }
   }
 
   /// A datagram in flight, ordered by due time and then by send order.
-  record Transit(long dueNs, long sequence, MemorySegment payload, Endpoint source)
-      implements Comparable<Transit> {
+  record InFlight(long dueNs, long sequence, MemorySegment payload, Endpoint source)
+      implements Comparable<InFlight> {
     @Override
-    public int compareTo(Transit other) {
+    public int compareTo(InFlight other) {
       int byTime = Long.compare(dueNs - other.dueNs, 0);
       return byTime != 0 ? byTime : Long.compare(sequence, other.sequence);
     }

@@ -15,7 +15,7 @@ import org.vexor.packet.frame.FrameDatagram;
 import org.vexor.packet.frame.FrameLedger;
 import org.vexor.packet.frame.RingPort;
 import org.vexor.packet.frame.SendRing;
-import org.vexor.packet.memory.MemoryNetwork.Transit;
+import org.vexor.packet.memory.MemoryNetwork.InFlight;
 
 /// A port of a [MemoryEngine].
 final class MemoryPort extends RingPort {
@@ -25,7 +25,7 @@ final class MemoryPort extends RingPort {
   private final Endpoint local;
   private final PortOptions portOptions;
   private final DatagramHandler handler;
-  private final PriorityQueue<Transit> inbound = new PriorityQueue<>();
+  private final PriorityQueue<InFlight> inbound = new PriorityQueue<>();
   private final FrameDatagram datagram;
   private Optional<Endpoint> peer = Optional.empty();
   private boolean peerRefused;
@@ -51,12 +51,12 @@ final class MemoryPort extends RingPort {
   }
 
   /// Called on the sender's thread.
-  boolean enqueue(Transit transit, int limit) {
+  boolean enqueue(InFlight inFlight, int limit) {
     synchronized (inbound) {
       if (!isOpen() || inbound.size() >= limit) {
         return false;
       }
-      inbound.add(transit);
+      inbound.add(inFlight);
     }
     engine.wakeup();
     return true;
@@ -65,7 +65,7 @@ final class MemoryPort extends RingPort {
   /// Returns the time until the next datagram is due, or `Long.MAX_VALUE` if none is in flight.
   long dueInNs(long nowNs) {
     synchronized (inbound) {
-      Transit next = inbound.peek();
+      InFlight next = inbound.peek();
       return next == null ? Long.MAX_VALUE : next.dueNs() - nowNs;
     }
   }
@@ -74,30 +74,30 @@ final class MemoryPort extends RingPort {
     int received = 0;
     long nowNs = engine.network().nowNs();
     while (isOpen() && received < RECEIVE_LIMIT) {
-      Transit transit = due(nowNs);
-      if (transit == null) {
+      InFlight inFlight = pollDue(nowNs);
+      if (inFlight == null) {
         break;
       }
-      hand(transit, nowNs);
+      deliver(inFlight, nowNs);
       received++;
     }
     return received;
   }
 
-  private @Nullable Transit due(long nowNs) {
+  private @Nullable InFlight pollDue(long nowNs) {
     synchronized (inbound) {
-      Transit next = inbound.peek();
+      InFlight next = inbound.peek();
       return next != null && next.dueNs() - nowNs <= 0 ? inbound.poll() : null;
     }
   }
 
-  private void hand(Transit transit, long nowNs) {
-    int length = (int) transit.payload().byteSize();
+  private void deliver(InFlight inFlight, long nowNs) {
+    int length = (int) inFlight.payload().byteSize();
     if (length > maxPayloadBytes()) {
       counters().dropped(DropReason.RECEIVE_TRUNCATED, 1);
       return;
     }
-    if (!portOptions.admits(transit.source().high(), transit.source().low())) {
+    if (!portOptions.admits(inFlight.source().high(), inFlight.source().low())) {
       counters().dropped(DropReason.RECEIVE_NOT_ALLOWED, 1);
       return;
     }
@@ -109,10 +109,10 @@ final class MemoryPort extends RingPort {
     }
     try {
       long offset = (long) frame * maxPayloadBytes();
-      MemorySegment.copy(transit.payload(), 0, engine.frames(), offset, length);
+      MemorySegment.copy(inFlight.payload(), 0, engine.frames(), offset, length);
       counters().received(length);
       datagram.payload(frame, offset, length, nowNs);
-      Endpoint source = transit.source();
+      Endpoint source = inFlight.source();
       datagram.source(source.high(), source.low(), source.port());
       datagram.target(local.high(), local.low(), 0);
       handler.onDatagram(this, datagram);
@@ -125,8 +125,8 @@ final class MemoryPort extends RingPort {
   public int flush() {
     SendRing ring = ring();
     int sent = ring.size();
-    for (int ahead = 0; ahead < sent; ahead++) {
-      int slot = ring.slot(ahead);
+    for (int index = 0; index < sent; index++) {
+      int slot = ring.slot(index);
       counters().sent(ring.length(slot));
       engine
           .network()
@@ -157,7 +157,7 @@ final class MemoryPort extends RingPort {
   }
 
   /// Called when no port is bound to the destination of a datagram that this port sent.
-  void nobodyAt(Endpoint destination) {
+  void onPortUnreachable(Endpoint destination) {
     counters().dropped(DropReason.NO_RECEIVER, 1);
     peerRefused |= peer.isPresent() && peer.get().equals(destination);
   }

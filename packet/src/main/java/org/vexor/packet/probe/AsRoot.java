@@ -18,8 +18,8 @@ public enum AsRoot {
     if (uid == 0) {
       return DIRECTLY;
     }
-    for (String folder : path.split(":", -1)) {
-      if (!folder.isEmpty() && Files.isExecutable(Path.of(folder, "sudo"))) {
+    for (String directory : path.split(":", -1)) {
+      if (!directory.isEmpty() && Files.isExecutable(Path.of(directory, "sudo"))) {
         return SUDO;
       }
     }

@@ -16,36 +16,36 @@ public final class BatchSupport {
   private static final int MESSAGE_BYTES = 64;
 
   private final Privileges privileges;
-  private final Refusals refusals;
+  private final ErrorClassifier classifier;
 
   public BatchSupport(Privileges privileges, CapabilityRemedy remedy) {
     this.privileges = privileges;
-    refusals = new Refusals(privileges, remedy);
+    classifier = new ErrorClassifier(privileges, remedy);
   }
 
   /// Calls both on an unbound socket, without transferring data.
   public Probe move() {
-    Optional<Probe.Unsupported> deadly =
-        DeadlyCalls.of(privileges).among(privileges, Syscall.RECVMMSG, Syscall.SENDMMSG);
-    if (deadly.isPresent()) {
-      return deadly.get();
+    Optional<Probe.Unsupported> fatal =
+        FatalSyscalls.of(privileges).firstFatal(privileges, Syscall.RECVMMSG, Syscall.SENDMMSG);
+    if (fatal.isPresent()) {
+      return fatal.get();
     }
     try (UdpSocket socket = UdpSocket.open(AddressFamily.INET);
         Arena arena = Arena.ofConfined()) {
       int received = new ReceiveBatch(arena, 1, MESSAGE_BYTES).receive(socket.number(), 1);
       if (received < 0 && received != -Errno.EAGAIN) {
-        return refusals.judge(refused("recvmmsg", -received));
+        return classifier.classify(failure("recvmmsg", -received));
       }
       int sent = new SendBatch(arena, 1, AddressFamily.INET).send(socket.number(), 0, 0);
       return sent < 0
-          ? refusals.judge(refused("sendmmsg", -sent))
+          ? classifier.classify(failure("sendmmsg", -sent))
           : new Probe.Supported("recvmmsg/sendmmsg");
     } catch (KernelException e) {
-      return refusals.judge(e);
+      return classifier.classify(e);
     }
   }
 
-  private static KernelException refused(String call, int errno) {
+  private static KernelException failure(String call, int errno) {
     return new KernelException(call, errno, "batched UDP I/O", "");
   }
 }

@@ -25,7 +25,7 @@ import org.vexor.linux.process.FileCapabilities;
 /// ```
 public final class CapabilityRemedy {
   /// The helper's path without the user ID suffix. The launchers use the same path.
-  private static final String HELPER = "/usr/local/libexec/vexor/xdp-";
+  private static final String HELPER_PATH_PREFIX = "/usr/local/libexec/vexor/xdp-";
 
   private final Privileges privileges;
   private final Optional<JavaLauncher> launcher;
@@ -40,12 +40,12 @@ public final class CapabilityRemedy {
 
   /// Returns the capabilities that AF_XDP requires on this kernel, including CAP_IPC_LOCK.
   public Set<Capability> wanted() {
-    boolean split = privileges.kernel().map(version -> version.isAtLeast(5, 8)).orElse(true);
+    boolean hasCapBpf = privileges.kernel().map(version -> version.isAtLeast(5, 8)).orElse(true);
     return EnumSet.of(
         Capability.CAP_NET_RAW,
         Capability.CAP_NET_ADMIN,
         Capability.CAP_IPC_LOCK,
-        split ? Capability.CAP_BPF : Capability.CAP_SYS_ADMIN);
+        hasCapBpf ? Capability.CAP_BPF : Capability.CAP_SYS_ADMIN);
   }
 
   /// Returns the required capabilities that are outside the bounding set, and so cannot be gained.
@@ -71,7 +71,7 @@ public final class CapabilityRemedy {
     if (script().isEmpty() || privileges.status().noNewPrivileges() || !outOfReach().isEmpty()) {
       return Optional.empty();
     }
-    String helper = HELPER + privileges.uid();
+    String helper = HELPER_PATH_PREFIX + privileges.uid();
     return Optional.of(
         "install -D -o %d -m 0500 /usr/bin/setpriv %s && setcap %s+p %s"
             .formatted(privileges.uid(), helper, names(wanted(), ""), helper));
@@ -80,7 +80,7 @@ public final class CapabilityRemedy {
   /// Returns a remedy as it stands now: only the restart remains once the helper that it names has
   /// been installed, since this process started.
   public static String update(String remedy) {
-    Matcher helper = Pattern.compile(Pattern.quote(HELPER) + "[0-9]+").matcher(remedy);
+    Matcher helper = Pattern.compile(Pattern.quote(HELPER_PATH_PREFIX) + "[0-9]+").matcher(remedy);
     if (!helper.find()) {
       return remedy;
     }
@@ -94,7 +94,7 @@ public final class CapabilityRemedy {
 
   /// Returns the command that undoes [#setcap].
   public String undoSetcap() {
-    return "rm -f " + HELPER + privileges.uid();
+    return "rm -f " + HELPER_PATH_PREFIX + privileges.uid();
   }
 
   /// Returns a command prefix with which root runs the program once as this user with the

@@ -43,7 +43,7 @@ public record DeviceFacts(
     String programName,
     List<String> vlans,
     int node) {
-  private static final long RELEASE_PATIENCE_NS = 500_000_000;
+  private static final long RELEASE_TIMEOUT_NS = 500_000_000;
   private static final long RELEASE_RETRY_NS = 5_000_000;
   private static final String VLANS = "proc/thread-self/net/vlan/config";
 
@@ -79,7 +79,7 @@ public record DeviceFacts(
   /// The kernel releases the queue of a closed socket asynchronously, so this waits briefly, as
   /// bind does.
   private static List<Integer> takenQueues(int interfaceIndex) {
-    long deadline = System.nanoTime() + RELEASE_PATIENCE_NS;
+    long deadline = System.nanoTime() + RELEASE_TIMEOUT_NS;
     List<Integer> taken = NetdevQueues.withAfXdp(interfaceIndex);
     while (!taken.isEmpty() && System.nanoTime() - deadline < 0) {
       LockSupport.parkNanos(RELEASE_RETRY_NS);
@@ -90,7 +90,7 @@ public record DeviceFacts(
 
   private static String programName(AttachedXdp program, HostFiles files) {
     Privileges privileges = Privileges.here(files);
-    return DeadlyCalls.of(privileges).among(privileges, Syscall.BPF).isPresent()
+    return FatalSyscalls.of(privileges).firstFatal(privileges, Syscall.BPF).isPresent()
         ? ""
         : ProgramInfo.byId(program.programId()).map(ProgramInfo::name).orElse("");
   }
@@ -111,11 +111,11 @@ public record DeviceFacts(
   /// sysfs shows the network namespace in which it was mounted, so the index is compared to confirm
   /// that it is the same interface.
   private static int node(Link link, HostFiles files) {
-    String folder = "sys/class/net/" + link.name() + "/";
+    String directory = "sys/class/net/" + link.name() + "/";
     boolean same =
-        files.read(folder + "ifindex").equals(new Reading.Value(Integer.toString(link.index())));
+        files.read(directory + "ifindex").equals(new Reading.Value(Integer.toString(link.index())));
     return files
-        .read(folder + "device/numa_node")
+        .read(directory + "device/numa_node")
         .value()
         .filter(text -> same && text.matches("\\d{1,4}"))
         .map(Integer::parseInt)
@@ -134,6 +134,7 @@ public record DeviceFacts(
 
   /// Returns whether an offload is enabled.
   public boolean has(String offload) {
-    return offloads.stream().anyMatch(one -> one.name().equals(offload) && one.active());
+    return offloads.stream()
+        .anyMatch(candidate -> candidate.name().equals(offload) && candidate.active());
   }
 }

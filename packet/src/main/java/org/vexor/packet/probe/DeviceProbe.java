@@ -62,13 +62,13 @@ public final class DeviceProbe {
 
   private Probe foreign(String name, AttachedXdp program, String programName) {
     String mode = program.mode() == XdpMode.GENERIC ? "generic" : "native";
-    String who =
+    String description =
         "program id "
             + program.programId()
             + (programName.isEmpty() ? "" : " (" + programName + ")");
     return new Probe.Unsupported(
         Cause.FOREIGN_PROGRAM,
-        "another XDP " + who + " is attached to " + name + ", " + mode + " mode",
+        "another XDP " + description + " is attached to " + name + ", " + mode + " mode",
         root.line("bpftool prog show id " + program.programId())
             + " shows its owner; stop that program, or use another interface");
   }

@@ -22,7 +22,7 @@ import org.vexor.linux.process.FileCapabilities;
 /// @param findable whether the loader finds `libjli.so` in secure-execution mode
 public record JavaLauncher(
     Path program, Optional<FileCapabilities> capabilities, boolean nosuid, boolean findable) {
-  private static final List<String> SYSTEM_FOLDERS = List.of("/lib/", "/usr/lib/");
+  private static final List<String> TRUSTED_DIRECTORIES = List.of("/lib/", "/usr/lib/");
   private static final int MOUNT_POINT = 1;
   private static final int MOUNT_OPTIONS = 3;
 
@@ -75,9 +75,9 @@ public record JavaLauncher(
     // Entries in /etc/ld.so.conf.d take effect only through ldconfig's cache, which contains
     // NUL-terminated paths.
     String cache = files.read("etc/ld.so.cache").value().orElse("");
-    boolean system =
+    boolean trusted =
         files.has("etc/debian_version")
-            && SYSTEM_FOLDERS.stream().anyMatch(libraries.toString()::startsWith);
-    return system || cache.contains(libraries.resolve("libjli.so") + "\0");
+            && TRUSTED_DIRECTORIES.stream().anyMatch(libraries.toString()::startsWith);
+    return trusted || cache.contains(libraries.resolve("libjli.so") + "\0");
   }
 }

@@ -41,16 +41,16 @@ public record Privileges(
     NETWORK_ADMINISTRATION(Capability.CAP_NET_ADMIN, Capability.CAP_SYS_ADMIN),
     BPF(Capability.CAP_BPF, Capability.CAP_SYS_ADMIN);
 
-    private final Capability narrowest;
-    private final Capability wider;
+    private final Capability specific;
+    private final Capability broader;
 
-    Need(Capability narrowest, Capability wider) {
-      this.narrowest = narrowest;
-      this.wider = wider;
+    Need(Capability specific, Capability broader) {
+      this.specific = specific;
+      this.broader = broader;
     }
 
     private boolean isMet(ProcessStatus status) {
-      return status.has(narrowest) || status.has(wider);
+      return status.has(specific) || status.has(broader);
     }
   }
 
@@ -59,7 +59,7 @@ public record Privileges(
     List<Capability> missing = new ArrayList<>();
     for (Need need : needs) {
       if (!need.isMet(status)) {
-        missing.add(need.narrowest);
+        missing.add(need.specific);
       }
     }
     return missing;
@@ -73,15 +73,15 @@ public record Privileges(
 
   /// Returns whether the process may lock `bytes` of memory.
   public boolean mayLock(long bytes) {
-    return status.has(Capability.CAP_IPC_LOCK) || reaches(lockedMemory.soft(), bytes);
+    return status.has(Capability.CAP_IPC_LOCK) || isAtLeast(lockedMemory.soft(), bytes);
   }
 
   /// Returns whether the hard limit allows raising the soft RLIMIT_MEMLOCK to `bytes`.
   public boolean mayRaiseTo(long bytes) {
-    return reaches(lockedMemory.hard(), bytes);
+    return isAtLeast(lockedMemory.hard(), bytes);
   }
 
-  private static boolean reaches(long limit, long bytes) {
+  private static boolean isAtLeast(long limit, long bytes) {
     // RLIM_INFINITY is the largest unsigned number.
     return Long.compareUnsigned(limit, bytes) >= 0;
   }

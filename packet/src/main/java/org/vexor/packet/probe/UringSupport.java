@@ -11,25 +11,25 @@ import org.vexor.linux.uring.UringProbe;
 
 /// Probes whether io_uring can receive UDP and, if not, finds the cause.
 public final class UringSupport {
-  private static final String SWITCH = "kernel.io_uring_disabled";
+  private static final String DISABLED_SYSCTL = "kernel.io_uring_disabled";
 
   private final Privileges privileges;
-  private final Refusals refusals;
+  private final ErrorClassifier classifier;
   private final HostFiles files;
   private final AsRoot root;
 
   public UringSupport(
       Privileges privileges, CapabilityRemedy remedy, HostFiles files, AsRoot root) {
     this.privileges = privileges;
-    refusals = new Refusals(privileges, remedy);
+    classifier = new ErrorClassifier(privileges, remedy);
     this.files = files;
     this.root = root;
   }
 
   /// Returns a failure if a seccomp filter would kill the process for using io_uring.
   public Optional<Probe.Unsupported> deadly() {
-    return DeadlyCalls.of(privileges)
-        .among(
+    return FatalSyscalls.of(privileges)
+        .firstFatal(
             privileges, Syscall.IO_URING_SETUP, Syscall.IO_URING_ENTER, Syscall.IO_URING_REGISTER);
   }
 
@@ -47,20 +47,20 @@ public final class UringSupport {
         case UringProbe.Unknown(String why) -> new Probe.Unknown(why);
       };
     } catch (KernelException e) {
-      return e.errno() == Errno.EPERM ? switchedOff(e) : refusals.judge(e);
+      return e.errno() == Errno.EPERM ? permissionDenied(e) : classifier.classify(e);
     }
   }
 
-  private Probe switchedOff(KernelException refused) {
-    String value = files.sysctl(SWITCH).value().orElse("0");
-    boolean off =
+  private Probe permissionDenied(KernelException failure) {
+    String value = files.sysctl(DISABLED_SYSCTL).value().orElse("0");
+    boolean disabled =
         value.equals("2")
             || (value.equals("1") && !privileges.status().has(Capability.CAP_SYS_ADMIN));
-    return off
+    return disabled
         ? new Probe.Unsupported(
             Cause.SETTING,
-            refused.failure() + ", " + SWITCH + "=" + value,
-            root.line("sysctl -w " + SWITCH + "=0"))
-        : refusals.judge(refused);
+            failure.failure() + ", " + DISABLED_SYSCTL + "=" + value,
+            root.line("sysctl -w " + DISABLED_SYSCTL + "=0"))
+        : classifier.classify(failure);
   }
 }

@@ -15,12 +15,12 @@ public final class XdpSupport {
 
   private final Privileges privileges;
   private final CapabilityRemedy remedy;
-  private final Refusals refusals;
+  private final ErrorClassifier classifier;
 
   public XdpSupport(Privileges privileges, CapabilityRemedy remedy) {
     this.privileges = privileges;
     this.remedy = remedy;
-    refusals = new Refusals(privileges, remedy);
+    classifier = new ErrorClassifier(privileges, remedy);
   }
 
   /// Opens and closes an AF_XDP socket with a UMEM and rings.
@@ -28,13 +28,13 @@ public final class XdpSupport {
     try (XdpSocket _ = XdpSocket.open(SMALL)) {
       return new Probe.Supported("");
     } catch (KernelException e) {
-      return refusals.judge(e, Privileges.Need.RAW_SOCKETS);
+      return classifier.classify(e, Privileges.Need.RAW_SOCKETS);
     }
   }
 
   /// Returns a failure if a seccomp filter would kill the process for calling bpf().
   public Optional<Probe.Unsupported> deadly() {
-    return DeadlyCalls.of(privileges).among(privileges, Syscall.BPF);
+    return FatalSyscalls.of(privileges).firstFatal(privileges, Syscall.BPF);
   }
 
   /// Loads and unloads the BPF maps and the XDP program.
@@ -46,7 +46,7 @@ public final class XdpSupport {
     try (XdpFilter _ = XdpFilter.load(1, SMALL.frameBytes(), false)) {
       return new Probe.Supported("");
     } catch (KernelException e) {
-      return refusals.judge(e, Privileges.Need.BPF, Privileges.Need.NETWORK_ADMINISTRATION);
+      return classifier.classify(e, Privileges.Need.BPF, Privileges.Need.NETWORK_ADMINISTRATION);
     }
   }
 

@@ -78,9 +78,9 @@ public record EngineStatus(
   public String toText() {
     var text = new StringBuilder();
     line(text, "port", ports.stream().map(Endpoint::toString).collect(Collectors.joining(", ")));
-    Optional<Device> on = deviceInUse();
-    if (on.isPresent()) {
-      Device device = on.get();
+    Optional<Device> inUse = deviceInUse();
+    if (inUse.isPresent()) {
+      Device device = inUse.get();
       line(text, "interface", device.networkInterface() + ", " + queues(device));
       line(text, "mode", device.modeObtained() + " (requested: " + device.modeAsked() + ")");
       line(

@@ -15,7 +15,7 @@ public final class RateSampler {
   private static final int SAMPLES = 61;
 
   /// The tolerance for a sample that is taken early.
-  private static final long EARLY_NS = 100_000_000L;
+  private static final long TOLERANCE_NS = 100_000_000L;
 
   private static final int RECEIVED = 0;
   private static final int RECEIVED_BYTES = 1;
@@ -30,7 +30,7 @@ public final class RateSampler {
   private final long[][] counts = new long[SAMPLES][COUNTS];
 
   /// The number of samples taken. The newest is at `sampleCount - 1`, modulo [#SAMPLES].
-  private int taken;
+  private int sampleCount;
 
   private volatile Measured measured = new Measured(Optional.empty(), Optional.empty());
 
@@ -50,20 +50,20 @@ public final class RateSampler {
   /// @return whether a sample was taken
   public boolean sample() {
     long nowNs = clockNs.getAsLong();
-    if (nowNs - timesNs[index(taken - 1)] < SECOND_NS - EARLY_NS) {
+    if (nowNs - timesNs[index(sampleCount - 1)] < SECOND_NS - TOLERANCE_NS) {
       return false;
     }
     read(nowNs);
-    int newest = index(taken - 1);
+    int newest = index(sampleCount - 1);
     measured =
         new Measured(
-            Optional.of(between(index(taken - 2), newest)),
-            Optional.of(between(index(taken - Math.min(taken, SAMPLES)), newest)));
+            Optional.of(between(index(sampleCount - 2), newest)),
+            Optional.of(between(index(sampleCount - Math.min(sampleCount, SAMPLES)), newest)));
     return true;
   }
 
   private void read(long nowNs) {
-    int at = index(taken);
+    int at = index(sampleCount);
     timesNs[at] = nowNs;
     long[] into = counts[at];
     into[RECEIVED] = counters.received();
@@ -71,7 +71,7 @@ public final class RateSampler {
     into[SENT] = counters.sent();
     into[SENT_BYTES] = counters.sentBytes();
     into[DROPS] = counters.droppedInAll();
-    taken++;
+    sampleCount++;
   }
 
   private static int index(int sample) {

@@ -20,7 +20,7 @@ interface Candidate {
   /// An opened engine.
   ///
   /// @param nestedAttempts the failed attempts to open its underlying socket engine, for the report
-  record Opened(PacketEngine engine, List<Attempt> within) {
+  record Opened(PacketEngine engine, List<Attempt> nestedAttempts) {
     Opened(PacketEngine engine) {
       this(engine, List.of());
     }

@@ -37,29 +37,29 @@ final class GroupView extends ForwardingEngine {
     BackendReport worst = Collections.max(all, Comparator.comparing(BackendReport::backend));
     List<Integer> queues =
         all.stream()
-            .flatMap(each -> each.device().stream())
-            .flatMap(on -> on.queues().stream())
+            .flatMap(report -> report.device().stream())
+            .flatMap(device -> device.queues().stream())
             .toList();
     Map<String, Long> kernel = new LinkedHashMap<>();
     all.forEach(
-        each ->
-            each.kernelCounters().forEach((name, count) -> kernel.merge(name, count, Long::sum)));
+        report ->
+            report.kernelCounters().forEach((name, count) -> kernel.merge(name, count, Long::sum)));
     return new BackendReport(
         worst.backend(),
         worst.mode(),
         worst
             .device()
             .map(
-                on ->
+                device ->
                     new BackendReport.Device(
-                        on.networkInterface(),
-                        on.driver(),
+                        device.networkInterface(),
+                        device.driver(),
                         queues,
-                        on.modeAsked(),
-                        on.modeObtained())),
+                        device.modeAsked(),
+                        device.modeObtained())),
         worst.since(),
         worst.attempts(),
         kernel,
-        all.stream().flatMap(each -> each.notes().stream()).distinct().toList());
+        all.stream().flatMap(report -> report.notes().stream()).distinct().toList());
   }
 }

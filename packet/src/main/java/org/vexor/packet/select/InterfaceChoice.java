@@ -22,18 +22,18 @@ sealed interface InterfaceChoice {
 
   /// Documentation addresses (RFC 5737, RFC 3849). They have no specific route, so looking them up
   /// finds the default route.
-  Endpoint SOMEWHERE_V4 = Endpoint.parse("192.0.2.1:9");
+  Endpoint ROUTE_PROBE_V4 = Endpoint.parse("192.0.2.1:9");
 
-  Endpoint SOMEWHERE_V6 = Endpoint.parse("[2001:db8::1]:9");
+  Endpoint ROUTE_PROBE_V6 = Endpoint.parse("[2001:db8::1]:9");
 
   /// Chooses an interface from the kernel's links, addresses and routes. It never guesses between
   /// several.
   static InterfaceChoice of(NetworkSnapshot network, Endpoint bind, Optional<String> named) {
-    Endpoint somewhere = bind.isIpv4() ? SOMEWHERE_V4 : SOMEWHERE_V6;
-    Route route = network.route(somewhere.high(), somewhere.low());
-    Optional<Link> byDefault =
+    Endpoint probe = bind.isIpv4() ? ROUTE_PROBE_V4 : ROUTE_PROBE_V6;
+    Route route = network.route(probe.high(), probe.low());
+    Optional<Link> defaultRouteLink =
         route.kind() == RouteKind.UNICAST ? network.link(route.interfaceIndex()) : Optional.empty();
-    return of(network.links(), network.addresses(), byDefault, bind, named);
+    return of(network.links(), network.addresses(), defaultRouteLink, bind, named);
   }
 
   /// Chooses an interface from the given links and addresses.
@@ -42,29 +42,34 @@ sealed interface InterfaceChoice {
   static InterfaceChoice of(
       List<Link> links,
       List<OwnAddress> addresses,
-      Optional<Link> byDefault,
+      Optional<Link> defaultRouteLink,
       Endpoint bind,
       Optional<String> named) {
     if (named.isPresent()) {
       return byName(links, named.get());
     }
     return bind.isAnyLocal()
-        ? byDefaultRoute(links, byDefault, bind)
-        : byAddress(links, addresses, byDefault, bind);
+        ? byDefaultRoute(links, defaultRouteLink, bind)
+        : byAddress(links, addresses, defaultRouteLink, bind);
   }
 
   private static InterfaceChoice byName(List<Link> links, String name) {
     for (Link link : links) {
       if (link.hasName(name)) {
         // The loopback interface has Ethernet headers, so generic XDP works on it.
-        return link.isLoopback() ? new Chosen(link, "as requested") : fit(link, "as requested");
+        return link.isLoopback()
+            ? new Chosen(link, "as requested")
+            : requireEthernet(link, "as requested");
       }
     }
     return new None("interface " + name + " does not exist", "choose one of: " + names(links));
   }
 
   private static InterfaceChoice byAddress(
-      List<Link> links, List<OwnAddress> addresses, Optional<Link> byDefault, Endpoint bind) {
+      List<Link> links,
+      List<OwnAddress> addresses,
+      Optional<Link> defaultRouteLink,
+      Endpoint bind) {
     String host = bind.address().getHostAddress();
     // On Linux, all of 127.0.0.0/8 is local.
     if (bind.address().isLoopbackAddress()) {
@@ -75,14 +80,14 @@ sealed interface InterfaceChoice {
     for (OwnAddress address : addresses) {
       if (address.high() == bind.high() && address.low() == bind.low()) {
         for (Link link : links) {
-          boolean there = link.index() == address.interfaceIndex();
-          if (there && byDefault.isPresent() && isOnNoWire(link)) {
-            return fit(
-                byDefault.get(),
+          boolean hasAddress = link.index() == address.interfaceIndex();
+          if (hasAddress && defaultRouteLink.isPresent() && isLoopbackOrDummy(link)) {
+            return requireEthernet(
+                defaultRouteLink.get(),
                 "it has the default route, and " + host + " is not on an Ethernet interface");
           }
-          if (there) {
-            return fit(link, "it has the address " + host);
+          if (hasAddress) {
+            return requireEthernet(link, "it has the address " + host);
           }
         }
       }
@@ -92,24 +97,25 @@ sealed interface InterfaceChoice {
   }
 
   private static InterfaceChoice byDefaultRoute(
-      List<Link> links, Optional<Link> byDefault, Endpoint bind) {
-    if (byDefault.isPresent()) {
-      return fit(byDefault.get(), "it has the default route");
+      List<Link> links, Optional<Link> defaultRouteLink, Endpoint bind) {
+    if (defaultRouteLink.isPresent()) {
+      return requireEthernet(defaultRouteLink.get(), "it has the default route");
     }
-    List<Link> able = links.stream().filter(one -> isEthernet(one) && one.isRunning()).toList();
-    if (able.size() == 1) {
-      return fit(able.getFirst(), "the only interface that is up");
+    List<Link> usable =
+        links.stream().filter(link -> isEthernet(link) && link.isRunning()).toList();
+    if (usable.size() == 1) {
+      return requireEthernet(usable.getFirst(), "the only interface that is up");
     }
     return new None(
         "the port is bound to all addresses, and there is no default "
             + (bind.isIpv4() ? "IPv4" : "IPv6")
             + " route to select the interface",
-        able.isEmpty()
+        usable.isEmpty()
             ? "bring an interface up: ip link set dev IF up"
-            : "select one with --interface: " + names(able));
+            : "select one with --interface: " + names(usable));
   }
 
-  private static InterfaceChoice fit(Link link, String why) {
+  private static InterfaceChoice requireEthernet(Link link, String why) {
     if (link.isLoopback()) {
       return new None("loopback interface " + link.name() + ": its packets reach no device", "");
     }
@@ -123,7 +129,7 @@ sealed interface InterfaceChoice {
 
   /// Loopback and dummy interfaces hold service addresses, whose packets arrive on another
   /// interface.
-  private static boolean isOnNoWire(Link link) {
+  private static boolean isLoopbackOrDummy(Link link) {
     return link.isLoopback() || link.kind().equals("dummy");
   }
 

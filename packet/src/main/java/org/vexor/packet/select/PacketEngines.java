@@ -14,10 +14,10 @@ import org.vexor.packet.socket.SocketEngine;
 public final class PacketEngines {
   private PacketEngines() {}
 
-  private static Ladder ladder() {
+  private static FallbackChain fallbackChain() {
     List<Candidate> candidates = new ArrayList<>(onKernelSockets(UnaryOperator.identity()));
     candidates.add(new SocketCandidates.Channel());
-    return new Ladder(candidates);
+    return new FallbackChain(candidates);
   }
 
   private static List<Candidate> onKernelSockets(UnaryOperator<SocketEngine> wrapping) {
@@ -31,7 +31,7 @@ public final class PacketEngines {
   ///
   /// @throws org.vexor.packet.PortException if the requested backend is unavailable
   public static PacketEngine open(Selection selection) {
-    return ladder().open(selection);
+    return fallbackChain().open(selection);
   }
 
   /// Like [#open(Selection)], but decorates the kernel socket engine, including the one beneath
@@ -40,7 +40,7 @@ public final class PacketEngines {
   /// @param wrapping called for each attempt; its last result is used
   /// @throws org.vexor.packet.PortException if the requested backend is unavailable
   public static PacketEngine open(Selection selection, UnaryOperator<SocketEngine> wrapping) {
-    return new Ladder(onKernelSockets(wrapping)).open(selection);
+    return new FallbackChain(onKernelSockets(wrapping)).open(selection);
   }
 
   /// Opens engines for up to `threads` receive threads. AF_XDP engines divide the NIC's queues, so
@@ -74,7 +74,7 @@ public final class PacketEngines {
   /// Probes the backends without side effects, fastest first. [#open] would use the first
   /// [Prospect.Open].
   public static List<Prospect> prospects(Selection selection) {
-    return ladder().prospects(selection);
+    return fallbackChain().prospects(selection);
   }
 
   /// Confirms that the host is still reachable, so that an engine with a confirmation timeout stays

@@ -12,13 +12,13 @@ import org.vexor.packet.xdp.XdpEngine;
 /// A decorator that adds the attempts made during selection to the engine's own report, which may
 /// change at run time.
 final class SelectedEngine extends ForwardingEngine {
-  private final List<Attempt> before;
+  private final List<Attempt> earlierAttempts;
 
   /// @param earlierAttempts each is reported unless the engine reports a newer attempt of its
   ///   backend
-  SelectedEngine(PacketEngine engine, List<Attempt> before) {
+  SelectedEngine(PacketEngine engine, List<Attempt> earlierAttempts) {
     super(engine);
-    this.before = List.copyOf(before);
+    this.earlierAttempts = List.copyOf(earlierAttempts);
   }
 
   void confirm() {
@@ -31,9 +31,10 @@ final class SelectedEngine extends ForwardingEngine {
   public BackendReport report() {
     BackendReport own = super.report();
     List<Attempt> attempts = new ArrayList<>(own.attempts());
-    for (Attempt earlier : before) {
-      boolean told = own.attempts().stream().anyMatch(now -> now.backend() == earlier.backend());
-      if (!told || earlier.backend() == own.backend()) {
+    for (Attempt earlier : earlierAttempts) {
+      boolean superseded =
+          own.attempts().stream().anyMatch(attempt -> attempt.backend() == earlier.backend());
+      if (!superseded || earlier.backend() == own.backend()) {
         attempts.add(earlier);
       }
     }

@@ -24,7 +24,7 @@ final class SocketCandidates {
 
   /// A candidate whose engine AF_XDP can be layered on. Its `wrapping` function decorates the
   /// engine.
-  interface OfSockets extends Candidate {
+  interface SocketCandidate extends Candidate {
     /// Opens the socket engine.
     ///
     /// @throws PortException as [#open] does
@@ -37,7 +37,7 @@ final class SocketCandidates {
   }
 
   /// io_uring.
-  record Uring(UnaryOperator<SocketEngine> wrapping) implements OfSockets {
+  record Uring(UnaryOperator<SocketEngine> wrapping) implements SocketCandidate {
     @Override
     public Backend backend() {
       return Backend.IO_URING;
@@ -62,14 +62,14 @@ final class SocketCandidates {
       if (!isLinux()) {
         throw new PortException("io_uring " + NEEDS_LINUX, "");
       }
-      Surroundings here = Surroundings.here();
+      Surroundings environment = Surroundings.here();
       // Do not even try if a seccomp filter would kill the process.
-      refuse(here.uring().deadly());
+      throwIfPresent(environment.uring().deadly());
       try {
         return wrapping.apply(new UringEngine(options));
       } catch (PortException e) {
         // The probe gives a more specific cause.
-        if (here.uring().receive()
+        if (environment.uring().receive()
             instanceof Probe.Unsupported(Cause _, String why, String remedy)) {
           throw new PortException(why, remedy, e);
         }
@@ -79,7 +79,7 @@ final class SocketCandidates {
   }
 
   /// recvmmsg and sendmmsg.
-  record Batch(UnaryOperator<SocketEngine> wrapping) implements OfSockets {
+  record Batch(UnaryOperator<SocketEngine> wrapping) implements SocketCandidate {
     @Override
     public Backend backend() {
       return Backend.UDP;
@@ -130,7 +130,7 @@ final class SocketCandidates {
   }
 
   /// @throws PortException if `obstacle` is present
-  static void refuse(Optional<Probe.Unsupported> obstacle) {
+  static void throwIfPresent(Optional<Probe.Unsupported> obstacle) {
     if (obstacle.isPresent()) {
       throw new PortException(obstacle.get().why(), obstacle.get().remedy());
     }

@@ -14,7 +14,7 @@ import org.vexor.packet.probe.DeviceFacts;
 import org.vexor.packet.probe.DeviceProbe;
 import org.vexor.packet.probe.Probe;
 import org.vexor.packet.probe.Surroundings;
-import org.vexor.packet.select.SocketCandidates.OfSockets;
+import org.vexor.packet.select.SocketCandidates.SocketCandidate;
 import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.xdp.MemoryPlan;
 import org.vexor.packet.xdp.XdpEngine;
@@ -25,21 +25,21 @@ import org.vexor.packet.xdp.device.NicLayout;
 final class XdpCandidate implements Candidate {
   /// The minimum ring size. It does not shrink with the number of queues, because one peer's burst
   /// is one flow and lands on one queue.
-  private static final int LEAST_ENTRIES = 2048;
+  private static final int MIN_RING_ENTRIES = 2048;
 
   /// The largest ring size that NIC drivers report.
-  private static final int MOST_ENTRIES = 8192;
+  private static final int MAX_RING_ENTRIES = 8192;
 
   /// Limits the UMEM to 512 MiB, which reduces the frames per queue beyond 128 queues.
-  private static final int MOST_FRAMES = 1 << 18;
+  private static final int MAX_FRAMES = 1 << 18;
 
   private static final int TRANSMIT_ENTRIES = 2048;
 
-  private final List<OfSockets> beneath;
+  private final List<SocketCandidate> socketCandidates;
 
   /// @param socketCandidates the socket backends to layer on, in order of preference
-  XdpCandidate(List<OfSockets> beneath) {
-    this.beneath = List.copyOf(beneath);
+  XdpCandidate(List<SocketCandidate> socketCandidates) {
+    this.socketCandidates = List.copyOf(socketCandidates);
   }
 
   @Override
@@ -65,9 +65,9 @@ final class XdpCandidate implements Candidate {
   }
 
   private static Prospect prospect(Selection selection, Link link, String why) {
-    Surroundings here = Surroundings.here();
-    DeviceFacts device = DeviceFacts.read(link, here.files());
-    var probes = new DeviceProbe(here.root());
+    Surroundings environment = Surroundings.here();
+    DeviceFacts device = DeviceFacts.read(link, environment.files());
+    var probes = new DeviceProbe(environment.root());
     Probe mode =
         switch (selection.xdpMode()) {
           case AUTO, GENERIC -> new Probe.Supported("");
@@ -79,9 +79,9 @@ final class XdpCandidate implements Candidate {
         MemoryPlan.of(options, engine(selection, options.queues(), device)).lockedBytes(1);
     for (Probe probe :
         List.of(
-            here.xdp().socket(),
-            here.xdp().program(),
-            here.xdp().memory(locked),
+            environment.xdp().socket(),
+            environment.xdp().program(),
+            environment.xdp().memory(locked),
             probes.attach(device),
             probes.queues(device, options.queues()),
             mode)) {
@@ -96,17 +96,19 @@ final class XdpCandidate implements Candidate {
   /// @throws PortException if a requested queue does not exist
   private static XdpOptions options(Selection selection, DeviceFacts device) {
     String name = device.link().name();
-    List<Integer> queues = numbers(selection.queues(), device, name);
-    int entries = entries(engine(selection, queues, device).receiveFrames() / used(queues, device));
+    List<Integer> queues = queueIds(selection.queues(), device, name);
+    int ringEntries =
+        ringEntries(
+            engine(selection, queues, device).receiveFrames() / activeCount(queues, device));
     return XdpOptions.on(name)
         .withMode(selection.xdpMode())
         .withQueues(queues)
-        .withRings(entries, 2 * entries, TRANSMIT_ENTRIES)
+        .withRings(ringEntries, 2 * ringEntries, TRANSMIT_ENTRIES)
         .withConfirmation(selection.confirmSeconds());
   }
 
   /// Returns how many of these queues are currently active.
-  private static int used(List<Integer> queues, DeviceFacts device) {
+  private static int activeCount(List<Integer> queues, DeviceFacts device) {
     NicLayout nic = NicLayout.read(device.link().name());
     return new NicLayout(Math.max(nic.queues(), device.receiveQueues()), nic.ringEntries())
         .inUse(queues);
@@ -114,11 +116,12 @@ final class XdpCandidate implements Candidate {
 
   /// Returns the engine options with enough frames for a burst on each queue.
   private static EngineOptions engine(
-      Selection selection, List<Integer> numbers, DeviceFacts device) {
-    int queues = used(numbers, device);
-    EngineOptions asked = selection.engine();
-    int frames = Math.min(queues * LEAST_ENTRIES, MOST_FRAMES);
-    return asked.withFrames(Math.max(asked.receiveFrames(), frames), asked.sendFrames());
+      Selection selection, List<Integer> queueIds, DeviceFacts device) {
+    int queues = activeCount(queueIds, device);
+    EngineOptions requested = selection.engine();
+    int frames = Math.min(queues * MIN_RING_ENTRIES, MAX_FRAMES);
+    return requested.withFrames(
+        Math.max(requested.receiveFrames(), frames), requested.sendFrames());
   }
 
   /// Divides the selected queues among at most `engines` selections; empty without an interface.
@@ -128,7 +131,7 @@ final class XdpCandidate implements Candidate {
     }
     DeviceFacts device = DeviceFacts.read(link, Surroundings.here().files());
     List<Integer> queues =
-        numbers(selection.queues(), device, link.name()).stream()
+        queueIds(selection.queues(), device, link.name()).stream()
             .filter(queue -> queue < Math.max(1, device.receiveQueues()))
             .toList();
     int parts = Math.min(engines, queues.size());
@@ -155,7 +158,7 @@ final class XdpCandidate implements Candidate {
     if (!SocketCandidates.isLinux()) {
       throw new PortException("AF_XDP " + SocketCandidates.NEEDS_LINUX, "");
     }
-    SocketCandidates.refuse(Surroundings.here().xdp().deadly());
+    SocketCandidates.throwIfPresent(Surroundings.here().xdp().deadly());
     try {
       return switch (choose(selection)) {
         case InterfaceChoice.None(String outcome, String remedy) ->
@@ -168,14 +171,15 @@ final class XdpCandidate implements Candidate {
   }
 
   private Opened open(Selection selection, Link link, String why) {
-    Surroundings here = Surroundings.here();
-    DeviceFacts device = DeviceFacts.read(link, here.files());
+    Surroundings environment = Surroundings.here();
+    DeviceFacts device = DeviceFacts.read(link, environment.files());
     XdpOptions options = options(selection, device);
-    List<Attempt> within = new ArrayList<>();
-    SocketEngine sockets = beneath(selection, within);
+    List<Attempt> nestedAttempts = new ArrayList<>();
+    SocketEngine sockets = socketCandidates(selection, nestedAttempts);
     try {
       return new Opened(
-          XdpEngine.open(options, sockets, engine(selection, options.queues(), device)), within);
+          XdpEngine.open(options, sockets, engine(selection, options.queues(), device)),
+          nestedAttempts);
     } catch (PortException e) {
       sockets.close();
       // One errno can have several causes, which the probes distinguish.
@@ -187,13 +191,13 @@ final class XdpCandidate implements Candidate {
     }
   }
 
-  private SocketEngine beneath(Selection selection, List<Attempt> within) {
+  private SocketEngine socketCandidates(Selection selection, List<Attempt> nestedAttempts) {
     PortException last = new PortException("AF_XDP needs a socket backend to fall back on", "");
-    for (OfSockets candidate : beneath) {
+    for (SocketCandidate candidate : socketCandidates) {
       try {
         return candidate.sockets(selection.engine());
       } catch (PortException e) {
-        within.add(new Attempt(candidate.backend(), e.outcome(), e.remedy()));
+        nestedAttempts.add(new Attempt(candidate.backend(), e.outcome(), e.remedy()));
         last = e;
       }
     }
@@ -202,31 +206,33 @@ final class XdpCandidate implements Candidate {
 
   /// Returns the receive ring size: half of a queue's frames, so that the other half can wait in
   /// the fill ring, within the ring size limits.
-  static int entries(int framesOfQueue) {
-    return Math.clamp(Integer.highestOneBit(framesOfQueue) / 2, LEAST_ENTRIES, MOST_ENTRIES);
+  static int ringEntries(int framesPerQueue) {
+    return Math.clamp(
+        Integer.highestOneBit(framesPerQueue) / 2, MIN_RING_ENTRIES, MAX_RING_ENTRIES);
   }
 
-  private static List<Integer> numbers(QueueChoice choice, DeviceFacts device, String name) {
-    List<Integer> numbers = numbers(choice, device.receiveQueues(), device.link().rxQueues(), name);
-    return choice instanceof QueueChoice.Auto ? QueueSharing.available(numbers, device) : numbers;
+  private static List<Integer> queueIds(QueueChoice choice, DeviceFacts device, String name) {
+    List<Integer> queueIds =
+        queueIds(choice, device.receiveQueues(), device.link().rxQueues(), name);
+    return choice instanceof QueueChoice.Auto ? QueueSharing.available(queueIds, device) : queueIds;
   }
 
   /// @param activeQueues the device's current number of receive queues, or 0 if unknown
   /// @param maxQueues the number that it can have; `all` includes queues that become active later
-  static List<Integer> numbers(QueueChoice choice, int there, int possible, String name) {
+  static List<Integer> queueIds(QueueChoice choice, int activeQueues, int maxQueues, String name) {
     List<Integer> wanted =
         switch (choice) {
           case QueueChoice.All _, QueueChoice.Auto _ ->
-              IntStream.range(0, Math.max(1, Math.max(there, possible))).boxed().toList();
+              IntStream.range(0, Math.max(1, Math.max(activeQueues, maxQueues))).boxed().toList();
           case QueueChoice.First(int count) -> IntStream.range(0, count).boxed().toList();
           case QueueChoice.Only(List<Integer> queues) -> queues;
         };
     boolean listed = !(choice instanceof QueueChoice.All || choice instanceof QueueChoice.Auto);
-    if (listed && there > 0 && wanted.getLast() >= there) {
+    if (listed && activeQueues > 0 && wanted.getLast() >= activeQueues) {
       throw new PortException(
           "queue %d of %s does not exist; the interface has %d"
-              .formatted(wanted.getLast(), name, there),
-          there == 1 ? "--queues 1" : "choose from --queues 0-" + (there - 1));
+              .formatted(wanted.getLast(), name, activeQueues),
+          activeQueues == 1 ? "--queues 1" : "choose from --queues 0-" + (activeQueues - 1));
     }
     return wanted;
   }

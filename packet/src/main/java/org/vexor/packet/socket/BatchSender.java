@@ -18,13 +18,13 @@ import org.vexor.packet.frame.SendRing;
 ///
 /// Not thread-safe. Does not allocate.
 public final class BatchSender {
-  private static final int BATCH = 128;
+  private static final int BATCH_SIZE = 128;
 
   /// UDP_MAX_SEGMENTS up to Linux 6.8 (linux/udp.h); later kernels allow 128.
-  private static final int JOINED = 64;
+  private static final int MAX_GSO_SEGMENTS = 64;
 
   /// Below 65507, because a GSO message must fit in one IPv4 datagram.
-  private static final int JOINED_BYTES = 65_000;
+  private static final int MAX_GSO_BYTES = 65_000;
 
   /// Fits an Ethernet MTU of 1500. Larger segments fail on most paths.
   private static final int SEGMENT_BYTES_V4 = 1472;
@@ -33,28 +33,28 @@ public final class BatchSender {
 
   /// GSO is disabled after this many consecutive failures, which indicate a device without checksum
   /// offload.
-  private static final int REFUSALS = 8;
+  private static final int MAX_GSO_FAILURES = 8;
 
   private final BoundSocket socket;
   private final SendRing ring;
   private final TrafficCounters counters;
   private final SendBatch batch;
-  private final int[] joined = new int[BATCH];
+  private final int[] segmentCounts = new int[BATCH_SIZE];
   private final int segmentBytes;
   private final boolean ipv4;
 
   /// The number of datagrams at the head to send individually, because their GSO message failed.
-  private int apart;
+  private int noGsoCount;
 
-  private int refusals;
-  private boolean reported;
+  private int gsoFailures;
+  private boolean sawPendingError;
 
   /// Whether IP_RECVERR is set, so that a send can fail with the pending error of any earlier
   /// datagram.
-  private boolean othersReported;
+  private boolean recvErrEnabled;
 
   /// Whether the datagram at the head has already been retried.
-  private boolean again;
+  private boolean retried;
 
   public BatchSender(BoundSocket socket, SendRing ring, TrafficCounters counters) {
     this.socket = socket;
@@ -62,7 +62,7 @@ public final class BatchSender {
     this.counters = counters;
     ipv4 = socket.family() == AddressFamily.INET;
     segmentBytes = ipv4 ? SEGMENT_BYTES_V4 : SEGMENT_BYTES_V6;
-    batch = new SendBatch(Arena.ofAuto(), BATCH, socket.family());
+    batch = new SendBatch(Arena.ofAuto(), BATCH_SIZE, socket.family());
   }
 
   /// Sends as many queued datagrams as possible.
@@ -76,11 +76,11 @@ public final class BatchSender {
         drop(DropReason.SEND_UNREACHABLE);
         continue;
       }
-      int taken = batch.send(socket.number(), 0, messages);
-      for (int message = 0; message < taken; message++) {
-        sent += settle(message);
+      int result = batch.send(socket.number(), 0, messages);
+      for (int message = 0; message < result; message++) {
+        sent += completeMessage(message);
       }
-      if (taken <= 0 && !refused(-taken)) {
+      if (result <= 0 && !handleSendError(-result)) {
         break;
       }
     }
@@ -89,25 +89,25 @@ public final class BatchSender {
 
   /// Returns and clears a flag that is set when a send hit the pending error of an earlier
   /// datagram.
-  boolean takeReported() {
-    boolean taken = reported;
-    reported = false;
-    return taken;
+  boolean takePendingError() {
+    boolean result = sawPendingError;
+    sawPendingError = false;
+    return result;
   }
 
   /// Records whether IP_RECVERR is set. If it is, each failed send is retried once.
-  void othersReported(boolean may) {
-    othersReported = may;
+  void recvErrEnabled(boolean enabled) {
+    recvErrEnabled = enabled;
   }
 
   /// Builds messages for the datagrams at the head, stopping at the first with an unusable
   /// destination.
   private int prepare() {
-    int datagrams = Math.min(ring.size(), BATCH);
+    int datagrams = Math.min(ring.size(), BATCH_SIZE);
     int messages = 0;
     int at = 0;
     while (at < datagrams && sendable(ring.slot(at))) {
-      int count = joinable(at, datagrams);
+      int count = gsoRunLength(at, datagrams);
       for (int i = at; i < at + count; i++) {
         int slot = ring.slot(i);
         batch.payload(i, ring.segment(), ring.offset(slot), ring.length(slot));
@@ -118,10 +118,10 @@ public final class BatchSender {
       if (count > 1) {
         batch.segment(messages, ring.length(first));
       }
-      if (isFromChosen(first)) {
+      if (hasExplicitSource(first)) {
         batch.from(messages, ring.fromHigh(first), ring.fromLow(first));
       }
-      joined[messages++] = count;
+      segmentCounts[messages++] = count;
       at += count;
     }
     return messages;
@@ -132,20 +132,23 @@ public final class BatchSender {
   }
 
   /// Returns how many datagrams, starting at `at`, can be sent as one GSO message.
-  private int joinable(int at, int end) {
+  private int gsoRunLength(int at, int end) {
     int first = ring.slot(at);
     int length = ring.length(first);
-    if (at < apart || refusals >= REFUSALS || length == 0 || length > segmentBytes) {
+    if (at < noGsoCount
+        || gsoFailures >= MAX_GSO_FAILURES
+        || length == 0
+        || length > segmentBytes) {
       return 1;
     }
     int count = 1;
     int total = length;
     int last = length;
-    while (at + count < end && count < JOINED && last == length) {
+    while (at + count < end && count < MAX_GSO_SEGMENTS && last == length) {
       int slot = ring.slot(at + count);
       last = ring.length(slot);
       total += last;
-      if (last == 0 || last > length || total > JOINED_BYTES || !sameDestination(first, slot)) {
+      if (last == 0 || last > length || total > MAX_GSO_BYTES || !sameDestination(first, slot)) {
         return count;
       }
       count++;
@@ -161,45 +164,45 @@ public final class BatchSender {
         && ring.fromHigh(a) == ring.fromHigh(b);
   }
 
-  private boolean isFromChosen(int slot) {
+  private boolean hasExplicitSource(int slot) {
     return (ring.fromHigh(slot) | ring.fromLow(slot)) != 0;
   }
 
-  private int settle(int message) {
-    again = false;
-    int count = joined[message];
+  private int completeMessage(int message) {
+    retried = false;
+    int count = segmentCounts[message];
     for (int i = 0; i < count; i++) {
       counters.sent(ring.length(ring.slot(i)));
     }
     if (count > 1) {
-      refusals = 0;
+      gsoFailures = 0;
     }
     pop(count);
     return count;
   }
 
   /// Handles a failure of the first message, and returns whether to continue sending.
-  private boolean refused(int errno) {
-    if (later(errno)) {
+  private boolean handleSendError(int errno) {
+    if (isTransient(errno)) {
       return false;
     }
-    if (errno == Errno.ECONNREFUSED || (othersReported && !again)) {
+    if (errno == Errno.ECONNREFUSED || (recvErrEnabled && !retried)) {
       // A pending error from an earlier datagram. It is cleared now, so retry.
-      reported = true;
-      again = true;
+      sawPendingError = true;
+      retried = true;
       return true;
     }
-    again = false;
-    if (isFromChosen(ring.slot(0)) && isOfAddress(errno)) {
+    retried = false;
+    if (hasExplicitSource(ring.slot(0)) && isSourceAddressError(errno)) {
       // The source address is not local (any more): retry with the default one.
-      for (int i = 0; i < joined[0]; i++) {
+      for (int i = 0; i < segmentCounts[0]; i++) {
         ring.forgetFrom(ring.slot(i));
       }
       return true;
     }
-    if (joined[0] > 1) {
-      refusals += isOfJoining(errno) ? 1 : 0;
-      apart = joined[0];
+    if (segmentCounts[0] > 1) {
+      gsoFailures += isOfJoining(errno) ? 1 : 0;
+      noGsoCount = segmentCounts[0];
     } else {
       drop(reason(errno));
     }
@@ -213,11 +216,11 @@ public final class BatchSender {
   }
 
   /// Returns whether an errno may have been caused by a non-local source address.
-  private static boolean isOfAddress(int errno) {
+  private static boolean isSourceAddressError(int errno) {
     return errno == Errno.EINVAL || reason(errno) == DropReason.SEND_UNREACHABLE;
   }
 
-  private static boolean later(int errno) {
+  private static boolean isTransient(int errno) {
     return switch (errno) {
       case 0, Errno.EAGAIN, Errno.EINTR, Errno.ENOBUFS, Errno.ENOMEM -> true;
       default -> false;
@@ -241,6 +244,6 @@ public final class BatchSender {
 
   private void pop(int count) {
     ring.pop(count);
-    apart = Math.max(0, apart - count);
+    noGsoCount = Math.max(0, noGsoCount - count);
   }
 }

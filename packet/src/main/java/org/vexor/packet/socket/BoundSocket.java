@@ -17,7 +17,7 @@ import org.vexor.packet.PortSetting;
 public final class BoundSocket implements AutoCloseable {
   private final UdpSocket socket;
   private final Endpoint local;
-  private int lostBefore;
+  private int lastDropCounter;
 
   private BoundSocket(UdpSocket socket, Endpoint local) {
     this.socket = socket;
@@ -121,12 +121,12 @@ public final class BoundSocket implements AutoCloseable {
   public long lost(long counter) {
     // A datagram carries the counter from when it was queued, which may be older than the last
     // value seen.
-    int more = (int) counter - lostBefore;
-    if (counter < 0 || more <= 0) {
+    int delta = (int) counter - lastDropCounter;
+    if (counter < 0 || delta <= 0) {
       return 0;
     }
-    lostBefore = (int) counter;
-    return more;
+    lastDropCounter = (int) counter;
+    return delta;
   }
 
   /// Returns the socket's current drop counter, which needs no received datagram, or a negative
@@ -135,8 +135,9 @@ public final class BoundSocket implements AutoCloseable {
     return socket.dropped();
   }
 
-  private PortException refused(String what, KernelException e) {
-    return new PortException("UDP port " + local + ": " + what + " failed: " + e.getMessage(), e);
+  private PortException failure(String operation, KernelException e) {
+    return new PortException(
+        "UDP port " + local + ": " + operation + " failed: " + e.getMessage(), e);
   }
 
   /// Implements [org.vexor.packet.PacketPort#connect].
@@ -144,7 +145,7 @@ public final class BoundSocket implements AutoCloseable {
     try {
       socket.connect(peer.high(), peer.low(), peer.port());
     } catch (KernelException e) {
-      throw refused("connecting to " + peer, e);
+      throw failure("connecting to " + peer, e);
     }
   }
 
@@ -157,7 +158,7 @@ public final class BoundSocket implements AutoCloseable {
         socket.bind(local.high(), local.low(), local.port());
       }
     } catch (KernelException e) {
-      throw refused("disconnecting", e);
+      throw failure("disconnecting", e);
     }
   }
 
@@ -187,7 +188,7 @@ public final class BoundSocket implements AutoCloseable {
         socket.set(option, value);
       }
     } catch (KernelException e) {
-      throw refused(setting + "=" + value, e);
+      throw failure(setting + "=" + value, e);
     }
   }
 
@@ -196,7 +197,7 @@ public final class BoundSocket implements AutoCloseable {
     try {
       socket.joinMulticast(group.high(), group.low(), interfaceIndex);
     } catch (KernelException e) {
-      throw refused("joining multicast group " + group, e);
+      throw failure("joining multicast group " + group, e);
     }
   }
 
@@ -205,7 +206,7 @@ public final class BoundSocket implements AutoCloseable {
     try {
       socket.leaveMulticast(group.high(), group.low(), interfaceIndex);
     } catch (KernelException e) {
-      throw refused("leaving multicast group " + group, e);
+      throw failure("leaving multicast group " + group, e);
     }
   }
 

@@ -11,23 +11,23 @@ import org.vexor.packet.Endpoint;
 /// thread-safe.
 final class ErrorReader {
   /// Errors per call. More are rare, because hosts rate-limit ICMP.
-  private static final int BATCH = 16;
+  private static final int BATCH_SIZE = 16;
 
   /// How much of the quoted payload to keep. An ICMP error is at most 576 bytes (RFC 1812
   /// §4.3.2.3), and the start is enough to identify the datagram.
   private static final int QUOTED_BYTES = 128;
 
   /// Bounds the work per read, so that spoofed ICMP errors cannot starve the port.
-  private static final int CALLS = 4;
+  private static final int MAX_CALLS = 4;
 
-  private final ReceiveBatch batch = new ReceiveBatch(Arena.ofAuto(), BATCH, QUOTED_BYTES);
+  private final ReceiveBatch batch = new ReceiveBatch(Arena.ofAuto(), BATCH_SIZE, QUOTED_BYTES);
   private final ByteBuffer quoted = batch.payload().asByteBuffer().asReadOnlyBuffer();
 
   void read(SocketPort port, DatagramHandler handler) {
-    int got = BATCH;
-    for (int call = 0; call < CALLS && got == BATCH && port.isOpen(); call++) {
-      got = batch.receiveErrors(port.number());
-      for (int i = 0; i < got && port.isOpen(); i++) {
+    int received = BATCH_SIZE;
+    for (int call = 0; call < MAX_CALLS && received == BATCH_SIZE && port.isOpen(); call++) {
+      received = batch.receiveErrors(port.number());
+      for (int i = 0; i < received && port.isOpen(); i++) {
         if (batch.reportedByHost(i) == Errno.ECONNREFUSED) {
           int offset = Math.toIntExact(batch.offset(i));
           handler.onUndelivered(

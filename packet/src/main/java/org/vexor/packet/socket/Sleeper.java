@@ -29,12 +29,12 @@ public final class Sleeper implements AutoCloseable {
   }
 
   private PollSet pollSet(List<FileDescriptor> files) {
-    var fresh = new PollSet(files.size() + 1);
-    int _ = fresh.add(event.file(), PollSet.POLLIN);
+    var pollSet = new PollSet(files.size() + 1);
+    int _ = pollSet.add(event.file(), PollSet.POLLIN);
     for (FileDescriptor file : files) {
-      int _ = fresh.add(file, PollSet.POLLIN);
+      int _ = pollSet.add(file, PollSet.POLLIN);
     }
-    return fresh;
+    return pollSet;
   }
 
   /// Sets whether descriptor `index` ends the wait when it is readable (the default) or writable.

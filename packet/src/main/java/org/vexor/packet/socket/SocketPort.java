@@ -20,10 +20,10 @@ import org.vexor.packet.frame.SendRing;
 public final class SocketPort extends RingPort {
   private final BoundSocket socket;
   private final DatagramHandler handler;
-  private final Consumer<SocketPort> closing;
+  private final Consumer<SocketPort> onClose;
   private final BatchSender sender;
-  private final AskedAddresses asked;
-  private final boolean bound;
+  private final AskedAddresses replyAddresses;
+  private final boolean hasSpecificAddress;
   private final PortOptions options;
   private Optional<ErrorReader> errors = Optional.empty();
 
@@ -33,8 +33,8 @@ public final class SocketPort extends RingPort {
       EngineOptions options,
       DatagramHandler handler,
       TrafficCounters counters,
-      Consumer<SocketPort> closing) {
-    this(socket, portOptions, options, handler, counters, closing, asked(socket));
+      Consumer<SocketPort> onClose) {
+    this(socket, portOptions, options, handler, counters, onClose, replyAddresses(socket));
   }
 
   private SocketPort(
@@ -43,19 +43,20 @@ public final class SocketPort extends RingPort {
       EngineOptions options,
       DatagramHandler handler,
       TrafficCounters counters,
-      Consumer<SocketPort> closing,
-      AskedAddresses asked) {
-    super(SendRing.allocate(options, counters), counters, options.maxPayloadBytes(), asked);
-    this.asked = asked;
+      Consumer<SocketPort> onClose,
+      AskedAddresses replyAddresses) {
+    super(
+        SendRing.allocate(options, counters), counters, options.maxPayloadBytes(), replyAddresses);
+    this.replyAddresses = replyAddresses;
     this.options = portOptions;
-    bound = !socket.local().isAnyLocal();
+    hasSpecificAddress = !socket.local().isAnyLocal();
     this.socket = socket;
     this.handler = handler;
-    this.closing = closing;
+    this.onClose = onClose;
     sender = new BatchSender(socket, ring(), counters);
   }
 
-  private static AskedAddresses asked(BoundSocket socket) {
+  private static AskedAddresses replyAddresses(BoundSocket socket) {
     return socket.local().isAnyLocal() ? AskedAddresses.create() : AskedAddresses.NONE;
   }
 
@@ -64,12 +65,12 @@ public final class SocketPort extends RingPort {
   ///
   /// @param info the PKTINFO control message, valid only if `told` is true
   public void tellTarget(FrameDatagram datagram, PacketInfo info, boolean told) {
-    if (bound) {
+    if (hasSpecificAddress) {
       datagram.target(socket.local().high(), socket.local().low(), 0);
     } else if (told) {
       datagram.target(info.high(), info.low(), info.interfaceIndex());
       if (info.isOwn()) {
-        asked.note(
+        replyAddresses.note(
             datagram.sourceHigh(),
             datagram.sourceLow(),
             datagram.sourcePort(),
@@ -92,7 +93,7 @@ public final class SocketPort extends RingPort {
 
   /// Returns whether [#tellTarget] needs the PKTINFO control message.
   public boolean asksForTarget() {
-    return !bound;
+    return !hasSpecificAddress;
   }
 
   /// Returns the port's handler.
@@ -119,11 +120,11 @@ public final class SocketPort extends RingPort {
     if (!isOpen()) {
       return 0;
     }
-    int taken = sender.flush();
-    if (sender.takeReported()) {
+    int sent = sender.flush();
+    if (sender.takePendingError()) {
       socketError(Errno.ECONNREFUSED);
     }
-    return taken;
+    return sent;
   }
 
   /// Handles a pending socket error that an earlier send caused.
@@ -151,7 +152,7 @@ public final class SocketPort extends RingPort {
     socket.set(setting, value);
     if (setting == PortSetting.REPORT_UNDELIVERED) {
       errors = value == 0 ? Optional.empty() : Optional.of(new ErrorReader());
-      sender.othersReported(value != 0);
+      sender.recvErrEnabled(value != 0);
     }
     return true;
   }
@@ -187,7 +188,7 @@ public final class SocketPort extends RingPort {
 
   @Override
   protected void release() {
-    closing.accept(this);
+    onClose.accept(this);
     countLost();
     socket.close();
   }

@@ -23,20 +23,20 @@ public final class SocketPorts implements AutoCloseable {
 
   /// While idle, the clock is read only every 16th cycle, because that costs as much as the rest of
   /// an idle cycle.
-  private static final int IDLE_TURNS = 15;
+  private static final int IDLE_CYCLE_MASK = 15;
 
-  private static final long LOSSES_NS = 100_000_000L;
+  private static final long DROP_POLL_INTERVAL_NS = 100_000_000L;
 
   private final EngineOptions options;
   private final boolean awaitInput;
   private final Sleeper sleeper = new Sleeper();
   private final TrafficCounters counters = new TrafficCounters();
-  private List<FileDescriptor> others = List.of();
+  private List<FileDescriptor> extraDescriptors = List.of();
   private final List<Companion> companions = new ArrayList<>();
   private volatile SocketPort[] ports = NONE;
   private volatile boolean closed;
-  private int idleTurns;
-  private long lossesNs = System.nanoTime();
+  private int idleCycles;
+  private long lastDropPollNs = System.nanoTime();
 
   /// @param awaitInput whether [#await] returns when a socket is readable
   /// @throws org.vexor.linux.KernelException if an eventfd cannot be created
@@ -67,25 +67,25 @@ public final class SocketPorts implements AutoCloseable {
             handler,
             new TrafficCounters(parents),
             closing.andThen(this::remove));
-    SocketPort[] more = Arrays.copyOf(ports, ports.length + 1);
-    more[ports.length] = port;
-    ports = more;
-    watch();
+    SocketPort[] grown = Arrays.copyOf(ports, ports.length + 1);
+    grown[ports.length] = port;
+    ports = grown;
+    updatePollSet();
     return port;
   }
 
   private void remove(SocketPort port) {
     ports = Arrays.stream(ports).filter(Predicate.not(port::equals)).toArray(SocketPort[]::new);
-    watch();
+    updatePollSet();
   }
 
-  private void watch() {
+  private void updatePollSet() {
     List<FileDescriptor> files = new ArrayList<>();
     for (SocketPort port : ports) {
       files.add(port.socket().descriptor());
     }
-    files.addAll(others);
-    companions.forEach(each -> files.add(each.file()));
+    files.addAll(extraDescriptors);
+    companions.forEach(companion -> files.add(companion.file()));
     sleeper.watch(files);
   }
 
@@ -107,20 +107,20 @@ public final class SocketPorts implements AutoCloseable {
 
   /// Implements [SocketEngine#alsoAwait].
   public void alsoAwait(List<FileDescriptor> descriptors) {
-    others = List.copyOf(descriptors);
-    watch();
+    extraDescriptors = List.copyOf(descriptors);
+    updatePollSet();
   }
 
   /// Implements [org.vexor.packet.PacketEngine#attend].
   public void attend(Companion companion) {
     companions.add(companion);
-    watch();
+    updatePollSet();
   }
 
   /// Implements [org.vexor.packet.PacketEngine#leave].
   public void leave(Companion companion) {
     if (companions.remove(companion) && !closed) {
-      watch();
+      updatePollSet();
     }
   }
 
@@ -155,7 +155,7 @@ public final class SocketPorts implements AutoCloseable {
   /// Returns whether there are no additional descriptors, companions or queued datagrams to wait
   /// for.
   public boolean awaitsNothingElse() {
-    boolean none = others.isEmpty() && companions.isEmpty();
+    boolean none = extraDescriptors.isEmpty() && companions.isEmpty();
     for (SocketPort port : ports) {
       none &= port.queued() == 0;
     }
@@ -164,7 +164,7 @@ public final class SocketPorts implements AutoCloseable {
 
   /// Implements [org.vexor.packet.PacketEngine#await].
   public void await(long timeoutNs) {
-    countLosses();
+    pollDropsIfDue();
     SocketPort[] now = ports;
     for (int i = 0; i < now.length; i++) {
       sleeper.interest(i, awaitInput, now[i].queued() > 0);
@@ -177,7 +177,7 @@ public final class SocketPorts implements AutoCloseable {
   ///
   /// @return false if the engine must not wait
   public boolean beginSleep() {
-    countLosses();
+    pollDropsIfDue();
     return sleeper.begin();
   }
 
@@ -189,15 +189,15 @@ public final class SocketPorts implements AutoCloseable {
   /// Called after an idle duty cycle. Periodically counts kernel drops that no received datagram
   /// has reported.
   public void idle() {
-    if ((++idleTurns & IDLE_TURNS) == 0) {
-      countLosses();
+    if ((++idleCycles & IDLE_CYCLE_MASK) == 0) {
+      pollDropsIfDue();
     }
   }
 
-  private void countLosses() {
+  private void pollDropsIfDue() {
     long nowNs = System.nanoTime();
-    if (nowNs - lossesNs > LOSSES_NS) {
-      lossesNs = nowNs;
+    if (nowNs - lastDropPollNs > DROP_POLL_INTERVAL_NS) {
+      lastDropPollNs = nowNs;
       for (SocketPort port : ports) {
         port.countLost();
       }

@@ -5,21 +5,21 @@ import org.vexor.packet.socket.SocketPort;
 /// The multishot receive request of a port.
 final class PortRequest {
   private final SocketPort port;
-  private final long number;
+  private final long id;
   private boolean armed;
 
   /// @param id the request's `user_data`, which is never reused
-  PortRequest(SocketPort port, long number) {
+  PortRequest(SocketPort port, long id) {
     this.port = port;
-    this.number = number;
+    this.id = id;
   }
 
   SocketPort port() {
     return port;
   }
 
-  long number() {
-    return number;
+  long id() {
+    return id;
   }
 
   /// Returns whether the request is active in the kernel.
@@ -27,7 +27,7 @@ final class PortRequest {
     return armed;
   }
 
-  void armed(boolean now) {
-    armed = now;
+  void armed(boolean value) {
+    armed = value;
   }
 }

@@ -41,8 +41,8 @@ public final class UringEngine implements SocketEngine {
   /// @throws PortException with a suggested fix if io_uring is missing, too old or disabled
   public UringEngine(EngineOptions options, Clock clock) {
     since = clock.instant();
-    if (UringProbe.run() instanceof UringProbe.Unsupported no) {
-      throw new PortException("io_uring not opened: " + no.reason(), no.remedy());
+    if (UringProbe.run() instanceof UringProbe.Unsupported unsupported) {
+      throw new PortException("io_uring not opened: " + unsupported.reason(), unsupported.remedy());
     }
     try {
       ports = new SocketPorts(options, false);

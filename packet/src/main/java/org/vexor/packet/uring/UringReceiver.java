@@ -20,28 +20,28 @@ import org.vexor.packet.socket.SocketPort;
 final class UringReceiver {
   /// The size of the buffer ring. The kernel consumes buffers only during io_uring_enter, so this
   /// limits a duty cycle, not a burst. A small ring stays in the CPU cache.
-  private static final int LENT = 256;
+  private static final int PROVIDED_BUFFERS = 256;
 
   /// One completion per provided buffer, and as many again for those without a buffer.
-  private static final int COMPLETIONS = 2 * LENT;
+  private static final int COMPLETIONS = 2 * PROVIDED_BUFFERS;
 
   private static final int REQUESTS = 64;
 
   /// The maximum number of datagrams to receive before the send queues are flushed.
-  private static final int TURN = 256;
+  private static final int MAX_PER_CYCLE = 256;
 
   /// The `user_data` of the poll on the wakeup eventfd. Port requests count up from 0.
   private static final long WAKE = -1;
 
   private final MultishotReceive receive = new MultishotReceive(Arena.ofAuto());
   private final EventFd event;
-  private final FrameLender lender;
+  private final ProvidedBuffers buffers;
   private final FrameDatagram datagram;
   private final PacketInfo info = new PacketInfo();
   private final List<PortRequest> requests = new ArrayList<>();
   private IoUring ring;
-  private long numbers;
-  private int latest;
+  private long nextRequestId;
+  private int lastIndex;
   private boolean allArmed = true;
   private boolean closed;
   private boolean wakeArmed;
@@ -52,12 +52,12 @@ final class UringReceiver {
     ring = IoUring.open(REQUESTS, COMPLETIONS);
     try {
       ring.signal(event);
-      lender = new FrameLender(options, LENT, ring);
+      buffers = new ProvidedBuffers(options, PROVIDED_BUFFERS, ring);
     } catch (KernelException e) {
       ring.close();
       throw e;
     }
-    datagram = new FrameDatagram(lender.frames(), lender.ledger());
+    datagram = new FrameDatagram(buffers.frames(), buffers.ledger());
   }
 
   /// Describes the mode for reports.
@@ -66,12 +66,12 @@ final class UringReceiver {
   }
 
   void release(long frame) {
-    lender.ledger().release(Math.toIntExact(frame));
+    buffers.ledger().release(Math.toIntExact(frame));
   }
 
   /// Starts receiving for a port in the next duty cycle.
   void add(SocketPort port) {
-    requests.add(new PortRequest(port, numbers++));
+    requests.add(new PortRequest(port, nextRequestId++));
     allArmed = false;
   }
 
@@ -81,12 +81,12 @@ final class UringReceiver {
     PortRequest request = requests.stream().filter(r -> r.port() == port).findFirst().orElseThrow();
     requests.remove(request);
     if (request.armed() && enter()) {
-      int _ = ring.cancel(request.number());
+      int _ = ring.cancel(request.id());
       boolean _ = enter();
     }
     int lost = 0;
     for (int i = 0; i < ring.available(); i++) {
-      if (ring.userData(i) == request.number() && IoUring.bufferId(ring.flags(i)) >= 0) {
+      if (ring.userData(i) == request.id() && IoUring.bufferId(ring.flags(i)) >= 0) {
         lost++;
       }
     }
@@ -97,14 +97,14 @@ final class UringReceiver {
 
   /// Enters the ring as needed and delivers the received datagrams.
   int receive() {
-    lender.ledger().reclaim();
+    buffers.ledger().reclaim();
     int work = 0;
     boolean more = true;
-    while (more && work < TURN) {
+    while (more && work < MAX_PER_CYCLE) {
       prepare();
-      int got = deliver();
-      work += got;
-      more = got > 0 && !closed && (ring.needsEnter() || !allArmed);
+      int delivered = deliver();
+      work += delivered;
+      more = delivered > 0 && !closed && (ring.needsEnter() || !allArmed);
     }
     return work;
   }
@@ -118,7 +118,7 @@ final class UringReceiver {
   ///
   /// @return false if completions are already available
   boolean idle() {
-    lender.ledger().reclaim();
+    buffers.ledger().reclaim();
     if (ring.available() == 0) {
       prepare();
     }
@@ -140,12 +140,12 @@ final class UringReceiver {
 
   private void prepare() {
     ring.enable();
-    boolean some = lender.lend();
-    if (!allArmed && some) {
+    boolean hasBuffers = buffers.refill();
+    if (!allArmed && hasBuffers) {
       arm();
     }
     if (ring.needsEnter() && !enter() && ring.available() == 0) {
-      move();
+      recreateRing();
     }
   }
 
@@ -157,7 +157,7 @@ final class UringReceiver {
       PortRequest request = requests.get(i);
       if (!request.armed()) {
         boolean queued =
-            receive.arm(ring, request.port().number(), lender.buffers(), request.number());
+            receive.arm(ring, request.port().number(), buffers.buffers(), request.id());
         request.armed(queued);
         allArmed &= queued;
       }
@@ -166,58 +166,58 @@ final class UringReceiver {
 
   /// @return false if the ring belongs to another thread
   private boolean enter() {
-    int taken = ring.enter();
-    return switch (-taken) {
+    int result = ring.enter();
+    return switch (-result) {
       case Errno.EEXIST -> false;
       case Errno.EBADF, Errno.EFAULT, Errno.EINVAL, Errno.EOPNOTSUPP ->
-          throw new KernelException("io_uring_enter", -taken, "receiving", "");
+          throw new KernelException("io_uring_enter", -result, "receiving", "");
       default -> true;
     };
   }
 
   /// Recreates the ring for the calling thread.
-  private void move() {
-    IoUring fresh = IoUring.open(REQUESTS, COMPLETIONS);
+  private void recreateRing() {
+    IoUring newRing = IoUring.open(REQUESTS, COMPLETIONS);
     ring.close();
-    ring = fresh;
-    lender.move(fresh);
-    fresh.signal(event);
+    ring = newRing;
+    buffers.moveTo(newRing);
+    newRing.signal(event);
     requests.forEach(request -> request.armed(false));
     allArmed = false;
     wakeArmed = false;
-    fresh.enable();
+    newRing.enable();
   }
 
   private int deliver() {
-    int there = Math.min(ring.available(), TURN);
-    long receivedNs = there > 0 ? System.nanoTime() : 0;
+    int available = Math.min(ring.available(), MAX_PER_CYCLE);
+    long receivedNs = available > 0 ? System.nanoTime() : 0;
     int work = 0;
-    for (int i = 0; i < there && !closed; i++) {
-      long number = ring.userData(0);
+    for (int i = 0; i < available && !closed; i++) {
+      long requestId = ring.userData(0);
       int result = ring.result(0);
       int flags = ring.flags(0);
       // Consume the completion first, because the handler may throw.
       ring.advance(1);
-      work += complete(number, result, flags, receivedNs);
+      work += complete(requestId, result, flags, receivedNs);
     }
     return work;
   }
 
-  private int complete(long number, int result, int flags, long receivedNs) {
-    if (number == WAKE) {
+  private int complete(long requestId, int result, int flags, long receivedNs) {
+    if (requestId == WAKE) {
       wakeArmed = false;
       boolean _ = event.drain();
       return 0;
     }
     int frame = IoUring.bufferId(flags);
     if (frame >= 0) {
-      lender.received(frame);
+      buffers.received(frame);
     }
-    int index = find(number);
+    int index = find(requestId);
     if (index < 0) {
       // The port is closed, and has already counted this datagram as dropped.
       if (frame >= 0) {
-        lender.ledger().give(frame);
+        buffers.ledger().give(frame);
       }
       return 0;
     }
@@ -227,20 +227,20 @@ final class UringReceiver {
       allArmed = false;
     }
     if (frame < 0) {
-      check(-result, request);
+      handleError(-result, request);
       return 0;
     }
     deliver(request.port(), frame, result, receivedNs);
     return 1;
   }
 
-  private int find(long number) {
-    if (latest < requests.size() && requests.get(latest).number() == number) {
-      return latest;
+  private int find(long requestId) {
+    if (lastIndex < requests.size() && requests.get(lastIndex).id() == requestId) {
+      return lastIndex;
     }
     for (int i = 0; i < requests.size(); i++) {
-      if (requests.get(i).number() == number) {
-        latest = i;
+      if (requests.get(i).id() == requestId) {
+        lastIndex = i;
         return i;
       }
     }
@@ -248,8 +248,8 @@ final class UringReceiver {
   }
 
   private void deliver(SocketPort to, int frame, int result, long receivedNs) {
-    MemorySegment frames = lender.frames();
-    long offset = lender.offset(frame);
+    MemorySegment frames = buffers.frames();
+    long offset = buffers.offset(frame);
     int length = MultishotReceive.length(result);
     try {
       if (length < 0) {
@@ -272,17 +272,17 @@ final class UringReceiver {
           MultishotReceive.sourceHigh(frames, offset),
           MultishotReceive.sourceLow(frames, offset),
           MultishotReceive.sourcePort(frames, offset));
-      boolean told = to.asksForTarget() && MultishotReceive.readTarget(frames, offset, info);
-      to.tellTarget(datagram, info, told);
+      boolean hasTarget = to.asksForTarget() && MultishotReceive.readTarget(frames, offset, info);
+      to.tellTarget(datagram, info, hasTarget);
       to.handler().onDatagram(to, datagram);
     } finally {
-      lender.ledger().give(frame);
+      buffers.ledger().give(frame);
     }
   }
 
   /// Handles a request that ended without a datagram. It is rearmed after buffer exhaustion, a
   /// pending send error or cancellation. Other errors indicate a bug.
-  private static void check(int errno, PortRequest request) {
+  private static void handleError(int errno, PortRequest request) {
     switch (errno) {
       case Errno.EBADF, Errno.EFAULT, Errno.EINVAL, Errno.ENOTSOCK, Errno.EOPNOTSUPP ->
           throw new KernelException(
@@ -296,7 +296,7 @@ final class UringReceiver {
     if (!closed) {
       closed = true;
       ring.close();
-      lender.close();
+      buffers.close();
     }
   }
 }

@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 /// Maps a destination address and port to an open port. Only the owner thread looks up ports.
 /// Adding and removing a port allocates.
 final class PortTable {
-  private static final int NUMBERS = 65536;
+  private static final int PORT_COUNT = 65536;
   private static final XdpPort[] EMPTY = {};
 
   /// For each port number, the index of its first entry plus one, or 0.
-  private final short[] first = new short[NUMBERS];
+  private final short[] first = new short[PORT_COUNT];
 
   private int[] next = {};
   private volatile XdpPort[] ports = EMPTY;
@@ -27,7 +27,7 @@ final class PortTable {
       return lastPort;
     }
     for (int i = first[number] - 1; i >= 0; i = next[i]) {
-      if (ports[i].takes(high, low)) {
+      if (ports[i].matches(high, low)) {
         lastPort = ports[i];
         lastHigh = high;
         lastLow = low;
@@ -44,26 +44,26 @@ final class PortTable {
   }
 
   void add(XdpPort port) {
-    XdpPort[] more = Arrays.copyOf(ports, ports.length + 1);
-    more[ports.length] = port;
-    replace(more);
+    XdpPort[] grown = Arrays.copyOf(ports, ports.length + 1);
+    grown[ports.length] = port;
+    replace(grown);
   }
 
   void remove(XdpPort port) {
     replace(Arrays.stream(ports).filter(other -> other != port).toArray(XdpPort[]::new));
   }
 
-  private void replace(XdpPort[] now) {
+  private void replace(XdpPort[] updated) {
     lastPort = null;
-    for (XdpPort gone : ports) {
-      first[gone.localEndpoint().port()] = 0;
+    for (XdpPort old : ports) {
+      first[old.localEndpoint().port()] = 0;
     }
-    next = new int[now.length];
-    for (int i = 0; i < now.length; i++) {
-      int number = now[i].localEndpoint().port();
+    next = new int[updated.length];
+    for (int i = 0; i < updated.length; i++) {
+      int number = updated[i].localEndpoint().port();
       next[i] = first[number] - 1;
       first[number] = (short) (i + 1);
     }
-    ports = now;
+    ports = updated;
   }
 }

@@ -14,10 +14,10 @@ import org.vexor.packet.xdp.header.FrameParser;
 /// Does not allocate.
 final class Receiver {
   /// Packets per batch. The ring indexes are published once per batch.
-  private static final int BATCH = 64;
+  private static final int BATCH_SIZE = 64;
 
   /// The maximum number of packets from one queue per duty cycle, for fairness.
-  private static final int TURN = 256;
+  private static final int MAX_PER_CYCLE = 256;
 
   private final MemorySegment frames;
   private final PortTable ports;
@@ -25,7 +25,7 @@ final class Receiver {
   private final FrameDatagram datagram;
   private final int maxPayloadBytes;
   private final TrafficCounters engineCounters;
-  private final QueueRings.Arrival lend = this::lend;
+  private final QueueRings.Arrival dispatch = this::dispatch;
   private long receivedNs;
   private int interfaceIndex;
 
@@ -47,7 +47,7 @@ final class Receiver {
   /// Sets the interface and its checksum policy.
   ///
   /// @param driver the interface's driver name
-  void see(DeviceState device, String driver) {
+  void setDevice(DeviceState device, String driver) {
     interfaceIndex = device.link().index();
     parser.verify(ChecksumPolicy.verifies(driver, device));
   }
@@ -59,20 +59,20 @@ final class Receiver {
     // ring has enough entries for many cycles.
     rings.refill();
     int work = 0;
-    while (work < TURN && rings.available(1) > 0) {
+    while (work < MAX_PER_CYCLE && rings.available(1) > 0) {
       receivedNs = System.nanoTime();
       try {
-        work += rings.receive(BATCH, lend);
+        work += rings.receive(BATCH_SIZE, dispatch);
       } finally {
         for (XdpPort port : ports.all()) {
-          port.settle();
+          port.publishCounts();
         }
       }
     }
     return work;
   }
 
-  private void lend(int frame, long address, int length) {
+  private void dispatch(int frame, long address, int length) {
     if (!parser.parse(frames, address, length)) {
       engineCounters.dropped(DropReason.RECEIVE_MALFORMED, 1);
       return;

@@ -12,7 +12,7 @@ import org.vexor.packet.xdp.header.HeaderWriter;
 /// kernel or back to the pool.
 final class SendQueue {
   /// One cache line per slot.
-  private static final int WORDS = 8;
+  private static final int LONGS_PER_SLOT = 8;
 
   private final PacketMemory memory;
   private final TrafficCounters counters;
@@ -31,7 +31,7 @@ final class SendQueue {
     this.memory = memory;
     this.counters = counters;
     this.maxPayloadBytes = maxPayloadBytes;
-    slots = new long[WORDS * capacity];
+    slots = new long[LONGS_PER_SLOT * capacity];
   }
 
   /// Implements [PacketPort#reserve] for an open port.
@@ -43,7 +43,7 @@ final class SendQueue {
     if (reserved != PacketMemory.NONE) {
       throw new IllegalStateException("the last reservation was neither committed nor cancelled");
     }
-    if (WORDS * count < slots.length) {
+    if (LONGS_PER_SLOT * count < slots.length) {
       reserved = memory.takeTransmit();
     }
     if (reserved == PacketMemory.NONE) {
@@ -89,8 +89,8 @@ final class SendQueue {
   }
 
   /// Returns the slot at position `index` in the queue, where 0 is the oldest datagram.
-  int slot(int ahead) {
-    int slot = head + WORDS * ahead;
+  int slot(int index) {
+    int slot = head + LONGS_PER_SLOT * index;
     return slot < slots.length ? slot : slot - slots.length;
   }
 
@@ -130,7 +130,7 @@ final class SendQueue {
   }
 
   /// Drops all queued datagrams as [DropReason#PORT_CLOSED].
-  void abandon() {
+  void dropAll() {
     cancel();
     for (int i = 0; i < count; i++) {
       memory.giveTransmit(frame(slot(i)));

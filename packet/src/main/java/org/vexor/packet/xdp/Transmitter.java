@@ -35,14 +35,14 @@ final class Transmitter {
   }
 
   /// Sets the current device state.
-  void see(DeviceState now) {
+  void setDevice(DeviceState now) {
     device = now;
     destinations.use(now.network(), now.link());
   }
 
   /// Reaps completions if few transmit frames are free.
   void replenish() {
-    if (memory.transmitAvailable() < LOW_WATER && usable()) {
+    if (memory.transmitAvailable() < LOW_WATER && isBound()) {
       int _ = queue.session().get().rings().complete();
     }
   }
@@ -59,71 +59,71 @@ final class Transmitter {
   /// Submits a port's datagrams. The caller must then call [#kick].
   int offer(XdpPort port) {
     if (port.queue().size() == 0) {
-      return port.beneath().queued() > 0 ? port.beneath().flush() : 0;
+      return port.socket().queued() > 0 ? port.socket().flush() : 0;
     }
-    if (port.isBehind(device)) {
-      port.see(device);
+    if (port.isDeviceStale(device)) {
+      port.updateDevice(device);
     }
-    return usable() ? byRings(port, queue.session().get().rings()) : byKernel(port);
+    return isBound() ? sendViaXdp(port, queue.session().get().rings()) : sendViaSocket(port);
   }
 
-  private boolean usable() {
+  private boolean isBound() {
     return queue.session().isPresent() && queue.session().get().state() == QueueSession.State.BOUND;
   }
 
-  private int byRings(XdpPort port, QueueRings rings) {
-    SendQueue waiting = port.queue();
-    PacketPort beneath = port.beneath();
+  private int sendViaXdp(XdpPort port, QueueRings rings) {
+    SendQueue pending = port.queue();
+    PacketPort socket = port.socket();
     int sent = 0;
     int forwarded = 0;
-    while (waiting.size() > 0) {
-      int room = rings.room(waiting.size());
+    while (pending.size() > 0) {
+      int room = rings.room(pending.size());
       int framed = 0;
-      int taken = 0;
+      int dequeued = 0;
       long bytes = 0;
       // Preserve order: datagrams queued on the socket are older, and may have the same
       // destination.
-      boolean mayFrame = device.carrying() && port.framing() && beneath.queued() == 0;
-      while (taken < waiting.size()) {
-        int slot = waiting.slot(taken);
-        int length = waiting.length(slot);
+      boolean useXdp = device.carrying() && port.canUseXdp() && socket.queued() == 0;
+      while (dequeued < pending.size()) {
+        int slot = pending.slot(dequeued);
+        int length = pending.length(slot);
         Destination to =
             destinations.find(
-                waiting.high(slot),
-                waiting.low(slot),
-                waiting.fromHigh(slot),
-                waiting.fromLow(slot));
-        if (mayFrame
+                pending.high(slot),
+                pending.low(slot),
+                pending.fromHigh(slot),
+                pending.fromLow(slot));
+        if (useXdp
             && to.takes(length)
-            && waiting.port(slot) != 0
-            && port.sends(to.header().isIpv4())) {
+            && pending.port(slot) != 0
+            && port.hasFamily(to.header().isIpv4())) {
           if (framed == room) {
             break;
           }
-          put(rings, framed++, waiting, slot, port.writer(), to.header());
+          put(rings, framed++, pending, slot, port.writer(), to.header());
           bytes += length;
-        } else if (forward(waiting, slot, beneath)) {
+        } else if (forward(pending, slot, socket)) {
           forwarded++;
-          mayFrame = false;
+          useXdp = false;
         } else {
           break;
         }
-        taken++;
+        dequeued++;
       }
       if (framed > 0) {
         rings.submit(framed);
         port.counters().sent(framed, bytes);
         sent += framed;
       }
-      waiting.pop(taken);
+      pending.pop(dequeued);
       if (forwarded > 0) {
         // Preserve order: frames on the TX ring are older, and may have the same destination.
         int _ = kick();
-        int accepted = beneath.flush();
+        int accepted = socket.flush();
         sent += accepted;
         forwarded = 0;
       }
-      if (taken == 0 && kick() == 0) {
+      if (dequeued == 0 && kick() == 0) {
         break;
       }
     }
@@ -133,30 +133,30 @@ final class Transmitter {
   private void put(
       QueueRings rings,
       int index,
-      SendQueue waiting,
+      SendQueue pending,
       int slot,
       HeaderWriter writer,
       FrameHeader header) {
-    int frame = waiting.frame(slot);
-    int length = waiting.length(slot);
+    int frame = pending.frame(slot);
+    int length = pending.length(slot);
     long payload = memory.offset(frame) + HeaderWriter.HEADROOM_BYTES;
-    writer.write(segment, payload, length, header, waiting.port(slot));
+    writer.write(segment, payload, length, header, pending.port(slot));
     int headers = HeaderWriter.frameBytes(header.isIpv4());
     rings.put(index, frame, payload - headers, headers + length);
   }
 
-  private int byKernel(XdpPort port) {
-    SendQueue waiting = port.queue();
+  private int sendViaSocket(XdpPort port) {
+    SendQueue pending = port.queue();
     int sent = 0;
-    while (waiting.size() > 0) {
-      int taken = 0;
-      while (taken < waiting.size() && forward(waiting, waiting.slot(taken), port.beneath())) {
-        taken++;
+    while (pending.size() > 0) {
+      int dequeued = 0;
+      while (dequeued < pending.size() && forward(pending, pending.slot(dequeued), port.socket())) {
+        dequeued++;
       }
-      waiting.pop(taken);
-      int accepted = port.beneath().flush();
+      pending.pop(dequeued);
+      int accepted = port.socket().flush();
       sent += accepted;
-      if (accepted == 0 && taken == 0) {
+      if (accepted == 0 && dequeued == 0) {
         break;
       }
     }
@@ -166,23 +166,23 @@ final class Transmitter {
   /// Copies a datagram to the kernel socket's send queue.
   ///
   /// @return false if that queue is full
-  private boolean forward(SendQueue waiting, int slot, PacketPort beneath) {
-    int length = waiting.length(slot);
-    long at = beneath.reserve(length);
+  private boolean forward(SendQueue pending, int slot, PacketPort socket) {
+    int length = pending.length(slot);
+    long at = socket.reserve(length);
     if (at == PacketPort.FULL) {
       return false;
     }
-    int frame = waiting.frame(slot);
+    int frame = pending.frame(slot);
     if (at >= 0) {
       long payload = memory.offset(frame) + HeaderWriter.HEADROOM_BYTES;
-      MemorySegment.copy(segment, payload, beneath.sendSegment(), at, length);
-      beneath.commit(
+      MemorySegment.copy(segment, payload, socket.sendSegment(), at, length);
+      socket.commit(
           length,
-          waiting.high(slot),
-          waiting.low(slot),
-          waiting.port(slot),
-          waiting.fromHigh(slot),
-          waiting.fromLow(slot));
+          pending.high(slot),
+          pending.low(slot),
+          pending.port(slot),
+          pending.fromHigh(slot),
+          pending.fromLow(slot));
     }
     memory.giveTransmit(frame);
     return true;
@@ -192,7 +192,7 @@ final class Transmitter {
   ///
   /// @return the number that it consumed
   int kick() {
-    if (!usable()) {
+    if (!isBound()) {
       return 0;
     }
     QueueSession session = queue.session().get();
@@ -218,7 +218,7 @@ final class Transmitter {
   /// Reaps completions. Called once per duty cycle, after the urgent work, because other cores
   /// write to the completion ring.
   void complete() {
-    if (usable()) {
+    if (isBound()) {
       int _ = queue.session().get().rings().complete();
     }
   }
@@ -226,7 +226,7 @@ final class Transmitter {
   /// Returns whether the TX ring holds frames that need another [#kick].
   boolean hasPending() {
     return device.carrying()
-        && usable()
+        && isBound()
         && queue.session().get().rings().sending() > 0
         && queue.session().get().rings().pending() > 0;
   }

@@ -33,30 +33,28 @@ import org.vexor.packet.xdp.route.Destinations;
 /// It requires Linux 5.10, CAP_NET_RAW, CAP_NET_ADMIN, CAP_BPF, and locked memory for its UMEM.
 public final class XdpEngine implements PacketEngine {
   /// Never redirected, so that the operator cannot be locked out.
-  private static final int SSH = 22;
+  private static final int SSH_PORT = 22;
 
   /// The maximum number of next hops per report to the control thread.
-  private static final int HOPS = 1024;
+  private static final int MAX_NEXT_HOPS = 1024;
 
-  /// The interval between next hop reports, which is shorter than the control thread's refresh
-  /// interval.
-  private static final int HOPS_TICKS = 10;
+  /// The interval between next hop reports; shorter than the control thread's refresh interval.
+  private static final int NEXT_HOP_REPORT_TICKS = 10;
 
   /// The interval between polls of the kernel sockets while AF_XDP is active, which costs about 1%
   /// of the time. It backs off tenfold while they are idle.
-  private static final long BENEATH_NS = 50_000;
+  private static final long MIN_SOCKET_POLL_NS = 50_000;
 
-  private static final long LONGEST_BENEATH_NS = 500_000;
+  private static final long MAX_SOCKET_POLL_NS = 500_000;
 
   /// After socket traffic, the sockets are polled in every duty cycle for this long, because the
   /// peer may be in a request-response exchange.
-  private static final long LIVELY_NS = 1_000_000;
+  private static final long SOCKET_ACTIVE_NS = 1_000_000;
 
-  /// The longest wait while frames are pending on the TX ring, because no event signals their
-  /// progress.
+  /// The longest wait while frames are pending on the TX ring: no event signals their progress.
   private static final long RETRY_NS = 1_000_000;
 
-  private static final Note PAST_FIREWALL =
+  private static final Note FIREWALL_BYPASS_NOTE =
       new Note(
           "AF_XDP bypasses the host's firewall: XDP runs before netfilter",
           "restrict senders with --tvu-allow CIDR");
@@ -65,24 +63,24 @@ public final class XdpEngine implements PacketEngine {
   private final SocketEngine beneath;
   private final PacketMemory memory;
   private final List<XdpQueue> queues;
-  private final QueueCare[] cares;
+  private final QueueDriver[] drivers;
 
   /// The drivers of the queues that are active or still have a session.
-  private QueueCare[] turn;
+  private QueueDriver[] activeDrivers;
 
-  private final long[] hops = new long[2 * HOPS];
+  private final long[] hops = new long[2 * MAX_NEXT_HOPS];
   private final XdpDevice device;
   private final Destinations destinations;
   private final Transmitter transmitter;
   private final Receiver receiver;
-  private final KernelTraffic traffic;
+  private final SocketTrafficMonitor traffic;
   private final PortTable ports = new PortTable();
   private final TrafficCounters counters = new TrafficCounters();
-  private DeviceState seen;
+  private DeviceState deviceState;
   private long ticks;
-  private long servedNs = System.nanoTime() - BENEATH_NS;
-  private long pauseNs = BENEATH_NS;
-  private long broughtNs = System.nanoTime() - LIVELY_NS;
+  private long lastSocketPollNs = System.nanoTime() - MIN_SOCKET_POLL_NS;
+  private long socketPollIntervalNs = MIN_SOCKET_POLL_NS;
+  private long lastSocketWorkNs = System.nanoTime() - SOCKET_ACTIVE_NS;
   private boolean awaited;
   private volatile boolean closed;
 
@@ -97,25 +95,25 @@ public final class XdpEngine implements PacketEngine {
     this.memory = memory;
     this.queues = queues;
     this.device = device;
-    cares =
+    drivers =
         queues.stream()
-            .map(queue -> new QueueCare(queue, device, counters))
-            .toArray(QueueCare[]::new);
-    seen = device.state();
-    turn = inUse();
+            .map(queue -> new QueueDriver(queue, device, counters))
+            .toArray(QueueDriver[]::new);
+    deviceState = device.state();
+    activeDrivers = findActiveDrivers();
     ticks = device.ticks();
-    destinations = new Destinations(seen.network(), seen.link());
-    transmitter = new Transmitter(memory, queues.getFirst(), destinations, seen);
-    traffic = new KernelTraffic(counters, beneath.counters(), seen);
+    destinations = new Destinations(deviceState.network(), deviceState.link());
+    transmitter = new Transmitter(memory, queues.getFirst(), destinations, deviceState);
+    traffic = new SocketTrafficMonitor(counters, beneath.counters(), deviceState);
     receiver =
         new Receiver(
             memory, ports, new FrameParser(false), engineOptions.maxPayloadBytes(), counters);
-    receiver.see(seen, device.driver());
+    receiver.setDevice(deviceState, device.driver());
     // Adopt the sessions now, so that a packet ends an await that precedes the first doWork.
-    for (QueueCare care : turn) {
-      Optional<QueueSession> _ = care.attend(seen.attachment());
+    for (QueueDriver driver : activeDrivers) {
+      Optional<QueueSession> _ = driver.poll(deviceState.attachment());
     }
-    QueueCare.watch(turn, beneath);
+    QueueDriver.updatePollSet(activeDrivers, beneath);
   }
 
   /// Opens an engine in the calling thread's network namespace.
@@ -160,7 +158,7 @@ public final class XdpEngine implements PacketEngine {
     if (closed) {
       throw new PortException("port " + portOptions.bind() + " not opened: the engine is closed");
     }
-    if (portOptions.bind().port() == SSH) {
+    if (portOptions.bind().port() == SSH_PORT) {
       throw new PortException(
           "port " + portOptions.bind() + " not opened: port 22 is never redirected to AF_XDP",
           "choose another port");
@@ -169,15 +167,15 @@ public final class XdpEngine implements PacketEngine {
       SharedNumber.check(portOptions.bind());
     }
     var portCounters = new TrafficCounters(counters);
-    var kernelSide = new KernelSide(handler, traffic);
-    PacketPort socket = beneath.open(portOptions, kernelSide, portCounters);
-    int most =
+    var adapter = new SocketHandlerAdapter(handler, traffic);
+    PacketPort socket = beneath.open(portOptions, adapter, portCounters);
+    int maxPayloadBytes =
         Math.min(
             Math.min(engineOptions.maxPayloadBytes(), socket.maxPayloadBytes()),
             memory.frameBytes() - HeaderWriter.HEADROOM_BYTES);
-    var queue = new SendQueue(memory, engineOptions.sendFrames(), most, portCounters);
+    var queue = new SendQueue(memory, engineOptions.sendFrames(), maxPayloadBytes, portCounters);
     var port = new XdpPort(this, socket, portOptions, handler, portCounters, queue);
-    kernelSide.show(port);
+    adapter.setPort(port);
     ports.add(port);
     try {
       device.take(port.localEndpoint(), queues, portOptions);
@@ -189,8 +187,8 @@ public final class XdpEngine implements PacketEngine {
   }
 
   void requireShreds(XdpPort port, int shredVersion) {
-    for (QueueCare care : cares) {
-      care.countFilteredIn(port.counters());
+    for (QueueDriver driver : drivers) {
+      driver.countFilteredIn(port.counters());
     }
     device.requireShreds(port.localEndpoint().port(), shredVersion);
   }
@@ -220,25 +218,25 @@ public final class XdpEngine implements PacketEngine {
       return 0;
     }
     DeviceState now = device.state();
-    if (now.version() != seen.version()) {
-      seen = now;
-      transmitter.see(now);
-      traffic.see(now);
-      receiver.see(now, device.driver());
-      turn = inUse();
+    if (now.version() != deviceState.version()) {
+      deviceState = now;
+      transmitter.setDevice(now);
+      traffic.setDevice(now);
+      receiver.setDevice(now, device.driver());
+      activeDrivers = findActiveDrivers();
     }
     if (device.ticks() != ticks) {
       tick();
     }
     int _ = memory.receive().reclaim();
     int work = 0;
-    for (QueueCare care : turn) {
-      int before = care.using();
-      Optional<QueueSession> session = care.attend(seen.attachment());
-      if (care.using() != before) {
-        QueueCare.watch(turn, beneath);
+    for (QueueDriver driver : activeDrivers) {
+      int before = driver.activeAttachment();
+      Optional<QueueSession> session = driver.poll(deviceState.attachment());
+      if (driver.activeAttachment() != before) {
+        QueueDriver.updatePollSet(activeDrivers, beneath);
       }
-      care.giveUpOld();
+      driver.giveUpIfStale();
       if (session.isPresent()) {
         int received = receiver.receive(session.get().rings());
         session.get().grantCredit();
@@ -249,9 +247,9 @@ public final class XdpEngine implements PacketEngine {
       }
     }
     work += send();
-    int brought = serveBeneath();
+    int socketWork = pollSockets();
     // Send replies to socket traffic now, rather than after the next poll of the rings.
-    return brought == 0 ? work : work + brought + send();
+    return socketWork == 0 ? work : work + socketWork + send();
   }
 
   private int send() {
@@ -264,36 +262,40 @@ public final class XdpEngine implements PacketEngine {
     return work;
   }
 
-  private QueueCare[] inUse() {
-    int there = device.queues();
-    return Arrays.stream(cares)
-        .filter(care -> care.queue().number() < there || care.queue().session().isPresent())
-        .toArray(QueueCare[]::new);
+  private QueueDriver[] findActiveDrivers() {
+    int activeQueues = device.queues();
+    return Arrays.stream(drivers)
+        .filter(
+            driver ->
+                driver.queue().number() < activeQueues || driver.queue().session().isPresent())
+        .toArray(QueueDriver[]::new);
   }
 
-  /// Polls the kernel sockets. That costs a system call, so it is rate-limited while AF_XDP is
-  /// active.
-  private int serveBeneath() {
+  /// Polls the kernel sockets; rate-limited while AF_XDP is active, as it costs a system call.
+  private int pollSockets() {
     long now = System.nanoTime();
-    if (seen.carrying() && !awaited && now - servedNs < pauseNs && now - broughtNs >= LIVELY_NS) {
+    if (deviceState.carrying()
+        && !awaited
+        && now - lastSocketPollNs < socketPollIntervalNs
+        && now - lastSocketWorkNs >= SOCKET_ACTIVE_NS) {
       return 0;
     }
-    servedNs = now;
+    lastSocketPollNs = now;
     awaited = false;
     int work = beneath.doWork();
     if (work > 0) {
-      broughtNs = now;
-      pauseNs = BENEATH_NS;
+      lastSocketWorkNs = now;
+      socketPollIntervalNs = MIN_SOCKET_POLL_NS;
     } else {
-      pauseNs = Math.min(2 * pauseNs, LONGEST_BENEATH_NS);
+      socketPollIntervalNs = Math.min(2 * socketPollIntervalNs, MAX_SOCKET_POLL_NS);
     }
     return work;
   }
 
   private void tick() {
     ticks = device.ticks();
-    for (QueueCare care : turn) {
-      care.tick(seen.carrying());
+    for (QueueDriver driver : activeDrivers) {
+      driver.tick(deviceState.carrying());
     }
     if (traffic.tick()) {
       device.missing(
@@ -301,7 +303,7 @@ public final class XdpEngine implements PacketEngine {
               + device.name()
               + " arrive through kernel sockets");
     }
-    if (ticks % HOPS_TICKS == 0) {
+    if (ticks % NEXT_HOP_REPORT_TICKS == 0) {
       device.inUse(hops, destinations.takeUsed(hops));
     }
   }
@@ -315,8 +317,8 @@ public final class XdpEngine implements PacketEngine {
     for (XdpPort port : ports.all()) {
       retry |= port.queue().size() > 0;
     }
-    for (QueueCare care : turn) {
-      if (hasPacket(care.queue().session())) {
+    for (QueueDriver driver : activeDrivers) {
+      if (hasPacket(driver.queue().session())) {
         return;
       }
     }
@@ -350,8 +352,8 @@ public final class XdpEngine implements PacketEngine {
 
   @Override
   public void release(long frame) {
-    if ((frame & KernelSide.TAG) != 0) {
-      beneath.release(frame & ~KernelSide.TAG);
+    if ((frame & SocketHandlerAdapter.SOCKET_FRAME_TAG) != 0) {
+      beneath.release(frame & ~SocketHandlerAdapter.SOCKET_FRAME_TAG);
     } else {
       memory.receive().release(Math.toIntExact(frame));
     }
@@ -361,8 +363,8 @@ public final class XdpEngine implements PacketEngine {
   public BackendReport report() {
     List<Note> notes = new ArrayList<>(device.notes());
     traffic.note().ifPresent(notes::add);
-    if (Arrays.stream(ports.all()).anyMatch(XdpPort::isForAll)) {
-      notes.add(PAST_FIREWALL);
+    if (Arrays.stream(ports.all()).anyMatch(XdpPort::allowsAllSenders)) {
+      notes.add(FIREWALL_BYPASS_NOTE);
     }
     return XdpReport.of(device, queues, beneath.report(), notes);
   }
@@ -388,8 +390,8 @@ public final class XdpEngine implements PacketEngine {
     closed = true;
     beneath.alsoAwait(List.of());
     device.leave(queues);
-    for (QueueCare care : cares) {
-      care.count(care.queue().statistics());
+    for (QueueDriver driver : drivers) {
+      driver.count(driver.queue().statistics());
     }
     beneath.close();
   }

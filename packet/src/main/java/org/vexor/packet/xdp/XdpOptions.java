@@ -35,9 +35,9 @@ public record XdpOptions(
     if (queues.isEmpty() || queues.stream().distinct().count() != queues.size()) {
       throw new IllegalArgumentException("an engine needs at least one valid queue, got " + queues);
     }
-    power("receiveEntries", receiveEntries);
-    power("fillEntries", fillEntries);
-    power("transmitEntries", transmitEntries);
+    requirePowerOfTwo("receiveEntries", receiveEntries);
+    requirePowerOfTwo("fillEntries", fillEntries);
+    requirePowerOfTwo("transmitEntries", transmitEntries);
     if (fillEntries < receiveEntries) {
       throw new IllegalArgumentException(
           "fillEntries %d must be at least receiveEntries %d"
@@ -116,7 +116,7 @@ public record XdpOptions(
         seconds);
   }
 
-  private static void power(String name, int value) {
+  private static void requirePowerOfTwo(String name, int value) {
     if (value < 1 || Integer.bitCount(value) != 1) {
       throw new IllegalArgumentException(name + " must be a power of two, not " + value);
     }

@@ -16,7 +16,7 @@ import org.vexor.packet.xdp.header.HeaderWriter;
 /// A port of an [XdpEngine]. A kernel socket reserves the port and serves as the fallback path.
 final class XdpPort implements PacketPort {
   private final XdpEngine engine;
-  private final PacketPort beneath;
+  private final PacketPort socket;
   private final Endpoint local;
   private final PortOptions options;
   private final DatagramHandler handler;
@@ -24,58 +24,58 @@ final class XdpPort implements PacketPort {
   private final SendQueue queue;
   private final MemorySegment frames;
   private final HeaderWriter writer;
-  private final boolean bound;
-  private final boolean isForAll;
+  private final boolean hasSpecificAddress;
+  private final boolean allowsAllSenders;
   private final AskedAddresses asked;
-  private long seen = -1;
-  private boolean framing;
+  private long deviceVersion = -1;
+  private boolean canUseXdp;
   private int received;
   private long receivedBytes;
   private volatile boolean open = true;
 
   XdpPort(
       XdpEngine engine,
-      PacketPort beneath,
+      PacketPort socket,
       PortOptions options,
       DatagramHandler handler,
       TrafficCounters counters,
       SendQueue queue) {
     this.engine = engine;
-    this.beneath = beneath;
+    this.socket = socket;
     this.options = options;
-    isForAll = options.senders().isEmpty();
+    allowsAllSenders = options.senders().isEmpty();
     this.handler = handler;
     this.counters = counters;
     this.queue = queue;
     frames = engine.memory().segment();
-    local = beneath.localEndpoint();
-    bound = !local.isAnyLocal();
-    asked = bound ? AskedAddresses.NONE : AskedAddresses.create();
-    writer = new HeaderWriter(bound, local.high(), local.low(), local.port());
+    local = socket.localEndpoint();
+    hasSpecificAddress = !local.isAnyLocal();
+    asked = hasSpecificAddress ? AskedAddresses.NONE : AskedAddresses.create();
+    writer = new HeaderWriter(hasSpecificAddress, local.high(), local.low(), local.port());
   }
 
   /// Returns whether this port receives datagrams that are sent to the given local address and its
   /// port number.
-  boolean takes(long high, long low) {
-    return bound
+  boolean matches(long high, long low) {
+    return hasSpecificAddress
         ? low == local.low() && high == local.high()
         : Endpoint.isIpv4(high, low) == local.isIpv4();
   }
 
   /// Returns whether all senders are allowed.
-  boolean isForAll() {
-    return isForAll;
+  boolean allowsAllSenders() {
+    return allowsAllSenders;
   }
 
   /// Returns whether datagrams from this source are allowed. The XDP program's check can be
   /// coarser, when ports share a number.
   boolean admits(long high, long low) {
-    return isForAll || options.admits(high, low);
+    return allowsAllSenders || options.admits(high, low);
   }
 
   /// Remembers the local address that a peer sent to, as the source address for replies.
   void asked(Datagram datagram) {
-    if (bound) {
+    if (hasSpecificAddress) {
       return;
     }
     asked.note(
@@ -94,7 +94,7 @@ final class XdpPort implements PacketPort {
 
   /// Publishes the accumulated counts. Called once per batch, because other threads read the
   /// counters' cache line.
-  void settle() {
+  void publishCounts() {
     if (received > 0) {
       counters.received(received, receivedBytes);
       received = 0;
@@ -104,12 +104,12 @@ final class XdpPort implements PacketPort {
 
   /// Determines whether the port may send through AF_XDP: it must be bound to the wildcard, an
   /// address of the interface, or a service address.
-  void see(DeviceState device) {
-    seen = device.version();
-    framing = !bound;
-    for (int i = 0; !framing && i < device.network().addresses().size(); i++) {
+  void updateDevice(DeviceState device) {
+    deviceVersion = device.version();
+    canUseXdp = !hasSpecificAddress;
+    for (int i = 0; !canUseXdp && i < device.network().addresses().size(); i++) {
       OwnAddress own = device.network().addresses().get(i);
-      framing =
+      canUseXdp =
           own.low() == local.low()
               && own.high() == local.high()
               && (own.interfaceIndex() == device.link().index() || device.isServiceAddress(own));
@@ -117,22 +117,22 @@ final class XdpPort implements PacketPort {
   }
 
   /// Returns whether [#updateDevice] must be called.
-  boolean isBehind(DeviceState device) {
-    return seen != device.version();
+  boolean isDeviceStale(DeviceState device) {
+    return deviceVersion != device.version();
   }
 
   /// Returns whether the port may send through AF_XDP.
-  boolean framing() {
-    return framing;
+  boolean canUseXdp() {
+    return canUseXdp;
   }
 
   /// Returns whether the port has the given address family.
-  boolean sends(boolean ipv4) {
+  boolean hasFamily(boolean ipv4) {
     return ipv4 == local.isIpv4();
   }
 
-  PacketPort beneath() {
-    return beneath;
+  PacketPort socket() {
+    return socket;
   }
 
   DatagramHandler handler() {
@@ -173,19 +173,19 @@ final class XdpPort implements PacketPort {
 
   @Override
   public void commit(int lengthBytes, long high, long low, int port) {
-    int place = asked.find(high, low, port);
-    if (bound) {
+    int entry = asked.find(high, low, port);
+    if (hasSpecificAddress) {
       queue.commit(lengthBytes, high, low, port, local.high(), local.low());
-    } else if (place == AskedAddresses.UNKNOWN) {
+    } else if (entry == AskedAddresses.UNKNOWN) {
       queue.commit(lengthBytes, high, low, port, 0, 0);
     } else {
-      queue.commit(lengthBytes, high, low, port, asked.high(place), asked.low(place));
+      queue.commit(lengthBytes, high, low, port, asked.high(entry), asked.low(entry));
     }
   }
 
   @Override
   public void commit(int lengthBytes, long high, long low, int port, long fromHigh, long fromLow) {
-    if (bound || (fromHigh | fromLow) == 0) {
+    if (hasSpecificAddress || (fromHigh | fromLow) == 0) {
       commit(lengthBytes, high, low, port);
     } else {
       queue.commit(lengthBytes, high, low, port, fromHigh, fromLow);
@@ -204,19 +204,19 @@ final class XdpPort implements PacketPort {
 
   @Override
   public int queued() {
-    return queue.size() + beneath.queued();
+    return queue.size() + socket.queued();
   }
 
   /// Filters only the kernel socket. Datagrams from other peers that arrive through AF_XDP are
   /// still delivered.
   @Override
   public boolean connect(Endpoint peer) {
-    return beneath.connect(peer);
+    return socket.connect(peer);
   }
 
   @Override
   public void disconnect() {
-    beneath.disconnect();
+    socket.disconnect();
   }
 
   /// Most options apply only to the kernel socket, which sends all broadcast and multicast traffic.
@@ -226,18 +226,18 @@ final class XdpPort implements PacketPort {
       // Unsupported: the socket does not see the datagrams that AF_XDP sends.
       case REPORT_UNDELIVERED -> false;
       case TRAFFIC_CLASS -> {
-        boolean both = beneath.set(setting, value);
-        if (both) {
+        boolean applied = socket.set(setting, value);
+        if (applied) {
           writer.trafficClass(value);
         }
-        yield both;
+        yield applied;
       }
       // AF_XDP frames are never fragmented, so this cannot be turned off.
-      case UNFRAGMENTED -> value != 0 && beneath.set(setting, value);
+      case UNFRAGMENTED -> value != 0 && socket.set(setting, value);
       // AF_XDP bypasses policy routing.
       case MARK -> false;
       case BROADCAST, MULTICAST_INTERFACE, MULTICAST_HOPS, MULTICAST_LOOPBACK ->
-          beneath.set(setting, value);
+          socket.set(setting, value);
     };
   }
 
@@ -249,12 +249,12 @@ final class XdpPort implements PacketPort {
 
   @Override
   public boolean join(Endpoint group, int interfaceIndex) {
-    return beneath.join(group, interfaceIndex);
+    return socket.join(group, interfaceIndex);
   }
 
   @Override
   public boolean leave(Endpoint group, int interfaceIndex) {
-    return beneath.leave(group, interfaceIndex);
+    return socket.leave(group, interfaceIndex);
   }
 
   @Override
@@ -274,9 +274,9 @@ final class XdpPort implements PacketPort {
     }
     int _ = flush();
     open = false;
-    settle();
-    queue.abandon();
+    publishCounts();
+    queue.dropAll();
     engine.closed(this);
-    beneath.close();
+    socket.close();
   }
 }

@@ -20,9 +20,9 @@ final class XdpReport {
 
   /// @param notes included only while AF_XDP is active
   static BackendReport of(
-      XdpDevice device, List<XdpQueue> queues, BackendReport beneath, List<Note> notes) {
+      XdpDevice device, List<XdpQueue> queues, BackendReport socketReport, List<Note> notes) {
     DeviceState state = device.state();
-    var on =
+    var nic =
         Optional.of(
             new BackendReport.Device(
                 device.name(),
@@ -35,7 +35,7 @@ final class XdpReport {
       return new BackendReport(
           Backend.AF_XDP,
           state.mode(),
-          on,
+          nic,
           state.since(),
           List.of(Attempt.inUse(Backend.AF_XDP)),
           counters,
@@ -43,9 +43,9 @@ final class XdpReport {
     }
     List<Attempt> attempts = new ArrayList<>();
     attempts.add(new Attempt(Backend.AF_XDP, state.outcome(), state.remedy()));
-    attempts.addAll(beneath.attempts());
+    attempts.addAll(socketReport.attempts());
     return new BackendReport(
-        beneath.backend(), beneath.mode(), on, state.since(), attempts, counters);
+        socketReport.backend(), socketReport.mode(), nic, state.since(), attempts, counters);
   }
 
   /// Sums `struct xdp_statistics` over the queues, under the kernel's field names.

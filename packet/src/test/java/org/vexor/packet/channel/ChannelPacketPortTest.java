@@ -40,7 +40,7 @@ final class ChannelPacketPortTest extends PacketPortContract {
   }
 
   @Test
-  void countsAnUnreachableFamilyAndACutDatagram() {
+  void countsWrongFamilyAndTruncatedDatagram() {
     try (var large = new ChannelEngine(EngineOptions.DEFAULT.withMaxPayloadBytes(3000));
         var small = new ChannelEngine(EngineOptions.DEFAULT.withMaxPayloadBytes(1000))) {
       var sender = large.open(PortOptions.bind(Endpoint.loopback(0)), (_, _) -> {});

@@ -35,15 +35,15 @@ import org.vexor.packet.batch.BatchEngine;
 
 @EnabledOnOs(OS.LINUX)
 final class ConnectedSocketsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private final Ear ear = new Ear();
+  private final RecordingHandler handler = new RecordingHandler();
   private ConnectedEngine engine;
   private DatagramChannel peer;
   private Endpoint peerAddress;
 
-  private static final class Ear implements PeerHandler {
-    private final List<byte[]> heard = new ArrayList<>();
+  private static final class RecordingHandler implements PeerHandler {
+    private final List<byte[]> payloads = new ArrayList<>();
     private final List<Integer> failures = new ArrayList<>();
     private int batches;
 
@@ -51,7 +51,7 @@ final class ConnectedSocketsTest {
     public void received(ConnectedSocket socket, ByteBuffer payload) {
       byte[] bytes = new byte[payload.remaining()];
       payload.get(bytes);
-      heard.add(bytes);
+      payloads.add(bytes);
     }
 
     @Override
@@ -82,7 +82,7 @@ final class ConnectedSocketsTest {
 
   private void workUntil(BooleanSupplier done) {
     assertTimeoutPreemptively(
-        PATIENCE,
+        TIMEOUT,
         () -> {
           while (!done.getAsBoolean()) {
             if (engine.doWork() == 0) {
@@ -92,31 +92,31 @@ final class ConnectedSocketsTest {
         });
   }
 
-  private byte[] take() throws Exception {
-    ByteBuffer room = ByteBuffer.allocate(65_536);
-    InetSocketAddress from = (InetSocketAddress) peer.receive(room);
+  private byte[] receiveAtPeer() throws Exception {
+    ByteBuffer buffer = ByteBuffer.allocate(65_536);
+    InetSocketAddress from = (InetSocketAddress) peer.receive(buffer);
     lastSender = from;
-    byte[] bytes = new byte[room.flip().remaining()];
-    room.get(bytes);
+    byte[] bytes = new byte[buffer.flip().remaining()];
+    buffer.get(bytes);
     return bytes;
   }
 
   private InetSocketAddress lastSender = new InetSocketAddress(0);
 
   @Test
-  void datagramsOfEveryLengthGoThereAndBack() throws Exception {
-    ConnectedSocket socket = engine.sockets().open(peerAddress, ear);
+  void datagramsOfEveryLengthRoundTrip() throws Exception {
+    ConnectedSocket socket = engine.sockets().open(peerAddress, handler);
     for (int length : new int[] {0, 1, 64, 1200, 1472, 9000, 65_507}) {
-      ear.heard.clear();
+      handler.payloads.clear();
       byte[] bytes = new byte[length];
       Arrays.fill(bytes, (byte) length);
       assertTrue(socket.send(ByteBuffer.wrap(bytes)));
       int _ = engine.doWork();
-      assertArrayEquals(bytes, take());
+      assertArrayEquals(bytes, receiveAtPeer());
       assertEquals(socket.local().toSocketAddress(), lastSender);
       peer.send(ByteBuffer.wrap(bytes), lastSender);
-      workUntil(() -> !ear.heard.isEmpty());
-      assertArrayEquals(bytes, ear.heard.getFirst());
+      workUntil(() -> !handler.payloads.isEmpty());
+      assertArrayEquals(bytes, handler.payloads.getFirst());
     }
     assertEquals(7, socket.sent());
     assertEquals(7, socket.received());
@@ -124,10 +124,10 @@ final class ConnectedSocketsTest {
   }
 
   @Test
-  void keepsTheOrderOfEachSocketWhenManySendAtOnce() throws Exception {
+  void preservesOrderPerSocket() throws Exception {
     var sockets = new ArrayList<ConnectedSocket>();
     for (int i = 0; i < 3; i++) {
-      sockets.add(engine.sockets().open(peerAddress, ear));
+      sockets.add(engine.sockets().open(peerAddress, handler));
     }
     for (int round = 0; round < 10; round++) {
       for (ConnectedSocket socket : sockets) {
@@ -139,7 +139,7 @@ final class ConnectedSocketsTest {
     assertEquals(30, engine.sockets().flush());
     var next = new HashMap<InetSocketAddress, Integer>();
     for (int i = 0; i < 30; i++) {
-      int round = ByteBuffer.wrap(take()).getInt();
+      int round = ByteBuffer.wrap(receiveAtPeer()).getInt();
       assertEquals(next.merge(lastSender, 1, Integer::sum) - 1, round);
     }
     assertEquals(3, next.size());
@@ -147,24 +147,25 @@ final class ConnectedSocketsTest {
 
   /// GRO coalesces a peer's GSO message, or packets that the NIC has merged.
   @Test
-  void datagramsThatTheKernelJoinedComeOneByOne() {
+  void splitsGroMessages() {
     try (UdpSocket far = UdpSocket.open(AddressFamily.INET);
         Arena arena = Arena.ofConfined()) {
       far.bind(peerAddress.high(), peerAddress.low(), 0);
-      ConnectedSocket socket = engine.sockets().open(peerAddress.withPort(far.localPort()), ear);
+      ConnectedSocket socket =
+          engine.sockets().open(peerAddress.withPort(far.localPort()), handler);
       far.connect(socket.local().high(), socket.local().low(), socket.local().port());
-      var joined = new SendBatch(arena, 1, AddressFamily.INET);
+      var gso = new SendBatch(arena, 1, AddressFamily.INET);
       MemorySegment bytes = arena.allocate(10 * 1200 + 7);
       for (int i = 0; i <= 10; i++) {
         bytes.set(ValueLayout.JAVA_BYTE, i * 1200L, (byte) i);
       }
-      joined.setConnected(0, bytes, 0, 10 * 1200 + 7);
-      joined.segment(0, 1200);
-      assertEquals(1, joined.send(far.number(), 0, 1));
-      workUntil(() -> ear.heard.size() == 11);
+      gso.setConnected(0, bytes, 0, 10 * 1200 + 7);
+      gso.segment(0, 1200);
+      assertEquals(1, gso.send(far.number(), 0, 1));
+      workUntil(() -> handler.payloads.size() == 11);
       for (int i = 0; i <= 10; i++) {
-        assertEquals(i == 10 ? 7 : 1200, ear.heard.get(i).length);
-        assertEquals(i, ear.heard.get(i)[0]);
+        assertEquals(i == 10 ? 7 : 1200, handler.payloads.get(i).length);
+        assertEquals(i, handler.payloads.get(i)[0]);
       }
       assertEquals(11, socket.received());
       assertEquals(10 * 1200 + 7, socket.receivedBytes());
@@ -172,18 +173,18 @@ final class ConnectedSocketsTest {
   }
 
   @Test
-  void allThatAPeerSentIsReadInOneTurn() throws Exception {
-    ConnectedSocket socket = engine.sockets().open(peerAddress, ear);
+  void drainsSocketInOneCycle() throws Exception {
+    ConnectedSocket socket = engine.sockets().open(peerAddress, handler);
     for (int i = 0; i < 300; i++) {
       peer.send(ByteBuffer.allocate(100), socket.local().toSocketAddress());
     }
     assertEquals(300, engine.sockets().receive());
-    assertEquals(1, ear.batches);
+    assertEquals(1, handler.batches);
   }
 
   @Test
-  void aPeerThatSendsOnAndOnLeavesOthersTheirTurn() throws Exception {
-    ConnectedSocket socket = engine.sockets().open(peerAddress, ear);
+  void limitsDatagramsPerSocketAndCycle() throws Exception {
+    ConnectedSocket socket = engine.sockets().open(peerAddress, handler);
     for (int i = 0; i < 700; i++) {
       peer.send(ByteBuffer.allocate(100), socket.local().toSocketAddress());
     }
@@ -193,41 +194,41 @@ final class ConnectedSocketsTest {
   }
 
   @Test
-  void saysThatThePeerRefused() throws Exception {
-    ConnectedSocket socket = engine.sockets().open(peerAddress, ear);
+  void reportsPortUnreachable() throws Exception {
+    ConnectedSocket socket = engine.sockets().open(peerAddress, handler);
     peer.close();
     assertTrue(socket.send(ByteBuffer.allocate(1)));
-    workUntil(() -> !ear.failures.isEmpty());
-    assertEquals(List.of(Errno.ECONNREFUSED), ear.failures);
+    workUntil(() -> !handler.failures.isEmpty());
+    assertEquals(List.of(Errno.ECONNREFUSED), handler.failures);
     assertEquals(0, engine.sockets().open());
     assertFalse(socket.send(ByteBuffer.allocate(1)), "it is closed");
   }
 
   @Test
-  void tooLongForAnyDatagramIsDroppedAndCounted() {
-    ConnectedSocket socket = engine.sockets().open(peerAddress, ear);
+  void dropsAndCountsOversizedDatagrams() {
+    ConnectedSocket socket = engine.sockets().open(peerAddress, handler);
     assertTrue(socket.send(ByteBuffer.allocate(65_508)));
     int _ = engine.doWork();
     assertFalse(socket.send(ByteBuffer.allocate(70_000)));
     assertEquals(2, engine.sockets().counters().dropped(DropReason.SEND_TOO_LARGE));
-    assertEquals(List.of(), ear.failures);
+    assertEquals(List.of(), handler.failures);
   }
 
   @Test
-  void otherSendersAreNotHeard() throws Exception {
-    ConnectedSocket socket = engine.sockets().open(peerAddress, ear);
-    try (DatagramChannel stranger = DatagramChannel.open()) {
-      stranger.send(ByteBuffer.allocate(3), socket.local().toSocketAddress());
+  void ignoresOtherSenders() throws Exception {
+    ConnectedSocket socket = engine.sockets().open(peerAddress, handler);
+    try (DatagramChannel other = DatagramChannel.open()) {
+      other.send(ByteBuffer.allocate(3), socket.local().toSocketAddress());
       peer.send(ByteBuffer.allocate(5), socket.local().toSocketAddress());
-      workUntil(() -> !ear.heard.isEmpty());
-      assertEquals(5, ear.heard.getFirst().length);
-      assertEquals(1, ear.batches);
+      workUntil(() -> !handler.payloads.isEmpty());
+      assertEquals(5, handler.payloads.getFirst().length);
+      assertEquals(1, handler.batches);
     }
   }
 
   @Test
-  void whatIsStagedIsCountedWhenTheSocketCloses() {
-    ConnectedSocket socket = engine.sockets().open(peerAddress, ear);
+  void closeCountsStagedDatagramsAsDropped() {
+    ConnectedSocket socket = engine.sockets().open(peerAddress, handler);
     assertTrue(socket.send(ByteBuffer.allocate(5)));
     socket.close();
     socket.close();

@@ -25,7 +25,7 @@ final class DeviceFindingsTest {
   private static final NetdevFeatures NONE = new NetdevFeatures(0, 0, 0);
 
   /// Two NUMA nodes with two CPUs each.
-  private static final CpuTopology FOUR =
+  private static final CpuTopology FOUR_CPUS =
       new CpuTopology(
           IntStream.range(0, 4)
               .mapToObj(i -> new CpuTopology.Cpu(i, i / 2, i % 2, i / 2))
@@ -56,23 +56,23 @@ final class DeviceFindingsTest {
   }
 
   private static DeviceFacts with(AttachedXdp program, String name) {
-    DeviceFacts one = healthy();
+    DeviceFacts base = healthy();
     return new DeviceFacts(
-        one.link(),
-        one.driver(),
-        one.channels(),
-        one.features(),
-        one.offloads(),
-        one.rssQueues(),
-        one.takenQueues(),
+        base.link(),
+        base.driver(),
+        base.channels(),
+        base.features(),
+        base.offloads(),
+        base.rssQueues(),
+        base.takenQueues(),
         Optional.of(program),
         name,
-        one.vlans(),
-        one.node());
+        base.vlans(),
+        base.node());
   }
 
   private static Finding find(DeviceFacts device, String topic) {
-    return new DeviceFindings(device, AsRoot.SUDO, FOUR)
+    return new DeviceFindings(device, AsRoot.SUDO, FOUR_CPUS)
         .all().stream().filter(finding -> finding.topic().equals(topic)).findFirst().orElseThrow();
   }
 
@@ -81,7 +81,7 @@ final class DeviceFindingsTest {
   }
 
   @Test
-  void aHealthyInterfaceIsOkInEveryPoint() {
+  void healthyInterfacePassesAllChecks() {
     for (String topic : List.of("link", "driver", "xdp_program", "mtu", "rss", "offloads")) {
       assertEquals(State.OK, find(healthy(), topic).state(), topic);
     }
@@ -90,7 +90,7 @@ final class DeviceFindingsTest {
   }
 
   @Test
-  void aLinkThatIsDownIsToldApartFromOneWithoutCarrier() {
+  void distinguishesLinkDownFromNoCarrier() {
     Finding down = find(device(link(0, 1500), Optional.of(NATIVE), List.of()), "link");
     assertEquals(State.PROBLEM, down.state());
     assertEquals("sudo ip link set dev eth7 up", paste(down));
@@ -100,7 +100,7 @@ final class DeviceFindingsTest {
   }
 
   @Test
-  void aForeignProgramIsNamedByIdAndMode() {
+  void reportsForeignProgramIdAndMode() {
     Finding found = find(with(new AttachedXdp(XdpMode.GENERIC, 77), "cilium"), "xdp_program");
     assertEquals(State.PROBLEM, found.state());
     assertEquals(
@@ -112,7 +112,7 @@ final class DeviceFindingsTest {
   }
 
   @Test
-  void anMtuTooLargeForNativeModeIsLoweredReversibly() {
+  void suggestsReversibleMtuFixForNativeMode() {
     Finding found = find(device(link(UP | RUNNING, 9000), Optional.of(NATIVE), List.of()), "mtu");
     assertEquals(State.WARN, found.state());
     assertEquals("sudo ip link set dev eth7 mtu 1500", paste(found));
@@ -124,7 +124,7 @@ final class DeviceFindingsTest {
   }
 
   @Test
-  void whatTheKernelDoesNotTellIsUnknown() {
+  void unreportedFeaturesAreUnknown() {
     DeviceFacts old = device(link(UP | RUNNING, 1500), Optional.empty(), List.of());
     assertEquals(State.UNKNOWN, find(old, "driver").state());
     assertEquals(State.UNKNOWN, find(old, "rss").state());
@@ -134,7 +134,7 @@ final class DeviceFindingsTest {
   }
 
   @Test
-  void offloadsThatMergeOrHideAreSwitchedOffTogether() {
+  void suggestsDisablingCoalescingAndVlanOffloads() {
     DeviceFacts merging =
         device(
             link(UP | RUNNING, 1500),
@@ -151,7 +151,7 @@ final class DeviceFindingsTest {
   }
 
   @Test
-  void moreQueuesThanProcessorsAndANodeOfItsOwnAreTold() {
+  void reportsExcessQueuesAndNumaNode() {
     Finding queues = find(healthy(), "queues");
     assertEquals("8 receive queues of 63 for 4 CPUs", queues.fact());
     assertEquals("sudo ethtool -L eth7 combined 4", paste(queues));

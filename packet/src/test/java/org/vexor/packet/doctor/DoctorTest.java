@@ -23,15 +23,15 @@ final class DoctorTest {
   private static Finding find(String topic) {
     List<Finding> findings = new Doctor(Surroundings.here()).examine(V0).findings();
     return findings.stream()
-        .filter(one -> one.topic().equals(topic))
+        .filter(finding -> finding.topic().equals(topic))
         .findFirst()
         .orElseThrow(() -> new AssertionError(topic + " is not among " + findings));
   }
 
   @Test
-  void anInterfaceThatIsGoneIsAFinding() {
-    Selection gone = V0.withInterface("no-such-0");
-    Diagnosis diagnosis = new Doctor(Surroundings.here()).examine(gone);
+  void reportsMissingInterface() {
+    Selection missing = V0.withInterface("no-such-0");
+    Diagnosis diagnosis = new Doctor(Surroundings.here()).examine(missing);
     Finding found = diagnosis.findings().getLast();
     assertEquals("interface", found.topic());
     assertEquals(State.PROBLEM, found.state());
@@ -41,7 +41,7 @@ final class DoctorTest {
 
   @Test
   @RequiresRoot
-  void aForeignProgramIsSeenInEitherMode() {
+  void detectsForeignProgramInBothModes() {
     for (XdpMode mode : List.of(XdpMode.NATIVE, XdpMode.GENERIC)) {
       try (VirtualHosts hosts = VirtualHosts.create("doctor");
           var _ = NetworkNamespace.enter(hosts.left().path());
@@ -58,7 +58,7 @@ final class DoctorTest {
 
   @Test
   @RequiresRoot
-  void mtuAndLinkAndDriverAreSeen() {
+  void reportsMtuLinkAndDriver() {
     var jumbo = VirtualHosts.Options.standard().withMtu(9000).withQueues(2);
     try (VirtualHosts hosts = VirtualHosts.create("doctor", jumbo);
         var _ = NetworkNamespace.enter(hosts.left().path())) {

@@ -23,7 +23,7 @@ final class FirewallRulesTest {
           """);
 
   @Test
-  void findsTheRulesThatNameAPort() {
+  void findsNftRulesMatchingPort() {
     assertEquals(List.of("udp dport 22001 drop"), NFT.naming(22001));
     assertEquals(2, NFT.naming(9004).size());
     assertEquals(1, NFT.refusing(9004).size());
@@ -32,7 +32,7 @@ final class FirewallRulesTest {
   }
 
   @Test
-  void readsWhatIptablesPrintsToo() {
+  void parsesIptablesSaveOutput() {
     var rules =
         new FirewallRules(
             """
@@ -48,7 +48,7 @@ final class FirewallRulesTest {
   }
 
   @Test
-  void aRuleForThePortIsPointedOut() {
+  void warnsAboutRuleForPort() {
     Finding found = FirewallFindings.of(22001, Optional.of(NFT));
     assertEquals(State.WARN, found.state());
     assertTrue(found.fact().contains("udp dport 22001 drop"), found.fact());

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.vexor.packet.probe.Surroundings;
 
 final class FixScriptTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private static String script(Finding... findings) {
     return FixScript.of(new Diagnosis(Surroundings.here(), List.of(findings), List.of()));
@@ -21,23 +21,23 @@ final class FixScriptTest {
 
   private int run(String... command) throws IOException, InterruptedException {
     return new ProcessBuilder(command)
-        .directory(folder.toFile())
+        .directory(directory.toFile())
         .redirectErrorStream(true)
-        .redirectOutput(folder.resolve("output").toFile())
+        .redirectOutput(directory.resolve("output").toFile())
         .start()
         .waitFor();
   }
 
   @Test
-  void namesOfOthersCannotBecomeCommands() throws Exception {
+  void externalTextCannotInjectCommands() throws Exception {
     String script =
         script(
             Finding.on(
                 "eth0\ntouch caught", "link", State.PROBLEM, "down\rtouch caught", "a\n\nb"));
-    Files.writeString(folder.resolve("fix.sh"), script);
+    Files.writeString(directory.resolve("fix.sh"), script);
     assertEquals(0, run("sh", "-n", "fix.sh"));
     run("sh", "fix.sh");
-    assertFalse(Files.exists(folder.resolve("caught")));
+    assertFalse(Files.exists(directory.resolve("caught")));
     assertTrue(
         script.lines().filter(line -> line.contains("caught")).allMatch(FixScriptTest::isComment));
   }
@@ -47,7 +47,7 @@ final class FixScriptTest {
   }
 
   @Test
-  void onlyTheFirstCommandOfWhatIsAmissIsRunAndNothingThatDisturbs() {
+  void runsFirstRootFixPerFindingAndCommentsOutDisruptiveOnes() {
     String script =
         script(
             Finding.of("fine", State.OK, "f", "m", Remedy.command("not this", "u")),
@@ -64,7 +64,7 @@ final class FixScriptTest {
                 State.PROBLEM,
                 "f",
                 "m",
-                Remedy.command("ip link x", "ip link y").thatDisturbs("others must agree")),
+                Remedy.command("ip link x", "ip link y").disruptive("others must agree")),
             Finding.of("seccomp", State.PROBLEM, "f", "m", Remedy.advice("allow bpf")));
     List<String> commands = script.lines().filter(line -> line.startsWith("{")).toList();
     assertEquals(List.of("{ sysctl -w a=1; } || failed=1"), commands);
@@ -75,14 +75,14 @@ final class FixScriptTest {
   }
 
   @Test
-  void aCommandThatFailsShowsInTheExitCode() throws Exception {
+  void failedCommandSetsExitCode() throws Exception {
     String script =
         script(
             Finding.of("one", State.WARN, "f", "m", Remedy.command("false", "u")),
             Finding.of("two", State.WARN, "f", "m", Remedy.command("touch reached", "u")));
     // Disable the script's root check.
-    Files.writeString(folder.resolve("fix.sh"), script.replace("-ne 0 ]", "-lt 0 ]"));
+    Files.writeString(directory.resolve("fix.sh"), script.replace("-ne 0 ]", "-lt 0 ]"));
     assertEquals(1, run("sh", "fix.sh"));
-    assertTrue(Files.exists(folder.resolve("reached")));
+    assertTrue(Files.exists(directory.resolve("reached")));
   }
 }

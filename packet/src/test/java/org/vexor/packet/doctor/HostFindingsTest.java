@@ -53,12 +53,15 @@ final class HostFindingsTest {
     return new ProcessStatus(effective, effective, 0, ALL, Seccomp.OFF, false);
   }
 
-  private static JavaLauncher java(Optional<FileCapabilities> gives, boolean findable) {
-    return new JavaLauncher(Path.of("/opt/jdk/bin/java"), gives, false, findable);
+  private static JavaLauncher java(Optional<FileCapabilities> capabilities, boolean findable) {
+    return new JavaLauncher(Path.of("/opt/jdk/bin/java"), capabilities, false, findable);
   }
 
   private static Finding find(List<Finding> findings, String topic) {
-    return findings.stream().filter(one -> one.topic().equals(topic)).findFirst().orElseThrow();
+    return findings.stream()
+        .filter(finding -> finding.topic().equals(topic))
+        .findFirst()
+        .orElseThrow();
   }
 
   private Finding kernel(String topic) {
@@ -68,9 +71,11 @@ final class HostFindingsTest {
   }
 
   private Finding memory(long effective) {
-    Surroundings here = surroundings(status(effective), java(Optional.empty(), true));
+    Surroundings environment = surroundings(status(effective), java(Optional.empty(), true));
     return find(
-        new MemoryFindings(here, 64 * MEBIBYTE, new PrivilegeFindings(here).remedies()).all(),
+        new MemoryFindings(
+                environment, 64 * MEBIBYTE, new PrivilegeFindings(environment).remedies())
+            .all(),
         "memlock");
   }
 
@@ -79,7 +84,7 @@ final class HostFindingsTest {
   }
 
   @Test
-  void settingsThatCloseOrSlowAreSetBackToWhatTheyWere() throws IOException {
+  void suggestsReversibleFixesForBadSysctls() throws IOException {
     write("proc/sys/kernel/io_uring_disabled", "2\n");
     write("proc/sys/net/core/bpf_jit_enable", "0\n");
     write("proc/sys/net/core/rmem_max", "212992\n");
@@ -98,7 +103,7 @@ final class HostFindingsTest {
   }
 
   @Test
-  void settingsThatAreNotShownAreUnknownAndOldKernelsHaveNone() {
+  void handlesAbsentSysctlsAndOldKernels() {
     assertEquals(State.UNKNOWN, kernel("bpf_jit_enable").state());
     assertEquals(State.OK, kernel("io_uring_disabled").state());
     assertEquals(State.OK, kernel("unprivileged_bpf_disabled").state());
@@ -107,7 +112,7 @@ final class HostFindingsTest {
   }
 
   @Test
-  void theLimitOfLockedMemoryBearsOnlyWithoutTheCapability() {
+  void memlockLimitMattersOnlyWithoutCapIpcLock() {
     assertEquals(State.OK, memory(ALL).state());
     Finding low = memory(NET_RAW_ADMIN_BPF);
     assertEquals(State.PROBLEM, low.state());
@@ -120,17 +125,18 @@ final class HostFindingsTest {
   }
 
   @Test
-  void hugePagesAreAskedForBesideThoseInUse() throws IOException {
+  void hugePageFixAddsToPagesInUse() throws IOException {
     write("sys/kernel/mm/hugepages/hugepages-2048kB/nr_hugepages", "10\n");
     write("sys/kernel/mm/hugepages/hugepages-2048kB/free_hugepages", "4\n");
-    Surroundings here = surroundings(status(ALL), java(Optional.empty(), true));
-    Finding found = find(new MemoryFindings(here, 64 * MEBIBYTE, List.of()).all(), "huge_pages");
+    Surroundings environment = surroundings(status(ALL), java(Optional.empty(), true));
+    Finding found =
+        find(new MemoryFindings(environment, 64 * MEBIBYTE, List.of()).all(), "huge_pages");
     assertEquals(State.WARN, found.state());
     assertEquals("sysctl -w vm.nr_hugepages=38", found.remedies().getFirst().text());
   }
 
   @Test
-  void capabilitiesAreNamedWithWaysToHaveThem() {
+  void reportsMissingCapabilitiesWithFixes() {
     Finding found = privilege(status(1L << 13), java(Optional.empty(), false), "capabilities");
     assertEquals(State.PROBLEM, found.state());
     assertEquals("AF_XDP cannot be used: missing CAP_NET_ADMIN, CAP_BPF", found.meaning());
@@ -140,25 +146,27 @@ final class HostFindingsTest {
   }
 
   @Test
-  void aJavaWithCapabilitiesThatOthersCannotStartIsAProblem() {
+  void reportsFileCapabilitiesOnJava() {
     FileCapabilities all = new FileCapabilities(ALL, 0, true);
-    Finding lost = privilege(status(ALL), java(Optional.of(all), false), "java_launcher");
-    assertEquals(State.PROBLEM, lost.state());
-    assertTrue(lost.meaning().contains("libjli.so"), lost.meaning());
-    assertTrue(lost.remedies().getFirst().text().startsWith("setcap -r "), lost::toString);
+    Finding unstartable = privilege(status(ALL), java(Optional.of(all), false), "java_launcher");
+    assertEquals(State.PROBLEM, unstartable.state());
+    assertTrue(unstartable.meaning().contains("libjli.so"), unstartable.meaning());
+    assertTrue(
+        unstartable.remedies().getFirst().text().startsWith("setcap -r "), unstartable::toString);
     assertEquals(
         State.WARN, privilege(status(ALL), java(Optional.of(all), true), "java_launcher").state());
-    Finding vain = privilege(status(0), java(Optional.of(all), true), "java_launcher");
-    assertEquals(State.PROBLEM, vain.state());
-    assertTrue(vain.meaning().contains("did not receive them"), vain.meaning());
+    Finding ignored = privilege(status(0), java(Optional.of(all), true), "java_launcher");
+    assertEquals(State.PROBLEM, ignored.state());
+    assertTrue(ignored.meaning().contains("did not receive them"), ignored.meaning());
   }
 
   @Test
-  void capabilitiesOfTheFileDoNotHelpUnderNoNewPrivileges() {
-    ProcessStatus bound = new ProcessStatus(0, 0, 0, ALL, Seccomp.OFF, true);
-    Finding found = privilege(bound, java(Optional.empty(), true), "capabilities");
+  void doesNotSuggestFileCapabilitiesUnderNoNewPrivs() {
+    ProcessStatus restricted = new ProcessStatus(0, 0, 0, ALL, Seccomp.OFF, true);
+    Finding found = privilege(restricted, java(Optional.empty(), true), "capabilities");
     assertEquals(Remedy.Kind.PREFIX, found.remedies().getFirst().kind());
     assertEquals(
-        State.PROBLEM, privilege(bound, java(Optional.empty(), true), "no_new_privileges").state());
+        State.PROBLEM,
+        privilege(restricted, java(Optional.empty(), true), "no_new_privileges").state());
   }
 }

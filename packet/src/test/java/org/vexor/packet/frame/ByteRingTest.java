@@ -20,7 +20,7 @@ final class ByteRingTest {
   private final ByteRing ring = new ByteRing(BYTES);
 
   @Property(tries = 50)
-  void givesBackWhatWasPutInInOrder(@ForAll long seed) {
+  void deliversMessagesInOrder(@ForAll long seed) {
     var random = new Random(seed);
     var expected = new ArrayDeque<byte[]>();
     for (int turn = 0; turn < 500; turn++) {
@@ -49,12 +49,12 @@ final class ByteRingTest {
   }
 
   @Test
-  void refusesWhatIsTooLongForIt() {
+  void rejectsOversizedMessage() {
     assertEquals(ByteRing.FULL, ring.claim(BYTES / 8));
   }
 
   @Test
-  void freesThePlaceOfAMessageWhoseReaderFails() {
+  void consumesMessageEvenIfReaderThrows() {
     ring.commit(ring.claim(8), 8);
     assertThrows(
         IllegalStateException.class,
@@ -68,18 +68,18 @@ final class ByteRingTest {
   }
 
   @Test
-  void takesEachMessageOfManyThreadsOnce() throws InterruptedException {
+  void deliversEachMessageOfConcurrentProducersOnce() throws InterruptedException {
     int writers = 3;
-    int each = 20_000;
-    var seen = new AtomicIntegerArray(writers * each);
+    int perWriter = 20_000;
+    var seen = new AtomicIntegerArray(writers * perWriter);
     var threads = new Thread[writers];
     for (int writer = 0; writer < writers; writer++) {
-      int first = writer * each;
+      int first = writer * perWriter;
       threads[writer] =
           Thread.ofPlatform()
               .start(
                   () -> {
-                    for (int number = first; number < first + each; number++) {
+                    for (int number = first; number < first + perWriter; number++) {
                       int at = ring.claim(Integer.BYTES);
                       while (at == ByteRing.FULL) {
                         Thread.onSpinWait();
@@ -90,7 +90,7 @@ final class ByteRingTest {
                     }
                   });
     }
-    for (int read = 0; read < writers * each; ) {
+    for (int read = 0; read < writers * perWriter; ) {
       read +=
           ring.read(
               (at, _) -> seen.incrementAndGet(ring.memory().get(ValueLayout.JAVA_INT, at)), 64);

@@ -22,44 +22,44 @@ final class FrameLedgerTest {
 
   /// No sequence of take, give, retain and release duplicates or leaks a frame.
   @Property(tries = 500)
-  void aFrameIsNeverInTwoPlaces(
+  void neverDuplicatesOrLeaksFrames(
       @ForAll @Size(max = 200) List<@IntRange(min = 0, max = 5) Integer> steps) {
     var ledger = new FrameLedger(FRAMES, 2);
-    var inHand = new ArrayDeque<Integer>();
-    Map<Integer, Integer> users = new HashMap<>();
+    var taken = new ArrayDeque<Integer>();
+    Map<Integer, Integer> refCounts = new HashMap<>();
     for (int step : steps) {
       switch (step) {
         case 0, 1 -> {
           int frame = ledger.take();
           if (frame != FrameLedger.NONE) {
-            assertFalse(inHand.contains(frame));
-            assertFalse(users.containsKey(frame));
-            inHand.add(frame);
+            assertFalse(taken.contains(frame));
+            assertFalse(refCounts.containsKey(frame));
+            taken.add(frame);
           }
         }
         case 2 -> {
-          if (!inHand.isEmpty() && ledger.retain(inHand.peekLast())) {
-            users.merge(inHand.peekLast(), 1, Integer::sum);
+          if (!taken.isEmpty() && ledger.retain(taken.peekLast())) {
+            refCounts.merge(taken.peekLast(), 1, Integer::sum);
           }
         }
         case 3 -> {
-          if (!inHand.isEmpty()) {
-            ledger.give(inHand.pollFirst());
+          if (!taken.isEmpty()) {
+            ledger.give(taken.pollFirst());
           }
         }
         case 4 -> {
-          if (!users.isEmpty()) {
-            int frame = users.keySet().iterator().next();
+          if (!refCounts.isEmpty()) {
+            int frame = refCounts.keySet().iterator().next();
             ledger.release(frame);
-            users.computeIfPresent(frame, (_, count) -> count == 1 ? null : count - 1);
+            refCounts.computeIfPresent(frame, (_, count) -> count == 1 ? null : count - 1);
           }
         }
         default -> ledger.reclaim();
       }
       assertTrue(ledger.retained() <= FRAMES - 2);
     }
-    inHand.forEach(ledger::give);
-    users.forEach(
+    taken.forEach(ledger::give);
+    refCounts.forEach(
         (frame, count) -> {
           for (int i = 0; i < count; i++) {
             ledger.release(frame);
@@ -71,7 +71,7 @@ final class FrameLedgerTest {
   }
 
   @Test
-  void releasesFromOtherThreadsAllComeBack() throws InterruptedException {
+  void reclaimsAllFramesReleasedConcurrently() throws InterruptedException {
     var ledger = new FrameLedger(64, 4);
     var handedOver = new ConcurrentLinkedQueue<Integer>();
     int total = 100_000;

@@ -52,7 +52,7 @@ final class FrameQueueTest {
   }
 
   @Test
-  void keepsOrderAndBytesAcrossTheWrapOfItsIndexes() {
+  void preservesOrderAndContentAcrossIndexWraparound() {
     var queue = new FrameQueue(engine, 8, -5);
     PacketPort port = port(queue);
     for (int i = 0; i < 40; i++) {
@@ -72,7 +72,7 @@ final class FrameQueueTest {
   }
 
   @Test
-  void refusesWhatDoesNotFitAndTakesAgainWhenThereIsRoom() {
+  void rejectsOffersWhileFull() {
     var queue = new FrameQueue(engine, 4, Integer.MAX_VALUE - 1);
     PacketPort port = port(queue);
     for (int i = 0; i < 6; i++) {
@@ -91,7 +91,7 @@ final class FrameQueueTest {
   }
 
   @Test
-  void saysWhenTheEngineHasNoFrameToSpare() {
+  void reportsWhenFrameCannotBeRetained() {
     var queue = new FrameQueue(engine, 2 * FRAMES);
     PacketPort port = port(queue);
     for (int i = 0; i < FRAMES; i++) {
@@ -109,7 +109,7 @@ final class FrameQueueTest {
   }
 
   @Test
-  void aTakerThatThrowsLosesOnlyItsOwnFrame() {
+  void consumerExceptionLosesOnlyCurrentFrame() {
     var queue = new FrameQueue(engine, 8);
     PacketPort port = port(queue);
     for (int round = 0; round < FRAMES; round++) {
@@ -131,7 +131,7 @@ final class FrameQueueTest {
   }
 
   @Test
-  void takesNothingMoreOnceClosed() {
+  void rejectsOffersAfterClose() {
     var queue = new FrameQueue(engine, 8);
     PacketPort port = port(queue);
     send(port, 1);
@@ -150,7 +150,7 @@ final class FrameQueueTest {
     var queue = new FrameQueue(engine, 16, -1000);
     PacketPort port = port(queue);
     var done = new AtomicBoolean();
-    var taker =
+    var consumer =
         new Thread(
             () -> {
               while (!done.get() || queue.size() > 0) {
@@ -159,7 +159,7 @@ final class FrameQueueTest {
                 }
               }
             });
-    taker.start();
+    consumer.start();
     for (int i = 0; i < 50_000; i++) {
       send(port, i);
       engine.doWork();
@@ -169,7 +169,7 @@ final class FrameQueueTest {
       }
     }
     done.set(true);
-    taker.join();
+    consumer.join();
     assertEquals(50_000, offers.size());
     int at = 0;
     for (int i = 0; i < offers.size(); i++) {

@@ -21,14 +21,14 @@ final class MemoryNetworkTest {
   private record Run(List<Integer> order, long lost, long full, long duplicates) {}
 
   @Test
-  void sameSeedSameRun() {
-    Impairment rough = Impairment.NONE.withLoss(0.2).withDuplication(0.1).withDelay(1000, 50_000);
-    assertEquals(run(3, rough), run(3, rough));
-    assertNotEquals(run(3, rough), run(4, rough));
+  void isDeterministicForSeed() {
+    Impairment lossy = Impairment.NONE.withLoss(0.2).withDuplication(0.1).withDelay(1000, 50_000);
+    assertEquals(run(3, lossy), run(3, lossy));
+    assertNotEquals(run(3, lossy), run(4, lossy));
   }
 
   @Test
-  void accountsCloseUnderLossDuplicationAndReordering() {
+  void countersReconcileUnderLossDuplicationAndReordering() {
     Run run = run(5, Impairment.NONE.withLoss(0.3).withDuplication(0.1).withDelay(1000, 50_000));
     assertEquals(COUNT + run.duplicates(), run.order().size() + run.lost() + run.full());
     assertTrue(run.lost() > COUNT / 5 && run.lost() < COUNT / 2, () -> "lost " + run.lost());
@@ -37,14 +37,14 @@ final class MemoryNetworkTest {
   }
 
   @Test
-  void aFullQueueDropsUnderItsName() {
+  void countsDropsWhenQueueIsFull() {
     Run run = run(5, Impairment.NONE.withDelay(1_000_000_000, 0).withQueue(10));
     assertEquals(10, run.order().size());
     assertEquals(COUNT - 10, run.full());
   }
 
   @Test
-  void nothingArrivesBeforeItsTime() {
+  void deliversOnlyAfterDelay() {
     long[] now = {0};
     var network = new MemoryNetwork(1, () -> now[0]);
     network.impair(Impairment.NONE.withDelay(500, 0));

@@ -30,7 +30,7 @@ final class MemoryPacketPortTest extends PacketPortContract {
   }
 
   @Override
-  protected boolean answersForAllAddresses() {
+  protected boolean supportsWildcardBind() {
     return false;
   }
 

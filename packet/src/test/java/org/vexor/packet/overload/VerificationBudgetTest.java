@@ -10,7 +10,7 @@ import org.vexor.packet.Endpoint;
 
 final class VerificationBudgetTest {
   @Test
-  void boundsAFloodFromEndlessAddressesAndStillAdmitsAProvenSource() {
+  void limitsFloodFromManyAddressesAndStillAdmitsProvenSource() {
     var budget = new VerificationBudget(100, 0);
     budget.useful(-1);
     int checks = 0;
@@ -35,7 +35,7 @@ final class VerificationBudgetTest {
   }
 
   @Test
-  void namesTheHeaviestSourceAmongMany() {
+  void findsTopSourceAmongMany() {
     var sources = new TopSources();
     for (int i = 0; i < 100_000; i++) {
       sources.add(Endpoint.ipv4Low(i % 10 == 0 ? 0x0a000001 : i));

@@ -43,9 +43,9 @@ final class ProbeTest {
         AsRoot.SUDO);
   }
 
-  private static Probe judge(Privileges privileges, int errno) {
-    return new Refusals(privileges, remedy(privileges, true))
-        .judge(
+  private static Probe classify(Privileges privileges, int errno) {
+    return new ErrorClassifier(privileges, remedy(privileges, true))
+        .classify(
             new KernelException("bpf", errno, "loading XDP program", ""),
             Privileges.Need.BPF,
             Privileges.Need.NETWORK_ADMINISTRATION);
@@ -56,9 +56,9 @@ final class ProbeTest {
   }
 
   @Test
-  void aRefusalIsOfTheCapabilityWhenThatIsMissing() {
+  void attributesEpermToMissingCapability() {
     Probe.Unsupported found =
-        judge(process(NONE, Seccomp.FILTER, NO_CONTAINER), Errno.EPERM).obstacle().orElseThrow();
+        classify(process(NONE, Seccomp.FILTER, NO_CONTAINER), Errno.EPERM).obstacle().orElseThrow();
     assertEquals(Cause.CAPABILITY, found.cause());
     assertEquals(
         "loading XDP program: bpf() failed: EPERM, this process lacks CAP_BPF, CAP_NET_ADMIN",
@@ -69,33 +69,36 @@ final class ProbeTest {
   }
 
   @Test
-  void aRefusalInSpiteOfTheCapabilityIsOfWhatElseStandsBetween() {
+  void classifiesFailuresDespiteCapabilities() {
     assertEquals(
-        Cause.SECCOMP, cause(judge(process(ALL, Seccomp.FILTER, NO_CONTAINER), Errno.EPERM)));
+        Cause.SECCOMP, cause(classify(process(ALL, Seccomp.FILTER, NO_CONTAINER), Errno.EPERM)));
     assertEquals(
-        Cause.SECCOMP, cause(judge(process(ALL, Seccomp.FILTER, NO_CONTAINER), Errno.ENOSYS)));
+        Cause.SECCOMP, cause(classify(process(ALL, Seccomp.FILTER, NO_CONTAINER), Errno.ENOSYS)));
     // systemd's RestrictAddressFamilies= returns the same error as a kernel without the family.
     assertEquals(
         Cause.SECCOMP,
-        cause(judge(process(ALL, Seccomp.FILTER, NO_CONTAINER), Errno.EAFNOSUPPORT)));
+        cause(classify(process(ALL, Seccomp.FILTER, NO_CONTAINER), Errno.EAFNOSUPPORT)));
     assertEquals(
-        Cause.KERNEL, cause(judge(process(ALL, Seccomp.OFF, NO_CONTAINER), Errno.EAFNOSUPPORT)));
-    assertEquals(Cause.KERNEL, cause(judge(process(ALL, Seccomp.OFF, NO_CONTAINER), Errno.ENOSYS)));
+        Cause.KERNEL, cause(classify(process(ALL, Seccomp.OFF, NO_CONTAINER), Errno.EAFNOSUPPORT)));
     assertEquals(
-        Cause.SECURITY_MODULE, cause(judge(process(ALL, Seccomp.OFF, NO_CONTAINER), Errno.EPERM)));
+        Cause.KERNEL, cause(classify(process(ALL, Seccomp.OFF, NO_CONTAINER), Errno.ENOSYS)));
+    assertEquals(
+        Cause.SECURITY_MODULE,
+        cause(classify(process(ALL, Seccomp.OFF, NO_CONTAINER), Errno.EPERM)));
     ContainerSigns mapped = new ContainerSigns(List.of(), Optional.of(true));
     assertEquals(
-        Cause.USER_NAMESPACE, cause(judge(process(ALL, Seccomp.OFF, mapped), Errno.EPERM)));
+        Cause.USER_NAMESPACE, cause(classify(process(ALL, Seccomp.OFF, mapped), Errno.EPERM)));
     assertEquals(
-        Cause.LOCKED_MEMORY, cause(judge(process(ALL, Seccomp.OFF, NO_CONTAINER), Errno.ENOBUFS)));
+        Cause.LOCKED_MEMORY,
+        cause(classify(process(ALL, Seccomp.OFF, NO_CONTAINER), Errno.ENOBUFS)));
   }
 
   @Test
-  void theVerifiersRefusalIsOneLineAndNoMatterOfPrivilege() {
+  void reportsLastVerifierLineAsKernelProblem() {
     Privileges process = process(ALL, Seccomp.OFF, NO_CONTAINER);
     Probe.Unsupported found =
-        new Refusals(process, remedy(process, true))
-            .judge(new KernelException("bpf", Errno.EACCES, "p (verifier: 1: a\n2: bad)", ""))
+        new ErrorClassifier(process, remedy(process, true))
+            .classify(new KernelException("bpf", Errno.EACCES, "p (verifier: 1: a\n2: bad)", ""))
             .obstacle()
             .orElseThrow();
     assertEquals(Cause.KERNEL, found.cause());
@@ -104,7 +107,7 @@ final class ProbeTest {
   }
 
   @Test
-  void theWiderCapabilityCountsToo() {
+  void capSysAdminSubstitutesForNarrowerCapabilities() {
     long wide = 1L << 21 | 1L << 13;
     assertEquals(List.of(), process(wide, Seccomp.OFF, NO_CONTAINER).missingForXdp());
     assertEquals(
@@ -113,7 +116,7 @@ final class ProbeTest {
   }
 
   @Test
-  void memoryIsCountedAgainstTheLimitUnlessTheCapabilityLiftsIt() {
+  void appliesMemlockLimitUnlessCapIpcLock() {
     assertTrue(process(NONE, Seccomp.OFF, NO_CONTAINER).mayLock(8 << 20));
     assertEquals(false, process(NONE, Seccomp.OFF, NO_CONTAINER).mayLock((8 << 20) + 1));
     assertTrue(process(1L << 14, Seccomp.OFF, NO_CONTAINER).mayLock(Long.MAX_VALUE));
@@ -128,7 +131,7 @@ final class ProbeTest {
   }
 
   @Test
-  void anEmbeddingProgramIsNeverToldToChangeItsJdk() {
+  void neverSuggestsSetcapToEmbeddingProgram() {
     Privileges user = process(NONE, Seccomp.OFF, NO_CONTAINER);
     assertEquals(Optional.empty(), remedy(user, false).setcap());
     assertEquals(
@@ -140,7 +143,7 @@ final class ProbeTest {
   }
 
   @Test
-  void whatTheBoundingSetForbidsIsForTheContainerToGive() {
+  void suggestsCapAddWhenBoundingSetLacksCapabilities() {
     ContainerSigns docker = new ContainerSigns(List.of("/.dockerenv is there"), Optional.of(false));
     Privileges bound =
         new Privileges(
@@ -158,7 +161,7 @@ final class ProbeTest {
   }
 
   @Test
-  void commandsAreQuotedForTheWayToRoot() {
+  void quotesCommandsForSudoAndSu() {
     assertEquals("ip link", AsRoot.DIRECTLY.line("ip link"));
     assertEquals("sudo ip link", AsRoot.SUDO.line("ip link"));
     assertEquals("sudo sh -c 'a && b'", AsRoot.SUDO.line("a && b"));
@@ -168,7 +171,7 @@ final class ProbeTest {
   }
 
   @Test
-  void theLauncherIsKnownByItsRealFile(@TempDir Path root) throws IOException {
+  void inspectsLauncherThroughSymlink(@TempDir Path root) throws IOException {
     Path jdk = Files.createDirectories(root.resolve("jdk/bin"));
     Files.createFile(jdk.resolve("java"));
     Path link = Files.createSymbolicLink(root.resolve("java"), jdk.resolve("java"));
@@ -190,17 +193,18 @@ final class ProbeTest {
   }
 
   @Test
-  void theRunningProcessIsRefusedForCapabilitiesOnlyWhereItLacksThem() {
-    Surroundings here = Surroundings.here();
-    assertTrue(here.launcher().isPresent());
-    boolean raw = here.privileges().missing(Privileges.Need.RAW_SOCKETS).isEmpty();
+  void probesOfCurrentProcessMatchItsCapabilities() {
+    Surroundings environment = Surroundings.here();
+    assertTrue(environment.launcher().isPresent());
+    boolean raw = environment.privileges().missing(Privileges.Need.RAW_SOCKETS).isEmpty();
     boolean rest =
-        here.privileges()
+        environment
+            .privileges()
             .missing(Privileges.Need.BPF, Privileges.Need.NETWORK_ADMINISTRATION)
             .isEmpty();
-    assertEquals(!raw, lacksCapability(here.xdp().socket()));
-    assertEquals(!rest, lacksCapability(here.xdp().program()));
-    assertEquals(false, lacksCapability(here.uring().receive()), "io_uring takes none");
+    assertEquals(!raw, lacksCapability(environment.xdp().socket()));
+    assertEquals(!rest, lacksCapability(environment.xdp().program()));
+    assertEquals(false, lacksCapability(environment.uring().receive()), "io_uring takes none");
   }
 
   private static boolean lacksCapability(Probe probe) {

@@ -27,7 +27,7 @@ final class EngineStatusTest {
   }
 
   @Test
-  void namesTheDeviceAndWhatWasObtained() {
+  void printsDeviceAndActualMode() {
     var device = new Device("v0", "veth", List.of(0, 1), "auto", "native, copy");
     var report =
         new BackendReport(
@@ -50,7 +50,7 @@ final class EngineStatusTest {
   }
 
   @Test
-  void saysWhyNothingBetterIsUsedAndWhatMendsIt() {
+  void printsFailedAttemptsWithFixes() {
     var report =
         new BackendReport(
             Backend.UDP,

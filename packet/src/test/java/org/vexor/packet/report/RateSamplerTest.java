@@ -18,7 +18,7 @@ final class RateSamplerTest {
   private final TrafficCounters counters = new TrafficCounters();
   private final RateSampler sampler = new RateSampler(counters, () -> nowNs);
 
-  private void pass(long ns, int datagrams) {
+  private void advance(long ns, int datagrams) {
     nowNs += ns;
     for (int i = 0; i < datagrams; i++) {
       counters.received(100);
@@ -26,16 +26,16 @@ final class RateSamplerTest {
   }
 
   @Test
-  void saysNothingBeforeASecondHasPassed() {
-    pass(SECOND_NS / 2, 10);
+  void hasNoRatesBeforeOneSecond() {
+    advance(SECOND_NS / 2, 10);
     assertFalse(sampler.sample());
     assertEquals(Optional.empty(), sampler.lastSecond());
     assertEquals(Optional.empty(), sampler.lastMinute());
   }
 
   @Test
-  void dividesByTheTimeThatReallyPassed() {
-    pass(2 * SECOND_NS, 1000);
+  void dividesByElapsedTime() {
+    advance(2 * SECOND_NS, 1000);
     counters.sent(50);
     counters.dropped(DropReason.RECEIVE_BUFFER_FULL, 8);
     counters.dropped(DropReason.SEND_REFUSED, 2);
@@ -44,9 +44,9 @@ final class RateSamplerTest {
   }
 
   @Test
-  void theMinuteReachesBackSixtySecondsAndNoFurther() {
+  void minuteRateCoversExactlySixtySeconds() {
     for (int second = 0; second < 200; second++) {
-      pass(SECOND_NS, second < 139 ? 7 : second < 140 ? 600 : 1);
+      advance(SECOND_NS, second < 139 ? 7 : second < 140 ? 600 : 1);
       assertTrue(sampler.sample());
     }
     assertEquals(1, sampler.lastSecond().orElseThrow().receivedPackets());
@@ -56,10 +56,10 @@ final class RateSamplerTest {
   }
 
   @Test
-  void theFirstMinuteIsOverWhatThereIs() {
-    pass(SECOND_NS, 30);
+  void minuteRateUsesAvailableSamplesAtFirst() {
+    advance(SECOND_NS, 30);
     sampler.sample();
-    pass(SECOND_NS, 10);
+    advance(SECOND_NS, 10);
     sampler.sample();
     Rates minute = sampler.lastMinute().orElseThrow();
     assertEquals(2, minute.seconds());

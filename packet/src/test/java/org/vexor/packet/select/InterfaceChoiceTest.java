@@ -27,13 +27,15 @@ final class InterfaceChoiceTest {
           address("10.9.0.1:0", TUN),
           address("10.7.7.7:0", LO));
 
-  private static OwnAddress address(String text, Link on) {
+  private static OwnAddress address(String text, Link link) {
     Endpoint endpoint = Endpoint.parse(text);
-    return new OwnAddress(endpoint.high(), endpoint.low(), 24, on.index(), 0, 0);
+    return new OwnAddress(endpoint.high(), endpoint.low(), 24, link.index(), 0, 0);
   }
 
-  private static InterfaceChoice choose(String bind, Optional<Link> byDefault, List<Link> links) {
-    return InterfaceChoice.of(links, ADDRESSES, byDefault, Endpoint.parse(bind), Optional.empty());
+  private static InterfaceChoice choose(
+      String bind, Optional<Link> defaultRouteLink, List<Link> links) {
+    return InterfaceChoice.of(
+        links, ADDRESSES, defaultRouteLink, Endpoint.parse(bind), Optional.empty());
   }
 
   private static Link chosen(InterfaceChoice choice) {
@@ -45,30 +47,30 @@ final class InterfaceChoiceTest {
   }
 
   @Test
-  void theOneThatHasTheAddress() {
+  void choosesInterfaceThatHasTheAddress() {
     assertEquals(ETH1, chosen(choose("10.0.0.5:9004", Optional.of(ETH0), ALL)));
     assertEquals(ETH1, chosen(choose("[fd77::1]:9004", Optional.empty(), ALL)));
   }
 
   @Test
-  void theOneOfTheDefaultRouteForAServiceAddress() {
+  void choosesDefaultRouteInterfaceForServiceAddress() {
     assertEquals(ETH0, chosen(choose("10.7.7.7:9004", Optional.of(ETH0), ALL)));
   }
 
   @Test
-  void theOneOfTheDefaultRouteForAllAddresses() {
+  void choosesDefaultRouteInterfaceForWildcard() {
     assertEquals(ETH0, chosen(choose("0.0.0.0:9004", Optional.of(ETH0), ALL)));
   }
 
   @Test
-  void withoutDefaultRouteOnlyWhereThereIsNoOther() {
+  void withoutDefaultRouteChoosesOnlyIfUnambiguous() {
     assertEquals(ETH0, chosen(choose("[::]:9004", Optional.empty(), List.of(LO, ETH0, DOWN, TUN))));
     InterfaceChoice.None several = none(choose("0.0.0.0:9004", Optional.empty(), ALL));
     assertEquals("select one with --interface: eth0, eth1", several.remedy());
   }
 
   @Test
-  void neverForLoopbackNorWhatIsNoEthernetNorForeignAddresses() {
+  void rejectsLoopbackNonEthernetAndNonLocalAddresses() {
     assertTrue(none(choose("127.0.0.1:9004", Optional.of(ETH0), ALL)).outcome().contains("127"));
     assertTrue(none(choose("127.8.8.8:9004", Optional.of(ETH0), ALL)).outcome().contains("127"));
     assertTrue(none(choose("10.7.7.7:9004", Optional.empty(), ALL)).outcome().contains("lo"));
@@ -78,7 +80,7 @@ final class InterfaceChoiceTest {
   }
 
   @Test
-  void theOneThatIsNamed() {
+  void choosesNamedInterface() {
     Endpoint any = Endpoint.parse("0.0.0.0:9004");
     assertEquals(
         ETH1,
@@ -90,7 +92,7 @@ final class InterfaceChoiceTest {
   }
 
   @Test
-  void queuesByCountOrByNumber() {
+  void parsesQueueCountsAndLists() {
     assertEquals(new QueueChoice.All(), QueueChoice.parse("all"));
     assertEquals(new QueueChoice.First(2), QueueChoice.parse("2"));
     assertEquals(new QueueChoice.Only(List.of(0, 4, 5, 6)), QueueChoice.parse("4-6,0"));

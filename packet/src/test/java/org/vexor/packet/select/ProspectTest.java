@@ -26,17 +26,17 @@ import org.vexor.testkit.net.VirtualHosts;
 final class ProspectTest {
   private static final Selection V0 =
       Selection.automatic(Endpoint.parse("0.0.0.0:0")).withInterface("v0");
-  private static final VirtualHosts.Options CABLE = VirtualHosts.Options.standard();
+  private static final VirtualHosts.Options LINK = VirtualHosts.Options.standard();
 
-  private static void bothSay(Backend backend, Selection selection) {
-    Backend foretold =
+  private static void assertPredictedAndOpened(Backend backend, Selection selection) {
+    Backend predicted =
         PacketEngines.prospects(selection).stream()
             .filter(Prospect.Open.class::isInstance)
             .findFirst()
             .orElseThrow()
             .backend();
     try (PacketEngine engine = PacketEngines.open(selection)) {
-      assertEquals(List.of(backend, backend), List.of(foretold, engine.report().backend()));
+      assertEquals(List.of(backend, backend), List.of(predicted, engine.report().backend()));
     }
   }
 
@@ -52,78 +52,78 @@ final class ProspectTest {
   }
 
   @Test
-  void agreeOnAnInterfaceThatIsFree() {
+  void agreeOnUnusedInterface() {
     inLeft(
-        CABLE,
+        LINK,
         host -> {
-          bothSay(Backend.AF_XDP, V0);
-          bothSay(Backend.AF_XDP, V0.withXdpMode(DeviceMode.GENERIC));
-          bothSay(Backend.IO_URING, V0.withXdpMode(DeviceMode.ZERO_COPY));
-          bothSay(Backend.IO_URING, V0.withQueues(QueueChoice.parse("1-1")));
-          bothSay(Backend.IO_URING, V0.withInterface("v7"));
+          assertPredictedAndOpened(Backend.AF_XDP, V0);
+          assertPredictedAndOpened(Backend.AF_XDP, V0.withXdpMode(DeviceMode.GENERIC));
+          assertPredictedAndOpened(Backend.IO_URING, V0.withXdpMode(DeviceMode.ZERO_COPY));
+          assertPredictedAndOpened(Backend.IO_URING, V0.withQueues(QueueChoice.parse("1-1")));
+          assertPredictedAndOpened(Backend.IO_URING, V0.withInterface("v7"));
         });
   }
 
   @Test
   void agreeOnAnInterfaceThatIsDown() {
     inLeft(
-        CABLE,
+        LINK,
         host -> {
           host.ip("link", "set", "v0", "down");
-          bothSay(Backend.IO_URING, V0);
+          assertPredictedAndOpened(Backend.IO_URING, V0);
         });
   }
 
   @Test
   void agreeOnAnInterfaceWithoutCarrier() {
-    try (VirtualHosts hosts = VirtualHosts.create("prospect", CABLE);
+    try (VirtualHosts hosts = VirtualHosts.create("prospect", LINK);
         var _ = NetworkNamespace.enter(hosts.left().path())) {
       hosts.right().ip("link", "set", "v0", "down");
-      bothSay(Backend.IO_URING, V0);
+      assertPredictedAndOpened(Backend.IO_URING, V0);
     }
   }
 
   @Test
   void agreeOnNativeModeWithJumboFrames() {
     inLeft(
-        CABLE.withMtu(9000),
+        LINK.withMtu(9000),
         host -> {
-          bothSay(Backend.AF_XDP, V0);
-          bothSay(Backend.AF_XDP, V0.withXdpMode(DeviceMode.NATIVE));
+          assertPredictedAndOpened(Backend.AF_XDP, V0);
+          assertPredictedAndOpened(Backend.AF_XDP, V0.withXdpMode(DeviceMode.NATIVE));
         });
     inLeft(
-        CABLE.withMtu(DeviceProbe.NATIVE_MTU),
-        host -> bothSay(Backend.AF_XDP, V0.withXdpMode(DeviceMode.NATIVE)));
+        LINK.withMtu(DeviceProbe.NATIVE_MTU),
+        host -> assertPredictedAndOpened(Backend.AF_XDP, V0.withXdpMode(DeviceMode.NATIVE)));
     inLeft(
-        CABLE.withMtu(DeviceProbe.NATIVE_MTU + 1),
-        host -> bothSay(Backend.AF_XDP, V0.withXdpMode(DeviceMode.NATIVE)));
+        LINK.withMtu(DeviceProbe.NATIVE_MTU + 1),
+        host -> assertPredictedAndOpened(Backend.AF_XDP, V0.withXdpMode(DeviceMode.NATIVE)));
   }
 
   @Test
-  void agreeOnAnInterfaceWithAnothersProgram() {
+  void agreeOnInterfaceWithForeignProgram() {
     for (XdpMode mode : List.of(XdpMode.NATIVE, XdpMode.GENERIC)) {
       inLeft(
-          CABLE,
+          LINK,
           host -> {
             try (XdpFilter foreign = XdpFilter.load(1, 1792, false);
                 XdpLink _ = foreign.attach(host.interfaceIndex(), mode)) {
-              bothSay(Backend.IO_URING, V0);
+              assertPredictedAndOpened(Backend.IO_URING, V0);
             }
           });
     }
   }
 
   @Test
-  void agreeOnAQueueThatAnotherSocketHas() {
+  void agreeOnQueueBoundByAnotherSocket() {
     inLeft(
-        CABLE,
+        LINK,
         host -> {
           try (XdpSocket other = XdpSocket.open(XdpSocketOptions.symmetric(64))) {
             other.bind(host.interfaceIndex(), 0, BindMode.COPY);
             assumeFalse(
                 NetdevQueues.withAfXdp(host.interfaceIndex()).isEmpty(),
                 "this kernel does not tell of AF_XDP sockets");
-            bothSay(Backend.IO_URING, V0);
+            assertPredictedAndOpened(Backend.IO_URING, V0);
           }
         });
   }

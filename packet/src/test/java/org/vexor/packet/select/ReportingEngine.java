@@ -7,15 +7,15 @@ import org.vexor.packet.PacketEngine;
 
 /// An engine with a stubbed report.
 final class ReportingEngine extends ForwardingEngine {
-  private final Supplier<BackendReport> says;
+  private final Supplier<BackendReport> report;
 
-  ReportingEngine(PacketEngine inner, Supplier<BackendReport> says) {
+  ReportingEngine(PacketEngine inner, Supplier<BackendReport> report) {
     super(inner);
-    this.says = says;
+    this.report = report;
   }
 
   @Override
   public BackendReport report() {
-    return says.get();
+    return report.get();
   }
 }

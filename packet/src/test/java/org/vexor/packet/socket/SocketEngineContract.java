@@ -24,13 +24,13 @@ import org.vexor.packet.PortOptions;
 /// The additional contract of kernel socket engines: errors are counted by reason, kernel drops are
 /// counted without a later datagram, and bursts arrive intact.
 public abstract class SocketEngineContract {
-  static final long PATIENCE_NS = 10_000_000_000L;
+  static final long TIMEOUT_NS = 10_000_000_000L;
   static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(256, 512);
 
   protected abstract PacketEngine engine(EngineOptions options);
 
   @Test
-  void aFailingDatagramTakesNoOtherWithIt() {
+  void failedSendDoesNotAffectOtherDatagrams() {
     try (PacketEngine engine = engine(OPTIONS)) {
       var lengths = new ArrayDeque<Integer>();
       PacketPort receiver = open(engine, (_, datagram) -> lengths.add(datagram.length()));
@@ -94,7 +94,7 @@ public abstract class SocketEngineContract {
   }
 
   @Test
-  void countsWhatIsCutAndWhatTheKernelHadNoRoomFor() {
+  void countsTruncationAndReceiveBufferOverflow() {
     try (PacketEngine large = engine(OPTIONS);
         PacketEngine small = engine(OPTIONS.withMaxPayloadBytes(1000))) {
       PacketPort sender = open(large, (_, _) -> {});
@@ -131,7 +131,7 @@ public abstract class SocketEngineContract {
   }
 
   @Test
-  void lossesAreKnownWithoutALaterDatagram() {
+  void countsKernelDropsWithoutLaterDatagram() {
     try (PacketEngine large = engine(OPTIONS);
         PacketEngine small = engine(OPTIONS)) {
       PacketPort sender = open(large, (_, _) -> {});
@@ -157,7 +157,7 @@ public abstract class SocketEngineContract {
   }
 
   @Test
-  void aBurstAboveTheFramesWaitsInTheKernelWhileUsersKeepAllTheyCan() {
+  void receivesBurstLargerThanFramePoolWhileFramesAreRetained() {
     try (PacketEngine engine = engine(EngineOptions.DEFAULT.withFrames(16, 512))) {
       var frames = new ArrayDeque<Long>();
       PacketPort receiver =
@@ -180,7 +180,7 @@ public abstract class SocketEngineContract {
   }
 
   @Test
-  void whatComesAfterAHandlerClosedItsPortIsCounted() {
+  void stopsDeliveringAfterHandlerClosesPort() {
     try (PacketEngine engine = engine(OPTIONS)) {
       PacketPort receiver = open(engine, (port, _) -> port.close());
       PacketPort sender = open(engine, (_, _) -> {});
@@ -195,7 +195,7 @@ public abstract class SocketEngineContract {
   }
 
   @Test
-  void anExceptionOfAHandlerLosesOnlyItsOwnDatagram() {
+  void handlerExceptionLosesOnlyCurrentDatagram() {
     try (PacketEngine engine = engine(OPTIONS)) {
       var seen = new int[1];
       PacketPort receiver =
@@ -212,8 +212,8 @@ public abstract class SocketEngineContract {
       }
       assertEquals(100, sender.flush());
       for (int i = 0; i < 10; i++) {
-        int due = 10 * i + 1;
-        assertThrows(IllegalStateException.class, () -> drive(() -> seen[0] > due, engine));
+        int target = 10 * i + 1;
+        assertThrows(IllegalStateException.class, () -> drive(() -> seen[0] > target, engine));
       }
       drive(() -> seen[0] == 100, engine);
       assertEquals(100, receiver.counters().received());
@@ -221,7 +221,7 @@ public abstract class SocketEngineContract {
   }
 
   @Test
-  void aCompanionEndsSleepsAndIsServedUntilItLeaves() {
+  void companionEndsAwaitAndIsPolledUntilRemoved() {
     try (PacketEngine engine = engine(OPTIONS);
         var signal = new EventFd()) {
       var served = new int[1];
@@ -243,9 +243,9 @@ public abstract class SocketEngineContract {
       assertTrue(engine.attend(companion));
       for (int i = 1; i <= 3; i++) {
         signal.signal();
-        engine.await(PATIENCE_NS);
-        int due = i;
-        drive(() -> served[0] == due, engine);
+        engine.await(TIMEOUT_NS);
+        int target = i;
+        drive(() -> served[0] == target, engine);
       }
       engine.leave(companion);
       signal.signal();
@@ -270,7 +270,7 @@ public abstract class SocketEngineContract {
       for (PacketEngine engine : engines) {
         int _ = engine.doWork();
       }
-      if (System.nanoTime() - start > PATIENCE_NS) {
+      if (System.nanoTime() - start > TIMEOUT_NS) {
         StringBuilder drops = new StringBuilder("waited in vain; drops");
         for (PacketEngine engine : engines) {
           drops.append(' ').append(engine.counters().drops());

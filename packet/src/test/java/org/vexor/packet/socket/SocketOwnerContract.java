@@ -24,7 +24,7 @@ import org.vexor.packet.PortOptions;
 /// frames and descriptors never leak, and the steady state does not allocate.
 public abstract class SocketOwnerContract extends SocketEngineContract {
   @Test
-  void anEngineMayHaveAnotherOwnerLater() throws InterruptedException {
+  void ownershipCanBeTransferred() throws InterruptedException {
     try (PacketEngine engine = engine(OPTIONS)) {
       var seen = new int[1];
       PacketPort receiver = open(engine, (_, _) -> seen[0]++);
@@ -54,14 +54,14 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
   }
 
   private static void exchangeOne(
-      PacketEngine engine, PacketPort sender, PacketPort receiver, int[] seen, int due) {
+      PacketEngine engine, PacketPort sender, PacketPort receiver, int[] seen, int target) {
     assertTrue(send(sender, 40, receiver.localEndpoint()));
-    drive(() -> seen[0] == due, engine);
+    drive(() -> seen[0] == target, engine);
   }
 
   /// Each side waits for the other's datagram, so a lost wakeup exhausts the timeout.
   @Test
-  void whoSleepsIsWokenByADatagram() throws InterruptedException {
+  void datagramWakesWaitingThread() throws InterruptedException {
     int rounds = 300;
     try (PacketEngine near = engine(OPTIONS);
         PacketEngine far = engine(OPTIONS)) {
@@ -72,36 +72,36 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
                 Endpoint from = datagram.source();
                 assertTrue(port.send(datagram.segment(), datagram.offset(), 40, from));
               });
-      var answers = new int[1];
-      PacketPort client = open(near, (_, _) -> answers[0]++);
+      var replies = new int[1];
+      PacketPort client = open(near, (_, _) -> replies[0]++);
       long start = System.nanoTime();
       Thread other =
           new Thread(
               () -> {
-                while (echo.counters().sent() < rounds && System.nanoTime() - start < PATIENCE_NS) {
+                while (echo.counters().sent() < rounds && System.nanoTime() - start < TIMEOUT_NS) {
                   if (far.doWork() == 0) {
-                    far.await(PATIENCE_NS);
+                    far.await(TIMEOUT_NS);
                   }
                 }
               });
       other.start();
       for (int round = 1; round <= rounds; round++) {
         assertTrue(send(client, 40, echo.localEndpoint()));
-        while (answers[0] < round && System.nanoTime() - start < PATIENCE_NS) {
+        while (replies[0] < round && System.nanoTime() - start < TIMEOUT_NS) {
           if (near.doWork() == 0) {
-            near.await(PATIENCE_NS);
+            near.await(TIMEOUT_NS);
           }
         }
       }
       other.join();
-      assertEquals(rounds, answers[0]);
-      assertTrue(System.nanoTime() - start < PATIENCE_NS / 2, "a sleeper was not woken");
+      assertEquals(rounds, replies[0]);
+      assertTrue(System.nanoTime() - start < TIMEOUT_NS / 2, "a sleeper was not woken");
     }
   }
 
   /// The ports become free at once, or as soon as the kernel has dropped its references.
   @Test
-  void anEngineMayBeClosedByAThreadThatDidNotDriveIt() throws InterruptedException {
+  void canBeClosedByAnotherThread() throws InterruptedException {
     PacketEngine engine = engine(OPTIONS);
     PacketPort receiver = open(engine, (_, _) -> {});
     PacketPort sender = open(engine, (_, _) -> {});
@@ -141,7 +141,7 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
   /// Frames are retained on one thread and released on another. Each must keep its content until
   /// then, and all must be reusable afterwards.
   @Test
-  void framesNeverGoAstray() throws InterruptedException {
+  void retainedFramesStayIntactAndNeverLeak() throws InterruptedException {
     var held = new ArrayBlockingQueue<long[]>(64);
     var wrong = new int[1];
     var counts = new int[2];
@@ -211,8 +211,8 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
               });
       for (int i = 1; i <= OPTIONS.receiveFrames(); i++) {
         assertTrue(send(sender, 10, last.localEndpoint()));
-        int due = i;
-        drive(() -> counts[1] == due, engine);
+        int target = i;
+        drive(() -> counts[1] == target, engine);
       }
       assertEquals(OPTIONS.receiveFrames() - OPTIONS.receiveFrames() / 8, kept.size());
       assertEquals(kept.size(), kept.stream().distinct().count());
@@ -266,14 +266,14 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
         exchange(engine, sender, receiver, 50_000);
         allocated = bean.getThreadAllocatedBytes(thread) - before;
       }
-      long least = allocated;
-      assertTrue(least <= 5_000, () -> least + " bytes for 50000 datagrams");
+      long minAllocated = allocated;
+      assertTrue(minAllocated <= 5_000, () -> minAllocated + " bytes for 50000 datagrams");
       assertEquals(receiver.counters().receivedBytes(), seen[0]);
     }
   }
 
   @Test
-  void allocatesNothingPerSleep() {
+  void allocatesNothingPerAwait() {
     var bean = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     try (PacketEngine engine = engine(OPTIONS)) {
       PacketPort _ = open(engine, (_, _) -> {});
@@ -286,8 +286,8 @@ public abstract class SocketOwnerContract extends SocketEngineContract {
         }
         allocated = bean.getCurrentThreadAllocatedBytes() - before;
       }
-      long least = allocated;
-      assertTrue(least <= 2_000, () -> least + " bytes for 2000 sleeps");
+      long minAllocated = allocated;
+      assertTrue(minAllocated <= 2_000, () -> minAllocated + " bytes for 2000 sleeps");
     }
   }
 

@@ -26,7 +26,7 @@ import org.vexor.packet.batch.BatchEngine;
 
 /// Tests the socket options of kernel socket ports.
 final class SocketPortTest {
-  private static final long PATIENCE_NS = 10_000_000_000L;
+  private static final long TIMEOUT_NS = 10_000_000_000L;
   private static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(16, 16);
 
   private final List<Integer> lengths = new ArrayList<>();
@@ -73,7 +73,7 @@ final class SocketPortTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"127.0.0.1:0", "[::1]:0"})
-  void takesEverySetting(String address) {
+  void acceptsEverySetting(String address) {
     try (PacketEngine engine = new BatchEngine(OPTIONS)) {
       PacketPort port = engine.open(PortOptions.bind(Endpoint.parse(address)), (_, _) -> {});
       // MARK needs CAP_NET_ADMIN.
@@ -84,7 +84,7 @@ final class SocketPortTest {
   }
 
   @Test
-  void saysWhatTheKernelRefuses() {
+  void reportsValueThatKernelRejects() {
     try (PacketEngine engine = new BatchEngine(OPTIONS)) {
       PacketPort port = engine.open(PortOptions.bind(Endpoint.loopback(0)), (_, _) -> {});
       var hops = assertThrows(PortException.class, () -> port.set(PortSetting.MULTICAST_HOPS, 999));
@@ -96,7 +96,7 @@ final class SocketPortTest {
   }
 
   @Test
-  void sharesItsNumberWithAPortOfAnotherAddress() {
+  void reuseAddressAllowsSamePortOnAnotherAddress() {
     try (PacketEngine engine = new BatchEngine(OPTIONS)) {
       PortOptions loopback = PortOptions.bind(Endpoint.loopback(0)).withReuseAddress();
       PacketPort first = engine.open(loopback, (_, _) -> {});
@@ -115,9 +115,9 @@ final class SocketPortTest {
     long start = System.nanoTime();
     while (lengths.size() < datagrams) {
       if (engine.doWork() == 0) {
-        engine.await(PATIENCE_NS);
+        engine.await(TIMEOUT_NS);
       }
-      assertTrue(System.nanoTime() - start < PATIENCE_NS, () -> "received only " + lengths);
+      assertTrue(System.nanoTime() - start < TIMEOUT_NS, () -> "received only " + lengths);
     }
   }
 }

@@ -33,7 +33,7 @@ import org.vexor.packet.uring.UringEngine;
 @EnabledOnOs(OS.LINUX)
 final class UndeliveredTest {
   private static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(256, 256);
-  private static final long PATIENCE_NS = 10_000_000_000L;
+  private static final long TIMEOUT_NS = 10_000_000_000L;
 
   private record Undelivered(Endpoint to, List<Byte> quoted) {}
 
@@ -63,7 +63,7 @@ final class UndeliveredTest {
   }
 
   private static void await(PacketEngine engine, BooleanSupplier condition) {
-    long endNs = System.nanoTime() + PATIENCE_NS;
+    long endNs = System.nanoTime() + TIMEOUT_NS;
     while (!condition.getAsBoolean()) {
       assertTrue(System.nanoTime() < endNs, "waited in vain");
       engine.await(10_000_000);
@@ -75,7 +75,7 @@ final class UndeliveredTest {
     assertTrue(port.send(MemorySegment.ofArray(payload), 0, payload.length, to));
   }
 
-  private static Endpoint closed(String address) throws Exception {
+  private static Endpoint closedPort(String address) throws Exception {
     try (var socket =
         new DatagramSocket(new InetSocketAddress(InetAddress.getByName(address), 0))) {
       return Endpoint.of((InetSocketAddress) socket.getLocalSocketAddress());
@@ -92,18 +92,18 @@ final class UndeliveredTest {
 
   @ParameterizedTest
   @CsvSource({"UDP, 127.0.0.1", "UDP, ::1", "IO_URING, 127.0.0.1", "IO_URING, ::1"})
-  void tellsWhichDatagramsFoundAClosedPort(Backend backend, String address) throws Exception {
+  void reportsDatagramsSentToClosedPort(Backend backend, String address) throws Exception {
     var recorder = new Recorder();
     try (PacketEngine engine = engine(backend)) {
       Endpoint any = Endpoint.of(InetAddress.getByName(address), 0);
       PacketPort port = engine.open(PortOptions.bind(any), recorder);
       assertTrue(port.set(PortSetting.REPORT_UNDELIVERED, 1));
-      Endpoint nobody = closed(address);
+      Endpoint unreachable = closedPort(address);
       for (int sent = 1; sent <= 3; sent++) {
-        int wanted = sent;
-        send(port, new byte[] {1, 2, 3}, nobody);
-        await(engine, () -> recorder.undelivered.size() == wanted);
-        assertEquals(nobody, recorder.undelivered.getLast().to());
+        int expected = sent;
+        send(port, new byte[] {1, 2, 3}, unreachable);
+        await(engine, () -> recorder.undelivered.size() == expected);
+        assertEquals(unreachable, recorder.undelivered.getLast().to());
         assertEquals(
             List.of((byte) 1, (byte) 2, (byte) 3), recorder.undelivered.getLast().quoted());
       }
@@ -114,20 +114,20 @@ final class UndeliveredTest {
   }
 
   @Test
-  void noDatagramToSomebodyElseIsLostByIt() throws Exception {
+  void pendingErrorDoesNotDropOtherDatagrams() throws Exception {
     var recorder = new Recorder();
     try (PacketEngine engine = new BatchEngine(OPTIONS)) {
       PacketPort port = engine.open(PortOptions.bind(Endpoint.loopback(0)), recorder);
       PacketPort listener = engine.open(PortOptions.bind(Endpoint.loopback(0)), recorder);
       assertTrue(port.set(PortSetting.REPORT_UNDELIVERED, 1));
-      Endpoint nobody = closed("127.0.0.1");
+      Endpoint unreachable = closedPort("127.0.0.1");
       for (int round = 1; round <= 100; round++) {
-        int wanted = round;
-        send(port, new byte[] {1}, nobody);
+        int expected = round;
+        send(port, new byte[] {1}, unreachable);
         int _ = port.flush();
         send(port, new byte[] {2}, listener.localEndpoint());
         int _ = port.flush();
-        await(engine, () -> recorder.received == wanted);
+        await(engine, () -> recorder.received == expected);
       }
       await(engine, () -> recorder.undelivered.size() == 100);
       assertEquals(200, port.counters().sent());
@@ -135,11 +135,11 @@ final class UndeliveredTest {
   }
 
   @Test
-  void saysNothingUnasked() throws Exception {
+  void reportsNothingUnlessEnabled() throws Exception {
     var recorder = new Recorder();
     try (PacketEngine engine = new BatchEngine(OPTIONS)) {
       PacketPort port = engine.open(PortOptions.bind(Endpoint.loopback(0)), recorder);
-      send(port, new byte[] {1}, closed("127.0.0.1"));
+      send(port, new byte[] {1}, closedPort("127.0.0.1"));
       int _ = port.flush();
       send(port, new byte[] {2}, port.localEndpoint());
       await(engine, () -> recorder.received == 1);

@@ -28,12 +28,12 @@ final class UringRefusalTest {
 
   @ParameterizedTest
   @CsvSource({"1, io_uring_disabled=0", "38, CONFIG_IO_URING"})
-  void aRefusalComesWithItsRemedy(int errno, String remedy) {
-    PortException refused = openWithSetupRefused(errno).orElseThrow();
-    assertTrue(refused.outcome().contains(Errno.name(errno)), refused::outcome);
-    assertTrue(refused.remedy().contains(remedy), refused::remedy);
+  void blockedSetupReportsFixAndLeaksNothing(int errno, String remedy) {
+    PortException error = openWithSetupBlocked(errno).orElseThrow();
+    assertTrue(error.outcome().contains(Errno.name(errno)), error::outcome);
+    assertTrue(error.remedy().contains(remedy), error::remedy);
     int before = descriptors();
-    assertTrue(openWithSetupRefused(errno).isPresent());
+    assertTrue(openWithSetupBlocked(errno).isPresent());
     assertEquals(before, descriptors());
   }
 
@@ -41,13 +41,13 @@ final class UringRefusalTest {
     return Objects.requireNonNull(new File("/proc/self/fd").list()).length;
   }
 
-  private static Optional<PortException> openWithSetupRefused(int errno) {
+  private static Optional<PortException> openWithSetupBlocked(int errno) {
     CompletableFuture<Optional<PortException>> outcome = new CompletableFuture<>();
     Thread.ofPlatform()
         .start(
             () -> {
               try {
-                refuse(Syscall.IO_URING_SETUP, errno);
+                block(Syscall.IO_URING_SETUP, errno);
                 new UringEngine(EngineOptions.DEFAULT).close();
                 outcome.complete(Optional.empty());
               } catch (PortException e) {
@@ -61,7 +61,7 @@ final class UringRefusalTest {
 
   /// Installs a seccomp filter on the calling thread only. `struct sock_filter` is a u16 code, two
   /// u8 jumps and a u32 value; `struct sock_fprog` is a u16 length and a pointer.
-  private static void refuse(Syscall call, int errno) {
+  private static void block(Syscall call, int errno) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment code =
           arena.allocateFrom(

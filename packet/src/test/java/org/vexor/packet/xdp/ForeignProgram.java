@@ -49,7 +49,7 @@ public record ForeignProgram(BpfProgram program, XdpLink link) implements AutoCl
   }
 
   /// Removes the socket of queue 0 from the XSKMAP, to simulate a kernel or driver fault.
-  static void emptySlot(Host host) {
+  static void removeSocketFromMap(Host host) {
     assumeTrue(Files.isExecutable(BPFTOOL), "needs " + BPFTOOL);
     int index = host.interfaceIndex();
     int id = XdpLab.in(host, () -> AttachedXdp.query(index)).orElseThrow().programId();

@@ -25,18 +25,18 @@ final class XdpAddressesTest {
   }
 
   @Test
-  void aServiceAddressIsServedByTheRingsWhereAPortIsBoundToIt() {
+  void portBoundToServiceAddressUsesXdp() {
     try (XdpLab lab = lab()) {
       PacketPort near = lab.near(SERVICE, 0);
       PacketPort far = lab.far("10.77.0.2", 0);
       lab.exchange(far, "to the service", lab.at(SERVICE, near));
-      assertEquals(0, XdpLab.byKernel(near).received());
-      lab.settle(near, lab.at("10.77.0.2", far));
+      assertEquals(0, XdpLab.socketCounters(near).received());
+      lab.warmUp(near, lab.at("10.77.0.2", far));
     }
   }
 
   @Test
-  void thePortOfABridgeTakesWhatComesToTheBridge() {
+  void bridgeMemberRedirectsBridgeAddress() {
     try (XdpLab lab =
         new XdpLab(
             DeviceMode.NATIVE,
@@ -50,18 +50,18 @@ final class XdpAddressesTest {
       PacketPort near = lab.near("0.0.0.0", 0);
       PacketPort far = lab.far("10.77.0.2", 0);
       lab.exchange(far, "to the bridge", lab.at("10.77.0.1", near));
-      assertEquals(0, XdpLab.byKernel(near).received());
+      assertEquals(0, XdpLab.socketCounters(near).received());
       lab.exchange(near, "and back", lab.at("10.77.0.2", far));
     }
   }
 
   @Test
-  void whatRightlyComesByTheKernelIsToldWithItsReason() {
+  void reportsWhyTrafficUsesKernelSockets() {
     try (XdpLab lab = lab()) {
       PacketPort near = lab.near("0.0.0.0", 0);
       PacketPort far = lab.far("10.77.0.2", 0);
       Endpoint to = lab.at(SERVICE, near);
-      int program = program(lab);
+      int programId = programId(lab);
       for (int i = 0; i < 5; i++) {
         long goal = near.counters().received() + 60;
         lab.await(() -> far.queued() == 0, "room");
@@ -70,18 +70,18 @@ final class XdpAddressesTest {
         }
         lab.await(() -> near.counters().received() >= goal, "datagrams by the kernel");
       }
-      lab.await(() -> said(lab).contains("arrive through kernel sockets"), "a note");
-      assertTrue(said(lab).contains("v0 does not have, such as " + SERVICE), said(lab));
-      assertEquals(program, program(lab), "the program stays where it is");
+      lab.await(() -> notes(lab).contains("arrive through kernel sockets"), "a note");
+      assertTrue(notes(lab).contains("v0 does not have, such as " + SERVICE), notes(lab));
+      assertEquals(programId, programId(lab), "the program stays where it is");
     }
   }
 
-  private static String said(XdpLab lab) {
+  private static String notes(XdpLab lab) {
     List<Note> notes = lab.xdp().report().notes();
     return notes.toString();
   }
 
-  private static int program(XdpLab lab) {
+  private static int programId(XdpLab lab) {
     String link = lab.hosts().left().ip("-d", "link", "show", "v0");
     String id = link.replaceAll("(?s).*prog/xdp id (\\d+).*", "$1");
     return Integer.parseInt(id);

@@ -23,7 +23,7 @@ import org.vexor.testkit.net.VirtualHosts.Host;
 @RequiresRoot
 final class XdpFaultTest {
   @Test
-  void aLinkThatGoesDownAndUpIsWaitedFor() {
+  void recoversAfterLinkFlap() {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
       PacketPort near = lab.near("0.0.0.0", 0);
       PacketPort far = lab.far(lab.hosts().right().ipv4(), 0);
@@ -32,14 +32,14 @@ final class XdpFaultTest {
       lab.exchange(near, "before", far.localEndpoint());
       for (Host end : new Host[] {lab.hosts().left(), lab.hosts().right()}) {
         end.ip("link", "set", "v0", "down");
-        lab.await(() -> !carries(lab), "down at " + end.namespace());
+        lab.await(() -> !isXdpActive(lab), "down at " + end.namespace());
         BackendReport report = lab.xdp().report();
         assertEquals(Backend.UDP, report.backend());
         String outcome = report.attempts().getFirst().outcome();
         assertTrue(outcome.contains("v0"), outcome);
         assertFalse(report.attempts().getFirst().remedy().isEmpty());
         end.ip("link", "set", "v0", "up");
-        lab.await(() -> carries(lab), "up at " + end.namespace());
+        lab.await(() -> isXdpActive(lab), "up at " + end.namespace());
         lab.exchange(near, "forth " + end.namespace(), far.localEndpoint());
         lab.exchange(far, "back " + end.namespace(), nearAddress);
       }
@@ -47,7 +47,7 @@ final class XdpFaultTest {
   }
 
   @Test
-  void aDeviceThatIsDeletedAndMadeAnewIsTakenUpAgain() {
+  void recoversAfterDeviceIsRecreated() {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
       PacketPort near = lab.near("0.0.0.0", 0);
       PacketPort far = lab.far("0.0.0.0", 0);
@@ -57,21 +57,21 @@ final class XdpFaultTest {
       lab.exchange(near, "before", farAddress);
       lab.exchange(far, "answer", nearAddress);
       lab.hosts().cut();
-      lab.await(() -> !carries(lab), "the device is gone");
+      lab.await(() -> !isXdpActive(lab), "the device is gone");
       assertEquals("interface v0 was removed", lab.xdp().report().attempts().getFirst().outcome());
       lab.hosts().join();
-      lab.await(() -> carries(lab), "the device is back");
+      lab.await(() -> isXdpActive(lab), "the device is back");
       assertTrue(near.isOpen());
       lab.exchange(near, "forth", farAddress);
       lab.exchange(far, "back", nearAddress);
-      long byKernel = lab.beneath().counters().received();
+      long byKernel = lab.socketEngine().counters().received();
       lab.exchange(far, "by the rings", nearAddress);
-      assertEquals(byKernel, lab.beneath().counters().received());
+      assertEquals(byKernel, lab.socketEngine().counters().received());
     }
   }
 
   @Test
-  void aProgramThatIsDetachedIsAttachedAgain() {
+  void reattachesDetachedProgram() {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
       PacketPort near = lab.near("0.0.0.0", 0);
       PacketPort far = lab.far(lab.hosts().right().ipv4(), 0);
@@ -79,41 +79,41 @@ final class XdpFaultTest {
           XdpLab.endpoint(lab.hosts().left().ipv4(), near.localEndpoint().port());
       lab.exchange(near, "before", far.localEndpoint());
       ForeignProgram.detachAny(lab.hosts().left());
-      long byKernel = lab.beneath().counters().received();
+      long byKernel = lab.socketEngine().counters().received();
       lab.exchange(far, "by the kernel", nearAddress);
-      assertEquals(byKernel + 1, lab.beneath().counters().received());
+      assertEquals(byKernel + 1, lab.socketEngine().counters().received());
       lab.await(
           () -> {
-            int _ = lab.beneath().doWork();
-            long before = lab.beneath().counters().received();
+            int _ = lab.socketEngine().doWork();
+            long before = lab.socketEngine().counters().received();
             lab.exchange(far, "again " + System.nanoTime(), nearAddress);
-            return lab.beneath().counters().received() == before;
+            return lab.socketEngine().counters().received() == before;
           },
           "the program is back");
-      lab.await(() -> carries(lab), "that is told");
+      lab.await(() -> isXdpActive(lab), "that is told");
     }
   }
 
   @Test
-  void anInterfaceThatIsDownAtTheStartIsTakenUpWhenItComesUp() {
+  void activatesWhenInitiallyDownLinkComesUp() {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE, host -> host.ip("link", "set", "v0", "down"))) {
       BackendReport.Attempt waiting = lab.xdp().report().attempts().getFirst();
       assertEquals("interface v0 is down", waiting.outcome());
       assertEquals("ip link set dev v0 up", waiting.remedy());
       lab.hosts().left().ip("link", "set", "v0", "up");
-      lab.await(() -> carries(lab), "it is up");
+      lab.await(() -> isXdpActive(lab), "it is up");
     }
   }
 
   @Test
-  void anothersProgramInOurPlaceIsNotFoughtAgainst() {
+  void doesNotReplaceForeignProgram() {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
       PacketPort near = lab.near("0.0.0.0", 0);
       PacketPort far = lab.far(lab.hosts().right().ipv4(), 0);
       lab.exchange(near, "before", far.localEndpoint());
       ForeignProgram.detachAny(lab.hosts().left());
       try (ForeignProgram foreign = ForeignProgram.attach(lab.hosts().left(), XdpMode.NATIVE)) {
-        lab.await(() -> !carries(lab), "the loss is noticed");
+        lab.await(() -> !isXdpActive(lab), "the loss is noticed");
         lab.await(
             () ->
                 lab.xdp()
@@ -126,12 +126,12 @@ final class XdpFaultTest {
         lab.exchange(near, "forth by sockets", far.localEndpoint());
         lab.exchange(far, "back", lab.at(lab.hosts().left().ipv4(), near));
       }
-      lab.await(() -> carries(lab), "it is gone");
+      lab.await(() -> isXdpActive(lab), "it is gone");
     }
   }
 
   @Test
-  void whatNobodyConfirmsIsDetachedUntilSomebodyDoes() {
+  void detachesAfterConfirmationTimeoutUntilConfirmed() {
     try (XdpLab lab =
         new XdpLab(
             VirtualHosts.Options.standard(),
@@ -141,44 +141,44 @@ final class XdpFaultTest {
       PacketPort far = lab.far(lab.hosts().right().ipv4(), 0);
       Endpoint to = lab.at(lab.hosts().left().ipv4(), near);
       lab.exchange(far, "before", to);
-      assertEquals(0, lab.beneath().counters().received());
-      lab.await(() -> !carries(lab), "nobody confirms");
+      assertEquals(0, lab.socketEngine().counters().received());
+      lab.await(() -> !isXdpActive(lab), "nobody confirms");
       BackendReport.Attempt attempt = lab.xdp().report().attempts().getFirst();
       assertTrue(attempt.outcome().contains("not confirmed within 1 s"), attempt.outcome());
       int index = lab.hosts().left().interfaceIndex();
       assertTrue(XdpLab.in(lab.hosts().left(), () -> AttachedXdp.query(index)).isEmpty());
       lab.exchange(far, "meanwhile", to);
       lab.xdp().confirm();
-      lab.await(() -> carries(lab), "confirmed");
+      lab.await(() -> isXdpActive(lab), "confirmed");
       lab.exchange(far, "after", to);
-      assertEquals(1, lab.beneath().counters().received());
+      assertEquals(1, lab.socketEngine().counters().received());
     }
   }
 
   @Test
-  void ringsThatGetNothingOfWhatComesAreMadeAnew() {
+  void rebuildsWhenSocketReceivesNothing() {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
       PacketPort near = lab.near("0.0.0.0", 0);
       PacketPort far = lab.far(lab.hosts().right().ipv4(), 0);
       Endpoint to = lab.at(lab.hosts().left().ipv4(), near);
       lab.exchange(far, "before", to);
-      ForeignProgram.emptySlot(lab.hosts().left());
+      ForeignProgram.removeSocketFromMap(lab.hosts().left());
       lab.await(
           () -> {
             XdpLab.send(far, "by the kernel", to);
             lab.exchange(far, "look " + System.nanoTime(), to);
-            long rings = near.counters().received() - XdpLab.byKernel(near).received();
+            long rings = near.counters().received() - XdpLab.socketCounters(near).received();
             return rings > 1;
           },
           "the rings get some again");
-      assertTrue(XdpLab.byKernel(near).received() > 0);
+      assertTrue(XdpLab.socketCounters(near).received() > 0);
       assertEquals(
           near.counters().received(), lab.received().size(), "none is lost, none comes twice");
     }
   }
 
   @Test
-  void anEngineThatSleepsHoldsUpNoOther() {
+  void idleEngineDoesNotBlockRecoveryOfOthers() {
     try (XdpLab lab =
         new XdpLab(
             VirtualHosts.Options.standard().withQueues(2),
@@ -192,9 +192,9 @@ final class XdpFaultTest {
       PacketPort near = lab.near("0.0.0.0", 0);
       PacketPort far = lab.far("0.0.0.0", 0);
       lab.hosts().cut();
-      lab.await(() -> !carries(lab), "the device is gone");
+      lab.await(() -> !isXdpActive(lab), "the device is gone");
       lab.hosts().join();
-      lab.await(() -> carries(lab), "the device is back");
+      lab.await(() -> isXdpActive(lab), "the device is back");
       lab.exchange(near, "forth", lab.at(lab.hosts().right().ipv4(), far));
       lab.exchange(far, "back", lab.at(lab.hosts().left().ipv4(), near));
       XdpEngine woken = lab.with(sleeping);
@@ -205,13 +205,13 @@ final class XdpFaultTest {
             PacketPort flow = lab.far(lab.hosts().right().ipv4(), 0);
             lab.exchange(
                 flow, "flow " + flow.localEndpoint(), lab.at(lab.hosts().left().ipv4(), second));
-            return second.counters().received() > XdpLab.byKernel(second).received();
+            return second.counters().received() > XdpLab.socketCounters(second).received();
           },
           "its queue is back as well");
     }
   }
 
-  private static boolean carries(XdpLab lab) {
+  private static boolean isXdpActive(XdpLab lab) {
     return lab.xdp().report().backend() == Backend.AF_XDP;
   }
 }

@@ -31,7 +31,7 @@ final class XdpFrameTest {
   /// The fill ring sizes are tiny, half of the frames, and all of them.
   @ParameterizedTest
   @ValueSource(ints = {8, 128, 256})
-  void lossesForWantOfFramesAreCountedAndReceptionGoesOn(int fill) {
+  void countsDropsOnFrameExhaustionAndKeepsReceiving(int fill) {
     try (XdpLab lab =
         new XdpLab(
             VirtualHosts.Options.standard(),
@@ -64,7 +64,7 @@ final class XdpFrameTest {
   }
 
   @Test
-  void allFramesComeBackAtTheCloseButThoseThatUsersKeep() {
+  void closeReclaimsAllFramesExceptRetainedOnes() {
     XdpLab lab = new XdpLab(DeviceMode.NATIVE);
     List<Long> kept = new ArrayList<>();
     try (lab) {
@@ -99,7 +99,7 @@ final class XdpFrameTest {
   }
 
   @Test
-  void framesAreKeptAndComeBackAcrossTheLossOfTheDevice() {
+  void retainedAndReservedFramesSurviveDeviceLoss() {
     XdpLab lab = new XdpLab(DeviceMode.NATIVE);
     try (lab) {
       var kept = new long[] {Datagram.NOT_RETAINED, 0, 0};
@@ -139,7 +139,7 @@ final class XdpFrameTest {
   }
 
   @Test
-  void largePayloadsOfLargeFramesGoByTheRings() {
+  void largeFramesCarryLargePayloadsThroughXdp() {
     EngineOptions large = EngineOptions.DEFAULT.withFrames(256, 64).withMaxPayloadBytes(3500);
     try (XdpLab lab =
         new XdpLab(
@@ -149,12 +149,12 @@ final class XdpFrameTest {
       PacketPort near = lab.near("0.0.0.0", 0);
       PacketPort far = lab.far(lab.hosts().right().ipv4(), 0);
       Endpoint to = lab.at(lab.hosts().left().ipv4(), near);
-      lab.settle(near, far.localEndpoint());
-      long sent = XdpLab.byKernel(near).sent();
+      lab.warmUp(near, far.localEndpoint());
+      long sent = XdpLab.socketCounters(near).sent();
       lab.exchange(near, "l".repeat(3500), far.localEndpoint());
       lab.exchange(far, "m".repeat(3500), to);
-      assertEquals(sent, XdpLab.byKernel(near).sent());
-      assertEquals(0, XdpLab.byKernel(near).received());
+      assertEquals(sent, XdpLab.socketCounters(near).sent());
+      assertEquals(0, XdpLab.socketCounters(near).received());
       // A packet that exceeds the frame size goes to the kernel socket, which counts it as
       // truncated.
       try (BatchEngine jumbo =
@@ -171,7 +171,7 @@ final class XdpFrameTest {
   }
 
   @Test
-  void nothingIsAllocatedForEachDatagram() {
+  void allocatesNothingPerDatagram() {
     var bean = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     long thread = Thread.currentThread().threadId();
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
@@ -193,21 +193,21 @@ final class XdpFrameTest {
                           PortOptions.bind(XdpLab.endpoint(lab.hosts().right().ipv4(), 0)),
                           (_, datagram) -> seen[0] += datagram.length()));
       Endpoint to = lab.at(lab.hosts().left().ipv4(), near);
-      long least = Long.MAX_VALUE;
+      long allocated = Long.MAX_VALUE;
       // Downcalls allocate until they are JIT-compiled.
-      for (int round = 0; round < 300 && least > 5_000; round++) {
+      for (int round = 0; round < 300 && allocated > 5_000; round++) {
         long before = bean.getThreadAllocatedBytes(thread);
         for (int burst = 0; burst < 500; burst++) {
-          pass(lab, near, far.localEndpoint());
-          pass(lab, far, to);
+          sendBurst(lab, near, far.localEndpoint());
+          sendBurst(lab, far, to);
         }
-        least = bean.getThreadAllocatedBytes(thread) - before;
+        allocated = bean.getThreadAllocatedBytes(thread) - before;
       }
-      assertTrue(least <= 5_000, least + " bytes for 32000 datagrams");
+      assertTrue(allocated <= 5_000, allocated + " bytes for 32000 datagrams");
     }
   }
 
-  private static void pass(XdpLab lab, PacketPort from, Endpoint to) {
+  private static void sendBurst(XdpLab lab, PacketPort from, Endpoint to) {
     for (int i = 0; i < 32; i++) {
       long at = from.reserve(100);
       if (at >= 0) {

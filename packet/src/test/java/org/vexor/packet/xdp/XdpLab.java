@@ -26,13 +26,13 @@ import org.vexor.testkit.net.VirtualHosts;
 ///
 /// Ports record the text of the datagrams that they receive.
 final class XdpLab implements AutoCloseable {
-  private static final long PATIENCE_NS = 10_000_000_000L;
+  private static final long TIMEOUT_NS = 10_000_000_000L;
   static final EngineOptions FRAMES = EngineOptions.DEFAULT.withFrames(256, 64);
 
   private final VirtualHosts hosts;
   private final List<PacketEngine> engines = new ArrayList<>();
   private final List<String> received = new ArrayList<>();
-  private final SocketEngine beneath;
+  private final SocketEngine socketEngine;
   private final XdpEngine xdp;
   private final SocketEngine peer;
 
@@ -41,24 +41,24 @@ final class XdpLab implements AutoCloseable {
   }
 
   /// Runs `setup` on the left host before the engine is opened.
-  XdpLab(DeviceMode mode, Consumer<VirtualHosts.Host> before) {
-    this(VirtualHosts.Options.standard(), options -> options.withMode(mode), FRAMES, before);
+  XdpLab(DeviceMode mode, Consumer<VirtualHosts.Host> setup) {
+    this(VirtualHosts.Options.standard(), options -> options.withMode(mode), FRAMES, setup);
   }
 
-  XdpLab(VirtualHosts.Options cable, UnaryOperator<XdpOptions> options, EngineOptions frames) {
-    this(cable, options, frames, _ -> {});
+  XdpLab(VirtualHosts.Options link, UnaryOperator<XdpOptions> options, EngineOptions frames) {
+    this(link, options, frames, _ -> {});
   }
 
   private XdpLab(
-      VirtualHosts.Options cable,
+      VirtualHosts.Options link,
       UnaryOperator<XdpOptions> options,
       EngineOptions frames,
-      Consumer<VirtualHosts.Host> before) {
-    hosts = VirtualHosts.create("packet-xdp", cable);
+      Consumer<VirtualHosts.Host> setup) {
+    hosts = VirtualHosts.create("packet-xdp", link);
     try {
-      before.accept(hosts.left());
-      beneath = in(hosts.left(), () -> new BatchEngine(frames));
-      xdp = in(hosts.left(), () -> XdpEngine.open(options.apply(rings()), beneath, frames));
+      setup.accept(hosts.left());
+      socketEngine = in(hosts.left(), () -> new BatchEngine(frames));
+      xdp = in(hosts.left(), () -> XdpEngine.open(options.apply(rings()), socketEngine, frames));
       engines.add(xdp);
       peer = in(hosts.right(), () -> new BatchEngine(frames));
       engines.add(peer);
@@ -81,8 +81,8 @@ final class XdpLab implements AutoCloseable {
   }
 
   /// Returns the socket engine underneath the AF_XDP engine.
-  SocketEngine beneath() {
-    return beneath;
+  SocketEngine socketEngine() {
+    return socketEngine;
   }
 
   SocketEngine peer() {
@@ -148,20 +148,20 @@ final class XdpLab implements AutoCloseable {
   }
 
   /// Sends until the neighbor is resolved, so that datagrams leave through AF_XDP.
-  void settle(PacketPort near, Endpoint to) {
+  void warmUp(PacketPort near, Endpoint to) {
     await(
         () -> {
           send(near, "settle", to);
           int _ = near.flush();
-          return near.counters().sent() > byKernel(near).sent();
+          return near.counters().sent() > socketCounters(near).sent();
         },
         "the neighbour is known");
     await(() -> near.queued() == 0 && received.contains("settle"), "all of it arrived");
   }
 
   /// Returns the counters of a port's kernel socket, which are included in the port's.
-  static TrafficCounters byKernel(PacketPort port) {
-    return ((XdpPort) port).beneath().counters();
+  static TrafficCounters socketCounters(PacketPort port) {
+    return ((XdpPort) port).socket().counters();
   }
 
   /// Returns the received texts, in order.
@@ -193,7 +193,7 @@ final class XdpLab implements AutoCloseable {
       if (work == 0) {
         Thread.onSpinWait();
       }
-      if (System.nanoTime() - start > PATIENCE_NS) {
+      if (System.nanoTime() - start > TIMEOUT_NS) {
         throw new AssertionError(
             "waited in vain: "
                 + what

@@ -31,7 +31,7 @@ final class XdpOverSocketsTest extends SocketEngineContract {
               .withQueues(java.util.List.of(engines++ % 2))
               .withRings(64, 64, 64);
       PacketEngine engine = XdpEngine.open(xdp, new BatchEngine(options), options);
-      return new VisitingEngine(engine, hosts.left().path());
+      return new NamespacedEngine(engine, hosts.left().path());
     }
   }
 }

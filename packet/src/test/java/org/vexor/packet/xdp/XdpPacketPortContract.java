@@ -45,13 +45,13 @@ abstract class XdpPacketPortContract extends PacketPortContract {
   private PacketEngine engine(VirtualHosts.Host host, EngineOptions options) {
     try (var _ = NetworkNamespace.enter(host.path())) {
       XdpOptions xdp = XdpOptions.on(host.interfaceName()).withMode(mode).withRings(64, 64, 64);
-      PacketEngine engine = XdpEngine.open(xdp, beneath(options), options);
-      return new VisitingEngine(engine, host.path());
+      PacketEngine engine = XdpEngine.open(xdp, socketEngine(options), options);
+      return new NamespacedEngine(engine, host.path());
     }
   }
 
   /// Creates the underlying socket engine.
-  SocketEngine beneath(EngineOptions options) {
+  SocketEngine socketEngine(EngineOptions options) {
     return new BatchEngine(options);
   }
 

@@ -21,7 +21,7 @@ import org.vexor.testkit.net.VirtualHosts;
 /// Tests multi-queue interfaces.
 @RequiresRoot
 final class XdpQueuesTest {
-  private static final long PATIENCE_NS = 10_000_000_000L;
+  private static final long TIMEOUT_NS = 10_000_000_000L;
 
   private static PacketEngine engine(VirtualHosts hosts) {
     Selection selection =
@@ -32,23 +32,23 @@ final class XdpQueuesTest {
   }
 
   @Test
-  void queuesThatComeIntoUseAreFollowed() {
-    var cable = VirtualHosts.Options.standard().withQueues(4);
-    try (VirtualHosts hosts = VirtualHosts.create("packet-xdp", cable)) {
+  void bindsQueuesThatBecomeActive() {
+    var link = VirtualHosts.Options.standard().withQueues(4);
+    try (VirtualHosts hosts = VirtualHosts.create("packet-xdp", link)) {
       hosts.left().run("ethtool", "-L", "v0", "rx", "1", "tx", "1");
       try (PacketEngine near = engine(hosts)) {
         assertEquals(List.of(0), near.report().device().orElseThrow().queues());
         hosts.left().run("ethtool", "-L", "v0", "rx", "4", "tx", "4");
-        long deadline = System.nanoTime() + PATIENCE_NS;
+        long deadline = System.nanoTime() + TIMEOUT_NS;
         List<Integer> all = List.of(0, 1, 2, 3);
-        boolean all4 = false;
-        while (!all4 && System.nanoTime() - deadline < 0) {
+        boolean usesAll = false;
+        while (!usesAll && System.nanoTime() - deadline < 0) {
           int _ = near.doWork();
-          all4 =
+          usesAll =
               near.report().backend() == Backend.AF_XDP
                   && near.report().device().orElseThrow().queues().equals(all);
         }
-        assertTrue(all4, () -> near.report().toText());
+        assertTrue(usesAll, () -> near.report().toText());
       }
     }
   }
@@ -80,7 +80,7 @@ final class XdpQueuesTest {
       PacketPort near = lab.near("10.77.0.1", 0);
       lab.exchange(lab.far("10.77.0.2", 0), "x".repeat(1228), near.localEndpoint());
       assertEquals("native, copy", lab.xdp().report().mode());
-      assertEquals(0, XdpLab.byKernel(near).received());
+      assertEquals(0, XdpLab.socketCounters(near).received());
     }
   }
 

@@ -27,12 +27,12 @@ final class XdpRefusalTest {
   private static VirtualHosts hosts;
 
   @BeforeAll
-  static void lay() {
+  static void createHosts() {
     hosts = VirtualHosts.create("packet-xdp");
   }
 
   @AfterAll
-  static void remove() {
+  static void removeHosts() {
     hosts.close();
   }
 
@@ -40,48 +40,50 @@ final class XdpRefusalTest {
     return XdpLab.in(
         hosts.left(),
         () -> {
-          var beneath = new BatchEngine(XdpLab.FRAMES);
+          var socketEngine = new BatchEngine(XdpLab.FRAMES);
           try {
-            return XdpEngine.open(options, beneath, XdpLab.FRAMES);
+            return XdpEngine.open(options, socketEngine, XdpLab.FRAMES);
           } catch (RuntimeException e) {
-            beneath.close();
+            socketEngine.close();
             throw e;
           }
         });
   }
 
-  private static PortException refused(XdpOptions options) {
-    PortException refusal = assertThrows(PortException.class, () -> open(options).close());
-    assertFalse(refusal.remedy().isEmpty(), refusal::getMessage);
+  private static PortException assertOpenFails(XdpOptions options) {
+    PortException error = assertThrows(PortException.class, () -> open(options).close());
+    assertFalse(error.remedy().isEmpty(), error::getMessage);
     // Nothing leaked, so generic mode opens at once.
     open(XdpLab.rings().withMode(DeviceMode.GENERIC)).close();
-    return refusal;
+    return error;
   }
 
-  private static void says(PortException refusal, String... parts) {
-    String message = String.valueOf(refusal.getMessage());
+  private static void assertMessageContains(PortException error, String... parts) {
+    String message = String.valueOf(error.getMessage());
     for (String part : parts) {
       assertTrue(message.contains(part), message);
     }
   }
 
   @Test
-  void anInterfaceThatIsNotThere() {
+  void reportsMissingInterface() {
     XdpOptions options = new XdpOptions("nic7", DeviceMode.AUTO, List.of(0), 64, 64, 64, 0, 0);
-    says(refused(options), "nic7", "no such interface", "ip link");
+    assertMessageContains(assertOpenFails(options), "nic7", "no such interface", "ip link");
   }
 
   @Test
-  void aQueueThatIsNotThere() {
-    says(refused(XdpLab.rings().withQueues(List.of(5))), "queue 5 does not exist", "0 to 0");
+  void reportsMissingQueue() {
+    assertMessageContains(
+        assertOpenFails(XdpLab.rings().withQueues(List.of(5))), "queue 5 does not exist", "0 to 0");
   }
 
   @Test
-  void anMtuTooLargeForNativeMode() {
+  void reportsMtuTooLargeForNativeMode() {
     // veth checks the MTU of its peer.
     hosts.right().ip("link", "set", "v0", "mtu", "9000");
     try {
-      says(refused(XdpLab.rings().withMode(DeviceMode.NATIVE)), "ERANGE", "mtu");
+      assertMessageContains(
+          assertOpenFails(XdpLab.rings().withMode(DeviceMode.NATIVE)), "ERANGE", "mtu");
       try (XdpEngine automatic = open(XdpLab.rings())) {
         assertEquals("generic, copy", automatic.report().mode(), "the next best");
         assertEquals("auto", automatic.report().device().orElseThrow().modeAsked());
@@ -92,47 +94,50 @@ final class XdpRefusalTest {
   }
 
   @Test
-  void zeroCopyWithoutADriverForIt() {
-    says(refused(XdpLab.rings().withMode(DeviceMode.ZERO_COPY)), "EOPNOTSUPP", "copy mode");
+  void reportsUnsupportedZeroCopy() {
+    assertMessageContains(
+        assertOpenFails(XdpLab.rings().withMode(DeviceMode.ZERO_COPY)), "EOPNOTSUPP", "copy mode");
   }
 
   @Test
-  void nativeModeOnTheLoopback() {
+  void reportsUnsupportedNativeModeOnLoopback() {
     XdpOptions options = new XdpOptions("lo", DeviceMode.NATIVE, List.of(0), 64, 64, 64, 0, 0);
-    says(refused(options), "EOPNOTSUPP", "generic");
+    assertMessageContains(assertOpenFails(options), "EOPNOTSUPP", "generic");
   }
 
   @ParameterizedTest
   @EnumSource(names = {"NATIVE", "GENERIC"})
-  void anotherPrograms(XdpMode mode) {
+  void reportsForeignProgram(XdpMode mode) {
     try (ForeignProgram foreign = ForeignProgram.attach(hosts.left(), mode)) {
-      for (DeviceMode ours : new DeviceMode[] {DeviceMode.AUTO, DeviceMode.GENERIC}) {
-        PortException refusal =
-            assertThrows(PortException.class, () -> open(XdpLab.rings().withMode(ours)).close());
-        says(refusal, "program id " + foreign.id() + " (foreign)", "bpftool prog show");
+      for (DeviceMode requested : new DeviceMode[] {DeviceMode.AUTO, DeviceMode.GENERIC}) {
+        PortException error =
+            assertThrows(
+                PortException.class, () -> open(XdpLab.rings().withMode(requested)).close());
+        assertMessageContains(
+            error, "program id " + foreign.id() + " (foreign)", "bpftool prog show");
       }
     }
     open(XdpLab.rings()).close();
   }
 
   @Test
-  void aQueueOrAModeThatAnotherEngineHas() {
+  void reportsQueueAndModeConflicts() {
     try (XdpEngine first = open(XdpLab.rings().withMode(DeviceMode.GENERIC))) {
       PortException queue =
           assertThrows(
               PortException.class, () -> open(XdpLab.rings().withMode(DeviceMode.GENERIC)).close());
-      says(queue, "queue 0", "different queues");
+      assertMessageContains(queue, "queue 0", "different queues");
       PortException mode = assertThrows(PortException.class, () -> open(XdpLab.rings()).close());
-      says(mode, "attached in mode generic");
+      assertMessageContains(mode, "attached in mode generic");
       assertTrue(first.report().toText().startsWith("AF_XDP"));
     }
   }
 
   @Test
-  void portsOfOthers() throws IOException {
+  void rejectsSshPortAndPortSharedWithAnotherProcess() throws IOException {
     try (XdpEngine engine = open(XdpLab.rings().withMode(DeviceMode.GENERIC))) {
       Endpoint ssh = XdpLab.endpoint("0.0.0.0", 22);
-      says(
+      assertMessageContains(
           assertThrows(PortException.class, () -> engine.open(PortOptions.bind(ssh), (_, _) -> {})),
           "22",
           "another port");
@@ -156,14 +161,14 @@ final class XdpRefusalTest {
       try {
         assertEquals("bound", other.inputReader().readLine());
         Endpoint shared = XdpLab.endpoint(hosts.left().ipv4(), 7001);
-        PortException refusal =
+        PortException error =
             XdpLab.in(
                 hosts.left(),
                 () ->
                     assertThrows(
                         PortException.class,
                         () -> engine.open(PortOptions.bind(shared).withReusePort(), (_, _) -> {})));
-        says(refusal, "another program's socket", "ss -uanpe");
+        assertMessageContains(error, "another program's socket", "ss -uanpe");
       } finally {
         other.destroy();
       }

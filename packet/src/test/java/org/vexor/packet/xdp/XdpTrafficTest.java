@@ -21,27 +21,27 @@ import org.vexor.testkit.net.VirtualHosts;
 final class XdpTrafficTest {
   @ParameterizedTest
   @CsvSource({"NATIVE, false", "NATIVE, true", "GENERIC, false", "GENERIC, true"})
-  void datagramsOfKnownNeighboursPassTheKernelBothWays(DeviceMode mode, boolean ipv6) {
+  void resolvedNeighboursBypassKernelInBothDirections(DeviceMode mode, boolean ipv6) {
     try (XdpLab lab = new XdpLab(mode)) {
       PacketPort near = lab.near(ipv6 ? "::" : "0.0.0.0", 0);
       PacketPort far = lab.far(ipv6 ? lab.hosts().right().ipv6() : lab.hosts().right().ipv4(), 0);
       Endpoint nearAddress =
           lab.at(ipv6 ? lab.hosts().left().ipv6() : lab.hosts().left().ipv4(), near);
       // The first datagram uses the kernel socket, which resolves the neighbor.
-      lab.settle(near, far.localEndpoint());
-      long byKernel = lab.beneath().counters().sent();
+      lab.warmUp(near, far.localEndpoint());
+      long viaSocket = lab.socketEngine().counters().sent();
       for (int i = 0; i < 200; i++) {
         lab.exchange(near, "forth " + "x".repeat(i * 7) + i, far.localEndpoint());
         lab.exchange(far, "back " + "y".repeat(i * 7) + i, nearAddress);
       }
-      assertEquals(byKernel, lab.beneath().counters().sent(), "datagrams sent by the kernel");
-      assertEquals(0, lab.beneath().counters().received(), "datagrams received by the kernel");
+      assertEquals(viaSocket, lab.socketEngine().counters().sent(), "datagrams sent by the kernel");
+      assertEquals(0, lab.socketEngine().counters().received(), "datagrams received by the kernel");
       assertEquals(200, near.counters().received());
     }
   }
 
   @Test
-  void aSleepEndsByAPacketOnTheRings() throws InterruptedException {
+  void packetOnRxRingEndsAwait() throws InterruptedException {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
       PacketPort near = lab.near("0.0.0.0", 0);
       PacketPort far = lab.far(lab.hosts().right().ipv4(), 0);
@@ -63,7 +63,7 @@ final class XdpTrafficTest {
   }
 
   @Test
-  void busyPollingMovesTheSame() {
+  void worksWithBusyPolling() {
     try (XdpLab lab =
         new XdpLab(
             VirtualHosts.Options.standard(),
@@ -71,48 +71,49 @@ final class XdpTrafficTest {
             XdpLab.FRAMES)) {
       PacketPort near = lab.near("0.0.0.0", 0);
       PacketPort far = lab.far(lab.hosts().right().ipv4(), 0);
-      lab.settle(near, far.localEndpoint());
+      lab.warmUp(near, far.localEndpoint());
       for (int i = 0; i < 50; i++) {
         lab.exchange(near, "forth " + i, far.localEndpoint());
         lab.exchange(far, "back " + i, lab.at(lab.hosts().left().ipv4(), near));
       }
-      assertEquals(0, XdpLab.byKernel(near).received());
+      assertEquals(0, XdpLab.socketCounters(near).received());
     }
   }
 
   @Test
-  void whatOnlyTheKernelCanSendGoesByIt() {
+  void fallsBackToSocketForLocalMulticastUnresolvedAndOversized() {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
       PacketPort near = lab.near("0.0.0.0", 0);
       PacketPort bound = lab.near(lab.hosts().left().ipv4(), 0);
       PacketPort loopback = lab.near("127.0.0.1", 0);
       PacketPort far = lab.far("0.0.0.0", 0);
-      lab.settle(near, lab.at(lab.hosts().right().ipv4(), far));
+      lab.warmUp(near, lab.at(lab.hosts().right().ipv4(), far));
       lab.exchange(bound, "rings", lab.at(lab.hosts().right().ipv4(), far));
-      assertEquals(0, XdpLab.byKernel(bound).sent());
-      long before = XdpLab.byKernel(near).sent();
+      assertEquals(0, XdpLab.socketCounters(bound).sent());
+      long before = XdpLab.socketCounters(near).sent();
       lab.exchange(near, "to an own address", bound.localEndpoint());
       lab.exchange(near, "to the loopback", loopback.localEndpoint());
       lab.exchange(loopback, "from the loopback", loopback.localEndpoint());
-      assertEquals(before + 2, XdpLab.byKernel(near).sent());
+      assertEquals(before + 2, XdpLab.socketCounters(near).sent());
       lab.hosts().left().ip("route", "add", "224.0.0.0/4", "dev", "v0");
       XdpLab.send(near, "multicast", XdpLab.endpoint("224.0.0.251", 5353));
       XdpLab.send(near, "nobody", XdpLab.endpoint("10.77.0.99", 9));
-      lab.await(() -> XdpLab.byKernel(near).sent() == before + 4, "multicast and a dead address");
+      lab.await(
+          () -> XdpLab.socketCounters(near).sent() == before + 4, "multicast and a dead address");
       // A datagram above the MTU goes to the kernel, which fragments it.
       lab.hosts().left().ip("link", "set", "v0", "mtu", "600");
       lab.await(
           () -> {
-            long sent = XdpLab.byKernel(near).sent();
+            long sent = XdpLab.socketCounters(near).sent();
             lab.exchange(near, "w".repeat(1000) + sent, lab.at(lab.hosts().right().ipv4(), far));
-            return XdpLab.byKernel(near).sent() > sent;
+            return XdpLab.socketCounters(near).sent() > sent;
           },
           "what is too large for a frame");
     }
   }
 
   @Test
-  void everyPortGetsItsOwnOnItsOwnAddressAsAddressesComeAndGo() {
+  void dispatchesByAddressWhenAddressIsAdded() {
     try (XdpLab lab = new XdpLab(DeviceMode.NATIVE)) {
       String first = lab.hosts().left().ipv4();
       String second = "10.77.0.9";
@@ -130,18 +131,18 @@ final class XdpTrafficTest {
         assertEquals(1, others.counters().received());
         lab.await(
             () -> {
-              long byRings = any.counters().received() - XdpLab.byKernel(any).received();
+              long viaXdp = any.counters().received() - XdpLab.socketCounters(any).received();
               lab.exchange(far, "any by second " + System.nanoTime(), lab.at(second, any));
-              return any.counters().received() - XdpLab.byKernel(any).received() > byRings;
+              return any.counters().received() - XdpLab.socketCounters(any).received() > viaXdp;
             },
             "the new address is taken");
-        assertEquals(0, XdpLab.byKernel(bound).received());
+        assertEquals(0, XdpLab.socketCounters(bound).received());
       }
     }
   }
 
   @Test
-  void severalQueuesAndPortsOfOneEngine() {
+  void servesSeveralQueuesAndPorts() {
     try (XdpLab lab = queues(List.of(0, 1))) {
       PacketPort[] near = new PacketPort[4];
       for (int i = 0; i < near.length; i++) {
@@ -155,7 +156,7 @@ final class XdpTrafficTest {
           lab.exchange(near[i], "answer to " + text, far.localEndpoint());
         }
       }
-      assertEquals(0, lab.beneath().counters().received(), "datagrams received by the kernel");
+      assertEquals(0, lab.socketEngine().counters().received(), "datagrams received by the kernel");
       for (PacketPort port : near) {
         assertEquals(16, port.counters().received());
       }
@@ -163,7 +164,7 @@ final class XdpTrafficTest {
   }
 
   @Test
-  void enginesShareAnInterfaceAndANumberQueueByQueue() {
+  void enginesShareInterfaceAndPortByQueue() {
     try (XdpLab lab = queues(List.of(0))) {
       XdpEngine second =
           lab.with(
@@ -184,11 +185,11 @@ final class XdpTrafficTest {
         lab.exchange(far, "alone " + flow, lab.at(lab.hosts().left().ipv4(), alone));
       }
       assertEquals(flows, a.counters().received() + b.counters().received());
-      assertEquals(0, XdpLab.byKernel(a).received() + XdpLab.byKernel(b).received());
+      assertEquals(0, XdpLab.socketCounters(a).received() + XdpLab.socketCounters(b).received());
       assertEquals(flows, alone.counters().received());
       // These arrived on the queue of the engine that does not have the port.
-      long byKernel = XdpLab.byKernel(alone).received();
-      assertTrue(byKernel > 0 && byKernel < flows, byKernel + " of " + flows + " by the kernel");
+      long viaSocket = XdpLab.socketCounters(alone).received();
+      assertTrue(viaSocket > 0 && viaSocket < flows, viaSocket + " of " + flows + " by the kernel");
       second.close();
       lab.exchange(
           lab.far(lab.hosts().right().ipv4(), 0), "after", lab.at(lab.hosts().left().ipv4(), a));

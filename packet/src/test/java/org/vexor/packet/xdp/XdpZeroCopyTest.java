@@ -36,7 +36,7 @@ final class XdpZeroCopyTest extends PacketPortContract {
   @Override
   protected PacketEngine nearEngine(EngineOptions options) {
     try (var _ = NetworkNamespace.enter(peer)) {
-      return new VisitingEngine(new BatchEngine(options), peer);
+      return new NamespacedEngine(new BatchEngine(options), peer);
     }
   }
 
@@ -61,7 +61,7 @@ final class XdpZeroCopyTest extends PacketPortContract {
         PacketPort to = engine.open(PortOptions.bind(farAddress()), (_, _) -> {})) {
 
       long start = System.nanoTime();
-      while (to.counters().received() == XdpLab.byKernel(to).received()
+      while (to.counters().received() == XdpLab.socketCounters(to).received()
           || engine.report().backend() != Backend.AF_XDP) {
         assertTrue(System.nanoTime() - start < TIMEOUT_NS, () -> engine.report().toText());
         // A new flow each time: some queues may have no socket.

@@ -69,9 +69,9 @@ final class Attachment implements AutoCloseable {
 
   /// Queries whether the program is still attached. The kernel sends no notification when it is
   /// removed.
-  boolean isInForce() {
+  boolean isAttachedInKernel() {
     return AttachedXdp.query(interfaceIndex)
-        .filter(there -> there.programId() == programId)
+        .filter(attached -> attached.programId() == programId)
         .isPresent();
   }
 
@@ -118,8 +118,8 @@ final class Attachment implements AutoCloseable {
   }
 
   /// Records whether the kernel reports a bound socket as zero-copy (XDP_OPTIONS).
-  void obtained(boolean withoutCopy) {
-    zeroCopy = withoutCopy;
+  void setZeroCopy(boolean enabled) {
+    zeroCopy = enabled;
   }
 
   /// Returns the actual mode, such as `native, copy`.

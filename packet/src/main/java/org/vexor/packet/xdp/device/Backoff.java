@@ -4,13 +4,13 @@ import org.vexor.base.ExponentialBackoff;
 
 /// Exponential backoff for retries. Used only by the control thread.
 final class Backoff {
-  private static final long FIRST_NS = 50_000_000L;
-  private static final long LAST_NS = 5_000_000_000L;
+  private static final long INITIAL_DELAY_NS = 50_000_000L;
+  private static final long MAX_DELAY_NS = 5_000_000_000L;
 
   /// The delay is reset after this long without a failure.
-  private static final long LASTING_NS = 30_000_000_000L;
+  private static final long RESET_AFTER_NS = 30_000_000_000L;
 
-  private long delayNs = FIRST_NS;
+  private long delayNs = INITIAL_DELAY_NS;
   private long dueNs = System.nanoTime();
 
   boolean isDue() {
@@ -20,7 +20,10 @@ final class Backoff {
   /// Records a failure and schedules the next attempt.
   void failed() {
     long now = System.nanoTime();
-    delayNs = now - dueNs > LASTING_NS ? FIRST_NS : ExponentialBackoff.next(delayNs, LAST_NS);
+    delayNs =
+        now - dueNs > RESET_AFTER_NS
+            ? INITIAL_DELAY_NS
+            : ExponentialBackoff.next(delayNs, MAX_DELAY_NS);
     dueNs = now + delayNs;
   }
 

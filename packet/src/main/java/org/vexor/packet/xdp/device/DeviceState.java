@@ -30,7 +30,7 @@ public record DeviceState(
     Instant since,
     String outcome,
     String remedy) {
-  DeviceState seen(NetworkSnapshot newer, Link newerLink) {
+  DeviceState withNetwork(NetworkSnapshot newer, Link newerLink) {
     return new DeviceState(
         version + 1,
         newer,
@@ -49,13 +49,22 @@ public record DeviceState(
         version + 1, network, link, attachment, all, carrying, mode, since, outcome, remedy);
   }
 
-  DeviceState carriedBy(Attachment made, Instant now) {
+  DeviceState activated(Attachment attached, Instant now) {
     return new DeviceState(
-        version + 1, network, link, made.number(), allQueues, true, made.mode(), now, "", "");
+        version + 1,
+        network,
+        link,
+        attached.number(),
+        allQueues,
+        true,
+        attached.mode(),
+        now,
+        "",
+        "");
   }
 
   /// Returns an inactive state that keeps the sessions.
-  DeviceState paused(Trouble why, Instant now) {
+  DeviceState paused(DeviceProblem problem, Instant now) {
     return new DeviceState(
         version + 1,
         network,
@@ -65,15 +74,24 @@ public record DeviceState(
         false,
         mode,
         now,
-        why.outcome(),
-        why.remedy());
+        problem.outcome(),
+        problem.remedy());
   }
 
   /// Returns an inactive state in which the sessions of any attachment other than `next` must be
   /// given up.
-  DeviceState lost(int next, Trouble why, Instant now) {
+  DeviceState lost(int next, DeviceProblem problem, Instant now) {
     return new DeviceState(
-        version + 1, network, link, next, allQueues, false, mode, now, why.outcome(), why.remedy());
+        version + 1,
+        network,
+        link,
+        next,
+        allQueues,
+        false,
+        mode,
+        now,
+        problem.outcome(),
+        problem.remedy());
   }
 
   /// Returns whether the program runs in generic mode.
@@ -102,15 +120,15 @@ public record DeviceState(
   /// Returns whether a local address is a global address on a loopback or dummy interface, as is
   /// usual for anycast and floating addresses. Packets for it can arrive on any interface.
   public boolean isServiceAddress(OwnAddress address) {
-    boolean everywhere = address.scope() == 0;
-    return everywhere
+    boolean isGlobal = address.scope() == 0;
+    return isGlobal
         && network
             .link(address.interfaceIndex())
-            .filter(on -> on.isLoopback() || on.kind().equals("dummy"))
+            .filter(owner -> owner.isLoopback() || owner.kind().equals("dummy"))
             .isPresent();
   }
 
-  boolean says(Trouble trouble) {
-    return !carrying && outcome.equals(trouble.outcome());
+  boolean reports(DeviceProblem problem) {
+    return !carrying && outcome.equals(problem.outcome());
   }
 }

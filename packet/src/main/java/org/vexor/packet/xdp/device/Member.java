@@ -11,7 +11,7 @@ record Member(List<XdpQueue> queues, Runnable wake) {
   }
 
   /// Returns its queues with an ID below `activeQueues`. The number of active queues can change.
-  List<XdpQueue> among(int there) {
-    return queues.stream().filter(queue -> queue.number() < there).toList();
+  List<XdpQueue> activeQueues(int activeQueues) {
+    return queues.stream().filter(queue -> queue.number() < activeQueues).toList();
   }
 }

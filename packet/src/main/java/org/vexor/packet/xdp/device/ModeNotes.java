@@ -12,31 +12,32 @@ import org.vexor.packet.BackendReport.Note;
 final class ModeNotes {
   private ModeNotes() {}
 
-  static List<Note> of(Plans plans, Link link, String driver, boolean aboveOthers) {
+  static List<Note> of(ModeFallback plans, Link link, String driver, boolean isUpperDevice) {
     DriverPolicy policy = DriverPolicy.of(driver);
     if (plans.current().attach() != XdpMode.GENERIC) {
       return policy.nativeMode()
           ? List.of()
           : List.of(new Note("this mode may be unsafe: " + policy.evidence(), "--xdp-mode auto"));
     }
-    if (!plans.disproof().isEmpty()) {
-      return List.of(new Note("generic mode, because in native mode " + plans.disproof(), ""));
+    if (!plans.downgradeReason().isEmpty()) {
+      return List.of(
+          new Note("generic mode, because in native mode " + plans.downgradeReason(), ""));
     }
-    Optional<KernelException> refusal = plans.refusal();
-    if (refusal.isPresent()) {
-      KernelException refused = refusal.get();
+    Optional<KernelException> nativeFailure = plans.preferredModeFailure();
+    if (nativeFailure.isPresent()) {
+      KernelException failure = nativeFailure.get();
       return List.of(
           new Note(
-              "generic mode, because the driver rejected native mode: " + refused.failure(),
-              remedy(refused.errno(), link, driver)));
+              "generic mode, because the driver rejected native mode: " + failure.failure(),
+              remedy(failure.errno(), link, driver)));
     }
-    if (!aboveOthers && ModePolicy.withholdsNative(link, driver)) {
+    if (!isUpperDevice && ModePolicy.withholdsNative(link, driver)) {
       return List.of(
           new Note(
               "generic mode, because " + policy.evidence(),
               "to try native mode, with console access to the host: --xdp-mode native"));
     }
-    return aboveOthers
+    return isUpperDevice
         ? List.of(
             new Note(
                 "generic mode, because "

@@ -19,7 +19,7 @@ final class ModePolicy {
   /// Drivers that propagate a native program to their lower devices:
   /// drivers/net/bonding/bond_main.c (bond_xdp_set), drivers/net/hyperv/netvsc_bpf.c
   /// (netvsc_vf_setxdp).
-  private static final Set<String> HANDING_DOWN = Set.of("bonding", "hv_netvsc", "team");
+  private static final Set<String> PROPAGATING_DRIVERS = Set.of("bonding", "hv_netvsc", "team");
 
   private ModePolicy() {}
 
@@ -35,19 +35,19 @@ final class ModePolicy {
 
   /// Returns whether an interface receives through lower devices: a bond, a team, a bridge, or
   /// netvsc with a virtual function.
-  static boolean isAboveOthers(Link link, String driver, List<Link> all) {
-    return HANDING_DOWN.contains(driver)
+  static boolean isUpperDevice(Link link, String driver, List<Link> all) {
+    return PROPAGATING_DRIVERS.contains(driver)
         || link.kind().equals("bond")
         || all.stream().anyMatch(other -> other.master() == link.index());
   }
 
   /// @param isUpperDevice see [#isUpperDevice]
   static List<ModePlan> plans(
-      DeviceMode asked, String driver, int interfaceIndex, boolean aboveOthers) {
-    if (aboveOthers && asked == DeviceMode.AUTO) {
+      DeviceMode requested, String driver, int interfaceIndex, boolean isUpperDevice) {
+    if (isUpperDevice && requested == DeviceMode.AUTO) {
       return List.of(ModePlan.GENERIC_COPY);
     }
-    return switch (asked) {
+    return switch (requested) {
       case ZERO_COPY -> List.of(ModePlan.NATIVE_ZERO_COPY);
       case NATIVE -> List.of(ModePlan.NATIVE_COPY);
       case GENERIC -> List.of(ModePlan.GENERIC_COPY);

@@ -30,7 +30,7 @@ public final class QueueRings {
 
   /// The minimum refill batch, because each refill moves a cache line between the kernel and this
   /// thread.
-  private static final int TOGETHER = 64;
+  private static final int MIN_REFILL_BATCH = 64;
 
   private static final int MAX_BATCH = 64;
 
@@ -42,7 +42,7 @@ public final class QueueRings {
   private final ReceiveRing receive;
   private final TransmitRing transmit;
   private final CompletionRing completion;
-  private final boolean[] withKernel;
+  private final boolean[] heldByKernel;
   private final int target;
   private int filled;
   private int sending;
@@ -66,7 +66,7 @@ public final class QueueRings {
     this.completion = completion;
     this.target = target;
     ledger = memory.receive();
-    withKernel = new boolean[memory.umem().frames()];
+    heldByKernel = new boolean[memory.umem().frames()];
   }
 
   /// Returns the number of frames on the fill ring, in the driver, or on the RX ring.
@@ -115,7 +115,7 @@ public final class QueueRings {
         int length = lengths[done];
         done++;
         int frame = memory.frame(address);
-        withKernel[frame] = false;
+        heldByKernel[frame] = false;
         try {
           arrival.onPacket(frame, address, length);
         } finally {
@@ -147,7 +147,7 @@ public final class QueueRings {
   /// Refills the fill ring up to the target, if enough frames are missing for a batch.
   public void refill() {
     int wanted = target - filled;
-    if (wanted < Math.min(TOGETHER, Math.max(1, Math.min(target, receive.size()) / 8))) {
+    if (wanted < Math.min(MIN_REFILL_BATCH, Math.max(1, Math.min(target, receive.size()) / 8))) {
       return;
     }
     int room = fill.reserve(wanted);
@@ -157,7 +157,7 @@ public final class QueueRings {
       if (frame == FrameLedger.NONE) {
         break;
       }
-      withKernel[frame] = true;
+      heldByKernel[frame] = true;
       fill.put(put++, memory.offset(frame));
     }
     if (put > 0) {
@@ -173,7 +173,7 @@ public final class QueueRings {
 
   /// Writes the reserved TX ring entry `index`.
   public void put(int index, int frame, long address, int length) {
-    withKernel[frame] = true;
+    heldByKernel[frame] = true;
     transmit.put(index, address, length);
   }
 
@@ -200,7 +200,7 @@ public final class QueueRings {
     while ((count = completion.available(Integer.MAX_VALUE)) > 0) {
       for (int i = 0; i < count; i++) {
         int frame = memory.frame(completion.address(i));
-        withKernel[frame] = false;
+        heldByKernel[frame] = false;
         memory.giveTransmit(frame);
       }
       completion.release(count);
@@ -213,9 +213,9 @@ public final class QueueRings {
 
   /// Reclaims every frame that the kernel held. The socket must be closed.
   public void reclaim() {
-    for (int frame = 0; frame < withKernel.length; frame++) {
-      if (withKernel[frame]) {
-        withKernel[frame] = false;
+    for (int frame = 0; frame < heldByKernel.length; frame++) {
+      if (heldByKernel[frame]) {
+        heldByKernel[frame] = false;
         if (memory.isReceive(frame)) {
           ledger.give(frame);
         } else {

@@ -35,7 +35,7 @@ public final class QueueSession {
   static final int UNPUBLISHED = 2 * BUSY_POLL_BUDGET;
 
   /// What the kernel charges to the send buffer for an MTU-sized packet, including overhead.
-  private static final int BYTES_OF_A_PACKET = 4096;
+  private static final int SEND_BUFFER_BYTES_PER_PACKET = 4096;
 
   private final int attachment;
   private final XdpSocket socket;
@@ -82,7 +82,7 @@ public final class QueueSession {
       if (sizes.busyPollMicros() > 0) {
         socket.preferBusyPoll(sizes.busyPollMicros(), BUSY_POLL_BUDGET);
       }
-      socket.sendBuffer(sizes.transmit() * BYTES_OF_A_PACKET);
+      socket.sendBuffer(sizes.transmit() * SEND_BUFFER_BYTES_PER_PACKET);
       // Kernels without this option send 32 frames per call, so the kick is repeated.
       boolean _ = socket.transmitBudget(sizes.transmit());
     } catch (RuntimeException e) {
@@ -153,7 +153,7 @@ public final class QueueSession {
   }
 
   /// Passes the session to the engine. Control thread only.
-  void hand() {
+  void markBound() {
     state = State.BOUND;
   }
 

@@ -12,29 +12,30 @@ final class Sessions {
   private Sessions() {}
 
   /// Starts all queues of a new member, or none.
-  static void start(Member member, Attachment made) {
+  static void start(Member member, Attachment program) {
     int started = 0;
-    List<XdpQueue> queues = member.among(made.bindableQueues());
+    List<XdpQueue> queues = member.activeQueues(program.bindableQueues());
     try {
       for (XdpQueue queue : queues) {
-        queue.start(made, queues.size());
+        queue.start(program, queues.size());
         started++;
       }
     } catch (RuntimeException e) {
-      stop(queues.subList(0, started), Optional.of(made));
+      stop(queues.subList(0, started), Optional.of(program));
       throw e;
     }
   }
 
-  static void stop(Member member, Attachment made) {
-    stop(member.queues(), Optional.of(made));
+  static void stop(Member member, Attachment program) {
+    stop(member.queues(), Optional.of(program));
   }
 
   /// Closes the queues' sessions in any state. Their engine must have stopped using them.
   static void stop(List<XdpQueue> queues, Optional<Attachment> attachment) {
     List<XdpQueue> open = queues.stream().filter(queue -> queue.session().isPresent()).toList();
     // Remove them from the XSKMAP first, because a closed socket in the map drops packets.
-    attachment.ifPresent(made -> open.forEach(queue -> made.filter().clearSocket(queue.number())));
+    attachment.ifPresent(
+        program -> open.forEach(queue -> program.filter().clearSocket(queue.number())));
     close(open);
     for (XdpQueue queue : open) {
       queue.session().ifPresent(session -> session.rings().reclaim());
@@ -72,13 +73,13 @@ final class Sessions {
   /// attempt.
   ///
   /// @param current the attachment whose sessions are kept
-  static void closeOld(List<Member> members, int wanted) {
+  static void closeStale(List<Member> members, int current) {
     for (Member member : members) {
       List<XdpQueue> old = new ArrayList<>();
       for (XdpQueue queue : member.queues()) {
         boolean stale =
             queue.is(QueueSession.State.FILLED)
-                && queue.session().orElseThrow().attachment() != wanted;
+                && queue.session().orElseThrow().attachment() != current;
         if (stale || queue.is(QueueSession.State.GIVEN_UP)) {
           old.add(queue);
         }
@@ -95,21 +96,21 @@ final class Sessions {
   ///
   /// @return whether any session is bound
   /// @throws org.vexor.linux.KernelException if a socket cannot be opened or bound
-  static boolean advance(List<Member> members, Attachment made) {
+  static boolean advance(List<Member> members, Attachment program) {
     boolean bound = false;
     for (Member member : members) {
-      List<XdpQueue> queues = member.among(made.bindableQueues());
+      List<XdpQueue> queues = member.activeQueues(program.bindableQueues());
       for (XdpQueue queue : queues) {
         if (queue.session().isEmpty()) {
-          queue.open(made, queues.size());
+          queue.open(program, queues.size());
           member.wake().run();
-        } else if (queue.is(QueueSession.State.FILLED) && queue.mayBind(made)) {
-          queue.bind(made);
+        } else if (queue.is(QueueSession.State.FILLED) && queue.mayBind(program)) {
+          queue.bind(program);
           member.wake().run();
         }
         bound |=
             queue.is(QueueSession.State.BOUND)
-                && queue.session().orElseThrow().attachment() == made.number();
+                && queue.session().orElseThrow().attachment() == program.number();
       }
     }
     return bound;

@@ -35,13 +35,13 @@ public final class SharedNumber {
       return;
     }
     try {
-      Optional<String> foreign = foreign(bind);
-      if (foreign.isPresent()) {
+      Optional<String> foreignInode = foreignInode(bind);
+      if (foreignInode.isPresent()) {
         throw new PortException(
             "port "
                 + bind
                 + " not opened: another program's socket shares the port (inode "
-                + foreign.get()
+                + foreignInode.get()
                 + ")",
             "`ss -uanpe sport = :" + bind.port() + "` shows its owner; choose another port");
       }
@@ -53,32 +53,32 @@ public final class SharedNumber {
     }
   }
 
-  private static Optional<String> foreign(Endpoint bind) throws IOException {
+  private static Optional<String> foreignInode(Endpoint bind) throws IOException {
     List<String> lines = Files.readAllLines(TABLES.resolve(bind.isIpv4() ? "udp" : "udp6"));
     Set<String> inodes = new HashSet<>();
     for (String line : lines.subList(1, lines.size())) {
       String[] fields = line.strip().split("\\s+", -1);
       Endpoint local = endpoint(fields[LOCAL_ADDRESS]);
-      boolean same =
+      boolean overlaps =
           local.isAnyLocal() || bind.isAnyLocal() || local.withPort(0).equals(bind.withPort(0));
-      if (same && local.port() == bind.port()) {
+      if (overlaps && local.port() == bind.port()) {
         inodes.add(fields[INODE]);
       }
     }
-    inodes.removeAll(own());
+    inodes.removeAll(ownInodes());
     return inodes.stream().findFirst();
   }
 
   /// Returns the specific (non-wildcard) addresses that any socket has bound with one of these
   /// ports. The kernel prefers such a socket to a wildcard one (net/ipv4/udp.c, compute_score).
-  static Set<Endpoint> specific(Set<Integer> numbers) {
+  static Set<Endpoint> specificBindings(Set<Integer> ports) {
     Set<Endpoint> found = new HashSet<>();
     for (String table : List.of("udp", "udp6")) {
       try (var lines = Files.lines(TABLES.resolve(table))) {
         lines
             .skip(1)
             .map(line -> endpoint(line.strip().split("\\s+", -1)[LOCAL_ADDRESS]))
-            .filter(local -> numbers.contains(local.port()) && !local.isAnyLocal())
+            .filter(local -> ports.contains(local.port()) && !local.isAnyLocal())
             .forEach(found::add);
       } catch (IOException | UncheckedIOException e) {
         // Without /proc, assume that there are no other sockets.
@@ -103,7 +103,7 @@ public final class SharedNumber {
         : new Endpoint(words[0] << 32 | words[1], words[2] << 32 | words[3], port);
   }
 
-  private static Set<String> own() throws IOException {
+  private static Set<String> ownInodes() throws IOException {
     Set<String> inodes = new HashSet<>();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(OWN_FILES)) {
       for (Path file : files) {

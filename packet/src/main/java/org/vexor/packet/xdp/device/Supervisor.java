@@ -24,36 +24,36 @@ final class Supervisor implements AutoCloseable {
   private static final long SECOND_NS = 1_000_000_000L;
 
   /// The polling interval during recovery. Engines also nudge the control thread.
-  private static final long STEP_NS = 20_000_000L;
+  private static final long RECOVERY_POLL_NS = 20_000_000L;
 
   /// The delay before reattaching a detached program, so that whoever detached it, and a
   /// once-per-second status poll, can see that it is gone.
-  private static final long DETACHED_NS = 2 * SECOND_NS;
+  private static final long REATTACH_DELAY_NS = 2 * SECOND_NS;
 
-  private final Object work = new Object();
+  private final Object lock = new Object();
   private final String name;
   private final Clock clock;
-  private final NetworkWatch watch;
-  private final Judge judge;
-  private final Neighbourhood neighbourhood = new Neighbourhood();
-  private final Plans plans;
-  private final boolean aboveOthers;
+  private final NetworkMonitor monitor;
+  private final DeviceHealthCheck healthCheck;
+  private final NeighbourRefresher neighbourRefresher = new NeighbourRefresher();
+  private final ModeFallback modes;
+  private final boolean isUpperDevice;
   private final String driver;
   private final QueueCount queueCount = new QueueCount();
   private int queues;
   private volatile int bindable;
   private volatile List<Note> notes = List.of();
   private final List<Member> members = new ArrayList<>();
-  private final Takings takings = new Takings(this::state);
+  private final RedirectRules redirectRules = new RedirectRules(this::state);
   private final Backoff backoff = new Backoff();
-  private final Proof proof = new Proof();
+  private final ReceiveWatchdog watchdog = new ReceiveWatchdog();
   private Optional<Attachment> attachment = Optional.empty();
 
   /// The attachment that is being built during recovery.
   private Optional<Attachment> next = Optional.empty();
 
   private int attachments;
-  private long ticked = System.nanoTime();
+  private long lastTickNs = System.nanoTime();
   private final AtomicLong ticks = new AtomicLong();
   private volatile DeviceState state;
 
@@ -63,15 +63,15 @@ final class Supervisor implements AutoCloseable {
   Supervisor(String name, DeviceMode mode, int confirmSeconds, Clock clock) {
     this.name = name;
     this.clock = clock;
-    judge = new Judge(name, confirmSeconds);
-    watch = new NetworkWatch(name, this::look);
+    healthCheck = new DeviceHealthCheck(name, confirmSeconds);
+    monitor = new NetworkMonitor(name, this::supervise);
     try {
-      NetworkSnapshot network = watch.network();
-      Link link = Admission.usable(name, network.link(name));
+      NetworkSnapshot network = monitor.network();
+      Link link = Preconditions.requireLink(name, network.link(name));
       driver = ModePolicy.driver(link.name());
       queues = queueCount.of(link);
-      aboveOthers = ModePolicy.isAboveOthers(link, driver, network.links());
-      plans = new Plans(ModePolicy.plans(mode, driver, link.index(), aboveOthers));
+      isUpperDevice = ModePolicy.isUpperDevice(link, driver, network.links());
+      modes = new ModeFallback(ModePolicy.plans(mode, driver, link.index(), isUpperDevice));
       state =
           new DeviceState(
               0, network, link, 0, false, false, mode.label(), clock.instant(), "not attached", "");
@@ -87,7 +87,7 @@ final class Supervisor implements AutoCloseable {
   }
 
   void start() {
-    watch.start();
+    monitor.start();
   }
 
   DeviceState state() {
@@ -108,36 +108,36 @@ final class Supervisor implements AutoCloseable {
   }
 
   void nudge() {
-    watch.nudge();
+    monitor.nudge();
   }
 
   void confirm() {
-    judge.confirm();
-    watch.nudge();
+    healthCheck.confirm();
+    monitor.nudge();
   }
 
   void suspect(String why) {
-    judge.suspect(why);
-    watch.nudge();
+    healthCheck.suspect(why);
+    monitor.nudge();
   }
 
   /// See [ReceiveWatchdog#missing].
   void missing(String what) {
-    proof.missing(what);
+    watchdog.missing(what);
   }
 
   void inUse(long[] hops, int count) {
-    neighbourhood.inUse(hops, count);
+    neighbourRefresher.inUse(hops, count);
   }
 
-  Takings takings() {
-    return takings;
+  RedirectRules redirectRules() {
+    return redirectRules;
   }
 
   /// @throws KernelException if a socket or the program cannot be set up; nothing stays open then
   void add(Member member) {
-    synchronized (work) {
-      Admission.check(state.link(), members, member);
+    synchronized (lock) {
+      Preconditions.check(state.link(), members, member);
       if (attachment.isPresent()) {
         Sessions.start(member, attachment.get());
       } else if (members.isEmpty()) {
@@ -147,9 +147,9 @@ final class Supervisor implements AutoCloseable {
             "AF_XDP on " + name + " not opened: " + state.outcome(), state.remedy());
       }
       members.add(member);
-      Trouble trouble = judge.look(state.network(), queues, attachment);
-      if (trouble.kind() == Trouble.Kind.PAUSED) {
-        pause(trouble);
+      DeviceProblem problem = healthCheck.check(state.network(), queues, attachment);
+      if (problem.kind() == DeviceProblem.Kind.PAUSED) {
+        pause(problem);
       }
       countQueues();
     }
@@ -157,26 +157,26 @@ final class Supervisor implements AutoCloseable {
 
   private void attachFirst(Member member) {
     while (true) {
-      Attachment made = load(state.link(), member);
+      Attachment program = load(state.link(), member);
       try {
-        Sessions.start(member, made);
+        Sessions.start(member, program);
         try {
-          made.attach();
+          program.attach();
         } catch (RuntimeException e) {
-          Sessions.stop(member, made);
+          Sessions.stop(member, program);
           throw e;
         }
       } catch (KernelException e) {
-        made.close();
-        if (plans.fallBack(e)) {
+        program.close();
+        if (modes.fallBack(e)) {
           continue;
         }
         throw e;
       } catch (RuntimeException e) {
-        made.close();
+        program.close();
         throw e;
       }
-      carry(made);
+      activate(program);
       return;
     }
   }
@@ -184,19 +184,19 @@ final class Supervisor implements AutoCloseable {
   private Attachment load(Link link, Member member) {
     queues = queueCount.of(link);
     int maxFrameBytes = member.queues().getFirst().maxFrameBytes();
-    return Attachment.load(++attachments, link, queues, maxFrameBytes, plans.current(), driver);
+    return Attachment.load(++attachments, link, queues, maxFrameBytes, modes.current(), driver);
   }
 
-  private void carry(Attachment made) {
+  private void activate(Attachment program) {
     if (attachment.isEmpty()) {
       queues = queueCount.of(state.link());
-      made.growTo(queues);
+      program.growTo(queues);
     }
-    attachment = Optional.of(made);
+    attachment = Optional.of(program);
     countQueues();
-    takings.use(Optional.of(made.filter()));
-    notes = ModeNotes.of(plans, state.link(), driver, aboveOthers);
-    publish(state.carriedBy(made, clock.instant()));
+    redirectRules.use(Optional.of(program.filter()));
+    notes = ModeNotes.of(modes, state.link(), driver, isUpperDevice);
+    publish(state.activated(program, clock.instant()));
     LOG.log(Level.INFO, "AF_XDP in use on {0}: {1}, driver={2}", name, state.mode(), driver);
   }
 
@@ -204,15 +204,15 @@ final class Supervisor implements AutoCloseable {
   ///
   /// @return whether it was the last member
   boolean remove(List<XdpQueue> queues) {
-    synchronized (work) {
-      attachment.ifPresent(made -> made.reportDrops(members));
+    synchronized (lock) {
+      attachment.ifPresent(program -> program.reportDrops(members));
       members.removeIf(member -> member.queues().equals(queues));
       if (members.isEmpty()) {
         attachment.ifPresent(Attachment::detach);
       }
       Sessions.stop(queues, attachment);
       if (members.isEmpty()) {
-        drop();
+        unloadProgram();
       }
       countQueues();
       return members.isEmpty();
@@ -221,13 +221,13 @@ final class Supervisor implements AutoCloseable {
 
   private void countQueues() {
     bindable = attachment.map(Attachment::bindableQueues).orElse(queues);
-    int ours = members.stream().mapToInt(member -> member.among(bindable).size()).sum();
-    publish(state.withAllQueues(ours == queues));
+    int covered = members.stream().mapToInt(member -> member.activeQueues(bindable).size()).sum();
+    publish(state.withAllQueues(covered == queues));
   }
 
-  private void drop() {
-    attachment.ifPresent(made -> made.reportDrops(members));
-    takings.use(Optional.empty());
+  private void unloadProgram() {
+    attachment.ifPresent(program -> program.reportDrops(members));
+    redirectRules.use(Optional.empty());
     attachment.ifPresent(Attachment::close);
     attachment = Optional.empty();
     next.ifPresent(Attachment::close);
@@ -237,64 +237,66 @@ final class Supervisor implements AutoCloseable {
   /// Runs on the control thread after a network change, a nudge or a timeout.
   ///
   /// @return the delay in nanoseconds until the next run
-  private long look() {
-    synchronized (work) {
+  private long supervise() {
+    synchronized (lock) {
       if (members.isEmpty()) {
         return SECOND_NS;
       }
       tick();
-      notice();
-      Sessions.closeOld(members, state.attachment());
-      Trouble trouble = judge.look(state.network(), queues, attachment);
-      switch (trouble.kind()) {
+      applyNetworkChanges();
+      Sessions.closeStale(members, state.attachment());
+      DeviceProblem problem = healthCheck.check(state.network(), queues, attachment);
+      switch (problem.kind()) {
         case NONE -> progress();
-        case PAUSED -> pause(trouble);
-        case DETACHED -> attachAgain(trouble);
-        case LOST, ENDED -> lose(trouble);
+        case PAUSED -> pause(problem);
+        case DETACHED -> reattach(problem);
+        case LOST, ENDED -> deactivate(problem);
       }
-      return switch (trouble.kind()) {
+      return switch (problem.kind()) {
         case PAUSED, LOST, ENDED -> SECOND_NS;
         case NONE, DETACHED ->
-            state.carrying() ? SECOND_NS : Math.clamp(backoff.untilDueNs(), STEP_NS, SECOND_NS);
+            state.carrying()
+                ? SECOND_NS
+                : Math.clamp(backoff.untilDueNs(), RECOVERY_POLL_NS, SECOND_NS);
       };
     }
   }
 
   private void tick() {
     long now = System.nanoTime();
-    if (now - ticked >= SECOND_NS) {
-      ticked = now;
+    if (now - lastTickNs >= SECOND_NS) {
+      lastTickNs = now;
       long second = ticks.incrementAndGet();
-      members.forEach(member -> member.among(queues).forEach(XdpQueue::sample));
-      attachment.ifPresent(made -> made.reportDrops(members));
-      neighbourhood.refresh(state.link().index(), second);
-      takings.lookForOthers();
+      members.forEach(member -> member.activeQueues(queues).forEach(XdpQueue::sample));
+      attachment.ifPresent(program -> program.reportDrops(members));
+      neighbourRefresher.refresh(state.link().index(), second);
+      redirectRules.rescanForeignBindings();
       int inUse = queueCount.of(state.link());
       if (inUse != queues) {
         queues = inUse;
         countQueues();
       }
       if (attachment.isPresent() && state.carrying()) {
-        proof.tick(attachment.get(), members).ifPresent(this::doubt);
+        watchdog.tick(attachment.get(), members).ifPresent(this::onReceiveFailure);
       }
     }
   }
 
   /// Handles a receive failure. An attachment that worked before is rebuilt. One that never worked
   /// falls back to the next mode, and finally to kernel sockets for good.
-  private void doubt(Proof.Disproof found) {
-    if (found.heard() || plans.lesser(found.what())) {
-      judge.suspect(found.what());
+  private void onReceiveFailure(ReceiveWatchdog.Failure failure) {
+    if (failure.workedBefore() || modes.downgrade(failure.description())) {
+      healthCheck.suspect(failure.description());
     } else {
-      judge.end(found.what());
+      healthCheck.disable(failure.description());
     }
   }
 
-  private void notice() {
-    if (watch.takeChanged()) {
-      NetworkSnapshot network = watch.network();
-      publish(state.seen(network, network.link(name).orElse(state.link())));
-      takings.show();
+  private void applyNetworkChanges() {
+    if (monitor.takeChanged()) {
+      NetworkSnapshot network = monitor.network();
+      publish(state.withNetwork(network, network.link(name).orElse(state.link())));
+      redirectRules.sync();
     }
   }
 
@@ -304,7 +306,7 @@ final class Supervisor implements AutoCloseable {
       if (attachment.isPresent()) {
         boolean _ = Sessions.advance(members, attachment.get());
         if (!state.carrying()) {
-          carry(attachment.get());
+          activate(attachment.get());
         }
       } else if (backoff.isDue()) {
         rebuild();
@@ -314,38 +316,38 @@ final class Supervisor implements AutoCloseable {
     }
   }
 
-  private void pause(Trouble trouble) {
-    if (!state.says(trouble)) {
-      publish(state.paused(trouble, clock.instant()));
-      LOG.log(Level.WARNING, trouble.text(name));
+  private void pause(DeviceProblem problem) {
+    if (!state.reports(problem)) {
+      publish(state.paused(problem, clock.instant()));
+      LOG.log(Level.WARNING, problem.logMessage(name));
     }
   }
 
-  private void attachAgain(Trouble trouble) {
-    Trouble now = trouble;
+  private void reattach(DeviceProblem problem) {
+    DeviceProblem now = problem;
     if (state.carrying()) {
-      backoff.hold(DETACHED_NS);
+      backoff.hold(REATTACH_DELAY_NS);
     }
     if (backoff.isDue()) {
       try {
         attachment.orElseThrow().attach();
-        carry(attachment.orElseThrow());
+        activate(attachment.orElseThrow());
         return;
       } catch (KernelException e) {
-        now = Trouble.refused(Trouble.Kind.DETACHED, e);
+        now = DeviceProblem.fromError(DeviceProblem.Kind.DETACHED, e);
         backoff.failed();
       }
     }
     pause(now);
   }
 
-  private void lose(Trouble trouble) {
-    boolean had = attachment.isPresent() || next.isPresent();
-    drop();
-    if (had || !state.says(trouble)) {
-      publish(state.lost(0, trouble, clock.instant()));
-      LOG.log(Level.WARNING, trouble.text(name));
-      if (trouble.kind() == Trouble.Kind.LOST) {
+  private void deactivate(DeviceProblem problem) {
+    boolean hadProgram = attachment.isPresent() || next.isPresent();
+    unloadProgram();
+    if (hadProgram || !state.reports(problem)) {
+      publish(state.lost(0, problem, clock.instant()));
+      LOG.log(Level.WARNING, problem.logMessage(name));
+      if (problem.kind() == DeviceProblem.Kind.LOST) {
         backoff.failed();
       }
     }
@@ -358,38 +360,38 @@ final class Supervisor implements AutoCloseable {
       countQueues();
       // Publish the generation before its sessions exist, so that engines do not treat them as
       // stale.
-      publish(state.lost(next.get().number(), Trouble.now(state), state.since()));
+      publish(state.lost(next.get().number(), DeviceProblem.of(state), state.since()));
     }
-    Attachment made = next.get();
-    if (Sessions.advance(members, made)) {
-      made.attach();
+    Attachment program = next.get();
+    if (Sessions.advance(members, program)) {
+      program.attach();
       next = Optional.empty();
-      carry(made);
+      activate(program);
     }
   }
 
-  private void failed(KernelException refusal) {
-    boolean _ = plans.fallBack(refusal);
-    drop();
-    Trouble trouble = Trouble.refused(Trouble.Kind.LOST, refusal);
-    boolean told = state.says(trouble);
-    publish(state.lost(0, trouble, state.since()));
-    if (!told) {
-      LOG.log(Level.WARNING, trouble.text(name));
+  private void failed(KernelException error) {
+    boolean _ = modes.fallBack(error);
+    unloadProgram();
+    DeviceProblem problem = DeviceProblem.fromError(DeviceProblem.Kind.LOST, error);
+    boolean alreadyReported = state.reports(problem);
+    publish(state.lost(0, problem, state.since()));
+    if (!alreadyReported) {
+      LOG.log(Level.WARNING, problem.logMessage(name));
     }
     backoff.failed();
   }
 
-  private void publish(DeviceState fresh) {
-    state = fresh;
+  private void publish(DeviceState newState) {
+    state = newState;
 
     members.forEach(member -> member.wake().run());
   }
 
   @Override
   public void close() {
-    watch.close();
-    neighbourhood.close();
+    monitor.close();
+    neighbourRefresher.close();
     queueCount.close();
   }
 }

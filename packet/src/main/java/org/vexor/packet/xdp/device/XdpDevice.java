@@ -121,17 +121,17 @@ public final class XdpDevice {
   /// @param options supplies the allowed senders and SO_REUSEADDR. With the latter, addresses that
   ///   other sockets have bound specifically are not redirected
   public void take(Endpoint local, List<XdpQueue> queues, PortOptions options) {
-    supervisor.takings().add(local, queues, options);
+    supervisor.redirectRules().add(local, queues, options);
   }
 
   /// Stops redirecting datagrams to an address.
   public void spare(Endpoint local, List<XdpQueue> queues) {
-    supervisor.takings().remove(local, queues);
+    supervisor.redirectRules().remove(local, queues);
   }
 
   /// See [org.vexor.packet.PacketPort#requireShreds].
   public void requireShreds(int port, int shredVersion) {
-    supervisor.takings().requireShreds(port, shredVersion);
+    supervisor.redirectRules().requireShreds(port, shredVersion);
   }
 
   /// Cancels the confirmation timeout.

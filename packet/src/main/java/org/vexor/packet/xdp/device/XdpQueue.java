@@ -12,14 +12,14 @@ public final class XdpQueue {
   /// The headroom that the kernel reserves before each received packet.
   private static final int XDP_PACKET_HEADROOM = 256;
 
-  private static final XdpStatistics NOTHING = new XdpStatistics(0, 0, 0, 0, 0, 0);
+  private static final XdpStatistics ZERO = new XdpStatistics(0, 0, 0, 0, 0, 0);
 
   private final int number;
   private final PacketMemory memory;
   private final RingSizes sizes;
   private volatile Optional<QueueSession> session = Optional.empty();
-  private volatile XdpStatistics sampled = NOTHING;
-  private XdpStatistics before = NOTHING;
+  private volatile XdpStatistics sampled = ZERO;
+  private XdpStatistics closedSessionsTotal = ZERO;
   private final int hostFrames;
   private volatile FilterDrops drops = FilterDrops.NONE;
 
@@ -87,9 +87,9 @@ public final class XdpQueue {
   /// Returns whether [#bind] may be called: the session that registered the UMEM is this one, or is
   /// already bound.
   boolean mayBind(Attachment attachment) {
-    Optional<QueueSession> first = memory.registered(attachment.number());
-    return first.isPresent()
-        && (first.equals(session) || first.get().state() == QueueSession.State.BOUND);
+    Optional<QueueSession> umemOwner = memory.registered(attachment.number());
+    return umemOwner.isPresent()
+        && (umemOwner.equals(session) || umemOwner.get().state() == QueueSession.State.BOUND);
   }
 
   void bind(Attachment attachment) {
@@ -99,12 +99,12 @@ public final class XdpQueue {
         number,
         attachment.plan().bind(),
         memory.registered(attachment.number()).orElse(filled));
-    attachment.obtained(filled.zeroCopy());
+    attachment.setZeroCopy(filled.zeroCopy());
     if (filled.zeroCopy()) {
       filled.limitBy(attachment.filter().credit(number));
     }
     attachment.filter().setSocket(number, filled.socket());
-    filled.hand();
+    filled.markBound();
   }
 
   /// Returns whether the current session has received a packet, or the kernel has dropped one on
@@ -143,7 +143,7 @@ public final class XdpQueue {
   /// Closes the session's socket, if it is open. The engine must then reclaim the frames.
   synchronized void close() {
     if (session.isPresent() && !is(QueueSession.State.CLOSED)) {
-      before = sum(before, session.get().statistics());
+      closedSessionsTotal = sum(closedSessionsTotal, session.get().statistics());
       session.get().close();
     }
   }
@@ -152,8 +152,8 @@ public final class XdpQueue {
   public synchronized XdpStatistics statistics() {
     return session
         .filter(now -> now.state() != QueueSession.State.CLOSED)
-        .map(now -> sum(before, now.statistics()))
-        .orElse(before);
+        .map(now -> sum(closedSessionsTotal, now.statistics()))
+        .orElse(closedSessionsTotal);
   }
 
   private static XdpStatistics sum(XdpStatistics a, XdpStatistics b) {

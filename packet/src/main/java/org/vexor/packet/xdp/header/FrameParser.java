@@ -9,7 +9,7 @@ import java.lang.foreign.MemorySegment;
 /// virtual device (veth, virtio) may carry an incomplete one (CHECKSUM_PARTIAL).
 public final class FrameParser {
   private static final int MORE_FRAGMENTS_OR_OFFSET = 0x3fff;
-  private static final long MAPPED = 0xffffL << 32;
+  private static final long IPV4_MAPPED_PREFIX = 0xffffL << 32;
 
   private boolean verify;
   private boolean ipv4;
@@ -81,9 +81,9 @@ public final class FrameParser {
     }
     ipv4 = true;
     sourceHigh = 0;
-    sourceLow = MAPPED | (second & Wire.INT_MASK);
+    sourceLow = IPV4_MAPPED_PREFIX | (second & Wire.INT_MASK);
     targetHigh = 0;
-    targetLow = MAPPED | target;
+    targetLow = IPV4_MAPPED_PREFIX | target;
     return udp(memory, ip + header, total - header);
   }
 
@@ -109,14 +109,14 @@ public final class FrameParser {
   }
 
   /// @param ipPayloadBytes the length of the IP payload, which starts at `udp`
-  private boolean udp(MemorySegment memory, long udp, int room) {
+  private boolean udp(MemorySegment memory, long udp, int ipPayloadBytes) {
     long header = memory.get(Wire.LONG, udp);
     int length = (int) (header >>> 16) & 0xffff;
     int checksum = (int) header & 0xffff;
-    if (length < Wire.UDP_BYTES || length > room || (checksum == 0 && !ipv4)) {
+    if (length < Wire.UDP_BYTES || length > ipPayloadBytes || (checksum == 0 && !ipv4)) {
       return false;
     }
-    if (verify && checksum != 0 && !checksumIsRight(memory, udp, length)) {
+    if (verify && checksum != 0 && !isChecksumValid(memory, udp, length)) {
       return false;
     }
     sourcePort = (int) (header >>> 48);
@@ -126,7 +126,7 @@ public final class FrameParser {
     return true;
   }
 
-  private boolean checksumIsRight(MemorySegment memory, long udp, int length) {
+  private boolean isChecksumValid(MemorySegment memory, long udp, int length) {
     long sum =
         InternetChecksum.of(memory, udp, length)
             + InternetChecksum.ofAddress(ipv4, sourceHigh, sourceLow)

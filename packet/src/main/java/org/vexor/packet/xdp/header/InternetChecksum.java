@@ -27,8 +27,8 @@ final class InternetChecksum {
     }
     if (whole < length) {
       // Read the last eight bytes, and shift out those that were already summed.
-      int others = Byte.SIZE * (Long.BYTES - (length - whole));
-      long last = memory.get(LONG, offset + length - Long.BYTES) >>> others;
+      int overlapBits = Byte.SIZE * (Long.BYTES - (length - whole));
+      long last = memory.get(LONG, offset + length - Long.BYTES) >>> overlapBits;
       even += last & Wire.INT_MASK;
       odd += last >>> 32;
     }

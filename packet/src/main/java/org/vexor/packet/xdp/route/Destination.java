@@ -15,7 +15,7 @@ public final class Destination {
   private long fromHigh;
   private long fromLow;
   private int generation;
-  private boolean framed;
+  private boolean resolved;
   private int maxPayloadBytes;
   private long hopHigh;
   private long hopLow;
@@ -23,7 +23,7 @@ public final class Destination {
 
   Destination() {}
 
-  boolean is(long otherHigh, long otherLow, long otherFromHigh, long otherFromLow) {
+  boolean matches(long otherHigh, long otherLow, long otherFromHigh, long otherFromLow) {
     return low == otherLow
         && high == otherHigh
         && fromLow == otherFromLow
@@ -48,39 +48,42 @@ public final class Destination {
       Link out,
       int newGeneration) {
     // Keep the flag if only the snapshot has changed.
-    used &= is(newHigh, newLow, newFromHigh, newFromLow);
+    used &= matches(newHigh, newLow, newFromHigh, newFromLow);
     high = newHigh;
     low = newLow;
     fromHigh = newFromHigh;
     fromLow = newFromLow;
     generation = newGeneration;
     Route route = network.route(high, low, fromHigh, fromLow);
-    boolean chosen = (fromHigh | fromLow) != 0;
-    framed =
+    boolean hasExplicitSource = (fromHigh | fromLow) != 0;
+    resolved =
         route.kind() == RouteKind.UNICAST
             && route.interfaceIndex() == out.index()
-            && (!chosen || network.isOwn(fromHigh, fromLow));
-    if (!framed) {
+            && (!hasExplicitSource || network.isOwn(fromHigh, fromLow));
+    if (!resolved) {
       return;
     }
     hopHigh = route.hasGateway() ? route.gatewayHigh() : high;
     hopLow = route.hasGateway() ? route.gatewayLow() : low;
     long mac = network.nextHopMac(route, high, low);
-    framed = (chosen || route.hasSource()) && mac != NetworkSnapshot.UNKNOWN_MAC && out.mac() != -1;
+    resolved =
+        (hasExplicitSource || route.hasSource())
+            && mac != NetworkSnapshot.UNKNOWN_MAC
+            && out.mac() != -1;
     header.set(
         mac,
         out.mac(),
         high,
         low,
-        chosen ? fromHigh : route.sourceHigh(),
-        chosen ? fromLow : route.sourceLow());
+        hasExplicitSource ? fromHigh : route.sourceHigh(),
+        hasExplicitSource ? fromLow : route.sourceLow());
     maxPayloadBytes = route.mtuBytes() - HeaderWriter.headerBytes(header.isIpv4());
   }
 
   /// Returns whether a payload of this size can be sent through AF_XDP. If not, the kernel socket
   /// must send it.
   public boolean takes(int payloadBytes) {
-    return framed && payloadBytes <= maxPayloadBytes;
+    return resolved && payloadBytes <= maxPayloadBytes;
   }
 
   /// Returns the header template and marks the next hop as used. Valid only if [#takes] returned
@@ -100,8 +103,8 @@ public final class Destination {
 
   /// Returns and clears the flag that [#header] sets.
   boolean takeUsed() {
-    boolean was = used;
+    boolean result = used;
     used = false;
-    return was;
+    return result;
   }
 }

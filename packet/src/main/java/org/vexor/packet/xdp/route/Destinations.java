@@ -44,7 +44,7 @@ public final class Destinations {
   public Destination find(long high, long low, long fromHigh, long fromLow) {
     int slot = slot(high, low ^ fromLow);
     Destination found = slots[slot];
-    if (found.generation() != generation || !found.is(high, low, fromHigh, fromLow)) {
+    if (found.generation() != generation || !found.matches(high, low, fromHigh, fromLow)) {
       found.set(high, low, fromHigh, fromLow, network, out, generation);
     }
     return found;

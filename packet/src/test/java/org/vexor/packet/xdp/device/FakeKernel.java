@@ -52,30 +52,30 @@ final class FakeKernel {
         target);
   }
 
-  void takesEmptyFrames() {
-    take(fill, empty);
+  void consumeFillRing() {
+    consume(fill, empty);
   }
 
-  void takesPacketsToSend() {
-    take(transmit, sent);
+  void consumeTxRing() {
+    consume(transmit, sent);
   }
 
-  private void take(Ring ring, List<Long> to) {
+  private void consume(Ring ring, List<Long> to) {
     for (int left = random.nextInt(ring.used() + 1); left > 0; left--) {
       to.add(ring.memory.get(JAVA_LONG, ring.entry(ring.consumer())));
       ring.memory.set(JAVA_INT, OFFSETS.consumer(), ring.consumer() + 1);
     }
   }
 
-  void bringsPackets() {
-    bring(receive, empty, HEADROOM_BYTES);
+  void produceRx() {
+    produce(receive, empty, HEADROOM_BYTES);
   }
 
-  void completes() {
-    bring(completion, sent, 0);
+  void produceCompletions() {
+    produce(completion, sent, 0);
   }
 
-  private void bring(Ring ring, List<Long> from, int headroom) {
+  private void produce(Ring ring, List<Long> from, int headroom) {
     int room = Math.min(ring.size - ring.used(), from.size());
     for (int left = random.nextInt(room + 1); left > 0; left--) {
       long address = from.remove(random.nextInt(from.size())) + headroom;

@@ -35,7 +35,7 @@ final class ModePolicyTest {
   }
 
   @Test
-  void whatIsAskedForIsAllThatIsTried() {
+  void triesOnlyRequestedMode() {
     assertEquals(
         List.of(ModePlan.NATIVE_ZERO_COPY),
         ModePolicy.plans(DeviceMode.ZERO_COPY, "veth", 1, true));
@@ -46,7 +46,7 @@ final class ModePolicyTest {
   }
 
   @Test
-  void versionsOfKernelsAreCompared() {
+  void comparesKernelVersions() {
     assertTrue(ModePolicy.isAtLeast("6.1", 6, 1));
     assertTrue(ModePolicy.isAtLeast("10.0.3", 6, 1));
     assertFalse(ModePolicy.isAtLeast("5.19.0", 6, 1));
@@ -55,46 +55,46 @@ final class ModePolicyTest {
   }
 
   @Test
-  void aRefusalOfTheDriverLeadsToTheNextModeAndNoOtherDoes() {
-    var plans = new Plans(List.of(ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY));
-    assertFalse(plans.fallBack(refusal(Errno.EPERM)));
-    assertFalse(plans.fallBack(refusal(Errno.EBUSY)));
+  void fallsBackOnlyOnModeSpecificErrors() {
+    var plans = new ModeFallback(List.of(ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY));
+    assertFalse(plans.fallBack(bindError(Errno.EPERM)));
+    assertFalse(plans.fallBack(bindError(Errno.EBUSY)));
     assertEquals(ModePlan.NATIVE_COPY, plans.current());
-    assertTrue(plans.fallBack(refusal(Errno.EOPNOTSUPP)));
+    assertTrue(plans.fallBack(bindError(Errno.EOPNOTSUPP)));
     assertEquals(ModePlan.GENERIC_COPY, plans.current());
-    assertEquals(Errno.EOPNOTSUPP, plans.refusal().orElseThrow().errno());
-    assertFalse(plans.fallBack(refusal(Errno.ERANGE)), "all were tried");
+    assertEquals(Errno.EOPNOTSUPP, plans.preferredModeFailure().orElseThrow().errno());
+    assertFalse(plans.fallBack(bindError(Errno.ERANGE)), "all were tried");
     assertEquals(ModePlan.NATIVE_COPY, plans.current());
   }
 
   @Test
-  void whateverADriverSaysAgainstNativeModeGenericIsTried() {
+  void fallsBackToGenericOnAnyDriverError() {
     // ixgbe, ice and bnxt without spare queues; veth whose peer has more queues; ena with all
     // channels in use.
     for (int errno : new int[] {Errno.ENOMEM, Errno.ENOSPC, Errno.EINVAL, Errno.EIO}) {
-      var plans = new Plans(List.of(ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY));
-      assertTrue(plans.fallBack(refusal(errno)), Errno.name(errno));
+      var plans = new ModeFallback(List.of(ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY));
+      assertTrue(plans.fallBack(bindError(errno)), Errno.name(errno));
       assertEquals(ModePlan.GENERIC_COPY, plans.current());
     }
-    var plans = new Plans(List.of(ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY));
+    var plans = new ModeFallback(List.of(ModePlan.NATIVE_COPY, ModePlan.GENERIC_COPY));
     var memory = new KernelException("setsockopt", Errno.ENOMEM, "packet memory", "");
     assertFalse(plans.fallBack(memory), "no mode needs less memory");
   }
 
   @Test
-  void whatReceivesByOthersIsNeverNative() {
+  void upperDevicesUseGenericMode() {
     var bond = new Link(5, "bond0", 2, 1500, 0x43, 6, 16, 0, 0, 0, "bond");
     var slave = new Link(6, "eth0", 2, 1500, 0x43, 6, 16, 0, 0, 5, "");
     var azure = new Link(7, "eth1", 2, 1500, 0x43, 6, 16, 0, 0, 0, "");
     List<Link> all = List.of(bond, slave, azure);
-    assertTrue(ModePolicy.isAboveOthers(bond, "bonding", all));
-    assertTrue(ModePolicy.isAboveOthers(azure, "hv_netvsc", all));
-    assertFalse(ModePolicy.isAboveOthers(slave, "ixgbe", all));
+    assertTrue(ModePolicy.isUpperDevice(bond, "bonding", all));
+    assertTrue(ModePolicy.isUpperDevice(azure, "hv_netvsc", all));
+    assertFalse(ModePolicy.isUpperDevice(slave, "ixgbe", all));
     assertEquals(
         List.of(ModePlan.GENERIC_COPY), ModePolicy.plans(DeviceMode.AUTO, "bonding", 5, true));
   }
 
-  private static KernelException refusal(int errno) {
+  private static KernelException bindError(int errno) {
     return new KernelException("bind", errno, "a test", "");
   }
 }

@@ -7,7 +7,7 @@ import org.vexor.packet.Endpoint;
 
 final class SharedNumberTest {
   @Test
-  void readsAddressesAsTheKernelPrintsThem() {
+  void parsesProcNetUdpAddresses() {
     assertEquals(Endpoint.parse("127.0.0.1:8080"), SharedNumber.endpoint("0100007F:1F90"));
     assertEquals(Endpoint.parse("0.0.0.0:9"), SharedNumber.endpoint("00000000:0009"));
     assertEquals(

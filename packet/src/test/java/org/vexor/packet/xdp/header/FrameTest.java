@@ -44,7 +44,7 @@ final class FrameTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void whatIsWrittenIsReadWithRightChecksums(boolean ipv4) {
+  void roundTripsWithValidChecksums(boolean ipv4) {
     var parser = new FrameParser(true);
     for (int round = 0; round < 4000; round++) {
       int length = random.nextInt(1900);
@@ -80,7 +80,7 @@ final class FrameTest {
 
   /// The expected bytes were computed by hand from RFC 791 and 768.
   @Test
-  void writesTheBytesOfTheStandards() {
+  void matchesKnownPacket() {
     byte[] payload = {'v', 'e', 'x', 'o', 'r'};
     MemorySegment.copy(payload, 0, memory, ValueLayout.JAVA_BYTE, PAYLOAD_AT, payload.length);
     var header = new FrameHeader();
@@ -97,13 +97,13 @@ final class FrameTest {
             + "0a000001"
             + "0a000002"
             + "12345678000d"
-            + "%04x".formatted(slowSum(frame))
+            + "%04x".formatted(referenceChecksum(frame))
             + "7665786f72";
     assertEquals(expected, HexFormat.of().formatHex(frame));
   }
 
   /// A reference UDP checksum (RFC 768, 1071) for an IPv4 frame.
-  private static int slowSum(byte[] frame) {
+  private static int referenceChecksum(byte[] frame) {
     long sum = 17L + (frame.length - 34);
     for (int i = 26; i < frame.length; i += 2) {
       int word = (frame[i] & 0xff) << 8 | (i + 1 < frame.length ? frame[i + 1] & 0xff : 0);
@@ -116,7 +116,7 @@ final class FrameTest {
   }
 
   @Test
-  void aTagIsReadOver() {
+  void skipsVlanTag() {
     int at = write(endpoint(true, 1, 5), endpoint(true, 2, 6), true, 40);
     MemorySegment.copy(memory, at, memory, at - 4, 12);
     memory.set(Wire.INT, at + 8, 0x8100_0005);
@@ -128,9 +128,9 @@ final class FrameTest {
 
   /// Each frame is parsed as an exact slice, so any read outside it throws.
   @Test
-  void anyBytesAreReadWithoutLeavingTheFrame() {
+  void neverReadsOutsideFrame() {
     var parser = new FrameParser(true);
-    int taken = 0;
+    int acceptedCount = 0;
     for (int round = 0; round < 50_000; round++) {
       boolean ipv4 = random.nextBoolean();
       int payload = random.nextInt(64);
@@ -140,12 +140,14 @@ final class FrameTest {
         memory.set(ValueLayout.JAVA_BYTE, at + random.nextInt(bytes), (byte) random.nextInt());
       }
       int cut = random.nextInt(3) == 0 ? random.nextInt(bytes + 1) : bytes;
-      boolean ours = parser.parse(memory.asSlice(at, cut), 0, cut);
-      if (ours) {
-        taken++;
+      boolean accepted = parser.parse(memory.asSlice(at, cut), 0, cut);
+      if (accepted) {
+        acceptedCount++;
         assertTrue(parser.payloadOffset() + parser.payloadBytes() <= cut);
       }
     }
-    assertTrue(taken > 5_000 && taken < 45_000, "both answers are tried: " + taken);
+    assertTrue(
+        acceptedCount > 5_000 && acceptedCount < 45_000,
+        "both answers are tried: " + acceptedCount);
   }
 }

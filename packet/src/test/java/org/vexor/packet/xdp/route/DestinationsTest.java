@@ -18,7 +18,7 @@ import org.vexor.testkit.net.VirtualHosts;
 @RequiresRoot
 final class DestinationsTest {
   @Test
-  void framesGoOnlyWhereRouteSourceNeighbourAndSizeAreKnown() {
+  void usesXdpOnlyWithKnownRouteNeighbourAndFittingSize() {
     try (VirtualHosts hosts = VirtualHosts.create("packet-xdp");
         var _ = NetworkNamespace.enter(hosts.left().path());
         NetworkReader reader = NetworkReader.open()) {
@@ -43,7 +43,7 @@ final class DestinationsTest {
       assertTrue(takes(destinations, "203.0.113.7", 1472), "by the gateway");
       assertTrue(takes(destinations, "192.0.2.7", 972));
       assertFalse(takes(destinations, "192.0.2.7", 973), "over the MTU of the route");
-      String[] kernels = {
+      String[] socketOnly = {
         hosts.left().ipv4(),
         "127.0.0.1",
         "10.77.0.255",
@@ -53,14 +53,14 @@ final class DestinationsTest {
         "0.0.0.0",
         "10.77.0.3"
       };
-      for (String to : kernels) {
+      for (String to : socketOnly) {
         assertFalse(takes(destinations, to, 10), to);
       }
     }
   }
 
   @Test
-  void nextHopsInUseAreToldOnceAndAcrossSnapshots() {
+  void reportsUsedNextHopsOnceAcrossSnapshots() {
     try (VirtualHosts hosts = VirtualHosts.create("packet-xdp");
         var _ = NetworkNamespace.enter(hosts.left().path());
         NetworkReader reader = NetworkReader.open()) {

@@ -28,10 +28,10 @@ import org.vexor.testkit.net.VirtualHosts.Host;
 
 /// Tests other traffic on an interface with AF_XDP, and unusual frames.
 @RequiresRoot
-final class XdpNeighboursTest {
+final class XdpCoexistenceTest {
   @ParameterizedTest
   @EnumSource(names = {"NATIVE", "GENERIC"})
-  void theTrafficOfOthersPasses(DeviceMode mode) throws IOException {
+  void otherTrafficReachesKernel(DeviceMode mode) throws IOException {
     try (XdpLab lab = new XdpLab(mode)) {
       Host left = lab.hosts().left();
       PacketPort near = lab.near("0.0.0.0", 7300);
@@ -73,14 +73,14 @@ final class XdpNeighboursTest {
         sender.send(ByteBuffer.wrap(large), new InetSocketAddress(left.ipv4(), 7300));
         String text = new String(large, StandardCharsets.US_ASCII);
         lab.await(() -> lab.received().contains(text), "joined fragments");
-        assertEquals(1, XdpLab.byKernel(near).received());
+        assertEquals(1, XdpLab.socketCounters(near).received());
       }
     }
   }
 
   @ParameterizedTest
   @EnumSource(names = {"NATIVE", "GENERIC"})
-  void framesWithATagAreTakenAndWhatIsNoDatagramIsCounted(DeviceMode mode) {
+  void acceptsVlanTagAndCountsMalformedFrames(DeviceMode mode) {
     try (XdpLab lab = new XdpLab(mode);
         RawSender raw = new RawSender(lab.hosts().right())) {
       PacketPort near = lab.near("0.0.0.0", 7400);
@@ -90,16 +90,16 @@ final class XdpNeighboursTest {
       raw.send(tagged(frame(lab, near, "tagged")));
       lab.await(() -> lab.received().contains("tagged"), "a tagged frame");
       // The XDP program does not validate lengths and checksums; the parser does.
-      byte[] liar = frame.clone();
-      liar[38] = 0x7f;
-      raw.send(liar);
-      byte[] spoilt = frame.clone();
-      spoilt[24]++;
-      raw.send(spoilt);
+      byte[] badLength = frame.clone();
+      badLength[38] = 0x7f;
+      raw.send(badLength);
+      byte[] badChecksum = frame.clone();
+      badChecksum[24]++;
+      raw.send(badChecksum);
       lab.await(
           () -> lab.xdp().counters().dropped(DropReason.RECEIVE_MALFORMED) == 2, "both counted");
       assertEquals(2, near.counters().received());
-      assertEquals(0, lab.beneath().counters().received());
+      assertEquals(0, lab.socketEngine().counters().received());
     }
   }
 

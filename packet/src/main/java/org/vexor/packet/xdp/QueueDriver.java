@@ -16,8 +16,8 @@ import org.vexor.packet.xdp.device.XdpQueue;
 
 /// The engine's side of a queue's lifecycle: it adopts and releases sessions, counts kernel drops
 /// and detects transmit stalls. Not thread-safe.
-final class QueueCare {
-  private static final XdpStatistics NOTHING = new XdpStatistics(0, 0, 0, 0, 0, 0);
+final class QueueDriver {
+  private static final XdpStatistics ZERO = new XdpStatistics(0, 0, 0, 0, 0, 0);
 
   /// The number of seconds without a completion after which a driver counts as hung. A reset takes
   /// one or two.
@@ -26,15 +26,15 @@ final class QueueCare {
   private final XdpQueue queue;
   private final XdpDevice device;
   private final TrafficCounters counters;
-  private XdpStatistics counted = NOTHING;
-  private int using;
-  private boolean over;
+  private XdpStatistics counted = ZERO;
+  private int activeAttachment;
+  private boolean stale;
   private long completed;
   private FilterDrops countedDrops = FilterDrops.NONE;
   private TrafficCounters filtered;
-  private int still;
+  private int stalledTicks;
 
-  QueueCare(XdpQueue queue, XdpDevice device, TrafficCounters counters) {
+  QueueDriver(XdpQueue queue, XdpDevice device, TrafficCounters counters) {
     this.queue = queue;
     this.device = device;
     this.counters = counters;
@@ -53,7 +53,7 @@ final class QueueCare {
   /// transition.
   ///
   /// @param attachment the current attachment, as last seen by the engine
-  Optional<QueueSession> attend(int attachment) {
+  Optional<QueueSession> poll(int attachment) {
     Optional<QueueSession> now = queue.session();
     if (now.isEmpty()) {
       return now;
@@ -65,11 +65,11 @@ final class QueueCare {
         // it up.
         if (session.attachment() == attachment
             || session.attachment() == device.state().attachment()) {
-          using = session.attachment();
+          activeAttachment = session.attachment();
           return now;
         }
-        using = 0;
-        over = true;
+        activeAttachment = 0;
+        stale = true;
       }
       case OPENED -> {
         session.fill();
@@ -90,14 +90,14 @@ final class QueueCare {
   }
 
   /// Returns the attachment of the session in use, or 0.
-  int using() {
-    return using;
+  int activeAttachment() {
+    return activeAttachment;
   }
 
   /// Gives up the session if [#poll] found it stale. No thread may be waiting on its descriptor.
-  void giveUpOld() {
-    if (over) {
-      over = false;
+  void giveUpIfStale() {
+    if (stale) {
+      stale = false;
       queue.session().ifPresent(QueueSession::giveUp);
       device.nudge();
     }
@@ -105,35 +105,35 @@ final class QueueCare {
 
   /// Adds the descriptor of the session in use.
   void addTo(List<FileDescriptor> descriptors) {
-    if (using != 0) {
+    if (activeAttachment != 0) {
       queue.session().ifPresent(session -> descriptors.add(session.descriptor()));
     }
   }
 
-  static void watch(QueueCare[] all, SocketEngine beneath) {
+  static void updatePollSet(QueueDriver[] all, SocketEngine socketEngine) {
     List<FileDescriptor> descriptors = new ArrayList<>();
-    for (QueueCare care : all) {
-      care.addTo(descriptors);
+    for (QueueDriver driver : all) {
+      driver.addTo(descriptors);
     }
-    beneath.alsoAwait(descriptors);
+    socketEngine.alsoAwait(descriptors);
   }
 
   /// Called once per second.
-  void tick(boolean carrying) {
+  void tick(boolean active) {
     count(queue.sampled());
 
     Optional<QueueSession> session = queue.session();
-    if (using == 0 || session.isEmpty()) {
-      still = 0;
+    if (activeAttachment == 0 || session.isEmpty()) {
+      stalledTicks = 0;
       return;
     }
-    boolean moves =
-        !carrying
+    boolean progressing =
+        !active
             || session.get().rings().sending() == 0
             || session.get().rings().completed() != completed;
     completed = session.get().rings().completed();
-    still = moves ? 0 : still + 1;
-    if (still == STALLED_TICKS) {
+    stalledTicks = progressing ? 0 : stalledTicks + 1;
+    if (stalledTicks == STALLED_TICKS) {
       device.suspect(
           "transmit queue %d of %s has been stalled for %d s"
               .formatted(queue.number(), device.name(), STALLED_TICKS));

@@ -17,23 +17,23 @@ import org.vexor.linux.process.PollSet;
 ///
 /// The constructor opens all descriptors, and must run in the device's network namespace. The
 /// control thread inherits the namespace of the thread that starts it.
-final class NetworkWatch implements AutoCloseable, Runnable {
-  private static final Logger LOG = System.getLogger(NetworkWatch.class.getName());
+final class NetworkMonitor implements AutoCloseable, Runnable {
+  private static final Logger LOG = System.getLogger(NetworkMonitor.class.getName());
   private static final long RETRY_NS = 1_000_000_000L;
 
   private final ChangeEvents events;
   private final NetworkReader reader;
   private final EventFd nudge = new EventFd();
-  private final LongSupplier owner;
+  private final LongSupplier task;
   private final Thread thread;
   private volatile NetworkSnapshot network;
-  private int unread = Change.NONE;
+  private int pendingChanges = Change.NONE;
   private boolean changed;
   private volatile boolean closed;
 
   /// @param task returns the delay in nanoseconds until it should run again
-  NetworkWatch(String name, LongSupplier owner) {
-    this.owner = owner;
+  NetworkMonitor(String name, LongSupplier task) {
+    this.task = task;
     // Subscribe before taking the first snapshot, so that no change is missed.
     events = ChangeEvents.open();
     try {
@@ -58,9 +58,9 @@ final class NetworkWatch implements AutoCloseable, Runnable {
 
   /// Returns whether the snapshot has changed since the last call. Control thread only.
   boolean takeChanged() {
-    boolean was = changed;
+    boolean result = changed;
     changed = false;
-    return was;
+    return result;
   }
 
   /// Makes the task run soon. Thread-safe.
@@ -82,22 +82,22 @@ final class NetworkWatch implements AutoCloseable, Runnable {
         int _ = poll.await(delayNs);
         boolean _ = nudge.drain();
         if (!closed) {
-          delayNs = look();
+          delayNs = runOnce();
         }
       }
     }
   }
 
-  private long look() {
+  private long runOnce() {
     try {
-      unread |= events.poll();
-      if (unread != Change.NONE) {
-        NetworkSnapshot fresh = reader.read(unread);
-        unread = Change.NONE;
-        changed |= fresh != network;
-        network = fresh;
+      pendingChanges |= events.poll();
+      if (pendingChanges != Change.NONE) {
+        NetworkSnapshot snapshot = reader.read(pendingChanges);
+        pendingChanges = Change.NONE;
+        changed |= snapshot != network;
+        network = snapshot;
       }
-      return owner.getAsLong();
+      return task.getAsLong();
     } catch (KernelException e) {
       // The tables kept changing during the dump, or the kernel is short of memory.
       LOG.log(

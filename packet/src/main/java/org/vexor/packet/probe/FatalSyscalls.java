@@ -17,56 +17,56 @@ import org.vexor.linux.Syscall;
 /// A process cannot test this on itself. If a filter is active, a child process makes the calls
 /// with harmless arguments, and is restarted after each fatal one. This takes a fraction of a
 /// second, once.
-final class DeadlyCalls {
-  private static final DeadlyCalls NONE = new DeadlyCalls(Set.of());
-  private static final long PATIENCE_SECONDS = 5;
+final class FatalSyscalls {
+  private static final FatalSyscalls NONE = new FatalSyscalls(Set.of());
+  private static final long TIMEOUT_SECONDS = 5;
 
   private final Set<Syscall> calls;
 
-  private DeadlyCalls(Set<Syscall> calls) {
+  private FatalSyscalls(Set<Syscall> calls) {
     this.calls = calls;
   }
 
   /// Lazily caches the result, because a seccomp filter cannot be removed.
-  private static final class Here {
-    static final DeadlyCalls FOUND = find();
+  private static final class Holder {
+    static final FatalSyscalls INSTANCE = find();
   }
 
-  static DeadlyCalls of(Privileges privileges) {
-    return privileges.isFiltered() ? Here.FOUND : NONE;
+  static FatalSyscalls of(Privileges privileges) {
+    return privileges.isFiltered() ? Holder.INSTANCE : NONE;
   }
 
   /// Returns the failure for the first of the given calls that is fatal, if any.
-  Optional<Probe.Unsupported> among(Privileges privileges, Syscall... wanted) {
-    for (Syscall call : wanted) {
+  Optional<Probe.Unsupported> firstFatal(Privileges privileges, Syscall... candidates) {
+    for (Syscall call : candidates) {
       if (calls.contains(call)) {
         String name = call.kernelName();
         return Optional.of(
             new Probe.Unsupported(
                 Cause.SECCOMP,
                 "a seccomp filter kills the process for " + name + "() (SIGSYS)",
-                Refusals.allow(name, privileges)));
+                ErrorClassifier.seccompFix(name, privileges)));
       }
     }
     return Optional.empty();
   }
 
-  private static DeadlyCalls find() {
-    Set<Syscall> deadly = EnumSet.noneOf(Syscall.class);
-    List<Syscall> rest = new ArrayList<>(CallTrial.CALLS);
-    while (!rest.isEmpty()) {
-      Optional<Syscall> last = diedOf(rest);
+  private static FatalSyscalls find() {
+    Set<Syscall> fatal = EnumSet.noneOf(Syscall.class);
+    List<Syscall> remaining = new ArrayList<>(SyscallProbeProcess.CALLS);
+    while (!remaining.isEmpty()) {
+      Optional<Syscall> last = findFatalCall(remaining);
       if (last.isEmpty()) {
-        return new DeadlyCalls(deadly);
+        return new FatalSyscalls(fatal);
       }
-      deadly.add(last.get());
-      rest.subList(0, rest.indexOf(last.get()) + 1).clear();
+      fatal.add(last.get());
+      remaining.subList(0, remaining.indexOf(last.get()) + 1).clear();
     }
-    return new DeadlyCalls(deadly);
+    return new FatalSyscalls(fatal);
   }
 
   /// Returns the call that killed a child, or empty if the child survived or could not be run.
-  private static Optional<Syscall> diedOf(List<Syscall> calls) {
+  private static Optional<Syscall> findFatalCall(List<Syscall> calls) {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -77,19 +77,19 @@ final class DeadlyCalls {
                 "--enable-native-access=ALL-UNNAMED",
                 "-cp",
                 System.getProperty("java.class.path", ""),
-                CallTrial.class.getName()));
+                SyscallProbeProcess.class.getName()));
     calls.forEach(call -> command.add(call.name()));
     try {
       Process child =
           new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
       child.getOutputStream().close();
-      if (!child.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+      if (!child.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         child.destroyForcibly();
         return Optional.empty();
       }
-      String said = new String(child.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-      List<String> lines = said.lines().toList();
-      return lines.isEmpty() || lines.getLast().equals(CallTrial.ALIVE)
+      String output = new String(child.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+      List<String> lines = output.lines().toList();
+      return lines.isEmpty() || lines.getLast().equals(SyscallProbeProcess.ALIVE)
           ? Optional.empty()
           : Optional.of(Syscall.valueOf(lines.getLast()));
     } catch (IOException | IllegalArgumentException e) {

@@ -23,14 +23,14 @@ import org.vexor.testkit.net.VirtualHosts;
 ///
 /// Interface types that the kernel lacks are skipped. Debian's kernels have them all.
 @RequiresRoot
-final class MachinesTest {
+final class TopologiesTest {
   /// Enough to trigger the report's note if they arrive through kernel sockets.
-  private static final int QUESTIONS = 150;
+  private static final int REQUESTS = 150;
 
-  private static final int AT_ONCE = 50;
+  private static final int BATCH_SIZE = 50;
 
   /// Adds a second veth pair, and removes the addresses.
-  private static final String TWO_CABLES =
+  private static final String TWO_LINKS =
       """
       left link add v1 type veth peer name v1 netns RIGHT
       left addr flush dev v0
@@ -56,12 +56,12 @@ final class MachinesTest {
 
   private static String bonds(String mode) {
     String bond = BOND.replace("MODE", mode);
-    return TWO_CABLES + bond.replace("HOST", "left") + bond.replace("HOST", "right");
+    return TWO_LINKS + bond.replace("HOST", "left") + bond.replace("HOST", "right");
   }
 
   /// A topology: the `ip` commands that create it, the expected AF_XDP interface, and the addresses
   /// to test.
-  enum Machine {
+  enum Topology {
     PLAIN("left route add default via 10.77.0.2", "v0", "10.77.0.1"),
     BRIDGE(
         """
@@ -108,7 +108,7 @@ final class MachinesTest {
         "10.78.0.1",
         "10.77.0.1"),
     BOND_ACTIVE_BACKUP(
-        TWO_CABLES
+        TWO_LINKS
             + BOND.replace("HOST", "left").replace("MODE", "active-backup")
             + """
             right link add bond0 type bridge
@@ -158,7 +158,7 @@ final class MachinesTest {
         "10.77.0.1"),
     /// Two NICs, the second with a policy routing rule for its address. The client is behind a
     /// router.
-    SECOND_CARD(
+    SECOND_NIC(
         """
         left link add v1 type veth peer name v1 netns RIGHT
         left link set v1 up
@@ -211,7 +211,7 @@ final class MachinesTest {
         "x0",
         "10.78.0.1",
         "10.77.0.1"),
-    LONG_PACKETS(
+    JUMBO_FRAMES(
         """
         left link set v0 mtu 9001
         right link set v0 mtu 9001
@@ -220,7 +220,7 @@ final class MachinesTest {
         "v0",
         "10.77.0.1"),
     /// Asymmetric routing: requests arrive on one interface, and replies leave through another.
-    OTHER_WAY_BACK(
+    ASYMMETRIC_ROUTING(
         """
         left link add v1 type veth peer name v1 netns RIGHT
         left link set v1 up
@@ -237,16 +237,16 @@ final class MachinesTest {
 
     private final String setup;
     private final String device;
-    private final String asked;
+    private final String addresses;
 
-    Machine(String setup, String device, String... asked) {
+    Topology(String setup, String device, String... addresses) {
       this.setup = setup;
       this.device = device;
-      this.asked = String.join(" ", asked);
+      this.addresses = String.join(" ", addresses);
     }
 
-    List<String> asked() {
-      return List.of(asked.split(" ", -1));
+    List<String> addresses() {
+      return List.of(addresses.split(" ", -1));
     }
 
     VirtualHosts create() {
@@ -278,52 +278,58 @@ final class MachinesTest {
 
   @ParameterizedTest
   @EnumSource
-  void everyDatagramArrivesAndIsAnsweredAndTheReportIsTrue(Machine machine) {
-    VirtualHosts hosts = machine.create();
+  void echoesEveryDatagramAndReportsActualPath(Topology topology) {
+    VirtualHosts hosts = topology.create();
     try (var lab =
         new EchoLab(
             hosts, () -> PacketEngines.open(Selection.automatic(Endpoint.parse("0.0.0.0:9004"))))) {
-      PacketPort port = lab.answer("0.0.0.0");
-      machine.asked().forEach(lab::settle);
-      for (String asked : machine.asked()) {
-        long byKernel = byKernel(hosts.left());
+      PacketPort port = lab.openEcho("0.0.0.0");
+      topology.addresses().forEach(lab::warmUp);
+      for (String addresses : topology.addresses()) {
+        long kernelDatagrams = kernelDatagrams(hosts.left());
         long before = port.counters().received();
-        PacketPort client = lab.client(machine.client(), asked);
-        for (int i = 0; i < QUESTIONS; i += AT_ONCE) {
-          lab.ask(client, asked, AT_ONCE);
+        PacketPort client = lab.client(topology.client(), addresses);
+        for (int i = 0; i < REQUESTS; i += BATCH_SIZE) {
+          lab.roundTrip(client, addresses, BATCH_SIZE);
         }
-        assertEquals(QUESTIONS, port.counters().received() - before, "none twice");
+        assertEquals(REQUESTS, port.counters().received() - before, "none twice");
         // VXLAN's outer packets count as UDP datagrams too.
-        boolean wrapped = machine == Machine.VXLAN && asked.equals(machine.asked().getFirst());
-        long others = byKernel(hosts.left()) - byKernel - (wrapped ? QUESTIONS : 0);
+        boolean encapsulated =
+            topology == Topology.VXLAN && addresses.equals(topology.addresses().getFirst());
+        long others =
+            kernelDatagrams(hosts.left()) - kernelDatagrams - (encapsulated ? REQUESTS : 0);
         if (others > 0) {
-          lab.ask(client, asked, AT_ONCE); // the note needs a clear majority
+          lab.roundTrip(client, addresses, BATCH_SIZE); // the note needs a clear majority
         }
-        check(lab, machine, others);
+        check(lab, topology, others);
       }
       assertEquals(0, port.counters().drops().values().stream().mapToLong(n -> n).sum());
     }
   }
 
   /// Checks that the report agrees with the kernel's UDP counters.
-  private static void check(EchoLab lab, Machine machine, long byKernel) {
+  private static void check(EchoLab lab, Topology topology, long kernelDatagrams) {
     BackendReport report = lab.near().report();
     assertEquals(Backend.AF_XDP, report.backend(), report::toText);
-    assertEquals(machine.device, report.device().orElseThrow().networkInterface(), report::toText);
-    assertTrue(byKernel == 0 || byKernel >= QUESTIONS, () -> byKernel + " by the kernel");
-    if (byKernel > 0) {
-      lab.drive(() -> says(lab.near().report()), "the report says that they come by the kernel");
+    assertEquals(topology.device, report.device().orElseThrow().networkInterface(), report::toText);
+    assertTrue(
+        kernelDatagrams == 0 || kernelDatagrams >= REQUESTS,
+        () -> kernelDatagrams + " by the kernel");
+    if (kernelDatagrams > 0) {
+      lab.drive(
+          () -> hasKernelTrafficNote(lab.near().report()),
+          "the report says that they come by the kernel");
     } else {
-      assertTrue(!says(report) || machine.asked().size() > 1, report::toText);
+      assertTrue(!hasKernelTrafficNote(report) || topology.addresses().size() > 1, report::toText);
     }
   }
 
-  private static boolean says(BackendReport report) {
+  private static boolean hasKernelTrafficNote(BackendReport report) {
     return report.notes().toString().contains("arrive through kernel sockets");
   }
 
   /// Returns the number of UDP datagrams that the host's kernel has received.
-  private static long byKernel(VirtualHosts.Host host) {
+  private static long kernelDatagrams(VirtualHosts.Host host) {
     Matcher counts = Pattern.compile("(?m)^Udp: (\\d+)").matcher(host.run("cat", "/proc/net/snmp"));
     assertTrue(counts.find());
     return Long.parseLong(counts.group(1));

@@ -5,13 +5,13 @@ import org.vexor.packet.socket.SocketEngine;
 import org.vexor.packet.uring.UringEngine;
 import org.vexor.packet.xdp.device.DeviceMode;
 
-final class XdpAroundUringTest extends XdpPacketPortContract {
-  XdpAroundUringTest() {
+final class XdpOverUringTest extends XdpPacketPortContract {
+  XdpOverUringTest() {
     super(DeviceMode.NATIVE, false);
   }
 
   @Override
-  SocketEngine beneath(EngineOptions options) {
+  SocketEngine socketEngine(EngineOptions options) {
     return new UringEngine(options);
   }
 }

@@ -16,7 +16,7 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
 import org.vexor.packet.channel.ChannelEngine;
 
-final class LadderTest {
+final class FallbackChainTest {
   private static final Selection AUTO = Selection.automatic(Endpoint.loopback(0));
 
   private final List<Backend> opened = new ArrayList<>();
@@ -62,10 +62,11 @@ final class LadderTest {
   }
 
   @Test
-  void theFirstThatOpensIsUsedAndThoseBeforeAreTold() {
-    Ladder ladder =
-        new Ladder(List.of(fails(Backend.AF_XDP), fails(Backend.IO_URING), works(Backend.UDP)));
-    try (PacketEngine engine = ladder.open(AUTO)) {
+  void usesFirstWorkingBackendAndReportsFailedOnes() {
+    FallbackChain chain =
+        new FallbackChain(
+            List.of(fails(Backend.AF_XDP), fails(Backend.IO_URING), works(Backend.UDP)));
+    try (PacketEngine engine = chain.open(AUTO)) {
       assertEquals(
           List.of(
               new Attempt(Backend.AF_XDP, "no AF_XDP", "buy AF_XDP"),
@@ -76,31 +77,32 @@ final class LadderTest {
   }
 
   @Test
-  void whatIsWorseThanTheOneInUseIsNotTried() {
-    Ladder ladder = new Ladder(List.of(works(Backend.IO_URING), works(Backend.UDP)));
-    ladder.open(AUTO).close();
+  void stopsAtFirstWorkingBackend() {
+    FallbackChain chain = new FallbackChain(List.of(works(Backend.IO_URING), works(Backend.UDP)));
+    chain.open(AUTO).close();
     assertEquals(List.of(Backend.IO_URING), opened);
   }
 
   @Test
-  void aBackendAskedForIsTheOnlyOneTried() {
-    Ladder ladder =
-        new Ladder(List.of(works(Backend.AF_XDP), fails(Backend.IO_URING), works(Backend.UDP)));
-    PortException refused =
+  void triesOnlyRequestedBackend() {
+    FallbackChain chain =
+        new FallbackChain(
+            List.of(works(Backend.AF_XDP), fails(Backend.IO_URING), works(Backend.UDP)));
+    PortException error =
         assertThrows(
-            PortException.class, () -> ladder.open(AUTO.withWanted(Wanted.IO_URING)).close());
-    assertEquals("io_uring cannot be used: no IO_URING", refused.outcome());
-    assertEquals("buy IO_URING", refused.remedy());
+            PortException.class, () -> chain.open(AUTO.withWanted(Wanted.IO_URING)).close());
+    assertEquals("io_uring cannot be used: no IO_URING", error.outcome());
+    assertEquals("buy IO_URING", error.remedy());
     assertEquals(List.of(Backend.IO_URING), opened);
-    try (PacketEngine engine = ladder.open(AUTO.withWanted(Wanted.UDP))) {
+    try (PacketEngine engine = chain.open(AUTO.withWanted(Wanted.UDP))) {
       assertEquals("not tried, udp was requested", engine.report().attempts().getFirst().outcome());
     }
   }
 
   @Test
-  void aSecondWayToTheSameBackendIsToldAfterTheFirst() {
-    Ladder ladder = new Ladder(List.of(fails(Backend.UDP), works(Backend.UDP)));
-    try (PacketEngine engine = ladder.open(AUTO)) {
+  void reportsBothAttemptsOfSameBackendInOrder() {
+    FallbackChain chain = new FallbackChain(List.of(fails(Backend.UDP), works(Backend.UDP)));
+    try (PacketEngine engine = chain.open(AUTO)) {
       assertEquals(
           List.of(new Attempt(Backend.UDP, "no UDP", "buy UDP"), Attempt.inUse(Backend.UDP)),
           engine.report().attempts());
@@ -110,7 +112,7 @@ final class LadderTest {
   /// The engine's own report, such as a later loss of AF_XDP, overrides the attempts made at
   /// startup.
   @Test
-  void theReportFollowsTheEngineWhileItRuns() {
+  void reportReflectsRuntimeFallback() {
     var changing =
         new Object() {
           BackendReport now =
@@ -141,16 +143,16 @@ final class LadderTest {
   }
 
   @Test
-  void prospectsAreOfWhatWouldBeTried() {
-    Ladder ladder = new Ladder(List.of(fails(Backend.AF_XDP), works(Backend.UDP)));
+  void prospectsMatchAttemptsWithoutOpening() {
+    FallbackChain chain = new FallbackChain(List.of(fails(Backend.AF_XDP), works(Backend.UDP)));
     assertEquals(
         List.of(
             new Prospect.Closed(Backend.AF_XDP, "no AF_XDP", "buy AF_XDP"),
             new Prospect.Open(Backend.UDP, "memory")),
-        ladder.prospects(AUTO));
+        chain.prospects(AUTO));
     assertEquals(
         List.of(new Prospect.Open(Backend.UDP, "memory")),
-        ladder.prospects(AUTO.withWanted(Wanted.UDP)));
+        chain.prospects(AUTO.withWanted(Wanted.UDP)));
     assertEquals(List.of(), opened);
   }
 }

@@ -11,9 +11,9 @@ import org.vexor.packet.xdp.header.HeaderWriter;
 
 /// Classifies the datagrams that arrive through kernel sockets, to tell expected ones from those
 /// that AF_XDP should have received. Not thread-safe, except for [#note].
-final class KernelTraffic {
+final class SocketTrafficMonitor {
   /// The reason why a datagram did not arrive through AF_XDP.
-  private enum Why {
+  private enum Reason {
     /// Its destination address is on the loopback, a bridge or another interface.
     ADDRESS("they are sent to addresses that %s does not have, such as %s", ""),
     INTERFACE(
@@ -26,31 +26,31 @@ final class KernelTraffic {
     private final String text;
     private final String remedy;
 
-    Why(String text, String remedy) {
+    Reason(String text, String remedy) {
       this.text = text;
       this.remedy = remedy;
     }
   }
 
   /// This many unexplained datagrams per second, with none through AF_XDP, indicate a fault.
-  private static final int MANY = 100;
+  private static final int MIN_MISSED_PER_SECOND = 100;
 
   /// The number of consecutive faulty seconds before reporting, which outlasts a NIC reset.
-  private static final int TICKS = 4;
+  private static final int FAULT_SECONDS = 4;
 
   /// The half-life of the counts behind the note.
-  private static final int HALF = 30;
+  private static final int HALF_LIFE_SECONDS = 30;
 
-  private final TrafficCounters all;
-  private final TrafficCounters byKernel;
-  private final long[] counts = new long[Why.values().length];
-  private final long[] countsBefore = new long[Why.values().length];
+  private final TrafficCounters total;
+  private final TrafficCounters socketCounters;
+  private final long[] counts = new long[Reason.values().length];
+  private final long[] countsBefore = new long[Reason.values().length];
   private DeviceState device;
   private long missedBefore;
-  private long ringsBefore;
-  private long ringsAtHalf;
-  private long ringsRecent;
-  private int ticks;
+  private long previousXdpCount;
+  private long xdpCountAtDecay;
+  private long recentXdpCount;
+  private int faultySeconds;
   private int seconds;
   private long sampleHigh;
   private long sampleLow;
@@ -58,69 +58,70 @@ final class KernelTraffic {
 
   /// @param total the engine's counters
   /// @param socketCounters the counters of its socket engine
-  KernelTraffic(TrafficCounters all, TrafficCounters byKernel, DeviceState device) {
-    this.all = all;
-    this.byKernel = byKernel;
+  SocketTrafficMonitor(TrafficCounters total, TrafficCounters socketCounters, DeviceState device) {
+    this.total = total;
+    this.socketCounters = socketCounters;
     this.device = device;
   }
 
-  void see(DeviceState now) {
+  void setDevice(DeviceState now) {
     device = now;
   }
 
   /// Classifies and counts a datagram.
   ///
   /// @return whether it was sent to a local unicast address
-  boolean look(Datagram datagram) {
-    boolean told = (datagram.targetHigh() | datagram.targetLow()) != 0;
-    boolean own = told && device.network().isOwn(datagram.targetHigh(), datagram.targetLow());
-    Why why = why(datagram, told);
-    counts[why.ordinal()]++;
-    if (why == Why.ADDRESS) {
+  boolean classify(Datagram datagram) {
+    boolean hasTarget = (datagram.targetHigh() | datagram.targetLow()) != 0;
+    boolean isLocal =
+        hasTarget && device.network().isOwn(datagram.targetHigh(), datagram.targetLow());
+    Reason reason = reason(datagram, hasTarget);
+    counts[reason.ordinal()]++;
+    if (reason == Reason.ADDRESS) {
       sampleHigh = datagram.targetHigh();
       sampleLow = datagram.targetLow();
     }
-    return own;
+    return isLocal;
   }
 
-  private Why why(Datagram datagram, boolean told) {
+  private Reason reason(Datagram datagram, boolean hasTarget) {
     if (device.network().isOwn(datagram.sourceHigh(), datagram.sourceLow())) {
-      return Why.LOCAL;
+      return Reason.LOCAL;
     }
     if (datagram.interfaceIndex() != 0 && !device.isPartOf(datagram.interfaceIndex())) {
-      return Why.INTERFACE;
+      return Reason.INTERFACE;
     }
-    if (told && !device.hasAddress(datagram.targetHigh(), datagram.targetLow())) {
-      return Why.ADDRESS;
+    if (hasTarget && !device.hasAddress(datagram.targetHigh(), datagram.targetLow())) {
+      return Reason.ADDRESS;
     }
     boolean fits = datagram.length() <= device.link().mtu() - HeaderWriter.headerBytes(false);
-    return fits ? Why.NONE : Why.FRAGMENTS;
+    return fits ? Reason.NONE : Reason.FRAGMENTS;
   }
 
   /// Called once per second.
   ///
   /// @return true when AF_XDP has just been found to receive nothing
   boolean tick() {
-    long rings = all.received() - byKernel.received();
-    long missed = counts[Why.NONE.ordinal()];
+    long xdpCount = total.received() - socketCounters.received();
+    long missed = counts[Reason.NONE.ordinal()];
     boolean dead =
         device.carrying()
             && device.allQueues()
-            && rings == ringsBefore
-            && missed - missedBefore >= MANY;
-    ticks = dead ? ticks + 1 : 0;
-    ringsBefore = rings;
+            && xdpCount == previousXdpCount
+            && missed - missedBefore >= MIN_MISSED_PER_SECOND;
+    faultySeconds = dead ? faultySeconds + 1 : 0;
+    previousXdpCount = xdpCount;
     missedBefore = missed;
-    note = judge(rings);
-    if (++seconds % HALF == 0) {
-      forget(rings);
+    note = buildNote(xdpCount);
+    if (++seconds % HALF_LIFE_SECONDS == 0) {
+      decay(xdpCount);
     }
-    return ticks == TICKS;
+    return faultySeconds == FAULT_SECONDS;
   }
 
-  private void forget(long rings) {
-    ringsRecent = rings - ringsAtHalf;
-    ringsAtHalf = rings;
+  private void decay(long xdpCount) {
+    recentXdpCount = xdpCount - xdpCountAtDecay;
+    xdpCountAtDecay = xdpCount;
     for (int i = 0; i < counts.length; i++) {
       long recent = counts[i] - countsBefore[i];
       countsBefore[i] = counts[i] - recent / 2;
@@ -128,44 +129,44 @@ final class KernelTraffic {
   }
 
   /// Returns a note with the main reason, if most recent datagrams arrived through kernel sockets.
-  private Optional<Note> judge(long rings) {
-    Why most = Why.NONE;
+  private Optional<Note> buildNote(long xdpCount) {
+    Reason dominant = Reason.NONE;
     long sum = 0;
-    for (Why why : Why.values()) {
-      long recent = recent(why);
+    for (Reason reason : Reason.values()) {
+      long recent = recent(reason);
       sum += recent;
-      most = recent > recent(most) ? why : most;
+      dominant = recent > recent(dominant) ? reason : dominant;
     }
-    long byRings = rings - ringsAtHalf + ringsRecent;
-    if (!device.carrying() || sum < MANY || sum <= byRings) {
+    long xdpDatagrams = xdpCount - xdpCountAtDecay + recentXdpCount;
+    if (!device.carrying() || sum < MIN_MISSED_PER_SECOND || sum <= xdpDatagrams) {
       return Optional.empty();
     }
     return Optional.of(
         new Note(
             ("most datagrams (%d of the last %d) arrive through kernel sockets instead of"
                     + " AF_XDP: %s")
-                .formatted(sum, sum + byRings, cause(most)),
-            most.remedy,
+                .formatted(sum, sum + xdpDatagrams, cause(dominant)),
+            dominant.remedy,
             true));
   }
 
-  private String cause(Why why) {
-    if (why == Why.NONE && !device.allQueues()) {
+  private String cause(Reason reason) {
+    if (reason == Reason.NONE && !device.allQueues()) {
       return "they arrive on receive queues that Vexor does not use (see --queues)";
     }
-    if (why == Why.NONE && device.isGeneric()) {
+    if (reason == Reason.NONE && device.isGeneric()) {
       return "local processes or virtual machines send them, possibly with GSO, which"
           + " only the kernel can segment";
     }
     return String.format(
         Locale.ROOT,
-        why.text,
+        reason.text,
         device.link().name(),
         Endpoint.address(sampleHigh, sampleLow).getHostAddress());
   }
 
-  private long recent(Why why) {
-    return counts[why.ordinal()] - countsBefore[why.ordinal()];
+  private long recent(Reason reason) {
+    return counts[reason.ordinal()] - countsBefore[reason.ordinal()];
   }
 
   /// Returns the current note for the operator. Thread-safe.

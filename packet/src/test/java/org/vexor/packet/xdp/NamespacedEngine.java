@@ -9,10 +9,10 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 
 /// A decorator that opens ports in another network namespace.
-final class VisitingEngine extends ForwardingEngine {
+final class NamespacedEngine extends ForwardingEngine {
   private final Path namespace;
 
-  VisitingEngine(PacketEngine engine, Path namespace) {
+  NamespacedEngine(PacketEngine engine, Path namespace) {
     super(engine);
     this.namespace = namespace;
   }

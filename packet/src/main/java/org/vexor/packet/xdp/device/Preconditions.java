@@ -6,13 +6,13 @@ import org.vexor.linux.netlink.Link;
 import org.vexor.packet.PortException;
 
 /// Precondition checks that give a clear message where the kernel would give only an errno.
-final class Admission {
-  private Admission() {}
+final class Preconditions {
+  private Preconditions() {}
 
   /// Returns the interface. It may be down: the program attaches and waits for the link.
   ///
   /// @throws PortException if it does not exist
-  static Link usable(String name, Optional<Link> found) {
+  static Link requireLink(String name, Optional<Link> found) {
     return found.orElseThrow(
         () ->
             new PortException(
@@ -33,13 +33,13 @@ final class Admission {
             "use queues 0 to " + (link.rxQueues() - 1));
       }
       for (Member other : members) {
-        checkBeside(link, other, queue);
+        checkCompatible(link, other, queue);
       }
     }
   }
 
-  private static void checkBeside(Link link, Member other, XdpQueue queue) {
-    if (other.queues().stream().anyMatch(its -> its.number() == queue.number())) {
+  private static void checkCompatible(Link link, Member other, XdpQueue queue) {
+    if (other.queues().stream().anyMatch(otherQueue -> otherQueue.number() == queue.number())) {
       throw new PortException(
           "AF_XDP on %s not opened: another engine in this process uses queue %d"
               .formatted(link.name(), queue.number()),

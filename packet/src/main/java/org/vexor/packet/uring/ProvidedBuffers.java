@@ -15,11 +15,11 @@ import org.vexor.packet.frame.FrameLedger;
 /// ```
 ///   frame: | header, name, control (112 bytes, written by the kernel) | payload |
 /// ```
-final class FrameLender {
+final class ProvidedBuffers {
   /// Buffer IDs have 16 bits.
-  private static final int MOST_FRAMES = 1 << 16;
+  private static final int MAX_FRAMES = 1 << 16;
 
-  private static final int LINE_BYTES = 64;
+  private static final int CACHE_LINE_BYTES = 64;
   private static final int GROUP = 0;
 
   private final FrameLedger ledger;
@@ -28,22 +28,22 @@ final class FrameLender {
   private final int frameBytes;
   private final int bufferBytes;
   private final int entries;
-  private final boolean[] lent;
+  private final boolean[] provided;
   private BufferRing buffers;
   private int count;
 
   /// @param maxProvided the maximum number of frames in the buffer ring
-  FrameLender(EngineOptions options, int most, IoUring ring) {
-    int total = Math.min(options.receiveFrames(), MOST_FRAMES);
+  ProvidedBuffers(EngineOptions options, int maxProvided, IoUring ring) {
+    int total = Math.min(options.receiveFrames(), MAX_FRAMES);
     ledger = new FrameLedger(total, Math.max(1, total / 8));
     bufferBytes = MultishotReceive.PAYLOAD + options.maxPayloadBytes();
-    frameBytes = (bufferBytes + LINE_BYTES - 1) & -LINE_BYTES;
+    frameBytes = (bufferBytes + CACHE_LINE_BYTES - 1) & -CACHE_LINE_BYTES;
     // An automatic arena lets retained frames outlive the engine. Frames are reused in LIFO order,
     // so most never become resident.
     frames = MappedMemory.mapOnDemand(Arena.ofAuto(), (long) total * frameBytes);
     address = frames.address();
-    lent = new boolean[total];
-    entries = Integer.highestOneBit(Math.min(total, most));
+    provided = new boolean[total];
+    entries = Integer.highestOneBit(Math.min(total, maxProvided));
     buffers = new BufferRing(ring, entries, GROUP);
   }
 
@@ -67,7 +67,7 @@ final class FrameLender {
   /// Refills the buffer ring with free frames.
   ///
   /// @return whether the kernel has any frames
-  boolean lend() {
+  boolean refill() {
     if (count < entries) {
       int before = count;
       while (count < entries) {
@@ -75,7 +75,7 @@ final class FrameLender {
         if (frame == FrameLedger.NONE) {
           break;
         }
-        lent[frame] = true;
+        provided[frame] = true;
         count++;
         buffers.add(address + offset(frame), bufferBytes, frame);
       }
@@ -88,12 +88,12 @@ final class FrameLender {
 
   /// Marks a frame that the kernel has filled as taken by the owner.
   void received(int frame) {
-    lent[frame] = false;
+    provided[frame] = false;
     count--;
   }
 
   /// Reclaims all frames from a closed io_uring, and registers a buffer ring with its replacement.
-  void move(IoUring ring) {
+  void moveTo(IoUring ring) {
     close();
     buffers = new BufferRing(ring, entries, GROUP);
   }
@@ -101,8 +101,8 @@ final class FrameLender {
   /// Reclaims all frames from a closed io_uring.
   void close() {
     buffers.close();
-    for (int frame = 0; frame < lent.length && count > 0; frame++) {
-      if (lent[frame]) {
+    for (int frame = 0; frame < provided.length && count > 0; frame++) {
+      if (provided[frame]) {
         received(frame);
         ledger.give(frame);
       }

@@ -15,27 +15,27 @@ import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 
 @RequiresRoot
-final class NeighbourhoodTest {
-  private static final long PATIENCE_NS = 10_000_000_000L;
+final class NeighbourRefresherTest {
+  private static final long TIMEOUT_NS = 10_000_000_000L;
 
   @Test
-  void neighboursInUseAreAskedForEveryThirtySeconds() {
+  void refreshesNeighboursInUseEveryThirtySeconds() {
     try (VirtualHosts hosts = VirtualHosts.create("packet-xdp");
         var _ = NetworkNamespace.enter(hosts.left().path());
-        var neighbourhood = new Neighbourhood()) {
+        var refresher = new NeighbourRefresher()) {
       int index = hosts.left().interfaceIndex();
       Endpoint right = Endpoint.parse(hosts.right().ipv4() + ":0");
-      neighbourhood.inUse(new long[] {right.high(), right.low(), 0, 0}, 1);
-      neighbourhood.refresh(index, 29);
-      assertFalse(known(hosts));
-      neighbourhood.refresh(index, 30);
+      refresher.inUse(new long[] {right.high(), right.low(), 0, 0}, 1);
+      refresher.refresh(index, 29);
+      assertFalse(isResolved(hosts));
+      refresher.refresh(index, 30);
       long start = System.nanoTime();
-      while (!known(hosts)) {
-        assertTrue(System.nanoTime() - start < PATIENCE_NS, "the neighbour is found");
+      while (!isResolved(hosts)) {
+        assertTrue(System.nanoTime() - start < TIMEOUT_NS, "the neighbour is found");
       }
       hosts.left().ip("neigh", "flush", "dev", "v0");
-      neighbourhood.refresh(index, 60);
-      assertFalse(known(hosts), "one that is not in use any more is let go");
+      refresher.refresh(index, 60);
+      assertFalse(isResolved(hosts), "one that is not in use any more is let go");
     }
   }
 
@@ -44,20 +44,20 @@ final class NeighbourhoodTest {
   void leavesStaticEntriesUnchanged(String kind) {
     try (VirtualHosts hosts = VirtualHosts.create("packet-xdp");
         var _ = NetworkNamespace.enter(hosts.left().path());
-        var neighbourhood = new Neighbourhood()) {
+        var refresher = new NeighbourRefresher()) {
       for (String address : List.of("10.77.0.9", "fd77::9")) {
         String add = "neigh add " + address + " lladdr 02:00:00:00:00:09 dev v0 " + kind;
         hosts.left().ip(add.split(" ", -1));
         String before = hosts.left().ip("neigh", "show", "nud", "all", "to", address);
         Endpoint hop = Endpoint.of(InetAddress.ofLiteral(address), 0);
-        neighbourhood.inUse(new long[] {hop.high(), hop.low()}, 1);
-        neighbourhood.refresh(hosts.left().interfaceIndex(), 30);
+        refresher.inUse(new long[] {hop.high(), hop.low()}, 1);
+        refresher.refresh(hosts.left().interfaceIndex(), 30);
         assertEquals(before, hosts.left().ip("neigh", "show", "nud", "all", "to", address));
       }
     }
   }
 
-  private static boolean known(VirtualHosts hosts) {
+  private static boolean isResolved(VirtualHosts hosts) {
     return hosts.left().ip("neigh", "show", "to", hosts.right().ipv4()).contains("lladdr");
   }
 }

@@ -6,7 +6,7 @@ import org.vexor.linux.Syscall;
 import org.vexor.linux.process.ResourceLimit;
 
 /// The child process of [FatalSyscalls]. It prints the name of each system call before making it.
-final class CallTrial {
+final class SyscallProbeProcess {
   /// The last line of a child that survived all calls.
   static final String ALIVE = "alive";
 
@@ -20,7 +20,7 @@ final class CallTrial {
           Syscall.RECVMMSG,
           Syscall.SENDMMSG);
 
-  private CallTrial() {}
+  private SyscallProbeProcess() {}
 
   /// Makes the given calls in order.
   ///
@@ -29,13 +29,13 @@ final class CallTrial {
     // Otherwise SIGSYS would dump core.
     new ResourceLimit(0, 0).set(ResourceLimit.Resource.RLIMIT_CORE);
     for (Syscall call : Arrays.stream(names).map(Syscall::valueOf).toList()) {
-      say(call.name());
+      print(call.name());
       long _ = call.call(-1, 0, 0, 0, 0);
     }
-    say(ALIVE);
+    print(ALIVE);
   }
 
-  private static void say(String line) {
+  private static void print(String line) {
     System.out.println(line);
     System.out.flush();
   }

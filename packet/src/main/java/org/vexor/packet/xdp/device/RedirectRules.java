@@ -20,34 +20,34 @@ import org.vexor.packet.Subnet;
 /// with a specific address is redirected while that is an address of the interface or a service
 /// address. Service addresses need an explicit bind, because the kernel may load-balance them
 /// (IPVS). An address that another socket has bound specifically is left to that socket.
-final class Takings {
+final class RedirectRules {
   /// The length of the IPv4-mapped prefix.
-  private static final int IPV4_BITS_MORE = 96;
+  private static final int IPV4_MAPPED_BITS = 96;
 
-  private record Opening(Endpoint local, int queue) {}
+  private record Rule(Endpoint local, int queue) {}
 
   /// A reference count per rule, because engines can share a port.
-  private final Map<Opening, Integer> wanted = new HashMap<>();
+  private final Map<Rule, Integer> refCounts = new HashMap<>();
 
-  private Set<Opening> shown = new HashSet<>();
+  private Set<Rule> installed = new HashSet<>();
 
   private final Map<Integer, List<Subnet>> senders = new HashMap<>();
   private final Map<Integer, Integer> shredVersions = new HashMap<>();
 
   /// Ports with SO_REUSEADDR, which other sockets may bind on specific addresses.
-  private final Set<Integer> sharedNumbers = new HashSet<>();
+  private final Set<Integer> sharedPorts = new HashSet<>();
 
   /// The specific addresses at which those ports are bound.
-  private Set<Endpoint> others = Set.of();
+  private Set<Endpoint> foreignBindings = Set.of();
 
   /// Whether the filter's rules are per queue, as they are initially.
-  private boolean queuesCount = true;
+  private boolean perQueue = true;
 
   private final Supplier<DeviceState> device;
   private Optional<XdpFilter> filter = Optional.empty();
 
   /// @param device supplies the current device state
-  Takings(Supplier<DeviceState> device) {
+  RedirectRules(Supplier<DeviceState> device) {
     this.device = device;
   }
 
@@ -56,23 +56,24 @@ final class Takings {
     if (!other.equals(filter)) {
       filter = other;
       other.ifPresent(fresh -> shredVersions.forEach(fresh::requireShreds));
-      shown = new HashSet<>();
-      queuesCount = true;
+      installed = new HashSet<>();
+      perQueue = true;
     }
-    show();
+    sync();
   }
 
   /// Rescans for sockets that have bound a shared port on a specific address.
-  synchronized void lookForOthers() {
-    if (findOthers()) {
-      show();
+  synchronized void rescanForeignBindings() {
+    if (updateForeignBindings()) {
+      sync();
     }
   }
 
-  private boolean findOthers() {
-    Set<Endpoint> now = sharedNumbers.isEmpty() ? Set.of() : SharedNumber.specific(sharedNumbers);
-    boolean changed = !now.equals(others);
-    others = now;
+  private boolean updateForeignBindings() {
+    Set<Endpoint> now =
+        sharedPorts.isEmpty() ? Set.of() : SharedNumber.specificBindings(sharedPorts);
+    boolean changed = !now.equals(foreignBindings);
+    foreignBindings = now;
     return changed;
   }
 
@@ -81,30 +82,30 @@ final class Takings {
   /// @throws org.vexor.linux.KernelException E2BIG if the filter's map is full
   synchronized void add(Endpoint local, List<XdpQueue> queues, PortOptions options) {
     if (options.reuseAddress()) {
-      sharedNumbers.add(local.port());
-      boolean _ = findOthers();
+      sharedPorts.add(local.port());
+      boolean _ = updateForeignBindings();
     }
     restrict(local.port(), options.senders());
-    queues.forEach(queue -> wanted.merge(new Opening(local, queue.number()), 1, Integer::sum));
-    show();
+    queues.forEach(queue -> refCounts.merge(new Rule(local, queue.number()), 1, Integer::sum));
+    sync();
   }
 
   /// Stops redirecting datagrams to a port.
   synchronized void remove(Endpoint local, List<XdpQueue> queues) {
     for (XdpQueue queue : queues) {
-      var opening = new Opening(local, queue.number());
-      int left = wanted.getOrDefault(opening, 0) - 1;
-      if (left > 0) {
-        wanted.put(opening, left);
+      var rule = new Rule(local, queue.number());
+      int remaining = refCounts.getOrDefault(rule, 0) - 1;
+      if (remaining > 0) {
+        refCounts.put(rule, remaining);
       } else {
-        wanted.remove(opening);
+        refCounts.remove(rule);
       }
     }
-    if (wanted.keySet().stream().noneMatch(other -> other.local.port() == local.port())) {
+    if (refCounts.keySet().stream().noneMatch(other -> other.local.port() == local.port())) {
       senders.put(local.port(), List.of());
       requireShreds(local.port(), -1);
     }
-    show();
+    sync();
   }
 
   synchronized void requireShreds(int port, int shredVersion) {
@@ -118,69 +119,70 @@ final class Takings {
             subnet ->
                 new SourceRange(
                     Endpoint.address(subnet.high(), subnet.low()),
-                    subnet.isIpv4() ? subnet.bits() - IPV4_BITS_MORE : subnet.bits()))
+                    subnet.isIpv4() ? subnet.bits() - IPV4_MAPPED_BITS : subnet.bits()))
         .toList();
   }
 
   /// Sets the allowed senders of a port that is about to be added. If ports with the same number
   /// disagree, the filter allows all and each port checks for itself.
-  private void restrict(int number, List<Subnet> only) {
-    boolean first = wanted.keySet().stream().noneMatch(other -> other.local.port() == number);
-    senders.merge(number, only, (one, other) -> first || one.equals(other) ? other : List.of());
+  private void restrict(int number, List<Subnet> allowed) {
+    boolean first = refCounts.keySet().stream().noneMatch(other -> other.local.port() == number);
+    senders.merge(number, allowed, (one, other) -> first || one.equals(other) ? other : List.of());
   }
 
   /// Brings the filter's maps up to date.
-  synchronized void show() {
+  synchronized void sync() {
     if (filter.isPresent()) {
-      boolean matter = queuesMatter();
-      if (matter != queuesCount) {
-        show(filter.get(), Set.of());
-        filter.get().countQueues(matter);
-        queuesCount = matter;
+      boolean needsPerQueue = queuesDiffer();
+      if (needsPerQueue != perQueue) {
+        sync(filter.get(), Set.of());
+        filter.get().countQueues(needsPerQueue);
+        perQueue = needsPerQueue;
       }
-      show(filter.get(), due(device.get()));
+      sync(filter.get(), desired(device.get()));
     }
   }
 
   /// Returns whether different queues redirect different ports, which takes several engines.
-  private boolean queuesMatter() {
+  private boolean queuesDiffer() {
     Map<Integer, Set<Endpoint>> byQueue = new HashMap<>();
-    wanted
+    refCounts
         .keySet()
         .forEach(one -> byQueue.computeIfAbsent(one.queue, _ -> new HashSet<>()).add(one.local));
     return byQueue.values().stream().distinct().count() > 1;
   }
 
-  private Set<Opening> due(DeviceState now) {
-    Set<Opening> due = new HashSet<>();
+  private Set<Rule> desired(DeviceState now) {
+    Set<Rule> desired = new HashSet<>();
     for (OwnAddress own : now.network().addresses()) {
-      boolean itsOwn = now.isPartOf(own.interfaceIndex());
-      if (itsOwn || now.isServiceAddress(own)) {
-        for (Opening opening : wanted.keySet()) {
-          var there = new Endpoint(own.high(), own.low(), opening.local.port());
-          boolean any =
-              itsOwn && opening.local.isAnyLocal() && opening.local.isIpv4() == there.isIpv4();
-          if ((any && !others.contains(there)) || opening.local.equals(there)) {
-            due.add(new Opening(there, queuesCount ? opening.queue : 0));
+      boolean onInterface = now.isPartOf(own.interfaceIndex());
+      if (onInterface || now.isServiceAddress(own)) {
+        for (Rule rule : refCounts.keySet()) {
+          var endpoint = new Endpoint(own.high(), own.low(), rule.local.port());
+          boolean wildcardMatches =
+              onInterface && rule.local.isAnyLocal() && rule.local.isIpv4() == endpoint.isIpv4();
+          if ((wildcardMatches && !foreignBindings.contains(endpoint))
+              || rule.local.equals(endpoint)) {
+            desired.add(new Rule(endpoint, perQueue ? rule.queue : 0));
           }
         }
       }
     }
-    return due;
+    return desired;
   }
 
-  private void show(XdpFilter now, Set<Opening> due) {
-    senders.forEach((number, only) -> now.allow(number, ranges(only)));
-    for (Opening gone : shown) {
-      if (!due.contains(gone)) {
-        boolean _ = now.close(gone.local.address(), gone.local.port(), gone.queue);
+  private void sync(XdpFilter now, Set<Rule> desired) {
+    senders.forEach((number, allowed) -> now.allow(number, ranges(allowed)));
+    for (Rule obsolete : installed) {
+      if (!desired.contains(obsolete)) {
+        boolean _ = now.close(obsolete.local.address(), obsolete.local.port(), obsolete.queue);
       }
     }
-    shown.retainAll(due);
-    for (Opening fresh : due) {
-      if (!shown.contains(fresh)) {
+    installed.retainAll(desired);
+    for (Rule fresh : desired) {
+      if (!installed.contains(fresh)) {
         now.open(fresh.local.address(), fresh.local.port(), fresh.queue);
-        shown.add(fresh);
+        installed.add(fresh);
       }
     }
   }

@@ -15,7 +15,7 @@ import net.jqwik.api.constraints.Size;
 
 /// No frame is duplicated or leaked under any interleaving of engine, kernel and application steps,
 /// including handlers that throw or retain, socket replacement and index wraparound.
-final class FrameHomesTest {
+final class FrameOwnershipTest {
   private static final int RECEIVE_FRAMES = 12;
   private static final int TRANSMIT_FRAMES = 8;
   private static final int RESERVE = 3;
@@ -49,14 +49,14 @@ final class FrameHomesTest {
   private QueueRings rings = kernel.rings(memory, TARGET);
 
   @Property(tries = 2000)
-  void everyFrameIsInOnePlaceWhateverHappens(
+  void everyFrameHasExactlyOneOwner(
       @ForAll @Size(min = 1, max = 150) List<Step> steps,
       @ForAll @IntRange(min = -20, max = 0) int start,
       @ForAll long seed) {
     random = new SplittableRandom(seed);
     open(start);
     for (Step step : steps) {
-      go(step, start);
+      perform(step, start);
       check();
     }
     for (int frame : retained) {
@@ -78,11 +78,11 @@ final class FrameHomesTest {
     rings = kernel.rings(memory, TARGET);
   }
 
-  private void go(Step step, int start) {
+  private void perform(Step step, int start) {
     switch (step) {
       case REFILL -> rings.refill();
-      case KERNEL_TAKES -> kernel.takesEmptyFrames();
-      case PACKETS_COME -> kernel.bringsPackets();
+      case KERNEL_TAKES -> kernel.consumeFillRing();
+      case PACKETS_COME -> kernel.produceRx();
       case RECEIVE -> receive((_, _, _) -> {});
       case RECEIVE_AND_RETAIN ->
           receive(
@@ -98,12 +98,12 @@ final class FrameHomesTest {
                   if (random.nextBoolean() && memory.receive().retain(frame)) {
                     retained.add(frame);
                   }
-                  throw new Refusal();
+                  throw new HandlerFailure();
                 }
               });
       case USER_RELEASES -> {
         if (!retained.isEmpty()) {
-          memory.receive().release(retained.remove(/* by index */ random.nextInt(retained.size())));
+          memory.receive().release(retained.remove(/* index */ random.nextInt(retained.size())));
         }
       }
       case OWNER_RECLAIMS -> memory.receive().reclaim();
@@ -114,8 +114,8 @@ final class FrameHomesTest {
         }
       }
       case SEND -> send();
-      case KERNEL_SENDS -> kernel.takesPacketsToSend();
-      case KERNEL_COMPLETES -> kernel.completes();
+      case KERNEL_SENDS -> kernel.consumeTxRing();
+      case KERNEL_COMPLETES -> kernel.produceCompletions();
       case COMPLETE -> rings.complete();
       case SOCKET_REPLACED -> {
         rings.reclaim();
@@ -124,14 +124,14 @@ final class FrameHomesTest {
     }
   }
 
-  private static final class Refusal extends RuntimeException {
+  private static final class HandlerFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
 
   private void receive(QueueRings.Arrival arrival) {
     try {
       int _ = rings.receive(random.nextInt(RING) + 1, arrival);
-    } catch (Refusal e) {
+    } catch (HandlerFailure e) {
       // Expected; only the resulting state is checked.
     }
   }
@@ -185,15 +185,15 @@ final class FrameHomesTest {
     while ((frame = receive ? memory.receive().take() : memory.takeTransmit()) >= 0) {
       taken.add(frame);
     }
-    for (int one : taken.reversed()) {
+    for (int freeFrame : taken.reversed()) {
       if (receive) {
-        memory.receive().give(one);
+        memory.receive().give(freeFrame);
       } else {
-        memory.giveTransmit(one);
+        memory.giveTransmit(freeFrame);
       }
     }
-    Set<Integer> different = new HashSet<>(taken);
-    assertEquals(taken.size(), different.size(), "a frame is free twice");
-    return different;
+    Set<Integer> distinct = new HashSet<>(taken);
+    assertEquals(taken.size(), distinct.size(), "a frame is free twice");
+    return distinct;
   }
 }

@@ -10,10 +10,10 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PortException;
 
 /// Tries backends in order of preference, and records the outcome of each attempt.
-final class Ladder {
+final class FallbackChain {
   private final List<Candidate> candidates;
 
-  Ladder(List<Candidate> candidates) {
+  FallbackChain(List<Candidate> candidates) {
     this.candidates = List.copyOf(candidates);
   }
 
@@ -21,44 +21,44 @@ final class Ladder {
   ///
   /// @throws PortException with the cause and fix of the last attempt, if all fail
   PacketEngine open(Selection selection) {
-    Optional<Backend> only = selection.wanted().backend();
-    List<Attempt> before = new ArrayList<>();
+    Optional<Backend> requested = selection.wanted().backend();
+    List<Attempt> attempts = new ArrayList<>();
     Optional<PortException> failure = Optional.empty();
     for (Candidate candidate : candidates) {
       Backend backend = candidate.backend();
-      if (only.isPresent() && only.get() != backend) {
-        before.add(notAskedFor(backend, selection));
+      if (requested.isPresent() && requested.get() != backend) {
+        attempts.add(skipped(backend, selection));
         continue;
       }
       try (var _ = EffectiveCapabilities.raise()) {
         Candidate.Opened opened = candidate.open(selection);
-        before.addAll(opened.within());
-        return new SelectedEngine(opened.engine(), before);
+        attempts.addAll(opened.nestedAttempts());
+        return new SelectedEngine(opened.engine(), attempts);
       } catch (PortException e) {
-        before.add(new Attempt(backend, e.outcome(), e.remedy()));
+        attempts.add(new Attempt(backend, e.outcome(), e.remedy()));
         failure = Optional.of(e);
       }
     }
     throw failure
-        .map(last -> refusal(selection, last))
+        .map(last -> unavailable(selection, last))
         .orElseThrow(() -> new IllegalStateException("no backend matches " + selection));
   }
 
-  private static Attempt notAskedFor(Backend backend, Selection selection) {
+  private static Attempt skipped(Backend backend, Selection selection) {
     return new Attempt(backend, "not tried, " + selection.wanted().word() + " was requested", "");
   }
 
-  private static PortException refusal(Selection selection, PortException last) {
+  private static PortException unavailable(Selection selection, PortException last) {
     return new PortException(
         selection.wanted().word() + " cannot be used: " + last.outcome(), last.remedy(), last);
   }
 
   /// Predicts the result of each attempt that [#open] could make, in order.
   List<Prospect> prospects(Selection selection) {
-    Optional<Backend> only = selection.wanted().backend();
+    Optional<Backend> requested = selection.wanted().backend();
     try (var _ = EffectiveCapabilities.raise()) {
       return candidates.stream()
-          .filter(candidate -> only.isEmpty() || only.get() == candidate.backend())
+          .filter(candidate -> requested.isEmpty() || requested.get() == candidate.backend())
           .map(candidate -> candidate.prospect(selection))
           .toList();
     }

@@ -6,13 +6,13 @@ import org.vexor.linux.Errno;
 import org.vexor.linux.KernelException;
 
 /// The modes to try for a device, and the current one. Guarded by the supervisor's lock.
-final class Plans {
+final class ModeFallback {
   private List<ModePlan> plans;
-  private String disproof = "";
-  private Optional<KernelException> refusal = Optional.empty();
+  private String downgradeReason = "";
+  private Optional<KernelException> preferredModeFailure = Optional.empty();
   private int current;
 
-  Plans(List<ModePlan> plans) {
+  ModeFallback(List<ModePlan> plans) {
     this.plans = List.copyOf(plans);
   }
 
@@ -21,25 +21,25 @@ final class Plans {
   }
 
   /// Returns the error with which the preferred mode failed, while a fallback mode is current.
-  Optional<KernelException> refusal() {
-    return current == 0 ? Optional.empty() : refusal;
+  Optional<KernelException> preferredModeFailure() {
+    return current == 0 ? Optional.empty() : preferredModeFailure;
   }
 
   /// Returns the evidence that a preferred mode received no packets, or an empty string.
-  String disproof() {
-    return disproof;
+  String downgradeReason() {
+    return downgradeReason;
   }
 
   /// Permanently discards the current mode, because it receives no packets, and moves to the next.
   ///
   /// @return false if there is no other mode
-  boolean lesser(String why) {
+  boolean downgrade(String why) {
     if (current + 1 == plans.size()) {
       return false;
     }
     plans = plans.subList(current + 1, plans.size());
     current = 0;
-    disproof = why;
+    downgradeReason = why;
     return true;
   }
 
@@ -47,19 +47,19 @@ final class Plans {
   /// many different errnos for that.
   ///
   /// @return whether an untried mode is left
-  boolean fallBack(KernelException refused) {
-    if (!isOfMode(refused)) {
+  boolean fallBack(KernelException failure) {
+    if (!mayBeModeSpecific(failure)) {
       return false;
     }
     if (current == 0) {
-      refusal = Optional.of(refused);
+      preferredModeFailure = Optional.of(failure);
     }
     current = (current + 1) % plans.size();
     return current > 0;
   }
 
-  private static boolean isOfMode(KernelException refused) {
-    return switch (refused.errno()) {
+  private static boolean mayBeModeSpecific(KernelException failure) {
+    return switch (failure.errno()) {
       // Missing permission, a conflict or a missing device: independent of the mode.
       case Errno.EPERM,
           Errno.EACCES,
@@ -69,7 +69,7 @@ final class Plans {
           Errno.ENXIO,
           Errno.ENETDOWN ->
           false;
-      default -> refused.call().equals("bind") || refused.call().equals("bpf");
+      default -> failure.call().equals("bind") || failure.call().equals("bpf");
     };
   }
 }

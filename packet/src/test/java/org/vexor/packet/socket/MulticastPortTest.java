@@ -24,8 +24,8 @@ import org.vexor.testkit.net.VirtualHosts;
 
 /// A port that is bound to a multicast group.
 @RequiresRoot
-final class GroupTest {
-  private static final long PATIENCE_NS = 10_000_000_000L;
+final class MulticastPortTest {
+  private static final long TIMEOUT_NS = 10_000_000_000L;
   private static final EngineOptions OPTIONS = EngineOptions.DEFAULT.withFrames(256, 64);
 
   static Stream<Function<EngineOptions, PacketEngine>> engines() {
@@ -40,7 +40,7 @@ final class GroupTest {
 
   @ParameterizedTest
   @MethodSource("engines")
-  void hearsItsGroup(Function<EngineOptions, PacketEngine> engine) {
+  void receivesFromBoundGroup(Function<EngineOptions, PacketEngine> engine) {
     try (VirtualHosts hosts = VirtualHosts.create("packet-group")) {
       for (VirtualHosts.Host host : new VirtualHosts.Host[] {hosts.left(), hosts.right()}) {
         host.ip("route", "add", "239.0.0.0/8", "dev", "v0");
@@ -54,7 +54,7 @@ final class GroupTest {
             in(
                 hosts.right(),
                 () -> far.open(PortOptions.bind(Endpoint.parse("10.77.0.2:0")), (_, _) -> {}));
-        long deadline = System.nanoTime() + PATIENCE_NS;
+        long deadline = System.nanoTime() + TIMEOUT_NS;
         while (member.counters().received() == 0 && System.nanoTime() - deadline < 0) {
           assertTrue(sender.send(MemorySegment.ofArray(new byte[9]), 0, 9, group));
           int _ = far.doWork();

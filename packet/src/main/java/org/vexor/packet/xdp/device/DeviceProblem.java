@@ -7,7 +7,7 @@ import org.vexor.linux.KernelException;
 /// @param kind the required recovery
 /// @param outcome a description
 /// @param remedy a suggested fix, or empty
-record Trouble(Kind kind, String outcome, String remedy) {
+record DeviceProblem(Kind kind, String outcome, String remedy) {
   enum Kind {
     NONE,
     /// The link is down. The sockets and the program are kept.
@@ -20,24 +20,24 @@ record Trouble(Kind kind, String outcome, String remedy) {
     ENDED
   }
 
-  private static final Trouble NONE = new Trouble(Kind.NONE, "", "");
+  private static final DeviceProblem NONE = new DeviceProblem(Kind.NONE, "", "");
 
-  static Trouble none() {
+  static DeviceProblem none() {
     return NONE;
   }
 
   /// Returns the problem that a state describes.
-  static Trouble now(DeviceState state) {
-    return new Trouble(Kind.LOST, state.outcome(), state.remedy());
+  static DeviceProblem of(DeviceState state) {
+    return new DeviceProblem(Kind.LOST, state.outcome(), state.remedy());
   }
 
   /// Returns the log message.
-  String text(String device) {
+  String logMessage(String device) {
     return "AF_XDP not in use on %s, falling back to kernel sockets: %s%s"
         .formatted(device, outcome, remedy.isEmpty() ? "" : "; fix: " + remedy);
   }
 
-  static Trouble refused(Kind kind, KernelException refusal) {
-    return new Trouble(kind, refusal.failure(), refusal.remedy());
+  static DeviceProblem fromError(Kind kind, KernelException error) {
+    return new DeviceProblem(kind, error.failure(), error.remedy());
   }
 }

@@ -10,92 +10,92 @@ import org.vexor.packet.PacketPort;
 /// through AF_XDP.
 ///
 /// Retained frames are tagged, so that the engine's `release` can tell them from UMEM frames.
-final class KernelSide implements DatagramHandler, Datagram {
+final class SocketHandlerAdapter implements DatagramHandler, Datagram {
   /// Marks the handles of the socket engine's frames. Untagged handles are small and non-negative.
-  static final long TAG = 1L << 62;
+  static final long SOCKET_FRAME_TAG = 1L << 62;
 
   private final DatagramHandler handler;
-  private final KernelTraffic traffic;
-  private Optional<XdpPort> outer = Optional.empty();
-  private Datagram inner = this;
+  private final SocketTrafficMonitor traffic;
+  private Optional<XdpPort> xdpPort = Optional.empty();
+  private Datagram current = this;
 
-  KernelSide(DatagramHandler handler, KernelTraffic traffic) {
+  SocketHandlerAdapter(DatagramHandler handler, SocketTrafficMonitor traffic) {
     this.handler = handler;
     this.traffic = traffic;
   }
 
   /// Sets the port that is passed to the handler.
-  void show(XdpPort port) {
-    outer = Optional.of(port);
+  void setPort(XdpPort port) {
+    xdpPort = Optional.of(port);
   }
 
   @Override
   public void onDatagram(PacketPort port, Datagram datagram) {
-    inner = datagram;
-    if (traffic.look(datagram) && outer.isPresent()) {
-      outer.get().asked(datagram);
+    current = datagram;
+    if (traffic.classify(datagram) && xdpPort.isPresent()) {
+      xdpPort.get().asked(datagram);
     }
-    handler.onDatagram(outer.isPresent() ? outer.get() : port, this);
+    handler.onDatagram(xdpPort.isPresent() ? xdpPort.get() : port, this);
   }
 
   @Override
   public void onPeerRefused(PacketPort port) {
-    handler.onPeerRefused(outer.isPresent() ? outer.get() : port);
+    handler.onPeerRefused(xdpPort.isPresent() ? xdpPort.get() : port);
   }
 
   @Override
   public long targetHigh() {
-    return inner.targetHigh();
+    return current.targetHigh();
   }
 
   @Override
   public long targetLow() {
-    return inner.targetLow();
+    return current.targetLow();
   }
 
   @Override
   public int interfaceIndex() {
-    return inner.interfaceIndex();
+    return current.interfaceIndex();
   }
 
   @Override
   public MemorySegment segment() {
-    return inner.segment();
+    return current.segment();
   }
 
   @Override
   public long offset() {
-    return inner.offset();
+    return current.offset();
   }
 
   @Override
   public int length() {
-    return inner.length();
+    return current.length();
   }
 
   @Override
   public long sourceHigh() {
-    return inner.sourceHigh();
+    return current.sourceHigh();
   }
 
   @Override
   public long sourceLow() {
-    return inner.sourceLow();
+    return current.sourceLow();
   }
 
   @Override
   public int sourcePort() {
-    return inner.sourcePort();
+    return current.sourcePort();
   }
 
   @Override
   public long receivedNs() {
-    return inner.receivedNs();
+    return current.receivedNs();
   }
 
   @Override
   public long retain() {
-    long frame = inner.retain();
-    return frame == NOT_RETAINED ? NOT_RETAINED : frame | TAG;
+    long frame = current.retain();
+    return frame == NOT_RETAINED ? NOT_RETAINED : frame | SOCKET_FRAME_TAG;
   }
 }

@@ -6,20 +6,20 @@ import org.vexor.linux.netlink.Link;
 import org.vexor.linux.netlink.NetworkSnapshot;
 
 /// Checks whether a device can be used for AF_XDP.
-final class Judge {
+final class DeviceHealthCheck {
   private final String name;
   private final int confirmSeconds;
-  private final long confirmBeforeNs;
+  private final long confirmDeadlineNs;
   private volatile boolean confirmed;
-  private volatile String suspicion = "";
-  private volatile String end = "";
+  private volatile String stallReason = "";
+  private volatile String disable = "";
 
   /// @param confirmSeconds the confirmation timeout, or 0 for none
-  Judge(String name, int confirmSeconds) {
+  DeviceHealthCheck(String name, int confirmSeconds) {
     this.name = name;
     this.confirmSeconds = confirmSeconds;
     confirmed = confirmSeconds == 0;
-    confirmBeforeNs = System.nanoTime() + confirmSeconds * 1_000_000_000L;
+    confirmDeadlineNs = System.nanoTime() + confirmSeconds * 1_000_000_000L;
   }
 
   /// Cancels the confirmation timeout. Thread-safe.
@@ -28,29 +28,29 @@ final class Judge {
   }
 
   /// Disables AF_XDP on the device permanently. Thread-safe.
-  void end(String why) {
-    end = why;
+  void disable(String why) {
+    disable = why;
   }
 
   /// Reports a stall, which causes a rebuild. Thread-safe.
   void suspect(String why) {
-    suspicion = why;
+    stallReason = why;
   }
 
   /// Returns the device's current problem, if any. Control thread only.
   ///
   /// @param queues the number of active receive queues
-  Trouble look(NetworkSnapshot network, int queues, Optional<Attachment> attachment) {
-    if (!confirmed && System.nanoTime() - confirmBeforeNs >= 0) {
-      return new Trouble(
-          Trouble.Kind.ENDED,
+  DeviceProblem check(NetworkSnapshot network, int queues, Optional<Attachment> attachment) {
+    if (!confirmed && System.nanoTime() - confirmDeadlineNs >= 0) {
+      return new DeviceProblem(
+          DeviceProblem.Kind.ENDED,
           "connectivity to this host was not confirmed within " + confirmSeconds + " s",
           "call confirm() once the host is reachable, or set no confirmation timeout");
     }
-    if (!end.isEmpty()) {
-      return new Trouble(
-          Trouble.Kind.ENDED,
-          "AF_XDP receives no packets on " + name + ": " + end,
+    if (!disable.isEmpty()) {
+      return new DeviceProblem(
+          DeviceProblem.Kind.ENDED,
+          "AF_XDP receives no packets on " + name + ": " + disable,
           "if they arrive on another interface, restart with --interface NAME");
     }
     Optional<Link> found = network.link(name);
@@ -66,9 +66,9 @@ final class Judge {
           "interface %s has %d receive queues in use now instead of %d"
               .formatted(name, queues, attachment.get().queues()));
     }
-    if (!suspicion.isEmpty() && attachment.isPresent()) {
-      String why = suspicion;
-      suspicion = "";
+    if (!stallReason.isEmpty() && attachment.isPresent()) {
+      String why = stallReason;
+      stallReason = "";
       return lost(why);
     }
     if (!link.isUp()) {
@@ -78,29 +78,30 @@ final class Judge {
       return paused(
           "interface " + name + " has no carrier", "check the cable and the link partner");
     }
-    return program(attachment);
+    return checkProgram(attachment);
   }
 
-  private static Trouble program(Optional<Attachment> attachment) {
+  private static DeviceProblem checkProgram(Optional<Attachment> attachment) {
     try {
-      if (attachment.isEmpty() || attachment.get().isInForce()) {
-        return Trouble.none();
+      if (attachment.isEmpty() || attachment.get().isAttachedInKernel()) {
+        return DeviceProblem.none();
       }
     } catch (KernelException e) {
       // The interface has just been removed; the next snapshot will show that.
-      return Trouble.refused(Trouble.Kind.PAUSED, e);
+      return DeviceProblem.fromError(DeviceProblem.Kind.PAUSED, e);
     }
-    return new Trouble(
-        Trouble.Kind.DETACHED,
+    return new DeviceProblem(
+        DeviceProblem.Kind.DETACHED,
         "Vexor's XDP program was detached",
         "none needed: it is reattached automatically");
   }
 
-  private static Trouble lost(String outcome) {
-    return new Trouble(Trouble.Kind.LOST, outcome, "none needed: AF_XDP is retried automatically");
+  private static DeviceProblem lost(String outcome) {
+    return new DeviceProblem(
+        DeviceProblem.Kind.LOST, outcome, "none needed: AF_XDP is retried automatically");
   }
 
-  private static Trouble paused(String outcome, String remedy) {
-    return new Trouble(Trouble.Kind.PAUSED, outcome, remedy);
+  private static DeviceProblem paused(String outcome, String remedy) {
+    return new DeviceProblem(DeviceProblem.Kind.PAUSED, outcome, remedy);
   }
 }

@@ -9,7 +9,7 @@ import org.vexor.linux.netlink.NeighbourResolver;
 
 /// Refreshes the kernel's neighbor entries of next hops in use. The kernel does not see AF_XDP
 /// traffic, so they would otherwise expire.
-final class Neighbourhood implements AutoCloseable {
+final class NeighbourRefresher implements AutoCloseable {
   /// An entry stays reachable for 15 to 45 s (net.ipv4.neigh.*.base_reachable_time_ms).
   private static final int PERIOD_TICKS = 30;
 
