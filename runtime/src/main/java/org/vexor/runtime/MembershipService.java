@@ -26,6 +26,7 @@ final class MembershipService extends ReportingService {
             node.cluster
                 .join()
                 .orElseThrow()
+                .withSharedAddress(node.config.ports.advertiseSharedTvu())
                 .withAdvertised(
                     reached ->
                         node.config.ports.advertised(

@@ -13,10 +13,18 @@ import org.vexor.packet.PortException;
 ///   free port
 /// @param publicAddress the IP address to advertise instead of the one that the entrypoints see
 /// @param publicTvu the TVU address to advertise, for NAT with port mapping
+/// @param advertiseSharedTvu whether to advertise the TVU even if another node has one on the same
+///   IP address
 public record PortConfig(
-    Optional<Range> range, Optional<InetAddress> publicAddress, Optional<Endpoint> publicTvu) {
+    Optional<Range> range, Optional<InetAddress> publicAddress, Optional<Endpoint> publicTvu, boolean advertiseSharedTvu) {
   public static final PortConfig DEFAULT =
       new PortConfig(Optional.empty(), Optional.empty(), Optional.empty());
+
+  /// Yields the TVU to another node on the same IP address.
+  public PortConfig(
+      Optional<Range> range, Optional<InetAddress> publicAddress, Optional<Endpoint> publicTvu) {
+    this(range, publicAddress, publicTvu, false);
+  }
 
   /// The ports from `min` up to but excluding `max`, as in Agave.
   public record Range(int min, int max) {

@@ -53,6 +53,12 @@ final class NodePortOptions {
       description = "TVU address to advertise in gossip, for NAT with port mapping")
   private @Nullable String publicTvu;
 
+  @Option(
+      names = "--advertise-shared-tvu",
+      description =
+          "Advertise the TVU even if another node has one on the same public IP address; turbine then serves only one of them")
+  private boolean advertiseSharedTvu;
+
   PortConfig config() throws UserException {
     Optional<Endpoint> host =
         publicAddress == null
@@ -67,7 +73,7 @@ final class NodePortOptions {
       throw new UserException(
           "--public-address, --public-tvu-address: peers cannot reach a wildcard address or port 0");
     }
-    return new PortConfig(range(), host.map(Endpoint::address), tvu);
+    return new PortConfig(range(), host.map(Endpoint::address), tvu, advertiseSharedTvu);
   }
 
   Endpoint tvu(ClusterConfig cluster) throws UserException {

@@ -18,6 +18,7 @@ import org.vexor.packet.select.PacketEngines;
 import org.vexor.runtime.cluster.EpochFollower;
 import org.vexor.runtime.cluster.JoinPlan;
 import org.vexor.runtime.cluster.Membership;
+import org.vexor.runtime.status.ReceiveHealth;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.turbine.block.AssemblerOptions;
@@ -135,8 +136,8 @@ final class TrialNode {
 
   private boolean isDone(Membership membership, RepairClient repair) {
     boolean receives =
-        turbineShreds > 0
-            && (certificates.isVerified() || !hasValidatorSet)
+        (membership.sharedAddress().isPresent()
+            || (turbineShreds > 0 && (certificates.isVerified() || !hasValidatorSet)))
             && (repair.answered() > 0 || !hasRepairPeers);
     return !membership.node().contacts().isEmpty() && (follower.isEmpty() || receives);
   }
@@ -166,13 +167,16 @@ final class TrialNode {
         turbineShreds
             + " verified shreds from turbine"
             + (drops.isEmpty() ? "" : "; dropped " + drops);
-    if (turbineShreds > 0) {
+    Optional<ReceiveHealth.Trouble> shared = membership.sharedAddress();
+    if (shared.isPresent()) {
+      report.problem("shreds", shared.get().why(), shared.get().action());
+    } else if (turbineShreds > 0) {
       report.ok("shreds", shreds);
     } else {
       report.problem(
           "shreds",
           shreds,
-          "check the TVU port, that no other node has this IP address, and that --rpc and --entrypoint belong to the same cluster");
+          "check the TVU port, and that --rpc and --entrypoint belong to the same cluster");
     }
     String repairs =
         "%d of %d requests answered; %d peers serve repair"
@@ -188,7 +192,9 @@ final class TrialNode {
       report.problem(
           "repair", repairs, "check the clock, and that outbound UDP and its replies are allowed");
     }
-    if (hasValidatorSet) {
+    if (shared.isPresent() && !certificates.isVerified()) {
+      report.skipped("needs shreds", "certificate");
+    } else if (hasValidatorSet) {
       certificates.report(report);
     } else {
       report.skipped("needs the validator set", "certificate");

@@ -41,6 +41,7 @@ public final class GossipRow implements ComponentSource {
       why += contacts.isEmpty() ? ", no entrypoint answered yet" : ", no updates from any peer";
       action = "check that UDP passes between this port and the entrypoints, and the system time";
     }
+    why += membership.sharedAddress().map(shared -> "; " + shared.why()).orElse("");
     why += RejectedSources.clause(membership.node().counters()::topRejectedSources);
     String performance =
         "%d peers, %d staked, %d responding to pings"

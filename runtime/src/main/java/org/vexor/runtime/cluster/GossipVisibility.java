@@ -16,7 +16,7 @@ public record GossipVisibility(Membership membership) implements ReceiveHealth.C
 
   @Override
   public String address() {
-    return ours().map(Endpoint::toString).orElse("no address");
+    return ours().map(Endpoint::toString).orElse("none yet");
   }
 
   private Optional<Endpoint> ours() {
@@ -41,6 +41,6 @@ public record GossipVisibility(Membership membership) implements ReceiveHealth.C
 
   @Override
   public Optional<ReceiveHealth.Trouble> diagnosis() {
-    return membership.diagnosis();
+    return membership.diagnosis().or(membership::sharedAddress);
   }
 }

@@ -17,6 +17,8 @@ import org.vexor.solana.crypto.Keypair;
 /// @param contacts where known nodes are kept from one run to the next
 /// @param supervision present for a long-running node, which recovers by itself
 /// @param advertised applies the configured public addresses
+/// @param sharesAddress whether to advertise the TVU even if another node has one on the same IP
+///   address
 public record JoinPlan(
     Keypair identity,
     int shredVersion,
@@ -25,7 +27,8 @@ public record JoinPlan(
     List<Endpoint> entrypoints,
     Optional<Path> contacts,
     Optional<Supervision> supervision,
-    UnaryOperator<Endpoint> advertised) {
+    UnaryOperator<Endpoint> advertised,
+    boolean sharesAddress) {
   /// What a long-running node needs to diagnose and recover its membership.
   ///
   /// @param query queries the entrypoints again; blocks
@@ -42,6 +45,19 @@ public record JoinPlan(
 
   public JoinPlan {
     entrypoints = List.copyOf(entrypoints);
+  }
+
+  /// Yields the TVU to another node on the same IP address.
+  public JoinPlan(
+      Keypair identity,
+      int shredVersion,
+      Endpoint bind,
+      Endpoint seen,
+      List<Endpoint> entrypoints,
+      Optional<Path> contacts,
+      Optional<Supervision> supervision,
+      UnaryOperator<Endpoint> advertised) {
+    this(identity, shredVersion, bind, seen, entrypoints, contacts, supervision, advertised, false);
   }
 
   /// Without configured public addresses.
@@ -77,12 +93,18 @@ public record JoinPlan(
 
   JoinPlan withSeen(Endpoint address) {
     return new JoinPlan(
-        identity, shredVersion, bind, address, entrypoints, contacts, supervision, advertised);
+        identity, shredVersion, bind, address, entrypoints, contacts, supervision, advertised, sharesAddress);
   }
 
   public JoinPlan withAdvertised(UnaryOperator<Endpoint> mapping) {
     return new JoinPlan(
-        identity, shredVersion, bind, seen, entrypoints, contacts, supervision, mapping);
+        identity, shredVersion, bind, seen, entrypoints, contacts, supervision, mapping, sharesAddress);
+  }
+
+  /// A copy with another value of [#sharesAddress].
+  public JoinPlan withSharedAddress(boolean isShared) {
+    return new JoinPlan(
+        identity, shredVersion, bind, seen, entrypoints, contacts, supervision, advertised, isShared);
   }
 
   /// Where others reach what is bound at `local`.

@@ -54,6 +54,12 @@ public final class Membership implements AutoCloseable {
   private volatile Map<SocketKey, Endpoint> sockets;
   private Map<Pubkey, Long> told = Map.of();
   private int printed = -1;
+  private final SharedAddressCheck sharing;
+
+  /// The TVU's public address, whether or not it is advertised.
+  private volatile Optional<Endpoint> tvu;
+
+  private Optional<Pubkey> reportedNeighbor = Optional.empty();
 
   private Membership(
       JoinPlan plan,
@@ -62,8 +68,11 @@ public final class Membership implements AutoCloseable {
       NodeLog log,
       Instances instances,
       Map<SocketKey, Endpoint> sockets,
-      Executor background) {
-    this.background = background;
+      Optional<Endpoint> tvu,
+ Host host) {
+    this.background = host.background();
+    this.tvu = tvu;
+    sharing = new SharedAddressCheck(plan.identity().publicKey(), host.unixMs().getAsLong());
     this.plan = plan;
     this.sockets = Map.copyOf(sockets);
     this.service = service;
@@ -147,6 +156,11 @@ public final class Membership implements AutoCloseable {
     var instances = new Instances(ousted, votes);
     Map<SocketKey, Endpoint> sockets = new EnumMap<>(SocketKey.class);
     served.forEach((key, local) -> sockets.put(key, plan.reached(local)));
+    Optional<Endpoint> tvu = Optional.ofNullable(sockets.get(SocketKey.TVU));
+    boolean withholdsTvu = !plan.sharesAddress() && tvu.filter(SharedAddressCheck::appliesTo).isPresent();
+    if (withholdsTvu) {
+      sockets.remove(SocketKey.TVU);
+    }
     Endpoint bind = gossipBind(plan, log);
     sockets.put(SocketKey.GOSSIP, plan.reached(bind));
     GossipService service =
@@ -168,8 +182,8 @@ public final class Membership implements AutoCloseable {
       // The port is not where it was asked for, but at a proxy.
       boolean _ = service.node().sockets(sockets);
     }
-    announce(plan, sockets, log);
-    return new Membership(plan, service, stakes, log, instances, sockets, host.background());
+    announce(plan, sockets, tvu, log);
+    return new Membership(plan, service, stakes, log, instances, sockets, tvu, host);
   }
 
   private static Endpoint gossipBind(JoinPlan plan, NodeLog log) {
@@ -184,14 +198,19 @@ public final class Membership implements AutoCloseable {
     return bind.withPort(0);
   }
 
-  private static void announce(JoinPlan plan, Map<SocketKey, Endpoint> sockets, NodeLog log) {
+  private static void announce(JoinPlan plan, Map<SocketKey, Endpoint> sockets, Optional<Endpoint> tvu, NodeLog log) {
     log.info("gossip joined as " + plan.identity().publicKey());
     log.info("  shred version " + plan.shredVersion());
     sockets.forEach((key, endpoint) -> log.info("  %-13s %s".formatted(key.text(), endpoint)));
+    if (tvu.isPresent() && !sockets.containsKey(SocketKey.TVU)) {
+      log.info(
+          "  %-13s %s, once gossip shows no other TVU on this IP address"
+              .formatted(SocketKey.TVU.text(), tvu.get()));
+    }
     for (Endpoint local :
         plan.supervision().map(JoinPlan.Supervision::unreachable).orElse(List.of())) {
       // The check says nothing about a port at a proxy, or one that NAT maps to another.
-      if (sockets.containsValue(plan.reached(local))
+      if ((sockets.containsValue(plan.reached(local)) || tvu.equals(Optional.of(plan.reached(local))))
           && plan.reached(local).port() == local.port()) {
         log.warn(
             "the entrypoint cannot reach UDP %s; check the firewall and NAT port forwarding"
@@ -204,6 +223,15 @@ public final class Membership implements AutoCloseable {
   /// news. By whoever calls [#tick].
   public void moved(SocketKey key, Endpoint local) {
     Endpoint reached = plan.reached(local);
+    if (key == SocketKey.TVU) {
+      tvu = Optional.of(reached);
+    }
+    if (key != SocketKey.TVU || plan.sharesAddress() || !SharedAddressCheck.appliesTo(reached)) {
+      advertise(key, reached);
+    }
+  }
+
+  private void advertise(SocketKey key, Endpoint reached) {
     if (!reached.equals(sockets.get(key))) {
       var now = new EnumMap<>(sockets);
       now.put(key, reached);
@@ -211,6 +239,37 @@ public final class Membership implements AutoCloseable {
       boolean _ = service.node().sockets(now);
       log.info("gossip: now advertising %s at %s".formatted(key.text(), reached));
     }
+  }
+
+  private void checkSharing(Endpoint ours, long nowNs) {
+    if (sharing.update(ours, node().contacts(), nowNs) || plan.sharesAddress()) {
+      advertise(SocketKey.TVU, ours);
+    } else if (sockets.containsKey(SocketKey.TVU)) {
+      var rest = new EnumMap<>(sockets);
+      rest.remove(SocketKey.TVU);
+      sockets = Map.copyOf(rest);
+      boolean _ = node().sockets(rest);
+    }
+    Optional<Pubkey> neighbor = sharing.neighbor().map(SharedAddressCheck.Neighbor::identity);
+    if (neighbor.isPresent() != reportedNeighbor.isPresent()) {
+      sharedAddress().ifPresent(trouble -> log.warn(trouble.why() + "; " + trouble.action()));
+    }
+    reportedNeighbor = neighbor;
+  }
+
+  /// Names another node whose TVU is on this node's public IP address. Thread-safe.
+  public Optional<ReceiveHealth.Trouble> sharedAddress() {
+    String fix = "use another IP address, or have that node forward its shreds to this one";
+    return sharing
+        .neighbor()
+        .map(SharedAddressCheck.Neighbor::describe)
+        .map(
+            why ->
+                plan.sharesAddress()
+                    ? new ReceiveHealth.Trouble(why + ", so one of the two gets no shreds", fix)
+                    : new ReceiveHealth.Trouble(
+                        why + ", so this node's TVU is not advertised",
+                        fix + "; --advertise-shared-tvu may cut that node off"));
   }
 
   /// Whether the cluster goes by Tower consensus: else nobody wants what only that needs.
@@ -227,6 +286,7 @@ public final class Membership implements AutoCloseable {
   public void tick(long nowNs) {
     supervise(nowNs);
     moved(SocketKey.GOSSIP, service.node().port().localEndpoint());
+    tvu.ifPresent(ours -> checkSharing(ours, nowNs));
     Map<Pubkey, Long> now = stakes.get();
     if (!now.equals(told)) {
       service.node().stakes(Stakes.of(now));

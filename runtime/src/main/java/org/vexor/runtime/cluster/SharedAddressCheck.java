@@ -1,0 +1,114 @@
+package org.vexor.runtime.cluster;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.vexor.gossip.crds.ContactInfo;
+import org.vexor.gossip.crds.SocketKey;
+import org.vexor.gossip.node.KnownContact;
+import org.vexor.packet.Endpoint;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.cluster.AddressSpace;
+
+/// Decides whether the TVU may be advertised. Agave's turbine serves one node per IP address
+/// (`dedup_tvu_addrs` in turbine/src/cluster_nodes.rs), so a second TVU could cut off the first.
+/// The rule does not apply to private addresses, nor to a cluster that runs on one host. One thread
+/// calls [#update]; the accessors are thread-safe.
+final class SharedAddressCheck {
+  /// Discovery takes longer than the 7.5 s in which every node refreshes its contact info.
+  private static final long MIN_DISCOVERY_NS = TimeUnit.SECONDS.toNanos(8);
+
+  private static final long MAX_DISCOVERY_NS = TimeUnit.SECONDS.toNanos(40);
+
+  /// Discovery ends when the table has not grown by 1 % for this long.
+  private static final long SETTLED_NS = TimeUnit.SECONDS.toNanos(4);
+
+  private static final int MIN_HOLD_SECONDS = 10;
+  private static final int HOLD_JITTER_SECONDS = 30;
+
+  /// Another node whose TVU is on this node's IP address.
+  record Neighbor(Pubkey identity, Endpoint tvu) {
+    String describe() {
+      return "node %s has its TVU on the same IP address (%s), and turbine serves only one node per address"
+          .formatted(identity, tvu);
+    }
+  }
+
+  private final long startMs;
+
+  /// The wait after a neighbor has left. It differs by identity, so that two nodes that yielded to
+  /// each other do not advertise again at the same time.
+  private final long holdNs;
+
+  private int peers;
+  private long firstPeerNs;
+  private long grownNs;
+  private boolean isDiscovered;
+  private boolean hadNeighbor;
+  private long neighborSeenNs;
+  private volatile Optional<Neighbor> neighbor = Optional.empty();
+
+  /// @param startMs the Unix time at which this node started
+  SharedAddressCheck(Pubkey identity, long startMs) {
+    this.startMs = startMs;
+    holdNs =
+        TimeUnit.SECONDS.toNanos(
+            MIN_HOLD_SECONDS + Math.floorMod(identity.hashCode(), HOLD_JITTER_SECONDS));
+  }
+
+  static boolean appliesTo(Endpoint tvu) {
+    return AddressSpace.GLOBAL.contains(tvu.high(), tvu.low());
+  }
+
+  /// Looks for a neighbor among the peers, and returns whether `tvu` may be advertised.
+  boolean update(Endpoint tvu, List<KnownContact> contacts, long nowNs) {
+    if (!appliesTo(tvu)) {
+      neighbor = Optional.empty();
+      return true;
+    }
+    discover(contacts.size(), nowNs);
+    neighbor =
+        contacts.stream().anyMatch(contact -> isElsewhere(contact.info(), tvu))
+            ? contacts.stream().flatMap(each -> asNeighbor(each.info(), tvu).stream()).findFirst()
+            : Optional.empty();
+    if (neighbor.isPresent()) {
+      hadNeighbor = true;
+      neighborSeenNs = nowNs;
+    }
+    return isDiscovered && (!hadNeighbor || nowNs - neighborSeenNs >= holdNs);
+  }
+
+  private void discover(int count, long nowNs) {
+    if (peers == 0) {
+      firstPeerNs = nowNs;
+    }
+    if (count > peers + peers / 100) {
+      peers = count;
+      grownNs = nowNs;
+    }
+    long elapsedNs = nowNs - firstPeerNs;
+    isDiscovered |=
+        elapsedNs >= MAX_DISCOVERY_NS
+            || (elapsedNs >= MIN_DISCOVERY_NS && nowNs - grownNs >= SETTLED_NS);
+  }
+
+  private static boolean isElsewhere(ContactInfo info, Endpoint tvu) {
+    return info.socket(SocketKey.GOSSIP).filter(gossip -> !isSameHost(gossip, tvu)).isPresent();
+  }
+
+  /// An entry with this node's port that predates its start is its own, under an earlier identity.
+  private Optional<Neighbor> asNeighbor(ContactInfo info, Endpoint tvu) {
+    return info.socket(SocketKey.TVU)
+        .filter(other -> isSameHost(other, tvu))
+        .filter(other -> other.port() != tvu.port() || info.wallclockMs() > startMs)
+        .map(other -> new Neighbor(info.owner(), other));
+  }
+
+  private static boolean isSameHost(Endpoint one, Endpoint other) {
+    return one.high() == other.high() && one.low() == other.low();
+  }
+
+  Optional<Neighbor> neighbor() {
+    return neighbor;
+  }
+}

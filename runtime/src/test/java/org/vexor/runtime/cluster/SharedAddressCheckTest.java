@@ -1,0 +1,94 @@
+package org.vexor.runtime.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.vexor.gossip.crds.ClientVersion;
+import org.vexor.gossip.crds.ContactInfo;
+import org.vexor.gossip.crds.SocketKey;
+import org.vexor.gossip.node.KnownContact;
+import org.vexor.packet.Endpoint;
+import org.vexor.solana.Pubkey;
+import org.vexor.solana.crypto.Keypair;
+
+final class SharedAddressCheckTest {
+  private static final long START_MS = 1_000_000;
+
+  private final SharedAddressCheck check = new SharedAddressCheck(Pubkey.ZERO, START_MS);
+  private final List<KnownContact> contacts = new ArrayList<>();
+  private Endpoint ours = Endpoint.parse("203.0.113.1:9004");
+  private long nowNs;
+
+  private Pubkey add(String tvu, long wallclockMs) {
+    Pubkey identity = Keypair.generate().publicKey();
+    Endpoint address = Endpoint.parse(tvu);
+    var sockets = Map.of(SocketKey.TVU, address, SocketKey.GOSSIP, address.withPort(8001));
+    contacts.add(
+        new KnownContact(
+            ContactInfo.of(identity, wallclockMs, 0, 1, ClientVersion.VEXOR, sockets), 0, 0));
+    return identity;
+  }
+
+  private boolean after(int seconds) {
+    boolean mayAdvertise = false;
+    for (int i = 0; i < seconds; i++) {
+      nowNs += 1_000_000_000L;
+      mayAdvertise = check.update(ours, contacts, nowNs);
+    }
+    return mayAdvertise;
+  }
+
+  @Test
+  void advertisesOnlyOnceThePeerTableHasSettled() {
+    assertFalse(after(100));
+    for (int i = 2; i < 12; i++) {
+      add("203.0.113." + i + ":9004", START_MS);
+      assertFalse(after(2));
+    }
+    assertTrue(after(4));
+  }
+
+  @Test
+  void neverAdvertisesBesideANeighbor() {
+    add("203.0.113.2:9004", START_MS);
+    Pubkey neighbor = add("203.0.113.1:8002", START_MS - 5_000);
+    for (int i = 0; i < 100; i++) {
+      assertFalse(after(1));
+    }
+    assertEquals(neighbor, check.neighbor().orElseThrow().identity());
+  }
+
+  @Test
+  void yieldsToALaterNeighborUntilItLeaves() {
+    add("203.0.113.2:9004", START_MS);
+    assertTrue(after(10));
+    add("203.0.113.1:9004", START_MS + 60_000);
+    assertFalse(after(1));
+    contacts.removeLast();
+    assertFalse(after(5));
+    assertTrue(after(40));
+  }
+
+  @Test
+  void anEntryFromBeforeARestartIsNotANeighbor() {
+    add("203.0.113.2:9004", START_MS);
+    add("203.0.113.1:9004", START_MS - 1);
+    assertTrue(after(10));
+    assertEquals(Optional.empty(), check.neighbor());
+  }
+
+  @Test
+  void clustersOnOneHostOrInAPrivateNetworkAreExempt() {
+    add("203.0.113.1:8002", START_MS + 1);
+    assertTrue(after(10));
+    ours = Endpoint.parse("10.0.0.1:9004");
+    add("10.0.0.1:8002", START_MS + 1);
+    assertTrue(after(1));
+  }
+}
