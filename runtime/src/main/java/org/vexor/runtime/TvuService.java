@@ -15,6 +15,7 @@ import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
 import org.vexor.runtime.status.BackendRows;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.runtime.status.FormatWatch;
 import org.vexor.runtime.status.ReceiveHealth;
 import org.vexor.runtime.status.TvuRow;
 import org.vexor.runtime.supervisor.Worker;
@@ -23,6 +24,7 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.turbine.block.AssemblerOptions;
 import org.vexor.turbine.block.BlockChecks;
+import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.source.ShredSources;
 import org.vexor.turbine.tvu.Parallelism;
 import org.vexor.turbine.tvu.TvuReceiver;
@@ -36,6 +38,16 @@ final class TvuService extends ReportingService {
   private static final SignatureVerifier ACCEPT_ALL = (_, _, _, _, _, _, _) -> true;
 
   private Supplier<Optional<String>> obstacle = Optional::empty;
+
+  @Override
+  public void prepare(NodeContext node) {
+    var formats =
+        new FormatWatch(
+            () -> node.receiver().counters().refused(ShredRefusal.UNKNOWN_VARIANT), node.log());
+    node.subscribe().blocks(formats);
+    node.supervisor().everySecond(formats::tick);
+    rows.add(formats);
+  }
 
   @Override
   public void start(NodeContext node) throws ConfigException {

@@ -125,6 +125,11 @@ public final class ReceiveHealth {
           new Trouble(
               what + "their slots are too far from the current slot",
               "if the cluster was restarted, restart this node");
+      case "unknown_variant" ->
+          new Trouble(
+              what + "their shred variant is unknown",
+              "upgrade Vexor if the cluster uses a newer format, or check what else sends to UDP port "
+                  + receiver.port().localEndpoint().port());
       default ->
           new Trouble(
               what + "they are not valid Merkle shreds",

@@ -218,7 +218,7 @@ final class Streams implements ComponentSource, AutoCloseable {
     return new BlockListener() {
       @Override
       public void finished(BlockSummary block) {
-        if (block.content().poh() == PohResult.INVALID) {
+        if (block.content().poh() == PohResult.INVALID || !block.chained()) {
           history.live().invalid(block.slot());
         }
         entries.finished(block);

@@ -65,7 +65,12 @@ public final class StoredEntries {
         hasher.root(view, root, 0);
         firstOfSet = shred;
       } else if (!Arrays.equals(shred, 0, Signature.LENGTH, firstOfSet, 0, Signature.LENGTH)) {
-        return false;
+        // A leader can sign one root twice, so another signature does not imply another set.
+        byte[] other = new byte[ShredLayout.ROOT_BYTES];
+        hasher.root(view, other, 0);
+        if (!Arrays.equals(root, other)) {
+          return false;
+        }
       }
     }
     return view.isLastInSlot();

@@ -1,0 +1,132 @@
+package org.vexor.runtime.status;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.LongSupplier;
+import org.vexor.solana.entry.BlockComponent;
+import org.vexor.solana.entry.EntryRefusal;
+import org.vexor.turbine.block.BlockListener;
+import org.vexor.turbine.block.BlockSummary;
+import org.vexor.turbine.block.PohResult;
+
+/// Counts and reports shreds and blocks in formats that this release does not know, which is how a
+/// change of the protocol first shows. One thread passes blocks and one calls [#tick]; the status
+/// is thread-safe.
+public final class FormatWatch implements BlockListener, ComponentSource {
+  private static final String ADVICE =
+      "if this recurs, the cluster uses a newer format: upgrade Vexor";
+
+  /// The interval between warnings, and how long the row stays degraded.
+  private static final int QUIET_SECONDS = 60;
+
+  /// Anyone can send a packet of an unknown variant, so fewer than an FEC set are not reported.
+  private static final int MIN_UNKNOWN_SHREDS = 64;
+
+  private enum Fault {
+    UNKNOWN_MARKERS("a block marker of an unknown kind or version"),
+    UNREADABLE_BATCHES("an entry batch that cannot be parsed"),
+    INVALID_POH("entries whose hashes do not verify"),
+    BROKEN_ROOT_CHAINS("FEC sets whose Merkle roots are not chained");
+
+    private final String description;
+
+    Fault(String description) {
+      this.description = description;
+    }
+  }
+
+  private record Finding(long slot, Fault fault) {}
+
+  private final LongSupplier unknownShreds;
+  private final NodeLog log;
+  private final AtomicLongArray blocks = new AtomicLongArray(Fault.values().length);
+  private volatile Optional<Finding> latest = Optional.empty();
+  private volatile String problem = "";
+  private Optional<Finding> reported = Optional.empty();
+  private long reportedShreds;
+  private int quietSeconds;
+
+  /// @param unknownShreds the number of packets dropped for an unknown shred variant
+  public FormatWatch(LongSupplier unknownShreds, NodeLog log) {
+    this.unknownShreds = unknownShreds;
+    this.log = log;
+  }
+
+  @Override
+  public void finished(BlockSummary block) {
+    boolean hasUnknownMarker = false;
+    boolean hasUnreadableBatch = false;
+    for (BlockComponent component : block.content().components()) {
+      if (component instanceof BlockComponent.Refused(EntryRefusal why)) {
+        boolean isMarker = why == EntryRefusal.MARKER_VERSION || why == EntryRefusal.MARKER_PAYLOAD;
+        hasUnknownMarker |= isMarker;
+        hasUnreadableBatch |= !isMarker;
+      }
+      hasUnknownMarker |= component instanceof BlockComponent.Unknown;
+    }
+    count(block, Fault.BROKEN_ROOT_CHAINS, !block.chained());
+    count(block, Fault.INVALID_POH, block.content().poh() == PohResult.INVALID);
+    count(block, Fault.UNKNOWN_MARKERS, hasUnknownMarker);
+    count(block, Fault.UNREADABLE_BATCHES, hasUnreadableBatch);
+  }
+
+  private void count(BlockSummary block, Fault fault, boolean isPresent) {
+    if (isPresent) {
+      blocks.incrementAndGet(fault.ordinal());
+      latest = Optional.of(new Finding(block.slot(), fault));
+    }
+  }
+
+  @Override
+  public void abandoned(BlockSummary partial, AbandonReason reason) {}
+
+  /// Logs the latest finding, at most once a minute. Call once a second.
+  public void tick() {
+    if (quietSeconds > 0 && --quietSeconds > 0) {
+      return;
+    }
+    Optional<Finding> finding = latest;
+    long shreds = unknownShreds.getAsLong();
+    problem =
+        finding
+            .filter(_ -> !finding.equals(reported))
+            .map(each -> "the block of slot " + each.slot() + " has " + each.fault().description)
+            .orElse("");
+    reported = finding;
+    String warning = problem;
+    if (warning.isEmpty() && shreds - reportedShreds >= MIN_UNKNOWN_SHREDS) {
+      // Unauthenticated, so this does not degrade the node.
+      warning = "dropped %,d packets with an unknown shred variant".formatted(shreds - reportedShreds);
+    }
+    reportedShreds = shreds;
+    if (!warning.isEmpty()) {
+      log.warn(warning + "; " + ADVICE);
+      quietSeconds = QUIET_SECONDS;
+    }
+  }
+
+  /// A row from the first finding on.
+  @Override
+  public List<ComponentStatus> status() {
+    if (latest.isEmpty()) {
+      return List.of();
+    }
+    Map<String, Number> figures = new LinkedHashMap<>();
+    for (Fault fault : Fault.values()) {
+      figures.put(fault.name().toLowerCase(Locale.ROOT), blocks.get(fault.ordinal()));
+    }
+    String why = problem;
+    return List.of(
+        new ComponentStatus(
+            "formats",
+            why.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
+            why.isEmpty() ? "no invalid or unknown block in the last minute" : why,
+            "",
+            why.isEmpty() ? "" : ADVICE,
+            figures));
+  }
+}
