@@ -52,6 +52,11 @@ final class LedgerService extends ReportingService {
   }
 
   @Override
+  public void start(NodeContext node) {
+    opened.ifPresent(ledger -> node.supervisor().add(ledger.repairWorker(node.repair)));
+  }
+
+  @Override
   public Optional<String> obstacle() {
     return opened.flatMap(Ledger::failure);
   }

@@ -3,6 +3,7 @@ package org.vexor.node.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.turbine.store.StoreContent;
 import picocli.CommandLine.Command;
@@ -28,6 +29,10 @@ import picocli.CommandLine.Spec;
     synopsisSubcommandLabel = "COMMAND",
     mixinStandardHelpOptions = true)
 final class LedgerCommand implements Runnable {
+  private static final long BATCH_SLOTS = 16_384;
+
+  record Count(long slots, long shreds) {}
+
   @Spec private CommandSpec spec;
 
   @Override
@@ -50,6 +55,22 @@ final class LedgerCommand implements Runnable {
     } catch (IOException e) {
       throw unreadable(folder, e);
     }
+  }
+
+  /// Counts what is stored of a range, in batches, so that a ledger of any length fits the heap.
+  static Count count(StoreContent content, SlotSpan span) {
+    long slots = 0;
+    long shreds = 0;
+    OptionalLong from = content.ceilingSlot(span.first());
+    while (from.isPresent() && from.getAsLong() <= span.last()) {
+      long to = from.getAsLong() + Math.min(BATCH_SLOTS, span.last() - from.getAsLong());
+      for (int count : content.slots(from.getAsLong(), to).values()) {
+        slots++;
+        shreds += count;
+      }
+      from = to == span.last() ? OptionalLong.empty() : content.ceilingSlot(to + 1);
+    }
+    return new Count(slots, shreds);
   }
 
   static UserException unreadable(Path folder, IOException why) {

@@ -54,11 +54,13 @@ final class LedgerExportCommand implements Callable<Integer> {
       throw new UserException(file + ": already exists; choose another name");
     }
     StoreContent content = LedgerCommand.open(folder);
-    var slots = content.slots().subMap(span.first(), true, span.last(), true).keySet();
+    long slots = LedgerCommand.count(content, span).slots();
     long shreds = 0;
     try (CaptureWriter writer = writer();
-        var progress = Progress.of("slots exported", slots.size())) {
-      for (long slot : slots) {
+        var progress = Progress.of("slots exported", slots)) {
+      for (long slot = content.ceilingSlot(span.first()).orElse(-1);
+          slot >= span.first() && slot <= span.last();
+          slot = slot == Long.MAX_VALUE ? -1 : content.ceilingSlot(slot + 1).orElse(-1)) {
         shreds += write(content, slot, writer);
         progress.add(1);
       }
@@ -67,7 +69,7 @@ final class LedgerExportCommand implements Callable<Integer> {
     }
     spec.commandLine()
         .getOut()
-        .printf("%,d shreds of %,d slots written to %s%n", shreds, slots.size(), file)
+        .printf("%,d shreds of %,d slots written to %s%n", shreds, slots, file)
         .flush();
     return 0;
   }

@@ -3,6 +3,7 @@ package org.vexor.node.cli;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import org.vexor.serve.json.GapJson;
 import org.vexor.turbine.store.ChainEntry;
@@ -33,14 +34,17 @@ final class LedgerInfoCommand implements Callable<Integer> {
   @Override
   public Integer call() throws UserException {
     StoreContent content = LedgerCommand.open(folder);
-    var slots = content.slots();
-    long shreds = slots.values().stream().mapToLong(Integer::longValue).sum();
+    LedgerCommand.Count count = LedgerCommand.count(content, SlotSpan.ALL);
+    long slots = count.slots();
+    long shreds = count.shreds();
+    OptionalLong first = content.ceilingSlot(0);
+    long last = content.lastSlot().orElse(-1);
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       var object = JsonNodeFactory.instance.objectNode();
-      object.put("slots", slots.size());
-      object.put("first_slot", slots.isEmpty() ? null : slots.firstKey());
-      object.put("last_slot", slots.isEmpty() ? null : slots.lastKey());
+      object.put("slots", slots);
+      object.put("first_slot", slots == 0 ? null : (Long) first.getAsLong());
+      object.put("last_slot", slots == 0 ? null : (Long) last);
       object.put("shreds", shreds).put("files", content.files()).put("bytes", content.bytes());
       object.put(
           "finalized_slot", content.finality().last().map(ChainEntry::lastSlot).orElse(null));
@@ -50,10 +54,9 @@ final class LedgerInfoCommand implements Callable<Integer> {
     } else {
       out.printf(
           "%s, %,d shreds in %d %s of %,d MiB%n",
-          slots.isEmpty()
+          slots == 0
               ? "no slots"
-              : "%,d slots from %d to %d"
-                  .formatted(slots.size(), slots.firstKey(), slots.lastKey()),
+              : "%,d slots from %d to %d".formatted(slots, first.getAsLong(), last),
           shreds,
           content.files(),
           content.files() == 1 ? "file" : "files",
@@ -61,7 +64,7 @@ final class LedgerInfoCommand implements Callable<Integer> {
       content
           .finality()
           .last()
-          .ifPresent(last -> out.println("finalized up to slot " + last.lastSlot()));
+          .ifPresent(end -> out.println("finalized up to slot " + end.lastSlot()));
       content.finality().gaps().forEach(gap -> out.println(gap.describe()));
     }
     out.flush();

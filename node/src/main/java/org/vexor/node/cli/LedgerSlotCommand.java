@@ -40,7 +40,7 @@ final class LedgerSlotCommand implements Callable<Integer> {
   @Override
   public Integer call() throws UserException {
     StoreContent content = LedgerCommand.open(folder);
-    var slots = content.slots().subMap(span.first(), true, span.last(), true).keySet();
+    var slots = content.slots(span.first(), span.last()).keySet();
     if (slots.isEmpty()) {
       throw new UserException(folder + ": no such slot; `vexor ledger info` shows the range");
     }

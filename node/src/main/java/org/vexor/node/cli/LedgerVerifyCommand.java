@@ -4,9 +4,12 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.vexor.runtime.io.FileFailure;
 import org.vexor.turbine.store.StoreContent;
+import org.vexor.turbine.store.SuspectSlots;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -14,7 +17,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "verify",
     description = {
-      "Verify the checksum of every stored shred.",
+      "Verify all checksums, and that every finalized block is stored.",
       "Example: vexor ledger verify ledger"
     },
     exitCodeList = {"2:The ledger is damaged"},
@@ -24,6 +27,11 @@ final class LedgerVerifyCommand implements Callable<Integer> {
 
   @Parameters(paramLabel = "DIR", description = "Ledger directory")
   private Path folder;
+
+  @Option(
+      names = "--repair",
+      description = "Have the node fetch the damaged blocks from peers, now or at its next start")
+  private boolean repair;
 
   @Override
   public Integer call() throws UserException {
@@ -39,7 +47,23 @@ final class LedgerVerifyCommand implements Callable<Integer> {
     out.flush();
     PrintWriter err = spec.commandLine().getErr();
     check.faults().forEach(fault -> err.println("vexor: " + fault));
+    if (!check.damagedSlots().isEmpty()) {
+      err.println(
+          "vexor: " + (repair ? requestRepair(check) : "add --repair to fetch them from peers"));
+    }
     err.flush();
     return check.faults().isEmpty() ? 0 : 2;
+  }
+
+  private String requestRepair(StoreContent.Check check) throws UserException {
+    try {
+      SuspectSlots.request(folder, check.damagedSlots());
+    } catch (IOException e) {
+      throw new UserException(
+          "cannot request a repair in %s: %s; run this command as the node's user"
+              .formatted(folder, FileFailure.why(e)),
+          e);
+    }
+    return "requested their repair from the node; verify again in a few minutes";
   }
 }

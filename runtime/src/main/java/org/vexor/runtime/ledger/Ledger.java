@@ -1,6 +1,7 @@
 package org.vexor.runtime.ledger;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -8,16 +9,19 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
+import org.vexor.base.DurableFile;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.supervisor.Supervisor;
 import org.vexor.runtime.supervisor.Worker;
 import org.vexor.turbine.fec.ShredSink;
+import org.vexor.turbine.repair.LedgerRepair;
+import org.vexor.turbine.repair.RepairDesk;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.ShredStore;
@@ -38,11 +42,15 @@ public final class Ledger implements ComponentSource, AutoCloseable {
   private final Path folder;
   private final ShredStore store;
   private final StoreRecorder recorder;
+  private final LongSupplier clockNs;
+  private final long unverifiedAtStart;
+  private volatile Optional<LedgerRepair> repair = Optional.empty();
   private final Supervisor standalone =
       new Supervisor(System::nanoTime, System.getLogger(Ledger.class.getName())::log);
 
   private long reportedDrops;
   private long reportedPurges;
+  private long reportedLosses;
   private int quietSeconds;
   private volatile String warning = "";
 
@@ -68,12 +76,25 @@ public final class Ledger implements ComponentSource, AutoCloseable {
       throws IOException {
     this.folder = folder;
     store = ShredStore.open(folder, StoreOptions.ofBytes(fit(folder, maxBytes)), shredVersion);
+    try {
+      for (String fault : store.rebuildFinality(block -> LedgerRepair.parentOf(content(), block))) {
+        LOG.log(Level.WARNING, fault + "; rebuilt from the stored blocks, as far as they are intact");
+      }
+    } catch (IOException | UncheckedIOException e) {
+      store.close();
+      throw new IOException("cannot rebuild the finalized chain: " + e.getMessage(), e);
+    }
+    this.clockNs = clockNs;
+    unverifiedAtStart = store.unverifiedSlot();
     recorder = new StoreRecorder(store, clockNs, () -> unixMs.getAsLong() * 1_000_000);
   }
 
   /// Limits the ledger to nine tenths of the space that it could take.
   private static long fit(Path directory, long maxBytes) throws IOException {
-    FileStore disk = Files.getFileStore(Files.createDirectories(directory));
+    FileStore disk = Files.getFileStore(DurableFile.createDirectories(directory));
+    if (disk.getUsableSpace() / 10 * 9 >= maxBytes) {
+      return maxBytes;
+    }
     long available = (disk.getUsableSpace() + ShredStore.sizeOf(directory)) / 10 * 9;
     if (available >= maxBytes || disk.getTotalSpace() == 0) {
       return maxBytes;
@@ -94,8 +115,14 @@ public final class Ledger implements ComponentSource, AutoCloseable {
     if (quietSeconds-- > 0) {
       return;
     }
+    Optional<String> readFailure = content().takeReadFailure();
+    long lost = repair.map(LedgerRepair::lost).orElse(0L);
     if (!trouble.isEmpty()) {
       warning = "cannot write: " + trouble;
+    } else if (readFailure.isPresent()) {
+      warning = "cannot read an index: " + readFailure.get();
+    } else if (lost > reportedLosses) {
+      warning = "%,d damaged blocks could not be repaired".formatted(lost - reportedLosses);
     } else if (dropped > reportedDrops) {
       warning =
           "dropped %,d shreds because the disk was too slow or failed"
@@ -106,6 +133,7 @@ public final class Ledger implements ComponentSource, AutoCloseable {
     }
     reportedDrops = dropped;
     reportedPurges = purged;
+    reportedLosses = lost;
     quietSeconds = warning.isEmpty() ? 0 : WARNING_SECONDS;
     if (!warning.isEmpty()) {
       LOG.log(Level.WARNING, "ledger " + folder + ": " + warning);
@@ -121,6 +149,15 @@ public final class Ledger implements ComponentSource, AutoCloseable {
 
   public Worker worker() {
     return Worker.parking(recorder, recorder::await);
+  }
+
+  /// Creates the worker that checks possibly damaged blocks, and fetches them again.
+  ///
+  /// @param desk empty if the node does not repair
+  public Worker repairWorker(Optional<RepairDesk> desk) {
+    var agent = new LedgerRepair(content(), recorder, desk, clockNs);
+    repair = Optional.of(agent);
+    return Worker.parking(agent, agent::await);
   }
 
   /// Where shreds go that are verified; for any thread, which never waits for the disk.
@@ -139,16 +176,22 @@ public final class Ledger implements ComponentSource, AutoCloseable {
 
   /// The slot after which a restarted node continues; negative for an empty ledger.
   public long resumeAfter() {
-    NavigableMap<Long, Integer> slots = content().slots();
-    return content()
-        .finality()
-        .last()
-        .map(ChainEntry::lastSlot)
-        .orElseGet(
-            () ->
-                slots.isEmpty()
-                    ? -1
-                    : Math.max(slots.firstKey() - 1, slots.lastKey() - UNCERTAIN_SLOTS));
+    return content().finality().last().map(ChainEntry::lastSlot).orElseGet(this::resumeUnverifiedAfter);
+  }
+
+  /// The slot after which a restarted node continues while it has no validator set.
+  public long resumeUnverifiedAfter() {
+    long recorded =
+        Math.max(unverifiedAtStart, content().finality().last().map(ChainEntry::lastSlot).orElse(-1L));
+    OptionalLong last = content().lastSlot();
+    return recorded >= 0 || last.isEmpty()
+        ? recorded
+        : Math.max(content().ceilingSlot(0).orElse(0) - 1, last.getAsLong() - UNCERTAIN_SLOTS);
+  }
+
+  /// Records how far the chain is stored by the leaders' unverified claims. Thread-safe.
+  public void unverified(long slot) {
+    recorder.unverified(slot);
   }
 
   /// Whether the disk is falling behind.
@@ -169,6 +212,8 @@ public final class Ledger implements ComponentSource, AutoCloseable {
     figures.put("dropped", recorder.dropped());
     figures.put("bytes", store.content().bytes());
     figures.put("segments_purged_early", store.purgedForSpace());
+    figures.put("blocks_repaired", repair.map(LedgerRepair::repaired).orElse(0L));
+    figures.put("blocks_lost", repair.map(LedgerRepair::lost).orElse(0L));
     String performance =
         "%,d shreds stored, %,d MiB".formatted(recorder.stored(), store.content().bytes() >> 20);
     return List.of(

@@ -2,6 +2,7 @@ package org.vexor.turbine.repair;
 
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,13 +16,17 @@ final class BlockFetches {
   private final RepairDesk desk;
   private final Map<BlockRef, BlockFetch> fetches = new LinkedHashMap<>();
   private final Set<BlockRef> delivered = new HashSet<>();
+  private List<BlockRef> forLedger = List.of();
 
   BlockFetches(RepairDesk desk) {
     this.desk = desk;
   }
 
   /// Starts to fetch the first of these blocks, and cancels the fetches of all others.
-  void want(Set<BlockRef> wanted, long nowNs) {
+  void want(Set<BlockRef> forReceiver, List<BlockRef> damaged, long nowNs) {
+    forLedger = damaged;
+    Set<BlockRef> wanted = new LinkedHashSet<>(forReceiver);
+    wanted.addAll(damaged);
     fetches.keySet().retainAll(wanted);
     delivered.retainAll(wanted);
     for (BlockRef block : wanted) {
@@ -55,7 +60,7 @@ final class BlockFetches {
     Optional<List<byte[]>> whole = fetch.whole();
     if (whole.isPresent()) {
       fetches.remove(part.block());
-      if (desk.bring(new RepairedBlock(part.block(), whole.get()))) {
+      if (desk.bring(new RepairedBlock(part.block(), whole.get()), forLedger.contains(part.block()))) {
         delivered.add(part.block());
       }
     }

@@ -1,8 +1,10 @@
 package org.vexor.turbine.repair;
 
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.vexor.solana.certificate.BlockRef;
 
 /// The thread-safe exchange between a receiver and its [RepairClient]: plans one way, repaired
 /// shreds the other. Neither side blocks; a shred that does not fit is requested again.
@@ -16,6 +18,8 @@ public final class RepairDesk {
   private final BoundedQueue<byte[]> repaired = new BoundedQueue<>(PLACES);
 
   private final BoundedQueue<RepairedBlock> blocks = new BoundedQueue<>(BLOCKS);
+  private final BoundedQueue<RepairedBlock> ledgerBlocks = new BoundedQueue<>(BLOCKS);
+  private volatile List<BlockRef> wantedForLedger = List.of();
   private final AtomicReference<@Nullable RepairPlan> plan = new AtomicReference<>();
   private volatile Runnable wakeClient = () -> {};
   private volatile Runnable wakeReceiver = () -> {};
@@ -77,8 +81,21 @@ public final class RepairDesk {
   }
 
   /// Brings a whole block.
-  boolean bring(RepairedBlock block) {
-    return blocks.offer(block);
+  boolean bring(RepairedBlock block, boolean isForLedger) {
+    return (isForLedger ? ledgerBlocks : blocks).offer(block);
+  }
+
+  /// Sets the blocks to fetch for the ledger instead of the receiver.
+  void wantForLedger(List<BlockRef> wanted) {
+    wantedForLedger = wanted;
+  }
+
+  List<BlockRef> wantedForLedger() {
+    return wantedForLedger;
+  }
+
+  @Nullable RepairedBlock nextForLedger() {
+    return ledgerBlocks.poll();
   }
 
   /// The next block that was brought whole; null when there is none.

@@ -1,176 +1,303 @@
 package org.vexor.turbine.store;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.util.Arrays;
-import java.util.Collection;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.zip.CRC32C;
-import org.vexor.solana.Hash;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.vexor.solana.certificate.BlockRef;
+import org.vexor.turbine.store.FinalityFiles.Position;
+import org.vexor.turbine.store.FinalityIndex.Page;
 
-/// The finalized chain of a store, in the file `finalized.log`. Queries are thread-safe. A block is
-/// recorded after its shreds, and the entries cover every slot between the first and the last.
+/// The finalized chain of a store. A block is recorded after its shreds, and the entries cover
+/// every slot between the first and the last. Queries are thread-safe. The newest entries are in
+/// memory; a query for an older one may read from disk.
 ///
-/// ```
-/// header   "VEXFINAL", u32 version, u32 0                                        little-endian
-/// record   u32 CRC-32C of the rest, u32 kind, u64 first slot, u64 last slot, block id 32
-///          kind 0: a block in the last slot; 1 + n: a gap with reason n, and an id of zeros
-/// ```
-///
-/// A record replaces earlier ones from its last slot on. A damaged record reads as a gap.
+/// A record replaces earlier ones from its last slot on. A corrupt or unreadable record reads as a
+/// gap.
 public final class FinalityLog {
-  static final String FILE = "finalized.log";
-  private static final byte[] MAGIC = "VEXFINAL".getBytes(StandardCharsets.US_ASCII);
-  private static final int VERSION = 1;
-  private static final int HEADER_BYTES = 16;
-  private static final int RECORD_BYTES = 56;
+  static final String FILE = FinalityFiles.CURRENT;
 
-  /// The file is rewritten when it has this many obsolete records, and more of them than live ones.
-  private static final int COMPACT_RECORDS = 4_096;
+  private static final int RECENT_ENTRIES = 1_024;
 
-  private final Path path;
-  private final NavigableMap<Long, ChainEntry> byLastSlot = new ConcurrentSkipListMap<>();
+  /// While writes fail, older entries than these become a gap.
+  private static final int MAX_UNWRITTEN = 65_536;
 
-  /// Records in the file; negative if it has to be rewritten.
-  private long records = -1;
+  /// Consecutive corrupt records of one file.
+  ///
+  /// @param afterSlot the last slot of the record before them; negative if there is none
+  /// @param next the first valid record after them
+  private record Damage(Position start, int count, long afterSlot, @Nullable ChainEntry next) {}
+
+  private final FinalityFiles files;
+  private final FinalityIndex index;
+  private final Consumer<IOException> onReadFailure;
+  private final List<Damage> damage = new ArrayList<>();
+
+  /// The newest entries by last slot, including all unwritten ones.
+  private final NavigableMap<Long, ChainEntry> recent = new ConcurrentSkipListMap<>();
+
+  private final ArrayDeque<ChainEntry> unwritten = new ArrayDeque<>();
+
+  /// Entries up to this slot are purged.
+  private volatile long purgedSlot = -1;
 
   private volatile Runnable listener = () -> {};
 
-  private FinalityLog(Path path) {
-    this.path = path;
+  private FinalityLog(Path directory, Consumer<IOException> onReadFailure) {
+    files = new FinalityFiles(directory);
+    index = new FinalityIndex(files);
+    this.onReadFailure = onReadFailure;
   }
 
   /// Reads the log of a store; it is empty if there is no file.
-  static FinalityLog open(Path directory) throws IOException {
-    var log = new FinalityLog(directory.resolve(FILE));
-    if (Files.exists(log.path)) {
-      log.load(Files.readAllBytes(log.path));
-    }
+  static FinalityLog open(Path directory, Consumer<IOException> onReadFailure) throws IOException {
+    var log = new FinalityLog(directory, onReadFailure);
+    log.load();
     return log;
   }
 
-  private void load(byte[] bytes) throws IOException {
-    ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    boolean hasHeader =
-        bytes.length >= HEADER_BYTES
-            && Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length);
-    if (hasHeader && in.getInt(MAGIC.length) != VERSION) {
-      throw new IOException(
-          "%s has format version %d, but this release reads version %d; upgrade Vexor"
-              .formatted(path, in.getInt(MAGIC.length), VERSION));
-    }
-    ChainEntry.Reason[] reasons = ChainEntry.Reason.values();
-    for (int at = HEADER_BYTES; at + RECORD_BYTES <= bytes.length; at += RECORD_BYTES) {
-      int kind = in.getInt(at + 4);
-      long first = in.getLong(at + 8);
-      long last = in.getLong(at + 16);
-      if (in.getInt(at) == checksum(bytes, at)
-          && kind >= 0
-          && kind <= reasons.length
-          && first >= 0
-          && first <= last) {
-        index(
-            kind == 0
-                ? new ChainEntry.Block(new BlockRef(last, Hash.of(bytes, at + 24)), first - 1)
-                : new ChainEntry.Gap(first, last, reasons[kind - 1]));
+  private void load() throws IOException {
+    do {
+      index.clear();
+      damage.clear();
+    } while (!files.scan(this::loadRecord));
+    loadRecent();
+  }
+
+  private void loadRecord(long file, long record, @Nullable ChainEntry entry) throws IOException {
+    Damage open = damage.isEmpty() || damage.getLast().next() != null ? null : damage.getLast();
+    if (entry != null) {
+      for (int i = damage.size() - 1; i >= 0 && damage.get(i).next() == null; i--) {
+        Damage each = damage.get(i);
+        damage.set(i, new Damage(each.start(), each.count(), each.afterSlot(), entry));
       }
+      index.add(file, record, entry);
+    } else if (open != null && open.start().file() == file) {
+      damage.set(
+          damage.size() - 1, new Damage(open.start(), open.count() + 1, open.afterSlot(), null));
+    } else {
+      damage.add(new Damage(new Position(file, record), 1, index.lastSlot(), null));
     }
   }
 
-  private void index(ChainEntry entry) {
-    byLastSlot.tailMap(entry.lastSlot(), true).clear();
-    long next = byLastSlot.isEmpty() ? entry.firstSlot() : byLastSlot.lastKey() + 1;
-    if (next < entry.firstSlot()) {
-      byLastSlot.put(
-          entry.firstSlot() - 1,
-          new ChainEntry.Gap(next, entry.firstSlot() - 1, ChainEntry.Reason.NOT_STORED));
+  private void loadRecent() throws IOException {
+    recent.clear();
+    Page newest = index.ceiling(index.lastSlot());
+    if (newest != null) {
+      index.entries(newest).forEach(entry -> recent.put(entry.lastSlot(), entry));
     }
-    byLastSlot.put(entry.lastSlot(), entry);
   }
 
   /// Records entries. If the write fails they are still visible, and the next call writes them.
   void append(List<ChainEntry> entries) throws IOException {
-    entries.forEach(this::index);
-    listener.run();
-    long written = records;
-    records = -1;
-    if (written < 0 || written > 2L * byLastSlot.size() + COMPACT_RECORDS) {
-      rewrite();
-    } else {
-      Files.write(path, encode(entries), StandardOpenOption.APPEND);
-      records = written + entries.size();
-    }
-  }
-
-  private void rewrite() throws IOException {
-    Path next = path.resolveSibling(FILE + ".new");
-    Files.write(
-        next,
-        ByteBuffer.allocate(HEADER_BYTES)
-            .order(ByteOrder.LITTLE_ENDIAN)
-            .put(MAGIC)
-            .putInt(VERSION)
-            .array());
-    Files.write(next, encode(byLastSlot.values()), StandardOpenOption.APPEND);
-    try (FileChannel file = FileChannel.open(next, StandardOpenOption.WRITE)) {
-      file.force(false);
-    }
-    Files.move(next, path, StandardCopyOption.ATOMIC_MOVE);
-    records = byLastSlot.size();
-  }
-
-  private static byte[] encode(Collection<ChainEntry> entries) {
-    byte[] bytes = new byte[entries.size() * RECORD_BYTES];
-    ByteBuffer out = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     for (ChainEntry entry : entries) {
-      int at = out.position();
-      out.putInt(0).putInt(entry instanceof ChainEntry.Gap gap ? 1 + gap.reason().ordinal() : 0);
-      out.putLong(entry.firstSlot()).putLong(entry.lastSlot());
-      out.put((entry instanceof ChainEntry.Block block ? block.block().id() : Hash.ZERO).bytes());
-      out.putInt(at, checksum(bytes, at));
+      if (entry.lastSlot() <= last().map(ChainEntry::lastSlot).orElse(-1L)) {
+        var _ = forget(entry.lastSlot());
+      }
+      long next = last().map(last -> last.lastSlot() + 1).orElse(entry.firstSlot());
+      if (next < entry.firstSlot()) {
+        remember(notStored(next, entry.firstSlot() - 1));
+      }
+      remember(entry);
     }
-    return bytes;
+    listener.run();
+    List<ChainEntry> batch = List.copyOf(unwritten);
+    Position start = files.append(batch);
+    unwritten.clear();
+    for (int i = 0; i < batch.size(); i++) {
+      index.add(start.file(), start.record() + i, batch.get(i));
+    }
+    for (int excess = recent.size() - RECENT_ENTRIES; excess > 0; excess--) {
+      recent.pollFirstEntry();
+    }
   }
 
-  private static int checksum(byte[] bytes, int recordAt) {
-    var crc = new CRC32C();
-    crc.update(bytes, recordAt + Integer.BYTES, RECORD_BYTES - Integer.BYTES);
-    return (int) crc.getValue();
+  private void remember(ChainEntry entry) {
+    recent.put(entry.lastSlot(), entry);
+    unwritten.addLast(entry);
+    if (unwritten.size() > MAX_UNWRITTEN) {
+      recent.headMap(unwritten.removeFirst().lastSlot(), true).clear();
+    }
   }
 
-  /// Drops the entries up to the last block that has shreds in a purged segment. The newest entry
-  /// stays, as the point to resume from.
-  void purge(Set<Long> slots) {
-    slots.stream()
-        .filter(slot -> byLastSlot.get(slot) instanceof ChainEntry.Block)
-        .max(Long::compare)
-        .ifPresent(
-            slot -> byLastSlot.headMap(Math.min(slot, byLastSlot.lastKey() - 1), true).clear());
+  private Optional<Position> forget(long slot) throws IOException {
+    Optional<Position> end = index.truncate(slot);
+    unwritten.removeIf(entry -> entry.lastSlot() >= slot);
+    recent.tailMap(slot, true).clear();
+    if (recent.isEmpty()) {
+      loadRecent();
+    }
+    purgedSlot = Math.min(purgedSlot, slot - 1);
+    return end;
   }
 
-  /// Drops the entries from a slot on.
-  void truncate(long slot) {
-    byLastSlot.tailMap(slot, true).clear();
-    records = -1;
+  /// Deletes the entries from a slot on.
+  void truncate(long slot) throws IOException {
+    Optional<Position> end = forget(slot);
+    if (end.isPresent()) {
+      files.truncate(end.get());
+      load();
+    }
+  }
+
+  /// Hides the entries up to a slot. The newest entry stays, as the point to resume from.
+  void purge(long slot) {
+    purgedSlot =
+        Math.max(purgedSlot, Math.min(slot, last().map(last -> last.lastSlot() - 1).orElse(-1L)));
+    index.purge(purgedSlot);
+  }
+
+  /// Deletes the files whose entries are all purged.
+  void deletePurgedFiles() throws IOException {
+    Page first = index.ceiling(0);
+    if (first != null && purgedSlot >= 0) {
+      files.deleteBefore(first.start().file());
+    }
+  }
+
+  long purgedSlot() {
+    return purgedSlot;
+  }
+
+  /// Moves the files to another directory, and starts an empty log.
+  void moveTo(Path directory) throws IOException {
+    files.moveTo(directory);
+    index.clear();
+    recent.clear();
+    unwritten.clear();
+    damage.clear();
+    purgedSlot = -1;
+  }
+
+  /// The corruption found when the log was opened, one line each.
+  List<String> faults() {
+    List<String> faults = new ArrayList<>();
+    files.corruptHeaders().forEach(path -> faults.add(path + ": the header is corrupt"));
+    for (Damage each : damage) {
+      faults.add(
+          "%s: %d corrupt %s after slot %d"
+              .formatted(
+                  files.path(each.start().file()),
+                  each.count(),
+                  each.count() == 1 ? "record" : "records",
+                  Math.max(0, each.afterSlot())));
+    }
+    return faults;
+  }
+
+  /// Rewrites corrupt records from the parent ids of the blocks after them (SIMD-0337). What cannot
+  /// be derived stays a gap. Must precede the first [#append].
+  ///
+  /// @param parentOf the parent of a block; empty unless exactly that block is stored
+  void rebuild(Function<BlockRef, Optional<BlockRef>> parentOf) throws IOException {
+    files.rewriteCorruptHeaders();
+    if (damage.isEmpty()) {
+      return;
+    }
+    ChainEntry oldest = null;
+    ChainEntry previousNext = null;
+    for (Damage each : damage.reversed()) {
+      ChainEntry next = each.next();
+      if (next == null) {
+        files.truncate(each.start());
+        continue;
+      }
+      // Damage across a file boundary continues where its later part ended.
+      oldest = oldest != null && next.equals(previousNext) ? oldest : next;
+      previousNext = next;
+      var entries = new ArrayDeque<ChainEntry>();
+      while (entries.size() < each.count()) {
+        if (oldest.firstSlot() > each.afterSlot() + 1 && oldest instanceof ChainEntry.Block child) {
+          oldest = parentEntry(child, parentOf).orElse(oldest);
+        }
+        entries.addFirst(oldest); // a repeated record replaces itself
+      }
+      files.overwrite(each.start(), List.copyOf(entries));
+    }
+    load();
+    purge(purgedSlot);
+  }
+
+  private static Optional<ChainEntry> parentEntry(
+      ChainEntry.Block child, Function<BlockRef, Optional<BlockRef>> parentOf) {
+    return parentOf
+        .apply(child.block())
+        .flatMap(
+            parent -> parentOf.apply(parent).map(its -> new ChainEntry.Block(parent, its.slot())));
   }
 
   /// The entry that accounts for a slot, or the first if the log begins later; empty if it ends
   /// earlier.
   public Optional<ChainEntry> from(long slot) {
-    return Optional.ofNullable(byLastSlot.ceilingEntry(slot)).map(Map.Entry::getValue);
+    long purged = purgedSlot;
+    long wanted = Math.max(slot, purged + 1);
+    Map.Entry<Long, ChainEntry> newer = recent.ceilingEntry(wanted);
+    if (newer == null) {
+      return Optional.empty();
+    }
+    // After the lookup, so that an eviction in between cannot hide the right entry.
+    Map.Entry<Long, ChainEntry> oldestRecent = recent.firstEntry();
+    if (oldestRecent != null && oldestRecent.getKey() <= wanted) {
+      return Optional.of(newer.getValue());
+    }
+    Page page = index.ceiling(wanted);
+    long previous = index.endBefore(wanted);
+    if (page == null) {
+      return Optional.of(orGapBefore(newer.getValue(), wanted, previous));
+    }
+    if (page.firstSlot() > wanted && previous >= 0) {
+      return Optional.of(notStored(previous + 1, page.firstSlot() - 1));
+    }
+    wanted = Math.max(wanted, page.firstSlot());
+    previous = Math.max(purged, page.firstSlot() - 1);
+    for (ChainEntry entry : readOrEmpty(page)) {
+      if (entry.lastSlot() >= wanted) {
+        return Optional.of(orGapBefore(entry, wanted, previous));
+      }
+      previous = entry.lastSlot();
+    }
+    return Optional.of(notStored(previous + 1, page.lastSlot()));
+  }
+
+  /// The entry, or the missing slots after `previous` if `slot` is among them.
+  private static ChainEntry orGapBefore(ChainEntry entry, long slot, long previous) {
+    return previous >= 0 && entry.firstSlot() > slot
+        ? notStored(previous + 1, entry.firstSlot() - 1)
+        : entry;
+  }
+
+  /// The entries whose last slot is from `first` to `last`, read as they are iterated.
+  Iterable<ChainEntry> between(long first, long last) {
+    return () ->
+        Stream.iterate(
+                from(first),
+                entry -> entry.isPresent() && entry.get().lastSlot() <= last,
+                entry ->
+                    entry.filter(each -> each.lastSlot() < last).flatMap(each -> from(each.lastSlot() + 1)))
+            .flatMap(Optional::stream)
+            .iterator();
+  }
+
+  private List<ChainEntry> readOrEmpty(Page page) {
+    try {
+      return index.entries(page);
+    } catch (IOException e) {
+      onReadFailure.accept(e);
+      return List.of();
+    }
+  }
+
+  private static ChainEntry.Gap notStored(long first, long last) {
+    return new ChainEntry.Gap(first, last, ChainEntry.Reason.NOT_STORED);
   }
 
   /// Sets the callback for new entries. It runs on the writing thread and must not block.
@@ -180,14 +307,22 @@ public final class FinalityLog {
 
   /// The newest entry.
   public Optional<ChainEntry> last() {
-    return Optional.ofNullable(byLastSlot.lastEntry()).map(Map.Entry::getValue);
+    return Optional.ofNullable(recent.lastEntry()).map(Map.Entry::getValue);
   }
 
   /// The gaps, oldest first.
   public List<ChainEntry.Gap> gaps() {
-    return byLastSlot.values().stream()
-        .filter(ChainEntry.Gap.class::isInstance)
-        .map(ChainEntry.Gap.class::cast)
-        .toList();
+    List<ChainEntry.Gap> gaps = new ArrayList<>();
+    for (var entry = from(0); entry.isPresent(); ) {
+      long slot = entry.get().lastSlot();
+      if (entry.get() instanceof ChainEntry.Gap gap) {
+        gaps.add(gap);
+      } else {
+        Page page = index.ceiling(slot);
+        slot = page == null || page.hasGaps() ? slot : page.lastSlot();
+      }
+      entry = slot == Long.MAX_VALUE ? Optional.empty() : from(slot + 1);
+    }
+    return gaps;
   }
 }

@@ -8,52 +8,66 @@ import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.vexor.turbine.shred.ShredLayout;
 
-/// One file of a store and what is known of its content. Guarded by the [Segments] it is in.
+/// One segment file and a summary of its content. One thread modifies it; any may read.
 final class Segment {
   private static final String PREFIX = "segment-";
   private static final String SUFFIX = ".shreds";
 
+  /// Slots further apart than this belong to different spans.
+  private static final int MAX_SPAN_GAP = 64;
+
   static final int MIN_SHRED_BYTES = ShredLayout.DATA_SHRED_BYTES;
 
-  final Path path;
+  private final Path directory;
   final long sequence;
 
-  /// What is known to be whole; more may be being written.
-  long length;
+  /// The length of the complete records, or of the sealed file.
+  volatile long length = HEADER_BYTES;
 
-  /// Nothing is written behind what is there.
-  boolean isFull;
+  /// Whether the segment is sealed.
+  volatile boolean isFull;
 
-  /// Why nothing in it can be read; empty if it can.
+  /// Why the whole segment is unreadable; empty if it is not.
   String damage = "";
 
-  long shreds;
+  volatile long shreds;
   long newestNs;
-  final NavigableMap<Long, SlotRange> slots = new TreeMap<>();
 
-  Segment(Path folder, long sequence) {
-    this.path = folder.resolve("%s%016d%s".formatted(PREFIX, sequence, SUFFIX));
+  /// The file's modification time when it was summarized; see [SegmentCatalog].
+  long modifiedNs;
+
+  /// Pairs of first and last slot that cover all slots. Stored slots are nearly consecutive, so
+  /// there is one pair, and another for each backfill or distant slot.
+  volatile long[] spans = {};
+
+  /// The index, while the file has no valid one.
+  volatile @Nullable SlotIndex resident = new SlotIndex();
+
+  Segment(Path directory, long sequence) {
+    this.directory = directory;
     this.sequence = sequence;
-    length = HEADER_BYTES;
   }
 
-  /// The sequence number in a file's name; negative if it is no segment.
+  Path path() {
+    return directory.resolve(FileNames.of(PREFIX, sequence, SUFFIX));
+  }
+
+  /// The sequence number in a file's name; negative if the file is not a segment.
   static long sequenceOf(Path file) {
-    String name = file.getFileName().toString();
-    return name.matches(PREFIX + "[0-9]{16}\\" + SUFFIX)
-        ? Long.parseLong(name.substring(PREFIX.length(), PREFIX.length() + 16))
-        : -1;
+    return FileNames.number(file, PREFIX, SUFFIX);
   }
 
-  /// Learns what an existing file holds: from its index, or record by record.
+  /// Summarizes an existing file from its index, or else from its records.
   ///
-  /// @throws IOException also when its format is newer than this code
+  /// @throws IOException also if its format is newer than this code
   void load() throws IOException {
-    try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
+    try (FileChannel file = FileChannel.open(path(), StandardOpenOption.READ)) {
       long size = file.size();
       ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
       file.read(header, 0);
@@ -61,75 +75,98 @@ final class Segment {
         damage = "corrupt header; the segment is skipped";
         length = size;
         isFull = true;
-      } else if (header.getInt(8) != VERSION) {
+        return;
+      }
+      if (header.getInt(8) != VERSION) {
         throw new IOException(
             "%s: has format version %d, but this release reads version %d; upgrade Vexor"
-                .formatted(path, header.getInt(8), VERSION));
-      } else if (!loadIndex(file, size)) {
-        loadRecords(file, size);
+                .formatted(path(), header.getInt(8), VERSION));
       }
+      Optional<Content> indexed = readIndexRecord(file, size);
+      Content content = indexed.isPresent() ? indexed.get() : scanRecords(file, size);
+      summarize(content.index());
+      newestNs = content.newestNs();
+      length = content.length();
+      isFull = indexed.isPresent();
+      resident = isFull ? null : content.index();
     }
   }
 
-  private boolean loadIndex(FileChannel file, long size) throws IOException {
+  /// Reads the index of a sealed segment. If it has become corrupt, rebuilds it and keeps it.
+  SlotIndex readIndex() throws IOException {
+    try (FileChannel file = FileChannel.open(path(), StandardOpenOption.READ)) {
+      Optional<Content> indexed = readIndexRecord(file, length);
+      if (indexed.isPresent()) {
+        return indexed.get().index();
+      }
+      SlotIndex rebuilt = scanRecords(file, length).index();
+      resident = rebuilt;
+      return rebuilt;
+    }
+  }
+
+  private record Content(SlotIndex index, long newestNs, long length) {}
+
+  private static Optional<Content> readIndexRecord(FileChannel file, long size) throws IOException {
     if (size < HEADER_BYTES + RECORD_HEADER_BYTES + TRAILER_BYTES) {
-      return false;
+      return Optional.empty();
     }
     ByteBuffer trailer = ByteBuffer.allocate(TRAILER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     file.read(trailer, size - TRAILER_BYTES);
     long indexAt = trailer.getLong(0);
     if (trailer.getLong(8) != TRAILER_MAGIC || indexAt < HEADER_BYTES || indexAt >= size) {
-      return false;
+      return Optional.empty();
     }
-    SegmentScan scan = new SegmentScan(file, indexAt, size - TRAILER_BYTES);
+    var scan = new SegmentScan(file, indexAt, size - TRAILER_BYTES);
     if (!scan.next() || scan.recordAt() != indexAt || scan.kind() != KIND_INDEX) {
-      return false;
+      return Optional.empty();
     }
-    ByteBuffer index = ByteBuffer.wrap(scan.bytes()).order(ByteOrder.LITTLE_ENDIAN);
-    while (index.remaining() >= INDEX_ENTRY_BYTES) {
-      SlotRange range =
-          new SlotRange(index.getLong(), index.getInt(), index.getInt(), index.getInt());
-      index.getInt();
-      if (range.first() < HEADER_BYTES || range.end() < range.first() || range.end() > indexAt) {
-        slots.clear();
-        shreds = 0;
-        return false;
-      }
-      slots.put(range.slot(), range);
-      shreds += range.shreds();
-    }
-    newestNs = scan.timeNs();
-    length = size;
-    isFull = true;
-    return true;
+    return SlotIndex.parse(scan.bytes(), indexAt)
+        .map(index -> new Content(index, scan.timeNs(), size));
   }
 
-  private void loadRecords(FileChannel file, long size) throws IOException {
-    SegmentScan scan = new SegmentScan(file, HEADER_BYTES, size);
+  private static Content scanRecords(FileChannel file, long size) throws IOException {
+    var index = new SlotIndex();
+    long newestNs = 0;
+    var scan = new SegmentScan(file, HEADER_BYTES, size);
     while (scan.next()) {
-      if (scan.kind() == KIND_SHRED && scan.length() >= MIN_SHRED_BYTES) {
-        note(scan.longAt(ShredLayout.SLOT_OFFSET), (int) scan.recordAt(), scan.length());
+      if (scan.isShred()) {
+        boolean _ = index.add(scan.slot(), (int) scan.recordAt(), (int) scan.wholeEnd());
         newestNs = Math.max(newestNs, scan.timeNs());
       }
     }
-    length = scan.wholeEnd();
+    return new Content(index, newestNs, scan.wholeEnd());
   }
 
-  /// A shred of a slot lies at an offset.
-  void note(long slot, int recordAt, int shredBytes) {
-    int end = recordAt + RECORD_HEADER_BYTES + shredBytes;
-    slots.merge(slot, new SlotRange(slot, recordAt, end, 1), (known, one) -> known.with(end));
-    shreds++;
-  }
-
-  /// The bytes of the index record.
-  byte[] index() {
-    ByteBuffer index =
-        ByteBuffer.allocate(slots.size() * INDEX_ENTRY_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-    for (SlotRange range : slots.values()) {
-      index.putLong(range.slot()).putInt(range.first()).putInt(range.end());
-      index.putInt(range.shreds()).putInt(0);
+  /// Sets the spans and the number of shreds.
+  void summarize(SlotIndex index) {
+    List<SlotRange> ranges = index.all();
+    long[] pairs = new long[2 * ranges.size()];
+    int used = 0;
+    long count = 0;
+    for (SlotRange range : ranges) {
+      if (used == 0 || Long.compareUnsigned(range.slot() - pairs[used - 1], MAX_SPAN_GAP) > 0) {
+        pairs[used] = range.slot();
+        used += 2;
+      }
+      pairs[used - 1] = range.slot();
+      count += range.shreds();
     }
-    return index.array();
+    spans = Arrays.copyOf(pairs, used);
+    shreds = count;
+  }
+
+  /// Whether the segment may have a slot from `first` to `last`, without reading its index.
+  boolean mayContain(long first, long last) {
+    if (resident != null) {
+      return true;
+    }
+    long[] pairs = spans;
+    for (int i = 0; i < pairs.length; i += 2) {
+      if (pairs[i] <= last && pairs[i + 1] >= first) {
+        return true;
+      }
+    }
+    return false;
   }
 }

@@ -17,7 +17,7 @@ final class SegmentScan {
   private final FileChannel file;
   private final long end;
   private final CRC32C crc = new CRC32C();
-  private ByteBuffer window = ByteBuffer.allocate(READ_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+  private ByteBuffer window;
 
   /// Where in the file the window begins.
   private long windowAt;
@@ -33,7 +33,8 @@ final class SegmentScan {
     next = from;
     wholeEnd = from;
     windowAt = from;
-    window.limit(0);
+    window = ByteBuffer.allocate(Math.clamp(end - from, 0, READ_BYTES));
+    window.order(ByteOrder.LITTLE_ENDIAN).limit(0);
   }
 
   /// Steps to the next whole record; false when there is none.
@@ -113,9 +114,13 @@ final class SegmentScan {
     return window.getLong(start() + 8);
   }
 
-  /// The u64 at an offset in the record's bytes, which must be there.
-  long longAt(int offset) {
-    return window.getLong(start() + RECORD_HEADER_BYTES + offset);
+  boolean isShred() {
+    return kind() == KIND_SHRED && length() >= Segment.MIN_SHRED_BYTES;
+  }
+
+  /// The slot of the current record, which must be a shred.
+  long slot() {
+    return window.getLong(start() + RECORD_HEADER_BYTES + ShredLayout.SLOT_OFFSET);
   }
 
   /// A copy of the record's bytes.

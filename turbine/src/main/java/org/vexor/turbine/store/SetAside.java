@@ -5,12 +5,13 @@ import java.lang.System.Logger.Level;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
+import org.vexor.base.DurableFile;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
@@ -23,10 +24,13 @@ final class SetAside {
 
   private final Path directory;
   private final NavigableMap<Path, Long> segmentSizes;
+  private long bytes;
+  private boolean mayHaveLog = true;
 
   SetAside(Path store) throws IOException {
     directory = store.resolve(NAME);
     segmentSizes = segmentSizes(directory);
+    bytes = segmentSizes.values().stream().mapToLong(Long::longValue).sum();
   }
 
   static NavigableMap<Path, Long> segmentSizes(Path directory) throws IOException {
@@ -49,7 +53,7 @@ final class SetAside {
     if (!versions.isEmpty()) {
       take(
           content,
-          content.segments(),
+          content.table().all(),
           "has shred version %d, but the cluster has %d"
               .formatted(versions.iterator().next(), shredVersion));
     }
@@ -58,28 +62,28 @@ final class SetAside {
   /// Moves segments and the finality log here, in place of what is here.
   void take(StoreContent content, List<Segment> segments, String reason) throws IOException {
     while (purgeOldest()) {}
-    Files.createDirectories(directory);
+    DurableFile.createDirectories(directory);
     // The log goes first: after a crash, the remaining segments cause another attempt.
-    Path log = content.folder().resolve(FinalityLog.FILE);
-    if (Files.exists(log)) {
-      Files.move(log, directory.resolve(FinalityLog.FILE), StandardCopyOption.REPLACE_EXISTING);
-    }
-    content.finality().truncate(0);
+    content.checkpoint().clear();
+    content.finality().moveTo(directory);
+    mayHaveLog = true;
     for (Segment segment : segments) {
-      content.remove(segment);
-      segmentSizes.put(
-          Files.move(segment.path, directory.resolve(segment.path.getFileName())), segment.length);
+      content.table().remove(segment);
+      Path target = directory.resolve(segment.path().getFileName());
+      segmentSizes.put(Files.move(segment.path(), target), segment.length);
+      bytes += segment.length;
     }
+    DurableFile.syncDirectory(directory);
+    DurableFile.syncDirectory(content.folder());
     LOG.log(Level.WARNING, "the ledger " + reason + ": moved it to " + directory);
   }
 
   /// Samples the lowest and the highest slot, since earlier releases could mix clusters.
   private static Set<Integer> versions(StoreContent content) throws IOException {
     Set<Integer> versions = new TreeSet<>();
-    NavigableMap<Long, Integer> slots = content.slots();
     var view = new ShredView();
     for (long slot :
-        slots.isEmpty() ? List.<Long>of() : List.of(slots.firstKey(), slots.lastKey())) {
+        LongStream.concat(content.ceilingSlot(Long.MIN_VALUE).stream(), content.lastSlot().stream()).toArray()) {
       content.read(
           slot,
           (_, shred) -> {
@@ -96,13 +100,18 @@ final class SetAside {
     if (segmentSizes.isEmpty()) {
       return false;
     }
-    Files.deleteIfExists(directory.resolve(FinalityLog.FILE));
+    if (mayHaveLog && Files.isDirectory(directory)) {
+      for (Path file : FinalityFiles.list(directory)) {
+        Files.deleteIfExists(file);
+      }
+      mayHaveLog = false;
+    }
     Files.deleteIfExists(segmentSizes.firstKey());
-    segmentSizes.pollFirstEntry();
+    bytes -= segmentSizes.pollFirstEntry().getValue();
     return true;
   }
 
   long bytes() {
-    return segmentSizes.values().stream().mapToLong(Long::longValue).sum();
+    return bytes;
   }
 }

@@ -4,6 +4,7 @@ import static org.vexor.turbine.store.SegmentFormat.*;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
@@ -13,17 +14,25 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.zip.CRC32C;
+import org.vexor.base.DurableFile;
+import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.shred.ShredLayout;
 
-/// Writes a store. One thread; [#content] may be read by any.
+/// Writes a store. Not thread-safe, but [#content] may be read by any thread.
 ///
-/// [#append] only fills a buffer. What [#commit] returned from is safe from the end of the process,
-/// also by kill -9; from a loss of power each full segment is.
+/// [#append] only fills a buffer. Committed shreds survive the death of the process; sealed
+/// segments also survive a power failure.
 public final class ShredStore implements Closeable {
+  private static final System.Logger LOG = System.getLogger(ShredStore.class.getName());
   private static final int BUFFER_BYTES = 1 << 20;
+
+  /// The newest slots of the finalized chain whose blocks a power failure may have cut off.
+  private static final int UNSYNCED_SLOTS = 128;
 
   /// Where in a segment a shred that is not committed yet will lie.
   private record Pending(long slot, int recordAt, int shredBytes, long timeNs) {}
@@ -39,6 +48,8 @@ public final class ShredStore implements Closeable {
   private Segment segment;
   private FileChannel file;
   private long committed;
+  private boolean hasSyncFailed;
+  private final SegmentTable table;
   private final SetAside setAside;
   private final long firstSequence;
   private final AtomicLong purgedForSpace = new AtomicLong();
@@ -50,10 +61,11 @@ public final class ShredStore implements Closeable {
     this.lock = lock;
     setAside = new SetAside(folder);
     content = StoreContent.open(folder);
+    table = content.table();
     if (shredVersion.isPresent()) {
       setAside.takeIfForeign(content, shredVersion.getAsInt());
     }
-    List<Segment> segments = content.segments();
+    List<Segment> segments = table.all();
     if (segments.isEmpty()) {
       segment = new Segment(folder, 1);
     } else if (segments.getLast().isFull) {
@@ -62,6 +74,7 @@ public final class ShredStore implements Closeable {
       segment = segments.getLast();
     }
     dropUnstoredFinality();
+    suspectUnsyncedBlocks();
     file = openSegment();
     if (shredVersion.isPresent()
         && segment.shreds > 0
@@ -69,6 +82,7 @@ public final class ShredStore implements Closeable {
       seal(); // so that no segment mixes two runs
     }
     firstSequence = segment.sequence;
+    saveIndexFiles();
   }
 
   /// Sets earlier runs aside if a finalized block contradicts their chain: the cluster was reset
@@ -81,7 +95,7 @@ public final class ShredStore implements Closeable {
             .filter(known -> !known.equals(entry))
             .isPresent()) {
       List<Segment> earlier =
-          content.segments().stream().filter(each -> each.sequence < firstSequence).toList();
+          table.all().stream().filter(each -> each.sequence < firstSequence).toList();
       if (!earlier.isEmpty()) {
         setAside.take(
             content,
@@ -91,12 +105,62 @@ public final class ShredStore implements Closeable {
     }
   }
 
-  /// After a power failure the log may name blocks whose shreds never reached the disk.
+  /// After a power failure the log may end in blocks whose shreds never reached the disk.
   private void dropUnstoredFinality() throws IOException {
     FinalityLog log = content.finality();
-    while (log.last().orElse(null) instanceof ChainEntry.Block last
-        && !content.isComplete(last.lastSlot())) {
-      log.truncate(last.lastSlot());
+    long firstDropped = -1;
+    ChainEntry entry = log.last().orElse(null);
+    while (entry instanceof ChainEntry.Block && !content.isComplete(entry.lastSlot())) {
+      long dropped = entry.lastSlot();
+      firstDropped = dropped;
+      entry = log.from(entry.firstSlot() - 1).filter(each -> each.lastSlot() < dropped).orElse(null);
+    }
+    if (firstDropped >= 0) {
+      log.truncate(firstDropped);
+    }
+  }
+
+  /// Linux writes unsynced pages in any order, so any block of the unsealed segment may be damaged,
+  /// or lost together with its index entry.
+  private void suspectUnsyncedBlocks() {
+    FinalityLog log = content.finality();
+    long last = log.last().map(ChainEntry::lastSlot).orElse(-1L);
+    long[] spans = segment.spans;
+    for (int i = 0; i < spans.length; i += 2) {
+      log.between(spans[i] - 1, spans[i + 1] + 1).forEach(this::suspect);
+    }
+    log.between(last - UNSYNCED_SLOTS, last).forEach(this::suspect);
+  }
+
+  private void suspect(ChainEntry entry) {
+    content.suspects().add(entry.lastSlot());
+  }
+
+  /// Rebuilds corrupt records of the finalized chain from the stored blocks that follow them. Call
+  /// it before anything is recorded.
+  ///
+  /// @param parentOf the parent of a block; empty unless exactly that block is stored
+  /// @return the corruption that was found, one line each
+  public List<String> rebuildFinality(Function<BlockRef, Optional<BlockRef>> parentOf)
+      throws IOException {
+    List<String> faults = content.finality().faults();
+    content.finality().rebuild(parentOf);
+    return faults;
+  }
+
+  /// The slot up to which an earlier run without a validator set stored the chain; negative if
+  /// there was none.
+  public long unverifiedSlot() {
+    return content.checkpoint().unverifiedSlot();
+  }
+
+  /// Saves the index files that are out of date. They are optional, so a failure is only logged.
+  private void saveIndexFiles() {
+    try {
+      content.catalog().saveIfDue(table);
+      content.checkpoint().save(unverifiedSlot());
+    } catch (IOException e) {
+      LOG.log(Level.DEBUG, "cannot write the index of " + folder, e);
     }
   }
 
@@ -114,7 +178,7 @@ public final class ShredStore implements Closeable {
   /// @param shredVersion empty to accept any contents
   public static ShredStore open(Path folder, StoreOptions options, OptionalInt shredVersion)
       throws IOException {
-    Files.createDirectories(folder);
+    DurableFile.createDirectories(folder);
     FileChannel channel =
         FileChannel.open(
             folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -146,17 +210,18 @@ public final class ShredStore implements Closeable {
 
   private FileChannel openSegment() throws IOException {
     FileChannel opened =
-        FileChannel.open(segment.path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileChannel.open(segment.path(), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
     try {
       if (segment.length == HEADER_BYTES) {
         write(opened, header(segment.sequence), 0);
       }
       opened.truncate(segment.length);
+      DurableFile.syncDirectory(folder);
     } catch (IOException e) {
       opened.close(); // tried again with each commit
       throw e;
     }
-    content.add(segment);
+    table.add(segment);
     return opened;
   }
 
@@ -204,60 +269,91 @@ public final class ShredStore implements Closeable {
     prune();
   }
 
-  private void publish() {
-    synchronized (content) {
-      for (Pending shred : pending) {
-        segment.note(shred.slot(), shred.recordAt(), shred.shredBytes());
-        segment.newestNs = Math.max(segment.newestNs, shred.timeNs());
+  private void publish() throws IOException {
+    SlotIndex index = table.index(segment);
+    for (Pending shred : pending) {
+      int end = shred.recordAt() + RECORD_HEADER_BYTES + shred.shredBytes();
+      if (index.add(shred.slot(), shred.recordAt(), end)) {
+        table.addSlot(segment, shred.slot());
       }
-      segment.length += buffer.limit();
+      segment.newestNs = Math.max(segment.newestNs, shred.timeNs());
     }
+    segment.shreds += pending.size();
+    table.grow(segment, buffer.limit());
   }
 
-  /// Ends the segment with its index and begins the next.
+  /// Ends the segment with its index, syncs it and begins the next.
   private void seal() throws IOException {
-    byte[] index = segment.index();
+    SlotIndex slots = table.index(segment);
+    byte[] index = slots.toBytes();
     ByteBuffer end =
         ByteBuffer.allocate(RECORD_HEADER_BYTES + index.length + TRAILER_BYTES)
             .order(ByteOrder.LITTLE_ENDIAN);
     putRecord(end, crc, KIND_INDEX, segment.newestNs, index, 0, index.length);
     end.putLong(segment.length).putLong(TRAILER_MAGIC);
     try {
+      if (hasSyncFailed) {
+        rewriteSegment();
+        slots.all().forEach(range -> content.suspects().add(range.slot()));
+      }
       write(file, end.flip(), segment.length);
+      hasSyncFailed = true;
       file.force(false);
+      hasSyncFailed = false;
     } catch (IOException e) {
       file.truncate(segment.length);
       throw e;
     }
-    synchronized (content) {
-      segment.length += end.limit();
-      segment.isFull = true;
-    }
+    Segment sealed = segment;
+    table.grow(sealed, end.limit());
+    sealed.summarize(slots);
+    sealed.isFull = true;
+    sealed.resident = null;
+    segment = new Segment(folder, sealed.sequence + 1);
     file.close();
-    segment = new Segment(folder, segment.sequence + 1);
+    content.catalog().sealed(sealed);
     file = openSegment();
+    saveIndexFiles();
+  }
+
+  /// After a failed sync, Linux marks the pages clean, and a second sync succeeds without writing
+  /// them. Writing them again makes them dirty; any that were evicted fail their checksums.
+  private void rewriteSegment() throws IOException {
+    ByteBuffer chunk = ByteBuffer.allocate(BUFFER_BYTES);
+    for (long at = 0; at < segment.length && file.read(chunk.clear(), at) > 0; at += chunk.limit()) {
+      write(file, chunk.flip(), at);
+    }
   }
 
   private void prune() throws IOException {
-    List<Segment> segments = content.segments();
-    long bytes = content.bytes();
-    while (bytes + setAside.bytes() + options.segmentBytes() > options.maxBytes()
-        && setAside.purgeOldest()) {}
+    long room = options.maxBytes() - options.segmentBytes();
+    while (table.bytes() + setAside.bytes() > room && setAside.purgeOldest()) {}
     long oldestNs = nowNs() - options.maxAge().toNanos();
-    for (Segment oldest : segments) {
-      boolean isTooMuch = bytes + options.segmentBytes() > options.maxBytes();
-      if (oldest == segment || !(isTooMuch || oldest.newestNs < oldestNs)) {
-        return;
-      }
+    boolean hasPurged = false;
+    for (Segment oldest = table.oldest().orElse(segment);
+        oldest != segment && (table.bytes() > room || oldest.newestNs < oldestNs);
+        oldest = table.oldest().orElse(segment)) {
       purge(oldest);
-      bytes -= oldest.length;
+      hasPurged = true;
+    }
+    if (hasPurged) {
+      saveIndexFiles();
     }
   }
 
+  /// Deletes a segment, and the finalized chain up to the last block that has shreds in it.
   private void purge(Segment oldest) throws IOException {
-    content.finality().purge(oldest.slots.keySet());
-    content.remove(oldest);
-    Files.deleteIfExists(oldest.path);
+    FinalityLog log = content.finality();
+    for (SlotRange range : table.index(oldest).all().reversed()) {
+      if (log.from(range.slot()).orElse(null) instanceof ChainEntry.Block block
+          && block.lastSlot() == range.slot()) {
+        log.purge(range.slot());
+        break;
+      }
+    }
+    table.remove(oldest);
+    Files.deleteIfExists(oldest.path());
+    log.deletePurgedFiles();
   }
 
   /// Purges the oldest segment if the disk is full, and returns whether it did.
@@ -266,11 +362,11 @@ public final class ShredStore implements Closeable {
       return false;
     }
     if (!setAside.purgeOldest()) {
-      List<Segment> segments = content.segments();
-      if (segments.isEmpty() || segments.getFirst() == segment) {
+      Segment oldest = table.oldest().orElse(segment);
+      if (oldest == segment) {
         return false;
       }
-      purge(segments.getFirst());
+      purge(oldest);
     }
     purgedForSpace.incrementAndGet();
     return true;

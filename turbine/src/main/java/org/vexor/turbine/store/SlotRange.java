@@ -1,11 +1,7 @@
 package org.vexor.turbine.store;
 
-/// Where in a segment the shreds of a slot lie, among those of others.
+/// The part of a segment that contains a slot's records, interleaved with those of other slots.
 ///
 /// @param first offset of the first record
-/// @param end offset behind the last
-record SlotRange(long slot, int first, int end, int shreds) {
-  SlotRange with(int recordEnd) {
-    return new SlotRange(slot, first, recordEnd, shreds + 1);
-  }
-}
+/// @param end offset after the last record
+record SlotRange(long slot, int first, int end, int shreds) {}

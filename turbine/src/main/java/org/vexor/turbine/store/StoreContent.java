@@ -1,98 +1,88 @@
 package org.vexor.turbine.store;
 
-import static org.vexor.turbine.store.SegmentFormat.*;
-
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import org.vexor.turbine.shred.ShredLayout;
+import java.util.concurrent.atomic.AtomicReference;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// What a store holds, for reading. Any thread; also in another process than the one that writes,
-/// which then sees what was there when it opened.
+/// Reads a store. Thread-safe. In a process other than the writer's, it shows the store as it was
+/// when it was opened.
+///
+/// Queries read indexes from disk. Those that declare no `IOException` treat an unreadable index as
+/// empty, and report it through [#takeReadFailure].
 public final class StoreContent {
-  private final Path folder;
+  private final Path directory;
+  private final AtomicReference<Optional<String>> readFailure =
+      new AtomicReference<>(Optional.empty());
   private final FinalityLog finality;
-  private final NavigableMap<Long, Segment> segments = new TreeMap<>();
+  private final SegmentTable table = new SegmentTable();
+  private final SuspectSlots suspects = new SuspectSlots();
+  private final SegmentCatalog catalog;
+  private final Checkpoint checkpoint;
 
-  private record Part(Path path, long first, long end) {}
-
-  /// What a look at every record found.
+  /// The result of a verification.
   ///
-  /// @param shreds whole records
-  /// @param damaged bytes that belong to no whole record
-  /// @param faults what is wrong, a line each
-  public record Check(long shreds, long damaged, List<String> faults) {
+  /// @param shreds intact records
+  /// @param damaged bytes that belong to no intact record
+  /// @param faults one line each; damage that has been repaired is not a fault
+  /// @param damagedSlots the finalized blocks that lack shreds
+  public record Check(long shreds, long damaged, List<String> faults, List<Long> damagedSlots) {
     public Check {
       faults = List.copyOf(faults);
+      damagedSlots = List.copyOf(damagedSlots);
+    }
+
+    /// Without damaged blocks.
+    public Check(long shreds, long damaged, List<String> faults) {
+      this(shreds, damaged, faults, List.of());
     }
   }
 
-  private StoreContent(Path folder) throws IOException {
-    finality = FinalityLog.open(folder); // first, so that it names no block newer than the segments
-
-    this.folder = folder;
+  private StoreContent(Path directory) throws IOException {
+    this.directory = directory;
+    // The log is read first, so that it names no block newer than the segments.
+    finality = FinalityLog.open(directory, this::failed);
+    catalog = new SegmentCatalog(directory);
+    catalog.load().forEach(table::add);
+    checkpoint = new Checkpoint(directory, finality);
   }
 
-  /// Opens a store to read it; nothing in it is changed.
+  /// Opens a store without changing it.
   ///
-  /// @throws IOException when it cannot be read, or a file in it has a format newer than this code
+  /// @throws IOException if it cannot be read, or a file has a format newer than this code
   public static StoreContent open(Path folder) throws IOException {
-    StoreContent content = new StoreContent(folder);
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
-      for (Path file : files) {
-        long sequence = Segment.sequenceOf(file);
-        if (sequence >= 0) {
-          content.load(sequence);
-        }
-      }
-    }
-    for (Segment segment : content.segments()) {
-      if (!segment.isFull && segment.sequence < content.segments.lastKey()) {
-        content.load(segment.sequence); // who writes the store has filled it since
-      }
-    }
-    return content;
+    return new StoreContent(folder);
   }
 
-  private void load(long sequence) throws IOException {
-    Segment segment = new Segment(folder, sequence);
-    try {
-      if (Files.size(segment.path) >= HEADER_BYTES) {
-        segment.load();
-        add(segment);
-      }
-    } catch (NoSuchFileException e) {
-      remove(segment); // it was the oldest, and has made room in the meantime
-    }
+  SegmentTable table() {
+    return table;
   }
 
-  synchronized void add(Segment segment) {
-    segments.put(segment.sequence, segment);
+  SegmentCatalog catalog() {
+    return catalog;
   }
 
-  synchronized void remove(Segment segment) {
-    segments.remove(segment.sequence);
-  }
-
-  synchronized List<Segment> segments() {
-    return new ArrayList<>(segments.values());
+  Checkpoint checkpoint() {
+    return checkpoint;
   }
 
   /// The finalized chain, as far as it was recorded.
   public FinalityLog finality() {
     return finality;
+  }
+
+  /// The slots that may be damaged and have not been checked or repaired yet.
+  public SuspectSlots suspects() {
+    return suspects;
   }
 
   /// Whether all data shreds of a slot are stored. Reads them.
@@ -109,140 +99,118 @@ public final class StoreContent {
     return count > last;
   }
 
-  /// The folder.
+  /// The store's directory.
   public Path folder() {
-    return folder;
+    return directory;
   }
 
-  /// The slots of which there are shreds, and how many.
-  public synchronized NavigableMap<Long, Integer> slots() {
-    NavigableMap<Long, Integer> all = new TreeMap<>();
-    for (Segment segment : segments.values()) {
-      segment.slots.values().forEach(r -> all.merge(r.slot(), r.shreds(), Integer::sum));
+  /// The number of shreds of every stored slot. Reads all indexes, and takes about 80 bytes of heap
+  /// per slot; prefer [#slots(long, long)], [#ceilingSlot] and [#lastSlot].
+  public NavigableMap<Long, Integer> slots() {
+    return slots(Long.MIN_VALUE, Long.MAX_VALUE);
+  }
+
+  /// The number of shreds of each stored slot from `first` to `last`, inclusive.
+  public NavigableMap<Long, Integer> slots(long first, long last) {
+    NavigableMap<Long, Integer> counts = new TreeMap<>();
+    for (SegmentTable.Part part : parts(first, last)) {
+      counts.merge(part.range().slot(), part.range().shreds(), Integer::sum);
     }
-    return all;
+    return counts;
   }
 
-  /// The lowest slot with shreds that is not below `slot`.
-  public synchronized OptionalLong ceilingSlot(long slot) {
-    return segments.values().stream()
-        .map(segment -> segment.slots.ceilingKey(slot))
-        .filter(Objects::nonNull)
-        .mapToLong(Long::longValue)
-        .min();
+  /// The lowest stored slot that is not below `slot`.
+  public OptionalLong ceilingSlot(long slot) {
+    return query(() -> table.ceiling(slot), OptionalLong.empty());
   }
 
-  /// How many shreds of a slot there are.
-  public synchronized int shreds(long slot) {
+  /// The highest stored slot.
+  public OptionalLong lastSlot() {
+    return query(table::last, OptionalLong.empty());
+  }
+
+  /// The number of stored shreds of a slot.
+  public int shreds(long slot) {
     int count = 0;
-    for (Segment segment : segments.values()) {
-      SlotRange range = segment.slots.get(slot);
-      count += range == null ? 0 : range.shreds();
+    for (SegmentTable.Part part : parts(slot, slot)) {
+      count += part.range().shreds();
     }
     return count;
   }
 
-  /// Bytes on disk.
-  public synchronized long bytes() {
-    return segments.values().stream().mapToLong(segment -> segment.length).sum();
+  private List<SegmentTable.Part> parts(long first, long last) {
+    return query(() -> table.parts(first, last), List.of());
   }
 
-  /// Files.
-  public synchronized int files() {
-    return segments.size();
+  private interface Query<T> {
+    T run() throws IOException;
   }
 
-  /// Shows the shreds of a slot, in the order in which they came; one may come twice.
+  private <T> T query(Query<T> query, T fallback) {
+    try {
+      return query.run();
+    } catch (IOException e) {
+      failed(e);
+      return fallback;
+    }
+  }
+
+  private void failed(IOException e) {
+    readFailure.set(Optional.of(e.toString()));
+  }
+
+  /// The latest failure to read an index since the previous call.
+  public Optional<String> takeReadFailure() {
+    return readFailure.getAndSet(Optional.empty());
+  }
+
+  /// The size of all segments.
+  public long bytes() {
+    return table.bytes();
+  }
+
+  /// The number of segments.
+  public int files() {
+    return table.size();
+  }
+
+  /// Passes the shreds of a slot in the order of their arrival, duplicates included. If some are
+  /// corrupt, the slot is added to [#suspects].
   ///
-  /// @return how many
+  /// @return the number of shreds
   public int read(long slot, StoredShreds sink) throws IOException {
     int count = 0;
-    for (Part part : partsOf(slot)) {
-      try (FileChannel file = FileChannel.open(part.path(), StandardOpenOption.READ)) {
-        SegmentScan scan = new SegmentScan(file, part.first(), part.end());
+    int expected = 0;
+    for (SegmentTable.Part part : table.parts(slot, slot)) {
+      expected += part.range().shreds();
+      try (FileChannel file = FileChannel.open(part.segment().path(), StandardOpenOption.READ)) {
+        var scan = new SegmentScan(file, part.range().first(), part.range().end());
         while (scan.next()) {
-          if (isShred(scan) && scan.longAt(ShredLayout.SLOT_OFFSET) == slot) {
+          if (scan.isShred() && scan.slot() == slot) {
             sink.shred(scan.timeNs(), scan.bytes());
             count++;
           }
         }
-      } catch (NoSuchFileException e) {
-        // It was the oldest, and has made room in the meantime.
+      } catch (NoSuchFileException _) {
+        // Purged since the lookup.
       }
+    }
+    if (count < expected) {
+      suspects.add(slot);
     }
     return count;
   }
 
-  /// The shreds of a slot as they stand. Where two blocks came, these are of the later one, which
-  /// is here because validators agreed on it.
+  /// The current shreds of a slot. If two blocks were stored, these belong to the later one, which
+  /// was fetched because it was finalized.
   public List<byte[]> standing(long slot) throws IOException {
     StandingShreds standing = new StandingShreds();
     int _ = read(slot, (timeNs, shred) -> standing.add(shred));
     return standing.all();
   }
 
-  private synchronized List<Part> partsOf(long slot) {
-    List<Part> parts = new ArrayList<>();
-    for (Segment segment : segments.values()) {
-      SlotRange range = segment.slots.get(slot);
-      if (range != null) {
-        parts.add(new Part(segment.path, range.first(), range.end()));
-      }
-    }
-    return parts;
-  }
-
-  private static boolean isShred(SegmentScan scan) {
-    return scan.kind() == KIND_SHRED && scan.length() >= Segment.MIN_SHRED_BYTES;
-  }
-
-  /// Only the newest segment may end in the middle of a record, or without an index.
-  private synchronized long endOfRecords(Segment segment, FileChannel file) throws IOException {
-    if (segment.isFull) {
-      return segment.length - TRAILER_BYTES;
-    }
-    return segment.sequence == segments.lastKey() ? segment.length : file.size();
-  }
-
-  /// Reads every record and tells what is not as it was written.
+  /// Verifies every record, and that the finalized blocks are stored.
   public Check verify() throws IOException {
-    ShredView view = new ShredView();
-    List<String> faults = new ArrayList<>();
-    long shreds = 0;
-    long damaged = 0;
-    for (Segment segment : segments()) {
-      if (!segment.damage.isEmpty()) {
-        damaged += segment.length;
-        faults.add("%s: %s".formatted(segment.path, segment.damage));
-        continue;
-      }
-      long whole = 0;
-      long unsound = 0;
-      try (FileChannel file = FileChannel.open(segment.path, StandardOpenOption.READ)) {
-        SegmentScan scan = new SegmentScan(file, HEADER_BYTES, endOfRecords(segment, file));
-        while (scan.next()) {
-          if (isShred(scan)) {
-            byte[] bytes = scan.bytes();
-            whole++;
-            unsound += view.parse(bytes, 0, bytes.length) == ShredRefusal.NONE ? 0 : 1;
-          }
-        }
-        shreds += whole;
-        damaged += scan.damagedBytes();
-        if (scan.damagedBytes() > 0) {
-          faults.add("%s: %d bytes are corrupt".formatted(segment.path, scan.damagedBytes()));
-        }
-      } catch (NoSuchFileException e) {
-        continue; // made room in the meantime
-      }
-      if (unsound > 0) {
-        faults.add("%s: %d records are not valid shreds".formatted(segment.path, unsound));
-      }
-      if (whole != segment.shreds) {
-        faults.add(
-            "%s: found %d shreds, expected %d".formatted(segment.path, whole, segment.shreds));
-      }
-    }
-    return new Check(shreds, damaged, faults);
+    return new StoreVerifier(this).run();
   }
 }

@@ -7,7 +7,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +28,7 @@ public final class StoreRecorder implements ShredSink, Agent {
   private static final int MOST_AT_ONCE = 4096;
   private static final long COMMIT_NS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long REST_NS = TimeUnit.SECONDS.toNanos(1);
+  private static final long CHECKPOINT_NS = TimeUnit.SECONDS.toNanos(10);
 
   private static final int MAX_CHAIN_ENTRIES = 65_536;
 
@@ -55,6 +55,8 @@ public final class StoreRecorder implements ShredSink, Agent {
 
   private long refused;
 
+  private volatile long unverifiedSlot = -1;
+  private long nextCheckpointNs;
   private long nextCommitNs;
   private long restUntilNs;
 
@@ -67,6 +69,7 @@ public final class StoreRecorder implements ShredSink, Agent {
     this.unixNs = unixNs;
     nextCommitNs = clockNs.getAsLong();
     restUntilNs = nextCommitNs;
+    nextCheckpointNs = nextCommitNs;
   }
 
   @Override
@@ -92,6 +95,12 @@ public final class StoreRecorder implements ShredSink, Agent {
     ring.wakeup();
   }
 
+  /// Records that the chain is stored up to a slot, by the leaders' unverified claims; see
+  /// [ShredStore#unverifiedSlot]. Thread-safe.
+  public void unverified(long slot) {
+    unverifiedSlot = slot;
+  }
+
   /// Whether the disk is falling behind, so that optional work should wait. Thread-safe.
   public boolean isCongested() {
     return queued.get() > MOST_AT_ONCE;
@@ -114,6 +123,7 @@ public final class StoreRecorder implements ShredSink, Agent {
       return 0;
     }
     int entries = chain.size(); // before the ring is read: their shreds are in it by now
+    long unverified = unverifiedSlot;
     int read = ring.read(append, MOST_AT_ONCE);
     queued.addAndGet(-read);
     boolean isChainDue = entries > 0 && read < MOST_AT_ONCE;
@@ -124,7 +134,20 @@ public final class StoreRecorder implements ShredSink, Agent {
     if (isChainDue) {
       record(entries);
     }
+    if (unverified >= 0 && read < MOST_AT_ONCE && now - nextCheckpointNs >= 0) {
+      nextCheckpointNs = now + CHECKPOINT_NS;
+      checkpoint(unverified);
+    }
     return read;
+  }
+
+  private void checkpoint(long unverified) {
+    commit();
+    try {
+      store.content().checkpoint().save(unverified);
+    } catch (IOException e) {
+      fail(e);
+    }
   }
 
   private void record(int count) {
@@ -134,8 +157,7 @@ public final class StoreRecorder implements ShredSink, Agent {
       checkUpToSlot = Long.MAX_VALUE;
       checkedDrops = drops;
     } else if (checkUpToSlot == Long.MAX_VALUE) {
-      NavigableMap<Long, Integer> slots = content.slots();
-      checkUpToSlot = slots.isEmpty() ? Long.MAX_VALUE : slots.lastKey();
+      checkUpToSlot = content.lastSlot().orElse(Long.MAX_VALUE);
     }
     List<ChainEntry> entries = new ArrayList<>();
     try {
@@ -202,6 +224,7 @@ public final class StoreRecorder implements ShredSink, Agent {
   @Override
   public void onClose() {
     restUntilNs = clockNs.getAsLong();
+    nextCheckpointNs = restUntilNs;
     while (doWork() > 0) {}
     commit();
     try {

@@ -1,20 +1,20 @@
-/// Shreds kept on disk for hours, in the order in which they came, and given up in that order.
+/// The ledger: an append-only store of shreds and of the finalized chain, purged oldest first.
 ///
 /// ```
-/// any thread: StoreQueue.accept -> ring -> StoreWriter (an agent of its own thread) -> ShredStore.append, commit
-///                                                                                            |
-/// folder/  segment-0000000000000041.shreds  …42.shreds  …43.shreds <-------------------------+
-///          oldest, deleted when the store is full or old            written now
-///                          |
-/// any thread, any process: ShredStore.read(slot, …), slots(), verify()
+/// any thread: StoreRecorder.accept -> ring -> its agent -> ShredStore.append, commit
+///
+/// segment-N.shreds   records with checksums; a sealed segment ends with the index of its slots
+/// finalized*.log     the finalized chain
+/// index/             optional: segment summaries, the checkpoint, repair requests
+///
+/// any thread, any process: StoreContent
 /// ```
 ///
-/// A segment is a header, records of CRC, length, time and shred, and when it is full an index of
-/// its slots ([SegmentFormat]). Invariants: what [ShredStore#commit] was called for outlives the
-/// process, however it ends; a record that was half written is cut off at the next opening; a
-/// reader sees whole records only. One process writes, any number read meanwhile.
+/// Committed shreds survive the death of the process. A partial record is cut off at the next
+/// start, and readers see only intact records. The heap holds a summary per segment and per 256
+/// finalized blocks, never an entry per slot. One process writes while any number read.
 ///
-/// Entry type: [ShredStore]. Judges no shred: who writes has verified them.
+/// Entry point: [ShredStore]. The caller verifies shreds before it stores them.
 @NullMarked
 package org.vexor.turbine.store;
 

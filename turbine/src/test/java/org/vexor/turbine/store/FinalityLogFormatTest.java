@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -43,7 +44,7 @@ final class FinalityLogFormatTest {
     Path directory = Files.createTempDirectory("vexor-finality");
     Path file = Files.write(directory.resolve(FinalityLog.FILE), bytes);
     try {
-      FinalityLog log = FinalityLog.open(directory);
+      FinalityLog log = FinalityLog.open(directory, Assertions::fail);
       return Stream.iterate(
               log.from(0),
               Optional::isPresent,
@@ -60,7 +61,7 @@ final class FinalityLogFormatTest {
   @Test
   void version1IsReadAndWritten(@TempDir Path directory) throws IOException {
     assertEquals(CHAIN, read(sample()));
-    FinalityLog log = FinalityLog.open(directory);
+    FinalityLog log = FinalityLog.open(directory, Assertions::fail);
     for (ChainEntry entry : CHAIN) {
       log.append(List.of(entry));
     }

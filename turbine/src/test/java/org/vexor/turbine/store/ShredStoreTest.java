@@ -125,7 +125,7 @@ final class ShredStoreTest {
       try (RandomAccessFile file = new RandomAccessFile(newest(folder).toFile(), "rw")) {
         byte[] part = new byte[random.nextInt(3000)];
         random.nextBytes(part);
-        boolean isFull = StoreContent.open(folder).segments().getLast().isFull;
+        boolean isFull = StoreContent.open(folder).table().all().getLast().isFull;
         if (!isFull) {
           file.seek(file.length());
           file.write(part);

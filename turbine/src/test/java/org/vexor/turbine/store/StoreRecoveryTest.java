@@ -17,6 +17,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -49,7 +50,7 @@ final class StoreRecoveryTest {
     Path aside = directory.resolve(SetAside.NAME);
     write(1, 1_000, 5);
     write(1, 1_005, 5);
-    FinalityLog.open(directory)
+    FinalityLog.open(directory, Assertions::fail)
         .append(List.of(new ChainEntry.Gap(1, 999, ChainEntry.Reason.UNAVAILABLE)));
     write(2, 100, 2);
     assertEquals(Set.of(100L, 101L), StoreContent.open(directory).slots().keySet());
@@ -88,7 +89,7 @@ final class StoreRecoveryTest {
       file.putLong(indexAt).putLong(SegmentFormat.TRAILER_MAGIC);
     }
     Path path =
-        Files.write(new Segment(directory, 1).path, Arrays.copyOf(file.array(), file.position()));
+        Files.write(new Segment(directory, 1).path(), Arrays.copyOf(file.array(), file.position()));
     StoreContent content = StoreContent.open(directory);
     long shreds = content.verify().shreds();
     assertTrue(shreds >= 1);

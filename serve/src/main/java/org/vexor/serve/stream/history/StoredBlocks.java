@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -45,8 +44,7 @@ public final class StoredBlocks implements AutoCloseable {
 
   public StoredBlocks(StoreContent ledger) {
     this.ledger = ledger;
-    NavigableMap<Long, Integer> slots = ledger.slots();
-    lastSlotAtStart = slots.isEmpty() ? -1 : slots.lastKey();
+    lastSlotAtStart = ledger.lastSlot().orElse(-1);
     appended();
     ledger.finality().onAppend(this::appended);
   }

@@ -1,0 +1,159 @@
+package org.vexor.turbine.repair;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import org.agrona.concurrent.Agent;
+import org.vexor.solana.certificate.BlockRef;
+import org.vexor.turbine.fec.ShredSink;
+import org.vexor.turbine.store.ChainEntry;
+import org.vexor.turbine.store.StoreContent;
+import org.vexor.turbine.store.SuspectSlots;
+
+/// Checks a store's [SuspectSlots] against its finalized chain, and fetches damaged blocks from
+/// peers by their ids. The id proves a block's content, so its leader schedule is not needed. An
+/// agent for a thread that may wait for the disk; the counters are thread-safe.
+public final class LedgerRepair implements Agent {
+  private static final System.Logger LOG = System.getLogger(LedgerRepair.class.getName());
+
+  /// Half of the client's fetches, so that the live chain is not delayed.
+  private static final int MAX_FETCHES = 4;
+
+  private static final long CHECK_NS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long POLL_NS = TimeUnit.SECONDS.toNanos(1);
+
+  /// Includes the discovery of peers after a start.
+  private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
+
+  private final StoreContent content;
+  private final ShredSink store;
+  private final Optional<RepairDesk> desk;
+  private final LongSupplier clockNs;
+  private final Map<BlockRef, Long> deadlinesNs = new LinkedHashMap<>();
+  private final AtomicLong repaired = new AtomicLong();
+  private final AtomicLong lost = new AtomicLong();
+  private long nextCheckNs;
+  private long nextPollNs;
+
+  /// @param store receives the shreds of repaired blocks
+  /// @param desk empty if the node does not repair; damage is then only reported
+  /// @param clockNs monotonic nanoseconds
+  public LedgerRepair(
+      StoreContent content, ShredSink store, Optional<RepairDesk> desk, LongSupplier clockNs) {
+    this.content = content;
+    this.store = store;
+    this.desk = desk;
+    this.clockNs = clockNs;
+    nextCheckNs = clockNs.getAsLong();
+    nextPollNs = nextCheckNs;
+  }
+
+  /// The parent of a block; empty unless exactly that block is stored completely.
+  ///
+  /// @throws UncheckedIOException if the store cannot be read
+  public static Optional<BlockRef> parentOf(StoreContent content, BlockRef block) {
+    var stored = new StoredBlock(block.slot());
+    try {
+      content.standing(block.slot()).forEach(stored::add);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return stored
+        .identity()
+        .filter(identity -> identity.blockId().equals(block.id()))
+        .map(identity -> new BlockRef(identity.parentSlot(), identity.parentBlockId()));
+  }
+
+  @Override
+  public int doWork() throws IOException {
+    long nowNs = clockNs.getAsLong();
+    if (nowNs - nextCheckNs < 0) {
+      return 0;
+    }
+    nextCheckNs = nowNs + CHECK_NS;
+    if (nowNs - nextPollNs >= 0) {
+      nextPollNs = nowNs + POLL_NS;
+      content.suspects().takeRequest(content.folder());
+    }
+    desk.ifPresent(this::storeFetched);
+    for (BlockRef block : List.copyOf(deadlinesNs.keySet())) {
+      if (nowNs - deadlinesNs.getOrDefault(block, nowNs) >= 0) {
+        deadlinesNs.remove(block);
+        giveUp(block, "no peer served it");
+      }
+    }
+    OptionalLong suspect = content.suspects().last();
+    if (suspect.isPresent() && deadlinesNs.size() < MAX_FETCHES) {
+      try {
+        check(suspect.getAsLong(), nowNs);
+      } finally {
+        content.suspects().remove(suspect.getAsLong()); // last, since the check may add it again
+      }
+    }
+    desk.ifPresent(each -> each.wantForLedger(List.copyOf(deadlinesNs.keySet())));
+    return 0;
+  }
+
+  private void storeFetched(RepairDesk from) {
+    for (var block = from.nextForLedger(); block != null; block = from.nextForLedger()) {
+      if (deadlinesNs.remove(block.block()) != null) {
+        block.shreds().forEach(shred -> store.accept(shred, 0, shred.length));
+        repaired.incrementAndGet();
+        LOG.log(Level.INFO, "ledger: repaired the damaged block of slot " + block.block().slot());
+      }
+    }
+  }
+
+  private void check(long slot, long nowNs) {
+    if (content.finality().from(slot).orElse(null) instanceof ChainEntry.Block entry
+        && entry.lastSlot() == slot
+        && !deadlinesNs.containsKey(entry.block())
+        && parentOf(content, entry.block()).isEmpty()) {
+      if (desk.isPresent()) {
+        deadlinesNs.put(entry.block(), nowNs + TIMEOUT_NS);
+      } else {
+        giveUp(entry.block(), "repair is off");
+      }
+    }
+  }
+
+  private void giveUp(BlockRef block, String reason) {
+    if (Long.bitCount(lost.incrementAndGet()) == 1) {
+      LOG.log(
+          Level.WARNING,
+          ("ledger: the block of slot %d is damaged, and %s (%d such blocks so far); run `vexor"
+                  + " ledger verify` and check the disk")
+              .formatted(block.slot(), reason, lost.get()));
+    }
+  }
+
+  /// Blocks the agent's thread until the next duty cycle is due.
+  public void await() {
+    boolean isIdle = deadlinesNs.isEmpty() && content.suspects().last().isEmpty();
+    LockSupport.parkNanos(isIdle ? POLL_NS / 4 : CHECK_NS);
+  }
+
+  /// Damaged blocks that were fetched again.
+  public long repaired() {
+    return repaired.get();
+  }
+
+  /// Times that a damaged block could not be fetched.
+  public long lost() {
+    return lost.get();
+  }
+
+  @Override
+  public String roleName() {
+    return "ledger-repair";
+  }
+}

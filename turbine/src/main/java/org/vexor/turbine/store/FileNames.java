@@ -1,0 +1,34 @@
+package org.vexor.turbine.store;
+
+import java.nio.file.Path;
+
+/// The names of a ledger's numbered files: a prefix, 16 digits and a suffix.
+final class FileNames {
+  private static final int DIGITS = 16;
+
+  private FileNames() {}
+
+  static String of(String prefix, long number, String suffix) {
+    String digits = Long.toString(number);
+    return prefix + "0".repeat(DIGITS - digits.length()) + digits + suffix;
+  }
+
+  /// The number in a file's name; negative if the name has another form.
+  static long number(Path file, String prefix, String suffix) {
+    String name = String.valueOf(file.getFileName());
+    if (name.length() != prefix.length() + DIGITS + suffix.length()
+        || !name.startsWith(prefix)
+        || !name.endsWith(suffix)) {
+      return -1;
+    }
+    long number = 0;
+    for (int i = prefix.length(); i < prefix.length() + DIGITS; i++) {
+      char digit = name.charAt(i);
+      if (digit < '0' || digit > '9') {
+        return -1;
+      }
+      number = 10 * number + digit - '0';
+    }
+    return number;
+  }
+}

@@ -1,0 +1,311 @@
+package org.vexor.turbine.store;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.vexor.base.DurableFile;
+import org.vexor.solana.Hash;
+import org.vexor.solana.certificate.BlockRef;
+
+/// The files of a [FinalityLog]. `finalized.log` is appended to; when it is full it is renamed to
+/// `finalized-N.log`, which is deleted when its slots are purged, so nothing is ever compacted.
+/// [#read] is thread-safe; all else belongs to one thread.
+///
+/// ```
+/// header   "VEXFINAL", u32 version, u32 0                                        little-endian
+/// record   u32 CRC-32C of the rest, u32 kind, u64 first slot, u64 last slot, block id 32
+///          kind 0: a block in the last slot; 1 + n: a gap with reason n, and an id of zeros
+/// ```
+final class FinalityFiles {
+  static final String CURRENT = "finalized.log";
+
+  /// About an hour of mainnet.
+  static final int RECORDS_PER_FILE = 16_384;
+
+  private static final String PREFIX = "finalized-";
+  private static final String SUFFIX = ".log";
+  private static final byte[] MAGIC = "VEXFINAL".getBytes(StandardCharsets.US_ASCII);
+  private static final int VERSION = 1;
+  private static final int HEADER_BYTES = 16;
+  private static final int RECORD_BYTES = 56;
+  private static final int SCAN_RECORDS = 4_096;
+  private static final ChainEntry.Reason[] REASONS = ChainEntry.Reason.values();
+
+  /// The position of a record.
+  ///
+  /// @param file the number that the file has, or will have when it is full
+  record Position(long file, long record) {}
+
+  /// Receives the records of a scan.
+  interface Visitor {
+    /// @param entry null if the record is corrupt
+    void record(long file, long record, @Nullable ChainEntry entry) throws IOException;
+  }
+
+  private final Path directory;
+  private final NavigableSet<Long> rotated = new TreeSet<>();
+  private final List<Path> corruptHeaders = new ArrayList<>();
+  private volatile long current = 1;
+
+  /// The records of the current file, up to its last valid one.
+  private long records;
+
+  /// Whether the current file has a header and nothing after `records`.
+  private boolean isPrepared;
+
+  FinalityFiles(Path directory) {
+    this.directory = directory;
+  }
+
+  /// The log's files in a directory.
+  static List<Path> list(Path directory) throws IOException {
+    List<Path> paths = new ArrayList<>();
+    try (DirectoryStream<Path> files =
+        Files.newDirectoryStream(
+            directory,
+            file -> file.endsWith(CURRENT) || FileNames.number(file, PREFIX, SUFFIX) >= 0)) {
+      files.forEach(paths::add);
+    }
+    return paths;
+  }
+
+  /// Visits all records, oldest first. Returns false if a writer rotated the log meanwhile.
+  boolean scan(Visitor visitor) throws IOException {
+    rotated.clear();
+    corruptHeaders.clear();
+    list(directory).forEach(file -> rotated.add(FileNames.number(file, PREFIX, SUFFIX)));
+    rotated.remove(-1L);
+    current = rotated.isEmpty() ? 1 : rotated.last() + 1;
+    for (long file : rotated) {
+      long _ = scan(file, visitor);
+    }
+    records = scan(current, visitor);
+    isPrepared = false;
+    return !Files.exists(rotatedPath(current));
+  }
+
+  private long scan(long file, Visitor visitor) throws IOException {
+    Path path = path(file);
+    long record = 0;
+    long valid = 0;
+    try (FileChannel channel = FileChannel.open(path, READ)) {
+      checkHeader(path, fill(channel, buffer(HEADER_BYTES), 0));
+      var crc = new CRC32C();
+      ByteBuffer in = buffer(SCAN_RECORDS * RECORD_BYTES);
+      while (fill(channel, in.clear(), offset(record)).limit() >= RECORD_BYTES) {
+        for (int at = 0; at + RECORD_BYTES <= in.limit(); at += RECORD_BYTES) {
+          ChainEntry entry = decode(in, at, crc);
+          visitor.record(file, record++, entry);
+          valid = entry == null ? valid : record;
+        }
+      }
+    } catch (NoSuchFileException _) {
+      // Not written yet, or purged by the writer.
+    }
+    return valid;
+  }
+
+  private void checkHeader(Path path, ByteBuffer header) throws IOException {
+    if (header.limit() < HEADER_BYTES) {
+      return;
+    }
+    if (!Arrays.equals(header.array(), 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
+      corruptHeaders.add(path);
+    } else if (header.getInt(MAGIC.length) != VERSION) {
+      throw new IOException(
+          "%s has format version %d, but this release reads version %d; upgrade Vexor"
+              .formatted(path, header.getInt(MAGIC.length), VERSION));
+    }
+  }
+
+  List<Path> corruptHeaders() {
+    return List.copyOf(corruptHeaders);
+  }
+
+  /// The valid ones among `count` records.
+  List<ChainEntry> read(Position from, int count) throws IOException {
+    Path path = path(from.file());
+    ByteBuffer in = buffer(count * RECORD_BYTES);
+    try (FileChannel channel = FileChannel.open(path, READ)) {
+      fill(channel, in, offset(from.record()));
+    } catch (NoSuchFileException _) {
+      in.limit(0);
+    }
+    if (path.endsWith(CURRENT) && Files.exists(rotatedPath(from.file()))) {
+      try (FileChannel channel = FileChannel.open(rotatedPath(from.file()), READ)) {
+        fill(channel, in.clear(), offset(from.record()));
+      }
+    }
+    List<ChainEntry> entries = new ArrayList<>(count);
+    var crc = new CRC32C();
+    for (int at = 0; at + RECORD_BYTES <= in.limit(); at += RECORD_BYTES) {
+      ChainEntry entry = decode(in, at, crc);
+      if (entry != null) {
+        entries.add(entry);
+      }
+    }
+    return entries;
+  }
+
+  /// Appends records, and returns the position of the first.
+  Position append(List<ChainEntry> entries) throws IOException {
+    if (records >= RECORDS_PER_FILE) {
+      try (FileChannel channel = FileChannel.open(path(current), WRITE)) {
+        channel.force(false);
+      }
+      Files.move(path(current), rotatedPath(current));
+      rotated.add(current);
+      restart(current + 1);
+    }
+    boolean wasPrepared = isPrepared;
+    isPrepared = false;
+    try (FileChannel channel = FileChannel.open(path(current), CREATE, WRITE)) {
+      if (!wasPrepared) {
+        write(channel, header(), 0);
+        channel.truncate(offset(records));
+        DurableFile.syncDirectory(directory);
+      }
+      write(channel, encode(entries), offset(records));
+    }
+    isPrepared = true;
+    var position = new Position(current, records);
+    records += entries.size();
+    return position;
+  }
+
+  private void restart(long file) {
+    current = file;
+    records = 0;
+    isPrepared = false;
+  }
+
+  /// Overwrites records in place, and syncs them.
+  void overwrite(Position from, List<ChainEntry> entries) throws IOException {
+    try (FileChannel channel = FileChannel.open(path(from.file()), WRITE)) {
+      write(channel, encode(entries), offset(from.record()));
+      channel.force(false);
+    }
+  }
+
+  void rewriteCorruptHeaders() throws IOException {
+    for (Path path : corruptHeaders) {
+      try (FileChannel channel = FileChannel.open(path, WRITE)) {
+        write(channel, header(), 0);
+      }
+    }
+    corruptHeaders.clear();
+  }
+
+  /// Deletes the records from a position on.
+  void truncate(Position end) throws IOException {
+    while (current > end.file() && !rotated.isEmpty()) {
+      DurableFile.move(rotatedPath(rotated.last()), directory.resolve(CURRENT));
+      current = rotated.removeLast();
+    }
+    records = end.record();
+    isPrepared = false;
+    try (FileChannel channel = FileChannel.open(path(current), CREATE, WRITE)) {
+      channel.truncate(offset(records));
+    }
+  }
+
+  /// Deletes the rotated files before this one.
+  void deleteBefore(long file) throws IOException {
+    while (!rotated.isEmpty() && rotated.first() < file) {
+      Files.deleteIfExists(rotatedPath(rotated.first()));
+      rotated.removeFirst();
+    }
+  }
+
+  /// Moves all files to another directory, and starts an empty log.
+  void moveTo(Path target) throws IOException {
+    for (Path file : list(directory)) {
+      DurableFile.move(file, target.resolve(file.getFileName()));
+    }
+    rotated.clear();
+    restart(1);
+  }
+
+  Path path(long file) {
+    return file == current ? directory.resolve(CURRENT) : rotatedPath(file);
+  }
+
+  private Path rotatedPath(long file) {
+    return directory.resolve(FileNames.of(PREFIX, file, SUFFIX));
+  }
+
+  private static long offset(long record) {
+    return HEADER_BYTES + record * RECORD_BYTES;
+  }
+
+  private static ByteBuffer buffer(int bytes) {
+    return ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
+  }
+
+  private static ByteBuffer header() {
+    return buffer(HEADER_BYTES).put(MAGIC).putInt(VERSION).rewind();
+  }
+
+  private static ByteBuffer fill(FileChannel channel, ByteBuffer in, long at) throws IOException {
+    while (in.hasRemaining() && channel.read(in, at + in.position()) > 0) {}
+    return in.flip();
+  }
+
+  private static void write(FileChannel channel, ByteBuffer out, long at) throws IOException {
+    while (out.hasRemaining()) {
+      channel.write(out, at + out.position());
+    }
+  }
+
+  private static @Nullable ChainEntry decode(ByteBuffer in, int at, CRC32C crc) {
+    int kind = in.getInt(at + 4);
+    long first = in.getLong(at + 8);
+    long last = in.getLong(at + 16);
+    if (in.getInt(at) != checksum(in, at, crc)
+        || kind < 0
+        || kind > REASONS.length
+        || first < 0
+        || first > last) {
+      return null;
+    }
+    return kind == 0
+        ? new ChainEntry.Block(new BlockRef(last, Hash.of(in.array(), at + 24)), first - 1)
+        : new ChainEntry.Gap(first, last, REASONS[kind - 1]);
+  }
+
+  private static ByteBuffer encode(List<ChainEntry> entries) {
+    ByteBuffer out = buffer(entries.size() * RECORD_BYTES);
+    var crc = new CRC32C();
+    for (ChainEntry entry : entries) {
+      int at = out.position();
+      out.putInt(0).putInt(entry instanceof ChainEntry.Gap gap ? 1 + gap.reason().ordinal() : 0);
+      out.putLong(entry.firstSlot()).putLong(entry.lastSlot());
+      out.put((entry instanceof ChainEntry.Block block ? block.block().id() : Hash.ZERO).bytes());
+      out.putInt(at, checksum(out, at, crc));
+    }
+    return out.flip();
+  }
+
+  private static int checksum(ByteBuffer records, int at, CRC32C crc) {
+    crc.reset();
+    crc.update(records.array(), at + Integer.BYTES, RECORD_BYTES - Integer.BYTES);
+    return (int) crc.getValue();
+  }
+}

@@ -1,0 +1,159 @@
+package org.vexor.turbine.store;
+
+import static org.vexor.turbine.store.SegmentFormat.HEADER_BYTES;
+import static org.vexor.turbine.store.SegmentFormat.TRAILER_BYTES;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import org.vexor.turbine.shred.ShredRefusal;
+import org.vexor.turbine.shred.ShredView;
+
+/// One verification of a store: the checksum of every record, and the finalized blocks that the
+/// damage has cost. Not thread-safe.
+final class StoreVerifier {
+  /// Shreds of slots this far apart may be interleaved, so damage to one may extend to the other.
+  private static final int NEARBY_SLOTS = 16;
+
+  private final StoreContent content;
+  private final FinalityLog finality;
+  private final ShredView view = new ShredView();
+  private final List<String> faults = new ArrayList<>();
+  private final NavigableSet<Long> damagedSlots = new TreeSet<>();
+  private long shreds;
+  private long damagedBytes;
+
+  StoreVerifier(StoreContent content) {
+    this.content = content;
+    finality = content.finality();
+  }
+
+  StoreContent.Check run() throws IOException {
+    finality.faults().forEach(fault -> faults.add(fault + "; restart the node to rebuild the log"));
+    List<Segment> segments = content.table().all();
+    for (Segment segment : segments) {
+      try {
+        verify(segment, segment.sequence == segments.getLast().sequence);
+      } catch (NoSuchFileException _) {
+        // Purged by the writer since the store was opened.
+      }
+    }
+    if (!segments.isEmpty()) {
+      findAbsentBlocks(
+          segments.getFirst().sequence > 1 || !Files.exists(segments.getFirst().path()));
+    }
+    if (!damagedSlots.isEmpty()) {
+      faults.add(
+          "%d finalized %s shreds, in slots %d to %d"
+              .formatted(
+                  damagedSlots.size(),
+                  damagedSlots.size() == 1 ? "block lacks" : "blocks lack",
+                  damagedSlots.first(),
+                  damagedSlots.last()));
+    }
+    content.takeReadFailure().ifPresent(why -> faults.add("cannot read an index: " + why));
+    return new StoreContent.Check(shreds, damagedBytes, faults, List.copyOf(damagedSlots));
+  }
+
+  private void verify(Segment segment, boolean isNewest) throws IOException {
+    if (!segment.damage.isEmpty()) {
+      damagedBytes += segment.length;
+      faults.add("%s: %s".formatted(segment.path(), segment.damage));
+      return;
+    }
+    long intact = 0;
+    long invalid = 0;
+    long corruptBytes;
+    boolean isRepaired = true;
+    try (FileChannel file = FileChannel.open(segment.path(), StandardOpenOption.READ)) {
+      // Only the newest segment may end in a partial record.
+      long end =
+          segment.isFull ? segment.length - TRAILER_BYTES : isNewest ? segment.length : file.size();
+      var scan = new SegmentScan(file, HEADER_BYTES, end);
+      long slot = -1;
+      long expectedAt = HEADER_BYTES;
+      while (scan.next()) {
+        long previous = slot;
+        if (scan.isShred()) {
+          byte[] bytes = scan.bytes();
+          intact++;
+          invalid += view.parse(bytes, 0, bytes.length) == ShredRefusal.NONE ? 0 : 1;
+          slot = scan.slot();
+        }
+        if (scan.recordAt() != expectedAt) {
+          isRepaired &= isInChain(slot) && (previous < 0 || isInChain(previous));
+        }
+        expectedAt = scan.wholeEnd();
+      }
+      isRepaired &= expectedAt == end;
+      corruptBytes = scan.damagedBytes();
+    }
+    shreds += intact;
+    damagedBytes += corruptBytes;
+    if (invalid > 0) {
+      faults.add("%s: %d records are not valid shreds".formatted(segment.path(), invalid));
+    }
+    if (corruptBytes > 0) {
+      long[] spans = segment.spans;
+      for (int i = 0; i < spans.length; i += 2) {
+        isRepaired &= checkBlocks(spans[i] - NEARBY_SLOTS, spans[i + 1] + NEARBY_SLOTS);
+      }
+      if (isRepaired) {
+        return;
+      }
+      faults.add("%s: %d bytes are corrupt".formatted(segment.path(), corruptBytes));
+    }
+    if (intact != segment.shreds) {
+      faults.add(
+          "%s: found %d shreds, expected %d".formatted(segment.path(), intact, segment.shreds));
+    }
+  }
+
+  private boolean isInChain(long slot) {
+    return finality
+        .from(slot)
+        .filter(entry -> entry instanceof ChainEntry.Block && entry.firstSlot() <= slot)
+        .isPresent();
+  }
+
+  /// Reads the finalized blocks of a range, and returns whether all are complete.
+  private boolean checkBlocks(long first, long last) throws IOException {
+    boolean areComplete = true;
+    for (ChainEntry entry : finality.between(first, last)) {
+      long slot = entry.lastSlot();
+      if (entry instanceof ChainEntry.Block && !content.isComplete(slot)) {
+        damagedSlots.add(slot);
+        areComplete = false;
+      }
+    }
+    return areComplete;
+  }
+
+  /// Finds the finalized blocks of which nothing is stored, as after the loss of a segment.
+  ///
+  /// @param hasPurged whether the oldest blocks of the log may have been purged
+  private void findAbsentBlocks(boolean hasPurged) throws IOException {
+    boolean isLeading = hasPurged;
+    boolean wasAbsent = false;
+    for (ChainEntry entry : finality.between(0, Long.MAX_VALUE)) {
+      long slot = entry.lastSlot();
+      if (entry instanceof ChainEntry.Block) {
+        boolean isAbsent = content.shreds(slot) == 0;
+        isLeading &= isAbsent;
+        if (!isLeading && isAbsent) {
+          damagedSlots.add(slot);
+        }
+        if (!isLeading && isAbsent != wasAbsent) {
+          boolean _ = checkBlocks(slot - NEARBY_SLOTS, slot + NEARBY_SLOTS);
+          wasAbsent = isAbsent;
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,175 @@
+package org.vexor.turbine.repair;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.packet.Endpoint;
+import org.vexor.packet.EngineOptions;
+import org.vexor.packet.PortOptions;
+import org.vexor.packet.memory.Impairment;
+import org.vexor.packet.memory.MemoryNetwork;
+import org.vexor.solana.certificate.BlockRef;
+import org.vexor.solana.crypto.Ed25519Signer;
+import org.vexor.solana.crypto.Ed25519Verifier;
+import org.vexor.turbine.shred.ShredLayout;
+import org.vexor.turbine.store.ChainEntry;
+import org.vexor.turbine.store.ShredStore;
+import org.vexor.turbine.store.StoreContent;
+import org.vexor.turbine.store.StoreOptions;
+import org.vexor.turbine.store.StoreRecorder;
+import org.vexor.turbine.store.SuspectSlots;
+
+final class LedgerRepairTest {
+  /// Three blocks fill a segment.
+  private static final StoreOptions OPTIONS =
+      new StoreOptions(1 << 30, Duration.ofDays(36_500), 300 << 10);
+
+  private static final Map<Long, List<byte[]>> BLOCKS =
+      RepairNode.blocks(RepairNode.key(7), 100, 11);
+
+  @TempDir private Path directory;
+  @TempDir private Path peerDirectory;
+  private long nowNs;
+  private final MemoryNetwork network = new MemoryNetwork(3, () -> nowNs);
+  private final RepairDesk desk = new RepairDesk();
+  private RepairNode peer;
+  private RepairClient client;
+
+  @BeforeEach
+  void writeLedger() throws IOException {
+    peer = new RepairNode(network, 1, peerDirectory, () -> nowNs);
+    var recorder = new StoreRecorder(ShredStore.open(directory, OPTIONS), () -> nowNs, () -> 1);
+    for (var block : BLOCKS.entrySet()) {
+      var stored = new StoredBlock(block.getKey());
+      for (byte[] shred : block.getValue()) {
+        if (ShredLayout.isData(shred[ShredLayout.VARIANT_OFFSET] & 0xff)) {
+          stored.add(shred);
+          recorder.accept(shred, 0, shred.length);
+        }
+      }
+      var ref = new BlockRef(block.getKey(), stored.identity().orElseThrow().blockId());
+      recorder.finalized(new ChainEntry.Block(ref, block.getKey() - 1));
+      recorder.doWork();
+    }
+    recorder.onClose();
+    client =
+        new RepairClient(
+            new RepairClient.Wiring(
+                network.engine(EngineOptions.DEFAULT),
+                PortOptions.bind(Endpoint.parse("10.0.0.2:9010")),
+                new Ed25519Signer(RepairNode.key(9)),
+                new Ed25519Verifier(),
+                desk,
+                () -> List.of(peer.asPeer(1)),
+                () -> nowNs,
+                () -> RepairNode.START_MS + nowNs / 1_000_000,
+                new Random(1)));
+    network.impair(Impairment.NONE.withLoss(0.05).withDelay(1_000_000, 30_000_000));
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    client.onClose();
+    peer.close();
+  }
+
+  private Path segment(int number) {
+    return directory.resolve("segment-%016d.shreds".formatted(number));
+  }
+
+  private static void zeroPage(Path file, long at) throws IOException {
+    try (var out = new RandomAccessFile(file.toFile(), "rw")) {
+      out.seek(at);
+      out.write(new byte[4_096]);
+    }
+  }
+
+  private LedgerRepair runNode(int seconds, boolean isServed) throws IOException {
+    if (isServed) {
+      for (List<byte[]> shreds : BLOCKS.values()) {
+        peer.hold(shreds);
+      }
+    }
+    ShredStore store = ShredStore.open(directory, OPTIONS);
+    var _ = store.rebuildFinality(block -> LedgerRepair.parentOf(store.content(), block));
+    var recorder = new StoreRecorder(store, () -> nowNs, () -> 1);
+    var repair = new LedgerRepair(store.content(), recorder, Optional.of(desk), () -> nowNs);
+    for (int step = 0; step < seconds * 200; step++) {
+      nowNs += 5_000_000;
+      repair.doWork();
+      client.doWork();
+      peer.server.doWork();
+      recorder.doWork();
+    }
+    recorder.onClose();
+    return repair;
+  }
+
+  private StoreContent.Check verify() throws IOException {
+    return StoreContent.open(directory).verify();
+  }
+
+  @Test
+  void aLostPageIsReportedUntilTheBlockIsFetchedAgain() throws IOException {
+    assertEquals(List.of(), verify().faults());
+    zeroPage(segment(2), 8_192);
+    assertEquals(List.of(103L), verify().damagedSlots());
+    assertEquals(1, runNode(20, true).repaired());
+    assertEquals(List.of(), verify().faults());
+  }
+
+  @Test
+  void aDeletedSegmentIsFoundAndRepaired() throws IOException {
+    Files.delete(segment(2));
+    assertEquals(List.of(103L, 104L, 105L), verify().damagedSlots());
+    assertEquals(3, runNode(20, true).repaired());
+    assertEquals(List.of(), verify().faults());
+  }
+
+  @Test
+  void aBlockThatNoPeerServesIsCountedAndStaysAFault() throws IOException {
+    zeroPage(segment(2), 8_192);
+    assertEquals(1, runNode(62, false).lost());
+    assertEquals(List.of(103L), verify().damagedSlots());
+  }
+
+  @Test
+  void readsAndOtherProcessesReportSuspects() throws IOException {
+    zeroPage(segment(2), 8_192);
+    StoreContent content = StoreContent.open(directory);
+    var _ = content.standing(104);
+    assertTrue(content.suspects().last().isEmpty());
+    var _ = content.standing(103);
+    assertEquals(103, content.suspects().last().orElseThrow());
+    SuspectSlots.request(directory, List.of(107L));
+    content.suspects().takeRequest(directory);
+    assertEquals(107, content.suspects().last().orElseThrow());
+  }
+
+  @Test
+  void aCorruptFinalityRecordIsRebuiltWithoutPeers() throws IOException {
+    Path log = directory.resolve("finalized.log");
+    byte[] intact = Files.readAllBytes(log);
+    byte[] corrupt = intact.clone();
+    corrupt[16 + 4 * 56 + 30] ^= 1;
+    Files.write(log, corrupt);
+    assertFalse(verify().faults().isEmpty());
+    var _ = runNode(0, false);
+    assertArrayEquals(intact, Files.readAllBytes(log));
+  }
+}
