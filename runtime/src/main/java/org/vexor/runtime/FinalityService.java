@@ -6,6 +6,7 @@ import org.vexor.runtime.finality.FinalityRow;
 import org.vexor.runtime.finality.FinalityTracker;
 import org.vexor.runtime.ledger.Ledger;
 import org.vexor.runtime.supervisor.Worker;
+import org.vexor.turbine.store.ChainEntry;
 
 /// Runs the finalized chain, and lets it steer the slot window, repair and the epochs retained.
 final class FinalityService extends ReportingService {
@@ -35,12 +36,27 @@ final class FinalityService extends ReportingService {
                 node.epochs().ifPresent(epochs -> epochs.retainFrom(progress.nextSlot()));
               }
             });
+    if (node.config.repairs()) {
+      node.finality()
+          .followClaims(
+              node.ledger.map(Ledger::resumeUnverifiedAfter).orElse(-1L),
+              node.receiver()::newestSlot,
+              entry -> claimed(node, entry));
+    }
     node.epochs().ifPresent(epochs -> epochs.compareWith(node.receiver()::newestSlot));
     boolean canVerify = node.config.hasRpc() || node.config.rankMap.isPresent();
     var status =
         new FinalityRow(node.finality().figures(), node.ranks(), node.receiver()::newestSlot);
     rows.add(status);
     row = canVerify ? Optional.of(status) : Optional.empty();
+  }
+
+  private static void claimed(NodeContext node, ChainEntry entry) {
+    node.ledger.ifPresent(ledger -> ledger.unverified(entry.lastSlot()));
+    if (entry instanceof ChainEntry.Gap gap) {
+      node.finality().figures().gap(gap);
+      node.log().warn("repair without a validator set left a " + gap.describe());
+    }
   }
 
   @Override

@@ -20,6 +20,7 @@ import org.vexor.solana.entry.BlockComponent;
 import org.vexor.solana.entry.FinalCertificate;
 import org.vexor.turbine.block.BlockListener;
 import org.vexor.turbine.block.BlockSummary;
+import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.tvu.ChainProgress;
 
 /// The agent that verifies certificates and drives the [FinalizedChain]. Its inputs, complete
@@ -57,6 +58,10 @@ public final class FinalityTracker implements Agent, BlockListener {
   private long nextEmitNs;
   private long nextRetryNs;
   private long lastClaimed = -1;
+  private final ChainLimits limits;
+
+  /// Present until the first certificate is verified.
+  private Optional<ClaimedChain> claims = Optional.empty();
 
   /// @param resumeAfter the last slot of an earlier run; negative if there was none
   /// @param outputs are called in this order
@@ -68,6 +73,7 @@ public final class FinalityTracker implements Agent, BlockListener {
       LongSupplier clockNs,
       List<ChainListener> outputs) {
     this.ranks = ranks;
+    this.limits = limits;
     this.shredVersion = shredVersion;
     this.clockNs = clockNs;
     figures = new FinalityFigures(clockNs);
@@ -81,6 +87,16 @@ public final class FinalityTracker implements Agent, BlockListener {
   /// Sets the consumer of what the chain still needs.
   public void onProgress(Consumer<ChainProgress> consumer) {
     onProgress = consumer;
+  }
+
+  /// Lets the leaders' unverified claims direct repair while the validator set is unavailable and
+  /// no certificate has been verified. Call it before the agent runs.
+  ///
+  /// @param resumeAfter the last slot of an earlier run; negative if there was none
+  /// @param head the cluster's current slot according to turbine
+  /// @param output receives the claimed chain, which must not be taken as finalized
+  public void followClaims(long resumeAfter, LongSupplier head, Consumer<ChainEntry> output) {
+    claims = Optional.of(new ClaimedChain(limits, resumeAfter, head, output, clockNs.getAsLong()));
   }
 
   /// Sets the consumer of verified footer certificates.
@@ -108,6 +124,7 @@ public final class FinalityTracker implements Agent, BlockListener {
         () -> {
           figures.complete(slot);
           chain.complete(complete, clockNs.getAsLong());
+          claims.ifPresent(claimed -> claimed.complete(complete, clockNs.getAsLong()));
           components.stream()
               .filter(BlockComponent.Footer.class::isInstance)
               .flatMap(footer -> ((BlockComponent.Footer) footer).finality().stream())
@@ -143,14 +160,14 @@ public final class FinalityTracker implements Agent, BlockListener {
       work += deferred.removeIf(this::verify) ? 1 : 0;
     }
     if (nowNs - nextEmitNs >= 0) {
-      int emitted = chain.emit(BATCH, nowNs);
+      int emitted = claims.isPresent() ? claims.get().emit(BATCH, nowNs) : chain.emit(BATCH, nowNs);
       nextEmitNs = emitted == BATCH ? nowNs + EMIT_NS : nowNs;
       work += emitted;
     }
     if (work > 0) {
       ChainProgress progress = chain.progress();
       figures.progress(progress);
-      onProgress.accept(progress);
+      onProgress.accept(claims.map(ClaimedChain::progress).orElse(progress));
     }
     return work;
   }
@@ -174,6 +191,8 @@ public final class FinalityTracker implements Agent, BlockListener {
       if (ranks.failure().isPresent()
           && claim.certificate().slot() > figures.progress().finalizedSlot()) {
         reportUnverified(claim);
+        var block = new BlockRef(claim.certificate().slot(), claim.certificate().blockId());
+        claims.ifPresent(claimed -> claimed.claim(block, claim.carrier(), clockNs.getAsLong()));
       }
     }
   }
@@ -199,6 +218,7 @@ public final class FinalityTracker implements Agent, BlockListener {
   }
 
   private void prove(Finality finality, OptionalLong carrier) {
+    claims = Optional.empty();
     chain.prove(
         finality.block(),
         new FinalizedChain.Proof(

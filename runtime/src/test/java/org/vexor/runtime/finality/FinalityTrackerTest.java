@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.vexor.runtime.status.ComponentStatus;
@@ -204,6 +205,40 @@ final class FinalityTrackerTest {
                     Optional.of(votes(CertificateKind.NOTARIZE, 13))))));
     assertEquals(List.of("10 ANCESTOR", "11 FAST", "12 ANCESTOR", "13 SLOW"), seen);
     assertEquals(State.READY, row().state());
+  }
+
+  @Test
+  void withoutAValidatorSetClaimsDirectRepairButFinalizeNothing() {
+    known = Optional.empty();
+    List<Long> claimed = new ArrayList<>();
+    var progress = new AtomicReference<>(ChainProgress.UNKNOWN);
+    tracker.onProgress(progress::set);
+    tracker.followClaims(9, () -> head, entry -> claimed.add(entry.lastSlot()));
+    receive(14, 16);
+    assertEquals(
+        List.of(new ChainProgress.Hole(10, new BlockRef(13, id(13)))), progress.get().holes());
+    receive(10, 13);
+    assertEquals(List.of(10L, 11L, 12L, 13L, 14L, 15L), claimed);
+    assertEquals(List.of(), verified);
+
+    receive(block(17, fast(90)));
+    tracker.finished(block(100, fast(99)));
+    pass(200);
+    assertEquals(15, progress.get().finalizedSlot(), "claims beyond the head are ignored");
+  }
+
+  @Test
+  void theVerifiedChainTakesOverFromTheClaims() {
+    known = Optional.empty();
+    List<Long> claimed = new ArrayList<>();
+    tracker.followClaims(-1, () -> head, entry -> claimed.add(entry.lastSlot()));
+    receive(10, 12);
+    known = Optional.of(ranks);
+    pass(400);
+    receive(13, 14);
+    assertEquals(List.of(10L, 11L), claimed);
+    assertEquals(
+        List.of(10L, 11L, 12L, 13L), verified.stream().map(each -> each.block().slot()).toList());
   }
 
   @Test

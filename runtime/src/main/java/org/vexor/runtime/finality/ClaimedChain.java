@@ -1,0 +1,57 @@
+package org.vexor.runtime.finality;
+
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.vexor.solana.certificate.BlockRef;
+import org.vexor.turbine.store.ChainEntry;
+import org.vexor.turbine.tvu.ChainProgress;
+
+/// Directs repair and backfill while there is no validator set. It follows the unverified
+/// certificates in footers and the parent links behind them, and reports nothing as finalized. Not
+/// thread-safe.
+///
+/// A leader can claim anything, so a claim counts only for a slot before its own block, and only if
+/// that block is not ahead of the cluster. A false claim then delays repair until it times out.
+final class ClaimedChain {
+  /// Two leader windows.
+  private static final long MAX_AHEAD_SLOTS = 8;
+
+  private final FinalizedChain chain;
+  private final LongSupplier head;
+
+  ClaimedChain(
+      ChainLimits limits,
+      long resumeAfter,
+      LongSupplier head,
+      Consumer<ChainEntry> output,
+      long nowNs) {
+    this.head = head;
+    chain =
+        new FinalizedChain(
+            new CompletedBlocks(limits.maxLagSlots()),
+            limits,
+            resumeAfter,
+            List.of(ChainListener.of(output)),
+            nowNs);
+  }
+
+  void complete(CompletedBlocks.Completed block, long nowNs) {
+    chain.complete(block, nowNs);
+  }
+
+  /// The footer of the block in slot `carrier` claims that `block` is finalized.
+  void claim(BlockRef block, long carrier, long nowNs) {
+    if (block.slot() < carrier && carrier - MAX_AHEAD_SLOTS <= head.getAsLong()) {
+      chain.prove(block, FinalizedChain.Proof.DESCENDANT, nowNs);
+    }
+  }
+
+  int emit(int limit, long nowNs) {
+    return chain.emit(limit, nowNs);
+  }
+
+  ChainProgress progress() {
+    return chain.progress();
+  }
+}
