@@ -52,7 +52,7 @@ final class VexorNodeTest {
           "tvu",
           "serve-repair",
           "gossip",
-          "gossip-verify",
+          "gossip-verify", "ledger-repair",
           "repair",
           "retransmit",
           "monitor");

@@ -59,7 +59,7 @@ public final class Membership implements AutoCloseable {
   /// The TVU's public address, whether or not it is advertised.
   private volatile Optional<Endpoint> tvu;
 
-  private Optional<Pubkey> reportedNeighbor = Optional.empty();
+  private boolean hasNeighbor;
 
   private Membership(
       JoinPlan plan,
@@ -161,7 +161,7 @@ public final class Membership implements AutoCloseable {
     if (withholdsTvu) {
       sockets.remove(SocketKey.TVU);
     }
-    Endpoint bind = gossipBind(plan, log);
+    Endpoint bind = GossipStartup.bindAddress(plan, log);
     sockets.put(SocketKey.GOSSIP, plan.reached(bind));
     GossipService service =
         GossipService.open(
@@ -182,41 +182,8 @@ public final class Membership implements AutoCloseable {
       // The port is not where it was asked for, but at a proxy.
       boolean _ = service.node().sockets(sockets);
     }
-    announce(plan, sockets, tvu, log);
+    GossipStartup.announce(plan, sockets, tvu, log);
     return new Membership(plan, service, stakes, log, instances, sockets, tvu, host);
-  }
-
-  private static Endpoint gossipBind(JoinPlan plan, NodeLog log) {
-    Endpoint bind = plan.bind();
-    boolean isDefault = plan.supervision().filter(JoinPlan.Supervision::isPortDefault).isPresent();
-    if (!isDefault || bind.port() == 0 || PortCheck.isFree(bind)) {
-      return bind;
-    }
-    log.warn(
-        "cannot bind the default gossip address %s, using a random port; set --gossip-bind"
-            .formatted(bind));
-    return bind.withPort(0);
-  }
-
-  private static void announce(JoinPlan plan, Map<SocketKey, Endpoint> sockets, Optional<Endpoint> tvu, NodeLog log) {
-    log.info("gossip joined as " + plan.identity().publicKey());
-    log.info("  shred version " + plan.shredVersion());
-    sockets.forEach((key, endpoint) -> log.info("  %-13s %s".formatted(key.text(), endpoint)));
-    if (tvu.isPresent() && !sockets.containsKey(SocketKey.TVU)) {
-      log.info(
-          "  %-13s %s, once gossip shows no other TVU on this IP address"
-              .formatted(SocketKey.TVU.text(), tvu.get()));
-    }
-    for (Endpoint local :
-        plan.supervision().map(JoinPlan.Supervision::unreachable).orElse(List.of())) {
-      // The check says nothing about a port at a proxy, or one that NAT maps to another.
-      if ((sockets.containsValue(plan.reached(local)) || tvu.equals(Optional.of(plan.reached(local))))
-          && plan.reached(local).port() == local.port()) {
-        log.warn(
-            "the entrypoint cannot reach UDP %s; check the firewall and NAT port forwarding"
-                .formatted(plan.reached(local)));
-      }
-    }
   }
 
   /// Says where something that the node serves is bound now; others are told at once when that is
@@ -250,26 +217,15 @@ public final class Membership implements AutoCloseable {
       sockets = Map.copyOf(rest);
       boolean _ = node().sockets(rest);
     }
-    Optional<Pubkey> neighbor = sharing.neighbor().map(SharedAddressCheck.Neighbor::identity);
-    if (neighbor.isPresent() != reportedNeighbor.isPresent()) {
+    if (sharing.neighbor().isPresent() != hasNeighbor) {
+      hasNeighbor = !hasNeighbor;
       sharedAddress().ifPresent(trouble -> log.warn(trouble.why() + "; " + trouble.action()));
     }
-    reportedNeighbor = neighbor;
   }
 
   /// Names another node whose TVU is on this node's public IP address. Thread-safe.
   public Optional<ReceiveHealth.Trouble> sharedAddress() {
-    String fix = "use another IP address, or have that node forward its shreds to this one";
-    return sharing
-        .neighbor()
-        .map(SharedAddressCheck.Neighbor::describe)
-        .map(
-            why ->
-                plan.sharesAddress()
-                    ? new ReceiveHealth.Trouble(why + ", so one of the two gets no shreds", fix)
-                    : new ReceiveHealth.Trouble(
-                        why + ", so this node's TVU is not advertised",
-                        fix + "; --advertise-shared-tvu may cut that node off"));
+    return sharing.neighbor().map(neighbor -> neighbor.describe(plan.sharesAddress()));
   }
 
   /// Whether the cluster goes by Tower consensus: else nobody wants what only that needs.

@@ -7,6 +7,7 @@ import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.KnownContact;
 import org.vexor.packet.Endpoint;
+import org.vexor.runtime.status.ReceiveHealth;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.AddressSpace;
 
@@ -28,9 +29,16 @@ final class SharedAddressCheck {
 
   /// Another node whose TVU is on this node's IP address.
   record Neighbor(Pubkey identity, Endpoint tvu) {
-    String describe() {
-      return "node %s has its TVU on the same IP address (%s), and turbine serves only one node per address"
-          .formatted(identity, tvu);
+    ReceiveHealth.Trouble describe(boolean isOursAdvertised) {
+      String why =
+          "node %s has its TVU on the same IP address (%s), and turbine serves one node per address"
+              .formatted(identity, tvu);
+      String fix = "use another IP address, or have that node forward its shreds to this one";
+      return isOursAdvertised
+          ? new ReceiveHealth.Trouble(why + ", so one of the two gets no shreds", fix)
+          : new ReceiveHealth.Trouble(
+              why + ", so this node's TVU is not advertised",
+              fix + "; --advertise-shared-tvu overrides this, and may cut that node off");
     }
   }
 

@@ -181,10 +181,13 @@ public final class Ledger implements ComponentSource, AutoCloseable {
 
   /// The slot after which a restarted node continues while it has no validator set.
   public long resumeUnverifiedAfter() {
-    long recorded =
-        Math.max(unverifiedAtStart, content().finality().last().map(ChainEntry::lastSlot).orElse(-1L));
+    long finalized = content().finality().last().map(ChainEntry::lastSlot).orElse(-1L);
     OptionalLong last = content().lastSlot();
-    return recorded >= 0 || last.isEmpty()
+    if (last.isEmpty()) {
+      return finalized;
+    }
+    long recorded = Math.max(unverifiedAtStart, finalized);
+    return recorded >= 0
         ? recorded
         : Math.max(content().ceilingSlot(0).orElse(0) - 1, last.getAsLong() - UNCERTAIN_SLOTS);
   }

@@ -88,13 +88,15 @@ public final class LedgerRepair implements Agent {
     for (BlockRef block : List.copyOf(deadlinesNs.keySet())) {
       if (nowNs - deadlinesNs.getOrDefault(block, nowNs) >= 0) {
         deadlinesNs.remove(block);
-        giveUp(block, "no peer served it");
+        giveUp(block.slot(), "no peer served it");
       }
     }
     OptionalLong suspect = content.suspects().last();
     if (suspect.isPresent() && deadlinesNs.size() < MAX_FETCHES) {
       try {
         check(suspect.getAsLong(), nowNs);
+      } catch (UncheckedIOException e) {
+        giveUp(suspect.getAsLong(), "cannot be read: " + e.getMessage());
       } finally {
         content.suspects().remove(suspect.getAsLong()); // last, since the check may add it again
       }
@@ -121,18 +123,18 @@ public final class LedgerRepair implements Agent {
       if (desk.isPresent()) {
         deadlinesNs.put(entry.block(), nowNs + TIMEOUT_NS);
       } else {
-        giveUp(entry.block(), "repair is off");
+        giveUp(slot, "repair is off");
       }
     }
   }
 
-  private void giveUp(BlockRef block, String reason) {
+  private void giveUp(long slot, String reason) {
     if (Long.bitCount(lost.incrementAndGet()) == 1) {
       LOG.log(
           Level.WARNING,
           ("ledger: the block of slot %d is damaged, and %s (%d such blocks so far); run `vexor"
                   + " ledger verify` and check the disk")
-              .formatted(block.slot(), reason, lost.get()));
+              .formatted(slot, reason, lost.get()));
     }
   }
 

@@ -19,6 +19,8 @@ import org.vexor.base.DurableFile;
 /// "VEXTABLE", u32 version, u32 CRC-32C of the rest, u64 values                   little-endian
 /// ```
 final class IndexFile {
+  static final String DIRECTORY = "index";
+
   private static final byte[] MAGIC = "VEXTABLE".getBytes(StandardCharsets.US_ASCII);
   private static final int VERSION = 1;
   private static final int HEADER_BYTES = 16;
@@ -27,7 +29,7 @@ final class IndexFile {
   private final Path path;
 
   IndexFile(Path ledger, String name) {
-    directory = ledger.resolve("index");
+    directory = ledger.resolve(DIRECTORY);
     path = directory.resolve(name);
   }
 

@@ -31,9 +31,6 @@ public final class ShredStore implements Closeable {
   private static final System.Logger LOG = System.getLogger(ShredStore.class.getName());
   private static final int BUFFER_BYTES = 1 << 20;
 
-  /// The newest slots of the finalized chain whose blocks a power failure may have cut off.
-  private static final int UNSYNCED_SLOTS = 128;
-
   /// Where in a segment a shred that is not committed yet will lie.
   private record Pending(long slot, int recordAt, int shredBytes, long timeNs) {}
 
@@ -73,8 +70,8 @@ public final class ShredStore implements Closeable {
     } else {
       segment = segments.getLast();
     }
-    dropUnstoredFinality();
-    suspectUnsyncedBlocks();
+    PowerFailureRecovery.dropUnstoredFinality(content);
+    PowerFailureRecovery.suspectUnsyncedBlocks(content, segment);
     file = openSegment();
     if (shredVersion.isPresent()
         && segment.shreds > 0
@@ -103,37 +100,6 @@ public final class ShredStore implements Closeable {
             "diverges from the cluster's finalized chain at slot " + entry.lastSlot());
       }
     }
-  }
-
-  /// After a power failure the log may end in blocks whose shreds never reached the disk.
-  private void dropUnstoredFinality() throws IOException {
-    FinalityLog log = content.finality();
-    long firstDropped = -1;
-    ChainEntry entry = log.last().orElse(null);
-    while (entry instanceof ChainEntry.Block && !content.isComplete(entry.lastSlot())) {
-      long dropped = entry.lastSlot();
-      firstDropped = dropped;
-      entry = log.from(entry.firstSlot() - 1).filter(each -> each.lastSlot() < dropped).orElse(null);
-    }
-    if (firstDropped >= 0) {
-      log.truncate(firstDropped);
-    }
-  }
-
-  /// Linux writes unsynced pages in any order, so any block of the unsealed segment may be damaged,
-  /// or lost together with its index entry.
-  private void suspectUnsyncedBlocks() {
-    FinalityLog log = content.finality();
-    long last = log.last().map(ChainEntry::lastSlot).orElse(-1L);
-    long[] spans = segment.spans;
-    for (int i = 0; i < spans.length; i += 2) {
-      log.between(spans[i] - 1, spans[i + 1] + 1).forEach(this::suspect);
-    }
-    log.between(last - UNSYNCED_SLOTS, last).forEach(this::suspect);
-  }
-
-  private void suspect(ChainEntry entry) {
-    content.suspects().add(entry.lastSlot());
   }
 
   /// Rebuilds corrupt records of the finalized chain from the stored blocks that follow them. Call
@@ -179,6 +145,8 @@ public final class ShredStore implements Closeable {
   public static ShredStore open(Path folder, StoreOptions options, OptionalInt shredVersion)
       throws IOException {
     DurableFile.createDirectories(folder);
+    // Created here, so that it belongs to the writer even if root requests a repair.
+    DurableFile.createDirectories(folder.resolve(IndexFile.DIRECTORY));
     FileChannel channel =
         FileChannel.open(
             folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);

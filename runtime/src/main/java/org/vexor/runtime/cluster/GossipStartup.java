@@ -1,0 +1,47 @@
+package org.vexor.runtime.cluster;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.vexor.gossip.crds.SocketKey;
+import org.vexor.packet.Endpoint;
+import org.vexor.runtime.status.NodeLog;
+
+/// Chooses the gossip port, and logs what a joining node advertises.
+final class GossipStartup {
+  private GossipStartup() {}
+
+  static Endpoint bindAddress(JoinPlan plan, NodeLog log) {
+    Endpoint bind = plan.bind();
+    boolean isDefault = plan.supervision().filter(JoinPlan.Supervision::isPortDefault).isPresent();
+    if (!isDefault || bind.port() == 0 || PortCheck.isFree(bind)) {
+      return bind;
+    }
+    log.warn(
+        "cannot bind the default gossip address %s, using a random port; set --gossip-bind"
+            .formatted(bind));
+    return bind.withPort(0);
+  }
+
+  static void announce(JoinPlan plan, Map<SocketKey, Endpoint> sockets, Optional<Endpoint> tvu, NodeLog log) {
+    log.info("gossip joined as " + plan.identity().publicKey());
+    log.info("  shred version " + plan.shredVersion());
+    sockets.forEach((key, endpoint) -> log.info("  %-13s %s".formatted(key.text(), endpoint)));
+    if (tvu.isPresent() && !sockets.containsKey(SocketKey.TVU)) {
+      log.info(
+          "  %-13s %s, once gossip shows no other TVU on this IP address"
+              .formatted(SocketKey.TVU.text(), tvu.get()));
+    }
+    for (Endpoint local :
+        plan.supervision().map(JoinPlan.Supervision::unreachable).orElse(List.of())) {
+      // The check says nothing about a port at a proxy, or one that NAT maps to another.
+      if ((sockets.containsValue(plan.reached(local)) || tvu.equals(Optional.of(plan.reached(local))))
+          && plan.reached(local).port() == local.port()) {
+        log.warn(
+            "the entrypoint cannot reach UDP %s; check the firewall and NAT port forwarding"
+                .formatted(plan.reached(local)));
+      }
+    }
+  }
+
+}
