@@ -16,7 +16,10 @@ import org.vexor.packet.PortException;
 /// @param advertiseSharedTvu whether to advertise the TVU even if another node has one on the same
 ///   IP address
 public record PortConfig(
-    Optional<Range> range, Optional<InetAddress> publicAddress, Optional<Endpoint> publicTvu, boolean advertiseSharedTvu) {
+    Optional<Range> range,
+    Optional<InetAddress> publicAddress,
+    Optional<Endpoint> publicTvu,
+    boolean advertiseSharedTvu) {
   public static final PortConfig DEFAULT =
       new PortConfig(Optional.empty(), Optional.empty(), Optional.empty());
 

@@ -52,7 +52,8 @@ final class VexorNodeTest {
           "tvu",
           "serve-repair",
           "gossip",
-          "gossip-verify", "ledger-repair",
+          "gossip-verify",
+          "ledger-repair",
           "repair",
           "retransmit",
           "monitor");

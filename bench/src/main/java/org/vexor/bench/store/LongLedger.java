@@ -2,7 +2,6 @@ package org.vexor.bench.store;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
@@ -44,6 +43,8 @@ public final class LongLedger {
     shred.putShort(ShredLayout.SIZE_OFFSET, (short) ShredLayout.DATA_HEADER_BYTES);
   }
 
+  /// Writes or measures one ledger.
+  ///
   /// @param args `write` or `measure`, the directory, and the number of slots
   public static void main(String[] args) throws IOException {
     Path directory = Path.of(args[1]);
@@ -60,7 +61,8 @@ public final class LongLedger {
   }
 
   private void write(Path directory, int slots) throws IOException {
-    var recorder = new StoreRecorder(ShredStore.open(directory, OPTIONS), System::nanoTime, () -> 1L << 60);
+    var recorder =
+        new StoreRecorder(ShredStore.open(directory, OPTIONS), System::nanoTime, () -> 1L << 60);
     for (int i = 1; i <= slots; i++) {
       long slot = FIRST_SLOT + i - 1;
       recorder.accept(shred(slot), 0, shred.capacity());
@@ -98,13 +100,13 @@ public final class LongLedger {
       double commitUs =
           medianUs(
               round -> {
-                store.append(1L << 60, shred(FIRST_SLOT + slots + round / 512), 0, shred.capacity());
+                store.append(
+                    1L << 60, shred(FIRST_SLOT + slots + round / 512), 0, shred.capacity());
                 store.commit();
               });
       System.out.printf(
           "%,10d slots  heap %4.1f MB  open %.2f s (CPU %.2f s)  lookup %5.1f us  commit %4.1f us%n",
           slots, (heapBytes() - heapBefore) / 1e6, openSeconds, cpuSeconds, lookupUs, commitUs);
-      Reference.reachabilityFence(content);
     }
   }
 

@@ -137,7 +137,7 @@ final class TrialNode {
   private boolean isDone(Membership membership, RepairClient repair) {
     boolean receives =
         (membership.sharedAddress().isPresent()
-            || (turbineShreds > 0 && (certificates.isVerified() || !hasValidatorSet)))
+                || (turbineShreds > 0 && (certificates.isVerified() || !hasValidatorSet)))
             && (repair.answered() > 0 || !hasRepairPeers);
     return !membership.node().contacts().isEmpty() && (follower.isEmpty() || receives);
   }

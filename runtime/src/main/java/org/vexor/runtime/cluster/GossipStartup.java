@@ -23,7 +23,8 @@ final class GossipStartup {
     return bind.withPort(0);
   }
 
-  static void announce(JoinPlan plan, Map<SocketKey, Endpoint> sockets, Optional<Endpoint> tvu, NodeLog log) {
+  static void announce(
+      JoinPlan plan, Map<SocketKey, Endpoint> sockets, Optional<Endpoint> tvu, NodeLog log) {
     log.info("gossip joined as " + plan.identity().publicKey());
     log.info("  shred version " + plan.shredVersion());
     sockets.forEach((key, endpoint) -> log.info("  %-13s %s".formatted(key.text(), endpoint)));
@@ -35,7 +36,8 @@ final class GossipStartup {
     for (Endpoint local :
         plan.supervision().map(JoinPlan.Supervision::unreachable).orElse(List.of())) {
       // The check says nothing about a port at a proxy, or one that NAT maps to another.
-      if ((sockets.containsValue(plan.reached(local)) || tvu.equals(Optional.of(plan.reached(local))))
+      if ((sockets.containsValue(plan.reached(local))
+              || tvu.equals(Optional.of(plan.reached(local))))
           && plan.reached(local).port() == local.port()) {
         log.warn(
             "the entrypoint cannot reach UDP %s; check the firewall and NAT port forwarding"
@@ -43,5 +45,4 @@ final class GossipStartup {
       }
     }
   }
-
 }

@@ -93,18 +93,42 @@ public record JoinPlan(
 
   JoinPlan withSeen(Endpoint address) {
     return new JoinPlan(
-        identity, shredVersion, bind, address, entrypoints, contacts, supervision, advertised, sharesAddress);
+        identity,
+        shredVersion,
+        bind,
+        address,
+        entrypoints,
+        contacts,
+        supervision,
+        advertised,
+        sharesAddress);
   }
 
   public JoinPlan withAdvertised(UnaryOperator<Endpoint> mapping) {
     return new JoinPlan(
-        identity, shredVersion, bind, seen, entrypoints, contacts, supervision, mapping, sharesAddress);
+        identity,
+        shredVersion,
+        bind,
+        seen,
+        entrypoints,
+        contacts,
+        supervision,
+        mapping,
+        sharesAddress);
   }
 
   /// A copy with another value of [#sharesAddress].
   public JoinPlan withSharedAddress(boolean isShared) {
     return new JoinPlan(
-        identity, shredVersion, bind, seen, entrypoints, contacts, supervision, advertised, isShared);
+        identity,
+        shredVersion,
+        bind,
+        seen,
+        entrypoints,
+        contacts,
+        supervision,
+        advertised,
+        isShared);
   }
 
   /// Where others reach what is bound at `local`.

@@ -12,12 +12,10 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import org.vexor.gossip.crds.ContactInfo;
 import org.vexor.gossip.crds.CrdsData;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.GossipCount;
 import org.vexor.gossip.node.GossipCounters;
-import org.vexor.gossip.node.GossipListener;
 import org.vexor.gossip.node.GossipNode;
 import org.vexor.gossip.node.GossipOptions;
 import org.vexor.gossip.node.KnownContact;
@@ -42,7 +40,7 @@ public final class Membership implements AutoCloseable {
   private final GossipService service;
   private final Supplier<Map<Pubkey, Long>> stakes;
   private final NodeLog log;
-  private final Instances instances;
+  private final MembershipListener listener;
   private final Executor background;
   private volatile JoinPlan plan;
   private Optional<EntrypointMonitor> monitor = Optional.empty();
@@ -66,10 +64,10 @@ public final class Membership implements AutoCloseable {
       GossipService service,
       Supplier<Map<Pubkey, Long>> stakes,
       NodeLog log,
-      Instances instances,
+      MembershipListener listener,
       Map<SocketKey, Endpoint> sockets,
       Optional<Endpoint> tvu,
- Host host) {
+      Host host) {
     this.background = host.background();
     this.tvu = tvu;
     sharing = new SharedAddressCheck(plan.identity().publicKey(), host.unixMs().getAsLong());
@@ -78,7 +76,7 @@ public final class Membership implements AutoCloseable {
     this.service = service;
     this.stakes = stakes;
     this.log = log;
-    this.instances = instances;
+    this.listener = listener;
   }
 
   /// Joins.
@@ -153,11 +151,12 @@ public final class Membership implements AutoCloseable {
       NodeLog log,
       Consumer<String> ousted,
       Consumer<CrdsData.Vote> votes) {
-    var instances = new Instances(ousted, votes);
+    var listener = new MembershipListener(ousted, votes);
     Map<SocketKey, Endpoint> sockets = new EnumMap<>(SocketKey.class);
     served.forEach((key, local) -> sockets.put(key, plan.reached(local)));
     Optional<Endpoint> tvu = Optional.ofNullable(sockets.get(SocketKey.TVU));
-    boolean withholdsTvu = !plan.sharesAddress() && tvu.filter(SharedAddressCheck::appliesTo).isPresent();
+    boolean withholdsTvu =
+        !plan.sharesAddress() && tvu.filter(SharedAddressCheck::appliesTo).isPresent();
     if (withholdsTvu) {
       sockets.remove(SocketKey.TVU);
     }
@@ -173,7 +172,7 @@ public final class Membership implements AutoCloseable {
                 sockets,
                 TimeUnit.MILLISECONDS.toMicros(host.unixMs().getAsLong()),
                 plan.entrypoints()),
-            instances,
+            listener,
             plan.contacts(),
             host.unixMs(),
             host.random());
@@ -183,7 +182,7 @@ public final class Membership implements AutoCloseable {
       boolean _ = service.node().sockets(sockets);
     }
     GossipStartup.announce(plan, sockets, tvu, log);
-    return new Membership(plan, service, stakes, log, instances, sockets, tvu, host);
+    return new Membership(plan, service, stakes, log, listener, sockets, tvu, host);
   }
 
   /// Says where something that the node serves is bound now; others are told at once when that is
@@ -292,8 +291,7 @@ public final class Membership implements AutoCloseable {
         log.warn(why + "; update or remove --shred-version");
       } else {
         // A restart may roll slots back, which invalidates the state of every stage.
-        instances.seen = true;
-        instances.ousted.accept(
+        listener.oust(
             "gossip: " + why + "; exiting with status 1 to rejoin at the next start");
       }
     }
@@ -358,7 +356,7 @@ public final class Membership implements AutoCloseable {
 
   /// Whether the node must exit: a newer process has its identity, or the cluster restarted.
   public boolean isOusted() {
-    return instances.seen;
+    return listener.isOusted();
   }
 
   /// Leaves, and says what came of all datagrams.
@@ -373,33 +371,5 @@ public final class Membership implements AutoCloseable {
                 counters.get(GossipCount.UNREADABLE),
                 counters.get(GossipCount.BAD_SIGNATURES),
                 counters.get(GossipCount.VALUES_REFUSED)));
-  }
-
-  private static final class Instances implements GossipListener {
-    private final Consumer<String> ousted;
-    private final Consumer<CrdsData.Vote> votes;
-    private volatile boolean seen;
-
-    private Instances(Consumer<String> ousted, Consumer<CrdsData.Vote> votes) {
-      this.ousted = ousted;
-      this.votes = votes;
-    }
-
-    @Override
-    public void vote(CrdsData.Vote vote) {
-      votes.accept(vote);
-    }
-
-    @Override
-    public void duplicateInstance(ContactInfo other) {
-      if (seen) {
-        return;
-      }
-      seen = true;
-      ousted.accept(
-          "gossip: duplicate instance: a newer node at "
-              + other.socket(SocketKey.GOSSIP).map(Endpoint::toString).orElse("no address")
-              + " uses the same identity; exiting");
-    }
   }
 }

@@ -78,7 +78,8 @@ public final class Ledger implements ComponentSource, AutoCloseable {
     store = ShredStore.open(folder, StoreOptions.ofBytes(fit(folder, maxBytes)), shredVersion);
     try {
       for (String fault : store.rebuildFinality(block -> LedgerRepair.parentOf(content(), block))) {
-        LOG.log(Level.WARNING, fault + "; rebuilt from the stored blocks, as far as they are intact");
+        LOG.log(
+            Level.WARNING, fault + "; rebuilt from the stored blocks, as far as they are intact");
       }
     } catch (IOException | UncheckedIOException e) {
       store.close();
@@ -176,7 +177,11 @@ public final class Ledger implements ComponentSource, AutoCloseable {
 
   /// The slot after which a restarted node continues; negative for an empty ledger.
   public long resumeAfter() {
-    return content().finality().last().map(ChainEntry::lastSlot).orElseGet(this::resumeUnverifiedAfter);
+    return content()
+        .finality()
+        .last()
+        .map(ChainEntry::lastSlot)
+        .orElseGet(this::resumeUnverifiedAfter);
   }
 
   /// The slot after which a restarted node continues while it has no validator set.

@@ -100,7 +100,8 @@ public final class FormatWatch implements BlockListener, ComponentSource {
     String warning = problem;
     if (warning.isEmpty() && shreds - reportedShreds >= MIN_UNKNOWN_SHREDS) {
       // Unauthenticated, so this does not degrade the node.
-      warning = "dropped %,d packets with an unknown shred variant".formatted(shreds - reportedShreds);
+      warning =
+          "dropped %,d packets with an unknown shred variant".formatted(shreds - reportedShreds);
     }
     reportedShreds = shreds;
     if (!warning.isEmpty()) {

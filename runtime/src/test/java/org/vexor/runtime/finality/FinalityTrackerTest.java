@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.vexor.runtime.status.ComponentStatus;
@@ -211,12 +210,12 @@ final class FinalityTrackerTest {
   void withoutAValidatorSetClaimsDirectRepairButFinalizeNothing() {
     known = Optional.empty();
     List<Long> claimed = new ArrayList<>();
-    var progress = new AtomicReference<>(ChainProgress.UNKNOWN);
-    tracker.onProgress(progress::set);
+    List<ChainProgress> progress = new ArrayList<>();
+    tracker.onProgress(progress::add);
     tracker.followClaims(9, () -> head, entry -> claimed.add(entry.lastSlot()));
     receive(14, 16);
     assertEquals(
-        List.of(new ChainProgress.Hole(10, new BlockRef(13, id(13)))), progress.get().holes());
+        List.of(new ChainProgress.Hole(10, new BlockRef(13, id(13)))), progress.getLast().holes());
     receive(10, 13);
     assertEquals(List.of(10L, 11L, 12L, 13L, 14L, 15L), claimed);
     assertEquals(List.of(), verified);
@@ -224,7 +223,7 @@ final class FinalityTrackerTest {
     receive(block(17, fast(90)));
     tracker.finished(block(100, fast(99)));
     pass(200);
-    assertEquals(15, progress.get().finalizedSlot(), "claims beyond the head are ignored");
+    assertEquals(15, progress.getLast().finalizedSlot(), "claims beyond the head are ignored");
   }
 
   @Test

@@ -33,8 +33,19 @@ final class FormatWatchTest {
     }
     watch.finished(
         new BlockSummary(
-            slot, 1, true, 32, List.of(), isChained, OptionalLong.of(slot - 1), true, List.of(),
-            decoder.finish(true), 0, 0, Map.of()));
+            slot,
+            1,
+            true,
+            32,
+            List.of(),
+            isChained,
+            OptionalLong.of(slot - 1),
+            true,
+            List.of(),
+            decoder.finish(true),
+            0,
+            0,
+            Map.of()));
   }
 
   private void pass(int seconds) {
@@ -58,7 +69,14 @@ final class FormatWatchTest {
     assertEquals(State.DEGRADED, row.state());
     assertEquals(
         Map.of(
-            "unknown_markers", 1L, "unreadable_batches", 1L, "invalid_poh", 0L, "broken_root_chains", 1L),
+            "unknown_markers",
+            1L,
+            "unreadable_batches",
+            1L,
+            "invalid_poh",
+            0L,
+            "broken_root_chains",
+            1L),
         row.figures());
     pass(61);
     assertTrue(warnings.getLast().contains("slot 9"));

@@ -60,7 +60,8 @@ final class BlockFetches {
     Optional<List<byte[]>> whole = fetch.whole();
     if (whole.isPresent()) {
       fetches.remove(part.block());
-      if (desk.bring(new RepairedBlock(part.block(), whole.get()), forLedger.contains(part.block()))) {
+      if (desk.bring(
+          new RepairedBlock(part.block(), whole.get()), forLedger.contains(part.block()))) {
         delivered.add(part.block());
       }
     }

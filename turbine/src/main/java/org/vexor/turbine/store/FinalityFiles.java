@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -55,6 +54,8 @@ final class FinalityFiles {
 
   /// Receives the records of a scan.
   interface Visitor {
+    /// Takes one record.
+    ///
     /// @param entry null if the record is corrupt
     void record(long file, long record, @Nullable ChainEntry entry) throws IOException;
   }
@@ -126,7 +127,7 @@ final class FinalityFiles {
     if (header.limit() < HEADER_BYTES) {
       return;
     }
-    if (!Arrays.equals(header.array(), 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
+    if (!header.slice(0, MAGIC.length).equals(ByteBuffer.wrap(MAGIC))) {
       corruptHeaders.add(path);
     } else if (header.getInt(MAGIC.length) != VERSION) {
       throw new IOException(
@@ -286,7 +287,7 @@ final class FinalityFiles {
       return null;
     }
     return kind == 0
-        ? new ChainEntry.Block(new BlockRef(last, Hash.of(in.array(), at + 24)), first - 1)
+        ? new ChainEntry.Block(new BlockRef(last, Hash.of(in.array(), in.arrayOffset() + at + 24)), first - 1)
         : new ChainEntry.Gap(first, last, REASONS[kind - 1]);
   }
 
@@ -305,7 +306,7 @@ final class FinalityFiles {
 
   private static int checksum(ByteBuffer records, int at, CRC32C crc) {
     crc.reset();
-    crc.update(records.array(), at + Integer.BYTES, RECORD_BYTES - Integer.BYTES);
+    crc.update(records.array(), records.arrayOffset() + at + Integer.BYTES, RECORD_BYTES - Integer.BYTES);
     return (int) crc.getValue();
   }
 }

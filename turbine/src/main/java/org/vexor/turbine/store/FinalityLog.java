@@ -282,7 +282,9 @@ public final class FinalityLog {
                 from(first),
                 entry -> entry.isPresent() && entry.get().lastSlot() <= last,
                 entry ->
-                    entry.filter(each -> each.lastSlot() < last).flatMap(each -> from(each.lastSlot() + 1)))
+                    entry
+                        .filter(each -> each.lastSlot() < last)
+                        .flatMap(each -> from(each.lastSlot() + 1)))
             .flatMap(Optional::stream)
             .iterator();
   }

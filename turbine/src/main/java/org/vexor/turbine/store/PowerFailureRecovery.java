@@ -18,7 +18,8 @@ final class PowerFailureRecovery {
     while (entry instanceof ChainEntry.Block && !content.isComplete(entry.lastSlot())) {
       long dropped = entry.lastSlot();
       firstDropped = dropped;
-      entry = log.from(entry.firstSlot() - 1).filter(each -> each.lastSlot() < dropped).orElse(null);
+      entry =
+          log.from(entry.firstSlot() - 1).filter(each -> each.lastSlot() < dropped).orElse(null);
     }
     if (firstDropped >= 0) {
       log.truncate(firstDropped);
@@ -37,5 +38,4 @@ final class PowerFailureRecovery {
     }
     log.between(last - UNSYNCED_SLOTS, last).forEach(suspect);
   }
-
 }

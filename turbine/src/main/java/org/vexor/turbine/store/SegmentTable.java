@@ -56,7 +56,8 @@ final class SegmentTable {
   }
 
   /// Records that the segment being written has grown.
-  synchronized void grow(Segment segment, int addedBytes) {
+  synchronized void grow(Segment segment, int addedBytes, int addedShreds) {
+    segment.shreds += addedShreds;
     segment.length += addedBytes;
     bytes += addedBytes;
   }

@@ -83,7 +83,8 @@ final class SetAside {
     Set<Integer> versions = new TreeSet<>();
     var view = new ShredView();
     for (long slot :
-        LongStream.concat(content.ceilingSlot(Long.MIN_VALUE).stream(), content.lastSlot().stream()).toArray()) {
+        LongStream.concat(content.ceilingSlot(Long.MIN_VALUE).stream(), content.lastSlot().stream())
+            .toArray()) {
       content.read(
           slot,
           (_, shred) -> {

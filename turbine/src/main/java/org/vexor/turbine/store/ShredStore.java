@@ -178,7 +178,11 @@ public final class ShredStore implements Closeable {
 
   private FileChannel openSegment() throws IOException {
     FileChannel opened =
-        FileChannel.open(segment.path(), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        FileChannel.open(
+            segment.path(),
+            StandardOpenOption.CREATE,
+            StandardOpenOption.READ,
+            StandardOpenOption.WRITE);
     try {
       if (segment.length == HEADER_BYTES) {
         write(opened, header(segment.sequence), 0);
@@ -246,8 +250,7 @@ public final class ShredStore implements Closeable {
       }
       segment.newestNs = Math.max(segment.newestNs, shred.timeNs());
     }
-    segment.shreds += pending.size();
-    table.grow(segment, buffer.limit());
+    table.grow(segment, buffer.limit(), pending.size());
   }
 
   /// Ends the segment with its index, syncs it and begins the next.
@@ -273,7 +276,7 @@ public final class ShredStore implements Closeable {
       throw e;
     }
     Segment sealed = segment;
-    table.grow(sealed, end.limit());
+    table.grow(sealed, end.limit(), 0);
     sealed.summarize(slots);
     sealed.isFull = true;
     sealed.resident = null;
@@ -288,7 +291,9 @@ public final class ShredStore implements Closeable {
   /// them. Writing them again makes them dirty; any that were evicted fail their checksums.
   private void rewriteSegment() throws IOException {
     ByteBuffer chunk = ByteBuffer.allocate(BUFFER_BYTES);
-    for (long at = 0; at < segment.length && file.read(chunk.clear(), at) > 0; at += chunk.limit()) {
+    for (long at = 0;
+        at < segment.length && file.read(chunk.clear(), at) > 0;
+        at += chunk.limit()) {
       write(file, chunk.flip(), at);
     }
   }

@@ -94,7 +94,8 @@ final class LongLedgerTest {
     for (FinalityLog each : List.of(log, log())) {
       for (long slot = 0; slot <= next; slot++) {
         assertEquals(
-            Optional.ofNullable(model.ceilingEntry(slot)).map(Map.Entry::getValue), each.from(slot));
+            Optional.ofNullable(model.ceilingEntry(slot)).map(Map.Entry::getValue),
+            each.from(slot));
       }
       assertEquals(
           model.values().stream().filter(ChainEntry.Gap.class::isInstance).toList(), each.gaps());
