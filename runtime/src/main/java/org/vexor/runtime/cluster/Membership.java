@@ -291,8 +291,7 @@ public final class Membership implements AutoCloseable {
         log.warn(why + "; update or remove --shred-version");
       } else {
         // A restart may roll slots back, which invalidates the state of every stage.
-        listener.oust(
-            "gossip: " + why + "; exiting with status 1 to rejoin at the next start");
+        listener.oust("gossip: " + why + "; exiting with status 1 to rejoin at the next start");
       }
     }
   }

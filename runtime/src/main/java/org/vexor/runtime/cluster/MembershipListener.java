@@ -7,39 +7,39 @@ import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.GossipListener;
 import org.vexor.packet.Endpoint;
 
-  /// Passes on votes, and detects a newer instance with the same identity.
+/// Passes on votes, and detects a newer instance with the same identity.
 final class MembershipListener implements GossipListener {
-    private final Consumer<String> ousted;
-    private final Consumer<CrdsData.Vote> votes;
-    private volatile boolean isOusted;
+  private final Consumer<String> ousted;
+  private final Consumer<CrdsData.Vote> votes;
+  private volatile boolean isOusted;
 
-    MembershipListener(Consumer<String> ousted, Consumer<CrdsData.Vote> votes) {
-      this.ousted = ousted;
-      this.votes = votes;
-    }
+  MembershipListener(Consumer<String> ousted, Consumer<CrdsData.Vote> votes) {
+    this.ousted = ousted;
+    this.votes = votes;
+  }
 
-    /// Reports, once, why the node must exit.
-    void oust(String reason) {
-      if (!isOusted) {
-        isOusted = true;
-        ousted.accept(reason);
-      }
-    }
-
-    boolean isOusted() {
-      return isOusted;
-    }
-
-    @Override
-    public void vote(CrdsData.Vote vote) {
-      votes.accept(vote);
-    }
-
-    @Override
-    public void duplicateInstance(ContactInfo other) {
-      oust(
-          "gossip: duplicate instance: a newer node at "
-              + other.socket(SocketKey.GOSSIP).map(Endpoint::toString).orElse("no address")
-              + " uses the same identity; exiting");
+  /// Reports, once, why the node must exit.
+  void oust(String reason) {
+    if (!isOusted) {
+      isOusted = true;
+      ousted.accept(reason);
     }
   }
+
+  boolean isOusted() {
+    return isOusted;
+  }
+
+  @Override
+  public void vote(CrdsData.Vote vote) {
+    votes.accept(vote);
+  }
+
+  @Override
+  public void duplicateInstance(ContactInfo other) {
+    oust(
+        "gossip: duplicate instance: a newer node at "
+            + other.socket(SocketKey.GOSSIP).map(Endpoint::toString).orElse("no address")
+            + " uses the same identity; exiting");
+  }
+}

@@ -287,7 +287,8 @@ final class FinalityFiles {
       return null;
     }
     return kind == 0
-        ? new ChainEntry.Block(new BlockRef(last, Hash.of(in.array(), in.arrayOffset() + at + 24)), first - 1)
+        ? new ChainEntry.Block(
+            new BlockRef(last, Hash.of(in.array(), in.arrayOffset() + at + 24)), first - 1)
         : new ChainEntry.Gap(first, last, REASONS[kind - 1]);
   }
 
@@ -306,7 +307,8 @@ final class FinalityFiles {
 
   private static int checksum(ByteBuffer records, int at, CRC32C crc) {
     crc.reset();
-    crc.update(records.array(), records.arrayOffset() + at + Integer.BYTES, RECORD_BYTES - Integer.BYTES);
+    crc.update(
+        records.array(), records.arrayOffset() + at + Integer.BYTES, RECORD_BYTES - Integer.BYTES);
     return (int) crc.getValue();
   }
 }
