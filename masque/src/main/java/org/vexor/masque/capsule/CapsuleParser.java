@@ -4,10 +4,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import org.jspecify.annotations.Nullable;
 
-/// Finds capsules in a byte stream, however it is cut. One thread.
+/// Incremental parser for the capsules of a byte stream. Not thread-safe.
 ///
-/// A value that lies whole in the bytes at hand is lent as a slice of them; only one that is cut is
-/// copied together.
+/// A value that is contiguous in the input is passed on as a slice; only a fragmented value is
+/// copied.
 public final class CapsuleParser implements AutoCloseable {
   private static final int HEADER_MAX_BYTES = 2 * Varint.MAX_BYTES;
 
@@ -28,20 +28,20 @@ public final class CapsuleParser implements AutoCloseable {
     MALFORMED
   }
 
-  /// @param allocator of values that come in pieces
-  /// @param maxValueBytes longest value that is handed over; longer ones are skipped
+  /// @param allocator for reassembling fragmented values
+  /// @param maxValueBytes longer values are skipped
   public CapsuleParser(ByteBufAllocator allocator, CapsuleReceiver receiver, int maxValueBytes) {
     this.allocator = allocator;
     this.receiver = receiver;
     this.maxValueBytes = maxValueBytes;
   }
 
-  /// Takes the next bytes of the stream, all of them.
+  /// Consumes all readable bytes of `in`.
   ///
-  /// @param in stays the caller's to release
-  /// @return whether the stream is well-formed so far; once it is not, it stays so
+  /// @param in released by the caller
+  /// @return false once the stream is malformed, which is permanent
   public boolean parse(ByteBuf in) {
-    // An empty value still has to be handed over, though no byte is left to be read.
+    // An empty value must be delivered although no byte is readable.
     while (state != State.MALFORMED && (in.isReadable() || isValueComplete())) {
       switch (state) {
         case HEADER -> readHeader(in);
@@ -137,19 +137,19 @@ public final class CapsuleParser implements AutoCloseable {
     }
   }
 
-  /// The stream ended here.
+  /// Signals the end of the stream.
   ///
-  /// @return whether it may: not within a capsule
+  /// @return false if it ends inside a capsule
   public boolean finish() {
     return state == State.HEADER && headerBytes == 0;
   }
 
-  /// Bytes of memory held for a value that is not complete.
+  /// The capacity of the buffer that holds an incomplete value, in bytes.
   public int heldBytes() {
     return value == null ? 0 : value.capacity();
   }
 
-  /// Lets go of a value that will not be completed. Twice if asked.
+  /// Releases an incomplete value. Idempotent.
   @Override
   public void close() {
     state = State.MALFORMED;

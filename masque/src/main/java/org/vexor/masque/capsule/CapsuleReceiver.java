@@ -2,22 +2,21 @@ package org.vexor.masque.capsule;
 
 import io.netty.buffer.ByteBuf;
 
-/// Takes what a [CapsuleParser] found.
+/// Receives the capsules that a [CapsuleParser] decodes.
 public interface CapsuleReceiver {
-  /// Whether the value of a capsule of this type is wanted; if not, it is skipped, as types that
-  /// one does not know have to be.
+  /// Whether to deliver a capsule's value. Unknown types must be skipped (RFC 9297 §3.2).
   ///
-  /// @param lengthBytes of the value; when above the parser's limit, the value is skipped anyway
+  /// @param lengthBytes the value's length; a value above the parser's limit is always skipped
   boolean wants(long type, long lengthBytes);
 
-  /// A whole value.
+  /// Called with a complete value.
   ///
-  /// @param value lent until this returns
-  /// @return whether it is well-formed; if not, so is nothing that follows
+  /// @param value valid only during the call
+  /// @return false if it is malformed, which stops the parser
   boolean capsule(long type, ByteBuf value);
 
-  /// A capsule whose value was not wanted, or was too long.
+  /// Called for a capsule that is skipped.
   ///
-  /// @param tooLong whether it was wanted
+  /// @param tooLong true if it was wanted, but exceeds the parser's limit
   default void skipped(long type, long lengthBytes, boolean tooLong) {}
 }

@@ -2,22 +2,22 @@ package org.vexor.masque.capsule;
 
 import io.netty.buffer.ByteBuf;
 
-/// Writes capsules.
+/// Encodes capsules.
 public final class CapsuleWriter {
   private CapsuleWriter() {}
 
-  /// Bytes in front of a value.
+  /// The encoded size of a capsule's type and length.
   public static int headerBytes(long type, long valueBytes) {
     return Varint.length(type) + Varint.length(valueBytes);
   }
 
-  /// Writes what comes in front of a value of `valueBytes`.
+  /// Writes a capsule's type and length.
   public static void writeHeader(ByteBuf out, long type, long valueBytes) {
     Varint.write(out, type);
     Varint.write(out, valueBytes);
   }
 
-  /// Writes a whole capsule; `value` is read to its end.
+  /// Writes a complete capsule, consuming `value`.
   public static void write(ByteBuf out, long type, ByteBuf value) {
     writeHeader(out, type, value.readableBytes());
     out.writeBytes(value);

@@ -2,15 +2,15 @@ package org.vexor.masque.capsule;
 
 import io.netty.buffer.ByteBuf;
 
-/// QUIC's integers of 1, 2, 4 or 8 bytes (RFC 9000 §16). Longer forms than needed are read as well.
+/// QUIC variable-length integers (RFC 9000 §16). Non-minimal encodings are accepted.
 public final class Varint {
-  /// The largest: 2^62 - 1.
+  /// The maximum value, 2^62 - 1.
   public static final long MAX = (1L << 62) - 1;
 
-  /// [#read] and [#peek]: the bytes end before the integer does.
+  /// Returned by [#read] and [#peek] if the integer is truncated.
   public static final long INCOMPLETE = -1;
 
-  /// Bytes of the longest form.
+  /// The size of the longest encoding.
   public static final int MAX_BYTES = 8;
 
   private static final int ONE_BYTE_MAX = 63;
@@ -19,9 +19,9 @@ public final class Varint {
 
   private Varint() {}
 
-  /// Bytes that [#write] takes for `value`.
+  /// The size of the shortest encoding of `value`.
   ///
-  /// @throws IllegalArgumentException when it is negative or above [#MAX]
+  /// @throws IllegalArgumentException if it is negative or above [#MAX]
   public static int length(long value) {
     if (value < 0 || value > MAX) {
       throw new IllegalArgumentException("varint " + value + " is not between 0 and 2^62 - 1");
@@ -35,9 +35,9 @@ public final class Varint {
     return value <= FOUR_BYTES_MAX ? 4 : MAX_BYTES;
   }
 
-  /// Writes the shortest form.
+  /// Writes the shortest encoding.
   ///
-  /// @throws IllegalArgumentException when it is negative or above [#MAX]
+  /// @throws IllegalArgumentException if `value` is negative or above [#MAX]
   public static void write(ByteBuf out, long value) {
     switch (length(value)) {
       case 1 -> out.writeByte((int) value);
@@ -47,12 +47,12 @@ public final class Varint {
     }
   }
 
-  /// Bytes of the integer that begins with this byte.
+  /// The size of the encoding that starts with this byte.
   public static int lengthOfForm(int firstByte) {
     return 1 << ((firstByte & 0xff) >>> 6);
   }
 
-  /// Reads one, or nothing and answers [#INCOMPLETE].
+  /// Reads an integer, or returns [#INCOMPLETE] without consuming anything.
   public static long read(ByteBuf in) {
     long value = peek(in, in.readerIndex());
     if (value != INCOMPLETE) {
@@ -61,8 +61,7 @@ public final class Varint {
     return value;
   }
 
-  /// The integer that begins at `index`, or [#INCOMPLETE] when it reaches beyond the readable
-  /// bytes.
+  /// The integer at `index`, or [#INCOMPLETE] if it extends past the readable bytes.
   public static long peek(ByteBuf in, int index) {
     if (index >= in.writerIndex()) {
       return INCOMPLETE;

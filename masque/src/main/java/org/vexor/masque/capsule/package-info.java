@@ -1,13 +1,8 @@
-/// Capsules: typed, length-prefixed messages on the byte stream of a request (RFC 9297 §3).
+/// The Capsule Protocol: typed, length-prefixed messages on a request stream (RFC 9297 §3),
+/// independent of the HTTP version.
 ///
-/// ```
-/// bytes of DATA frames, cut anywhere ─▶ CapsuleParser ─▶ CapsuleReceiver: whole values, or a skipped one
-/// value ─▶ CapsuleWriter ─▶ type, length, value
-/// ```
-///
-/// Invariants: a capsule that its receiver does not want, or that is longer than what it takes, is
-/// skipped without being held; no bytes make the parser throw; at most one capsule's value is held,
-/// of at most the limit given. Entry type: [CapsuleParser]. Knows nothing of HTTP versions.
+/// Start with [CapsuleParser]. It never throws on input, skips unwanted and oversized capsules
+/// without buffering them, and buffers at most one value. A parser belongs to one thread.
 @NullMarked
 package org.vexor.masque.capsule;
 

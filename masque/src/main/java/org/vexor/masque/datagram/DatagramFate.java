@@ -1,19 +1,19 @@
 package org.vexor.masque.datagram;
 
-/// What became of a datagram that came in.
+/// The outcome for a received HTTP Datagram.
 public enum DatagramFate {
-  /// Handed to its request.
+  /// Delivered to its request.
   DELIVERED,
-  /// Kept for a request that is not there yet; counted again as what becomes of it then.
+  /// Buffered for a request that has not arrived yet; counted again under its final outcome.
   HELD,
-  /// The request ended before; dropped.
+  /// Dropped, because its request has ended.
   FINISHED,
-  /// The request takes no datagrams: the stream is to be aborted (RFC 9297 §2).
+  /// The request does not accept datagrams, so its stream must be aborted (RFC 9297 §2).
   NOT_ALLOWED,
-  /// Too many, or too many bytes, were held already; dropped.
+  /// Dropped, because the buffer for early datagrams is full.
   EARLY_FULL,
-  /// Held, and no request came in time; dropped.
+  /// Dropped, because its request did not arrive in time.
   EARLY_EXPIRED,
-  /// Without a quarter stream id, or with an impossible one: the connection is in error.
+  /// The quarter stream ID is missing or invalid, which is a connection error.
   MALFORMED
 }

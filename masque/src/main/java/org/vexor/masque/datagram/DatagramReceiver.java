@@ -2,11 +2,12 @@ package org.vexor.masque.datagram;
 
 import io.netty.buffer.ByteBuf;
 
-/// Takes the datagrams of one request, on the connection's event loop.
+/// Receives the HTTP Datagrams of one request, on the connection's event loop.
 public interface DatagramReceiver {
-  /// What followed the quarter stream id; lent until this returns, may be empty.
+  /// Called with the bytes after the quarter stream ID. They may be empty, and are valid only
+  /// during the call.
   void datagram(ByteBuf httpDatagram);
 
-  /// All datagrams that came in together have been handed over: the time to flush.
+  /// Called after a batch of datagrams; the time to flush.
   default void datagramsRead() {}
 }

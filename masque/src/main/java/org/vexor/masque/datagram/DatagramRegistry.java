@@ -11,11 +11,12 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
 
-/// Who gets which datagram of a connection. On the connection's event loop only, the counts from
-/// any thread.
+/// Dispatches a connection's HTTP Datagrams to their requests. Confined to the connection's event
+/// loop, except for [#total].
 public final class DatagramRegistry implements AutoCloseable {
-  /// Finished requests that are remembered as such; a datagram of an older one is held for a while
-  /// for nothing. QUIC may bring a stream after a later one, so a lower number proves nothing.
+  /// How many finished requests are remembered; a datagram for an older one is buffered until it
+  /// expires. Streams can arrive out of order, so a low ID does not prove that a request has
+  /// finished.
   private static final int REMEMBERED = 256;
 
   private final EarlyLimits limits;
@@ -31,7 +32,7 @@ public final class DatagramRegistry implements AutoCloseable {
 
   private record Early(long quarterId, ByteBuf payload, long expiresNs) {}
 
-  /// A request that takes no datagrams.
+  /// The receiver of a request that does not accept datagrams.
   private record Refusal(Runnable abort) implements DatagramReceiver {
     @Override
     public void datagram(ByteBuf httpDatagram) {
@@ -39,13 +40,13 @@ public final class DatagramRegistry implements AutoCloseable {
     }
   }
 
-  /// @param clockNs monotonic nanoseconds
+  /// @param clockNs a monotonic clock
   public DatagramRegistry(EarlyLimits limits, LongSupplier clockNs) {
     this.limits = limits;
     this.clockNs = clockNs;
   }
 
-  /// A request takes its datagrams from now on, those that were held first.
+  /// Registers a request's receiver, and delivers the datagrams buffered for it.
   public void open(long quarterId, DatagramReceiver receiver) {
     open.put(quarterId, receiver);
     if (!early.isEmpty()) {
@@ -77,15 +78,14 @@ public final class DatagramRegistry implements AutoCloseable {
     }
   }
 
-  /// A request that takes no datagrams has begun.
+  /// Registers a request that does not accept datagrams.
   ///
-  /// @param abort what to do when one comes nevertheless, or has come: abort the stream (RFC 9297
-  ///   §2)
+  /// @param abort aborts its stream if a datagram arrives, or already has (RFC 9297 §2)
   public void refuse(long quarterId, Runnable abort) {
     open(quarterId, new Refusal(abort));
   }
 
-  /// A request takes no more. What still comes for it is dropped.
+  /// Unregisters a request; later datagrams for it are dropped.
   public void finish(long quarterId) {
     if (open.remove(quarterId) != null) {
       finished[finishedNext] = quarterId;
@@ -94,9 +94,9 @@ public final class DatagramRegistry implements AutoCloseable {
     }
   }
 
-  /// Takes a QUIC DATAGRAM.
+  /// Dispatches the payload of a QUIC DATAGRAM frame.
   ///
-  /// @param datagram stays the caller's, who may write over it: what is held is copied
+  /// @param datagram remains the caller's; it is copied if it must be buffered
   public DatagramFate receive(ByteBuf datagram) {
     long quarterId = DatagramHeader.readQuarterId(datagram);
     if (quarterId == DatagramHeader.MALFORMED) {
@@ -116,15 +116,15 @@ public final class DatagramRegistry implements AutoCloseable {
     return DatagramFate.DELIVERED;
   }
 
-  /// Datagrams of one request mostly come in a row.
-  @SuppressWarnings("ReferenceEquality") // the same receiver is meant, not one like it
+  /// Marks a receiver for [#readComplete]. Consecutive datagrams usually have the same one.
+  @SuppressWarnings("ReferenceEquality") // compares identity
   private void touch(DatagramReceiver receiver) {
     if (touched.isEmpty() || touched.getLast() != receiver) {
       touched.add(receiver);
     }
   }
 
-  /// All that came in together has been received.
+  /// Ends a batch: notifies its receivers, and expires buffered datagrams.
   public void readComplete() {
     for (int i = 0; i < touched.size(); i++) {
       touched.get(i).datagramsRead();
@@ -170,7 +170,7 @@ public final class DatagramRegistry implements AutoCloseable {
     count(DatagramFate.EARLY_EXPIRED);
   }
 
-  /// Datagrams held now.
+  /// The number of buffered datagrams.
   public int held() {
     return early.size();
   }
@@ -181,12 +181,12 @@ public final class DatagramRegistry implements AutoCloseable {
     return fate;
   }
 
-  /// How many datagrams met this fate. Any thread.
+  /// The number of datagrams with this outcome. Thread-safe.
   public long total(DatagramFate fate) {
     return counts.getAcquire(fate.ordinal());
   }
 
-  /// Drops what is held.
+  /// Drops the buffered datagrams.
   @Override
   public void close() {
     while (!early.isEmpty()) {

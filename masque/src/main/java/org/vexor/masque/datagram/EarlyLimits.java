@@ -2,16 +2,16 @@ package org.vexor.masque.datagram;
 
 import java.time.Duration;
 
-/// How much is held for requests that are not there yet, per connection.
+/// Per-connection limits on datagrams that arrive before their request.
 ///
-/// @param datagrams at most
-/// @param bytes of their payloads together, at most
-/// @param age after which one is dropped; about a round trip (RFC 9297 §2.1)
+/// @param datagrams maximum number
+/// @param bytes maximum total payload size
+/// @param age how long one is buffered; about a round trip (RFC 9297 §2.1)
 public record EarlyLimits(int datagrams, int bytes, Duration age) {
-  /// A round trip of a bad path; the memory of a few dozen full packets.
+  /// A few dozen full packets, for the round-trip time of a poor path.
   public static final EarlyLimits DEFAULT = new EarlyLimits(64, 64 * 1_500, Duration.ofMillis(500));
 
-  /// Holds nothing.
+  /// Buffers nothing.
   public static final EarlyLimits NONE = new EarlyLimits(0, 0, Duration.ZERO);
 
   public EarlyLimits {

@@ -1,15 +1,8 @@
-/// HTTP datagrams of one HTTP/3 connection (RFC 9297 §2): numbers in front of payloads, and the way
-/// of each datagram to its request.
+/// HTTP Datagrams over HTTP/3 (RFC 9297 §2): their header, and dispatch to requests.
 ///
-/// ```
-/// QUIC DATAGRAM ─▶ quarter stream id ─▶ DatagramRegistry ─┬─ open request       ─▶ DatagramReceiver
-///                                                         ├─ request not yet seen ─▶ held for about a round trip
-///                                                         └─ finished, or full  ─▶ dropped, counted
-/// ```
-///
-/// Invariants: what is held is bounded in datagrams and in bytes and is gone after its time; every
-/// datagram is delivered or counted under one reason. Entry type: [DatagramRegistry]. Knows nothing
-/// of HTTP versions.
+/// Start with [DatagramRegistry], which runs on the connection's event loop. A datagram that
+/// precedes its request is buffered for about a round trip, within [EarlyLimits]. Every datagram is
+/// counted under a [DatagramFate].
 @NullMarked
 package org.vexor.masque.datagram;
 

@@ -4,7 +4,7 @@ import java.math.BigDecimal;
 
 /// A value of a Structured Field (RFC 9651 §3.3).
 public sealed interface BareItem {
-  /// A whole number of up to 15 digits.
+  /// An integer of up to 15 digits.
   record IntegerItem(long value) implements BareItem {
     @Override
     public String toString() {
@@ -12,7 +12,7 @@ public sealed interface BareItem {
     }
   }
 
-  /// A number with up to three digits behind the point.
+  /// A decimal with up to three fractional digits.
   record DecimalItem(BigDecimal value) implements BareItem {
     @Override
     public String toString() {
@@ -20,7 +20,7 @@ public sealed interface BareItem {
     }
   }
 
-  /// Text of printable ASCII characters.
+  /// A string of printable ASCII characters.
   record StringItem(String value) implements BareItem {
     public StringItem {
       for (int i = 0; i < value.length(); i++) {
@@ -37,7 +37,7 @@ public sealed interface BareItem {
     }
   }
 
-  /// A word.
+  /// A token.
   record TokenItem(String value) implements BareItem {
     @Override
     public String toString() {
@@ -45,7 +45,7 @@ public sealed interface BareItem {
     }
   }
 
-  /// Bytes, here in their base64 form.
+  /// A byte sequence, in base64.
   record BytesItem(String base64) implements BareItem {
     @Override
     public String toString() {
@@ -53,7 +53,7 @@ public sealed interface BareItem {
     }
   }
 
-  /// Yes or no.
+  /// A boolean.
   record BooleanItem(boolean value) implements BareItem {
     @Override
     public String toString() {

@@ -2,18 +2,18 @@ package org.vexor.masque.field;
 
 import java.util.List;
 
-/// `Capsule-Protocol`: says that capsules follow the headers (RFC 9297 §3.4).
+/// The `Capsule-Protocol` header field (RFC 9297 §3.4).
 public final class CapsuleProtocol {
-  /// The field's name, as HTTP/2 and HTTP/3 want it.
+  /// The field name, in lower case.
   public static final String NAME = "capsule-protocol";
 
-  /// What both sides send.
+  /// The value that enables the protocol.
   public static final String VALUE = "?1";
 
   private CapsuleProtocol() {}
 
-  /// Whether a message with these lines of the field uses capsules. A repeated field, and one of
-  /// another type than a boolean, counts as absent; parameters mean nothing.
+  /// Whether these field lines enable the protocol. A repeated or non-boolean field counts as
+  /// absent, and parameters are ignored.
   public static boolean isSet(List<? extends CharSequence> lines) {
     return lines.size() == 1
         && StructuredFields.item(lines.getFirst().toString())

@@ -4,7 +4,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// An item of a Structured Field with its parameters, in their order.
+/// A Structured Field item with its ordered parameters.
 public record FieldItem(BareItem value, Map<String, BareItem> parameters) {
   public FieldItem {
     parameters = Collections.unmodifiableMap(new LinkedHashMap<>(parameters));

@@ -3,8 +3,7 @@ package org.vexor.masque.field;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// Why a proxy could not do what was asked: error types of RFC 9209 §2.3 with the HTTP status that
-/// goes with each.
+/// The proxy error types of RFC 9209 §2.3, each with its default HTTP status.
 public enum ProxyError {
   DNS_TIMEOUT("dns_timeout", 504),
   DNS_ERROR("dns_error", 502),
@@ -31,17 +30,17 @@ public enum ProxyError {
     this.status = status;
   }
 
-  /// Its name in the field.
+  /// The token in the `Proxy-Status` field.
   public String token() {
     return token;
   }
 
-  /// The HTTP status to answer with, where nothing more is known.
+  /// The default HTTP status.
   public int status() {
     return status;
   }
 
-  /// The error of this name; empty when it is another one.
+  /// The error with this token; empty if it is unknown.
   public static Optional<ProxyError> of(String token) {
     return Arrays.stream(values()).filter(error -> error.token.equals(token)).findFirst();
   }

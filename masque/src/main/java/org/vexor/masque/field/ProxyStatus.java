@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What one proxy says of a response in `Proxy-Status` (RFC 9209).
+/// One proxy's member of the `Proxy-Status` field (RFC 9209).
 ///
-/// @param proxy its name
-/// @param error what went wrong, as a token; empty when nothing did
-/// @param nextHop where it went on to, such as the resolved address of the target
-/// @param receivedStatus the status it got from there
-/// @param rcode what DNS answered, such as `NXDOMAIN`
-/// @param details in words
+/// @param proxy the proxy's name
+/// @param error the error type; empty on success
+/// @param nextHop the next hop, such as the target's resolved address
+/// @param receivedStatus the status received from the next hop
+/// @param rcode the DNS response code, such as `NXDOMAIN`
+/// @param details a human-readable explanation
 public record ProxyStatus(
     String proxy,
     Optional<String> error,
@@ -20,7 +20,7 @@ public record ProxyStatus(
     Optional<Integer> receivedStatus,
     Optional<String> rcode,
     Optional<String> details) {
-  /// The field's name, as HTTP/2 and HTTP/3 want it.
+  /// The field name, in lower case.
   public static final String NAME = "proxy-status";
 
   private static final String ERROR = "error";
@@ -29,7 +29,7 @@ public record ProxyStatus(
   private static final String RCODE = "rcode";
   private static final String DETAILS = "details";
 
-  /// Of a proxy that did what was asked.
+  /// A member without an error.
   public static ProxyStatus success(String proxy, String nextHop) {
     return new ProxyStatus(
         proxy,
@@ -40,7 +40,7 @@ public record ProxyStatus(
         Optional.empty());
   }
 
-  /// Of a proxy that did not.
+  /// A member that reports an error.
   public static ProxyStatus failure(String proxy, ProxyError error, String details) {
     return new ProxyStatus(
         proxy,
@@ -51,14 +51,13 @@ public record ProxyStatus(
         details.isEmpty() ? Optional.empty() : Optional.of(details));
   }
 
-  /// With what DNS answered.
+  /// A copy with a DNS response code.
   public ProxyStatus withRcode(String newRcode) {
     return new ProxyStatus(proxy, error, nextHop, receivedStatus, Optional.of(newRcode), details);
   }
 
-  /// The members of a field, the proxy nearest to the target first; none when it does not parse.
-  ///
-  /// @param lines of the field
+  /// Parses the field's lines. The proxy nearest to the target comes first; a malformed field gives
+  /// an empty list.
   public static List<ProxyStatus> parse(List<? extends CharSequence> lines) {
     return StructuredFields.list(String.join(",", lines))
         .map(items -> items.stream().flatMap(item -> of(item).stream()).toList())
@@ -102,7 +101,7 @@ public record ProxyStatus(
     };
   }
 
-  /// The field's value.
+  /// Serializes this member.
   public String format() {
     Map<String, BareItem> parameters = new LinkedHashMap<>();
     error.ifPresent(token -> parameters.put(ERROR, new BareItem.TokenItem(token)));
@@ -114,7 +113,7 @@ public record ProxyStatus(
     return new FieldItem(string(proxy), parameters).toString();
   }
 
-  /// Characters that the field cannot carry become question marks.
+  /// Replaces characters that a Structured Field string cannot hold with `?`.
   private static BareItem string(String text) {
     var printable = new StringBuilder();
     text.chars().forEach(c -> printable.append(c < ' ' || c > '~' ? '?' : (char) c));

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Reads Structured Fields: items and lists of items (RFC 9651 §4.2). A list with an inner list, a
-/// date or a display string in it counts as not parsable: no field of MASQUE has them.
+/// Parses Structured Field items and lists (RFC 9651 §4.2). Inner lists, dates and display strings
+/// are rejected, since no MASQUE field uses them.
 public final class StructuredFields {
   private static final int MOST_INTEGER_DIGITS = 15;
   private static final int MOST_DECIMAL_DIGITS = 12;
@@ -22,7 +22,7 @@ public final class StructuredFields {
     this.text = text;
   }
 
-  /// Thrown and caught within this class.
+  /// Never escapes this class.
   private static final class Malformed extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -31,7 +31,7 @@ public final class StructuredFields {
     }
   }
 
-  /// Reads a field that is one item; empty when it is not.
+  /// Parses an item; empty if it is malformed.
   public static Optional<FieldItem> item(String text) {
     try {
       var parser = new StructuredFields(text);
@@ -44,8 +44,7 @@ public final class StructuredFields {
     }
   }
 
-  /// Reads a field that is a list, its lines joined by commas; empty when it is not a list of
-  /// items.
+  /// Parses a list whose field lines are joined by commas; empty if it is malformed.
   public static Optional<List<FieldItem>> list(String text) {
     try {
       var parser = new StructuredFields(text);
@@ -85,7 +84,7 @@ public final class StructuredFields {
         at++;
         parameter = bareItem();
       }
-      // A repeated key has its last value, at its first place.
+      // A repeated key keeps its first position and its last value.
       parameters.put(key, parameter);
     }
     return new FieldItem(value, parameters);

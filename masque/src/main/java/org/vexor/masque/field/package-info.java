@@ -1,8 +1,7 @@
-/// Header fields of MASQUE: Structured Fields (RFC 9651) as far as they are used here,
-/// `Capsule-Protocol` (RFC 9297 §3.4) and `Proxy-Status` (RFC 9209).
+/// The header fields of MASQUE: [CapsuleProtocol] (RFC 9297 §3.4), [ProxyStatus] (RFC 9209), and
+/// the subset of Structured Fields (RFC 9651) that they need.
 ///
-/// Invariants: a field that does not parse counts as absent, as those RFCs want it; no bytes make a
-/// parser throw. Entry types: [ProxyStatus], [CapsuleProtocol]. Pure functions.
+/// A malformed field counts as absent, and no parser throws. All types are immutable or stateless.
 @NullMarked
 package org.vexor.masque.field;
 

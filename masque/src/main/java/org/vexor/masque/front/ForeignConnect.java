@@ -20,21 +20,21 @@ import org.vexor.masque.http.Unheard;
 import org.vexor.masque.relay.TcpRelay;
 import org.vexor.masque.uri.UdpTarget;
 
-/// A connection that a program believes to have with somebody else, until the proxy has answered. A
-/// program that is refused sees its connection reset. On the connection's event loop.
+/// Holds an intercepted TCP connection until the proxy responds to its CONNECT, and resets it if
+/// the proxy refuses. Confined to the connection's event loop.
 final class ForeignConnect extends ChannelInboundHandlerAdapter {
   private final Channel connection;
   private final UdpTarget target;
   private final FrontCounters counters;
   private final FrontListener listener;
 
-  /// What epoll reads unasked when a program ends its direction at once.
+  /// Epoll reads these despite disabled auto-read if the application half-closes at once.
   private final Deque<ByteBuf> early = new ArrayDeque<>();
 
   private boolean inputDone;
   private boolean begun;
 
-  /// @param connection does not read by itself, and allows half closure
+  /// @param connection with auto-read disabled and half-closure allowed
   ForeignConnect(
       Channel connection, UdpTarget target, FrontCounters counters, FrontListener listener) {
     this.connection = connection;
@@ -43,7 +43,7 @@ final class ForeignConnect extends ChannelInboundHandlerAdapter {
     this.listener = listener;
   }
 
-  /// What the proxy's answer is to be told.
+  /// The handler for the proxy's response.
   ResponseHandler answer() {
     return new Answer();
   }
@@ -70,7 +70,7 @@ final class ForeignConnect extends ChannelInboundHandlerAdapter {
     if (begun) {
       context.fireExceptionCaught(cause);
     } else {
-      var _ = context.close(); // nobody to tell yet
+      var _ = context.close(); // there is no relay to notify yet
     }
   }
 
@@ -85,7 +85,7 @@ final class ForeignConnect extends ChannelInboundHandlerAdapter {
     relay.begin();
     ChannelHandlerContext context = connection.pipeline().context(this);
     if (context == null) {
-      return; // closed meanwhile
+      return; // already closed
     }
     while (!early.isEmpty()) {
       context.fireChannelRead(early.remove());
@@ -108,11 +108,11 @@ final class ForeignConnect extends ChannelInboundHandlerAdapter {
     try {
       connection.eventLoop().execute(task);
     } catch (RejectedExecutionException _) {
-      // That loop has ended, and its connections with it.
+      // The event loop has shut down, which closed the connection.
     }
   }
 
-  /// On the stream's event loop.
+  /// Runs on the stream's event loop.
   private final class Answer implements ResponseHandler {
     @Override
     public StreamListener response(RequestStream stream, ResponseHead head) {

@@ -25,14 +25,14 @@ import org.vexor.masque.client.UdpTunnel;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.packet.Endpoint;
 
-/// Datagrams that programs send to somebody else, and answers that seem to come from there: a
-/// tunnel for each pair of a program's port and a target. Replies use [RawReplies], or else a
-/// socket bound to the target's address.
+/// Tunnels intercepted UDP datagrams, with one tunnel per pair of sender and original destination.
+/// Replies carry that destination as their source, through [RawReplies] or else a socket bound to
+/// it.
 ///
-/// A thread of its own waits for datagrams, as Netty does not tell where those of IPv6 were going;
-/// they are handled on the event loop.
+/// Netty does not report the original destination of IPv6 datagrams, so a dedicated thread polls
+/// the socket. The datagrams are read on the event loop.
 final class ForeignDatagrams implements AutoCloseable {
-  /// The longest datagram; the kernel keeps what is behind a batch.
+  /// The maximum size of a datagram.
   private static final int MOST_BYTES = 1 << 16;
 
   private static final int BATCH = 16;
@@ -53,8 +53,8 @@ final class ForeignDatagrams implements AutoCloseable {
 
   private record Pair(InetSocketAddress program, InetSocketAddress target) {}
 
-  /// @param address of the loopback
-  /// @throws org.vexor.linux.KernelException without CAP_NET_ADMIN, or when it cannot be bound
+  /// @param address a loopback address
+  /// @throws org.vexor.linux.KernelException without CAP_NET_ADMIN, or if it cannot be bound
   ForeignDatagrams(
       Endpoint address,
       EventLoop loop,
@@ -92,12 +92,12 @@ final class ForeignDatagrams implements AutoCloseable {
       int _ = ready.add(end.file(), PollSet.POLLIN);
       while (!closed) {
         if (ready.await(-1) > 0 && !closed) {
-          // One batch at a time: what is too much waits in the kernel, and is dropped there.
+          // One batch at a time, so that overload is queued and dropped in the kernel.
           var _ = loop.submit(this::receive).awaitUninterruptibly();
         }
       }
     } catch (RejectedExecutionException _) {
-      // The loop has ended, and its tunnels with it.
+      // The event loop has shut down, which closed the tunnels.
     }
   }
 
@@ -108,7 +108,7 @@ final class ForeignDatagrams implements AutoCloseable {
       if (target.isEmpty()
           || Endpoint.of(target.get()).equals(own)
           || target.get().getPort() == 0) {
-        counters.strangers.increment(); // it was meant for this port itself
+        counters.strangers.increment(); // addressed to this port itself
       } else {
         send(i, new Pair(program(i), target.get()));
       }
@@ -166,7 +166,7 @@ final class ForeignDatagrams implements AutoCloseable {
     arena.close();
   }
 
-  /// Whose port goes with the tunnel.
+  /// Closes the reply socket with its tunnel.
   private final class Answers extends ProgramAnswers {
     private final Channel port;
 

@@ -12,26 +12,26 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.vexor.masque.relay.TcpRelay;
 
-/// One connection of a local program up to the point where its request is granted, whatever it
-/// speaks. On its event loop.
+/// The handshake phase of a local SOCKS or HTTP connection, until its tunnel is granted. Confined
+/// to the connection's event loop.
 abstract class FrontConnection extends ChannelInboundHandlerAdapter {
   static final String DECODER = "decoder";
   static final String ENCODER = "encoder";
 
-  /// For a client to say what it wants; the proxy's answer has its own time.
+  /// The time for the client to send its request; the proxy's response has a separate timeout.
   static final long PATIENCE_SECONDS = 10;
 
   final SocksServices services;
   private @Nullable Future<?> patience;
 
-  /// What came behind the request in the same read; nothing more is read before the answer.
+  /// Bytes that followed the request in the same read. Reading is paused until the response.
   private final Deque<ByteBuf> early = new ArrayDeque<>();
 
   FrontConnection(SocksServices services) {
     this.services = services;
   }
 
-  /// Something that the decoder made.
+  /// Handles a decoded message.
   abstract void message(ChannelHandlerContext context, Object message);
 
   @Override
@@ -70,15 +70,15 @@ abstract class FrontConnection extends ChannelInboundHandlerAdapter {
     var _ = context.writeAndFlush(lastWord).addListener(ChannelFutureListener.CLOSE);
   }
 
-  /// The request is there: nothing more is read before it is answered.
+  /// Called when the request is complete: cancels the timeout and pauses reading.
   final void asked(ChannelHandlerContext context) {
     endPatience();
     context.channel().config().setAutoRead(false);
   }
 
-  /// From now on bytes pass, and this is out of their way.
+  /// Starts relaying, and removes this handler.
   ///
-  /// @param yes tells the client so
+  /// @param yes the success response for the client
   final void begin(ChannelHandlerContext context, TcpRelay relay, Object yes) {
     if (!context.channel().isActive()) {
       relay.begin();
@@ -89,7 +89,7 @@ abstract class FrontConnection extends ChannelInboundHandlerAdapter {
     while (!early.isEmpty()) {
       context.fireChannelRead(early.remove());
     }
-    // What the decoder still has it passes on when it goes.
+    // Removing the decoder forwards the bytes that it has buffered.
     for (String codec : new String[] {DECODER, ENCODER}) {
       if (context.pipeline().get(codec) != null) {
         context.pipeline().remove(codec);
@@ -99,8 +99,7 @@ abstract class FrontConnection extends ChannelInboundHandlerAdapter {
     context.pipeline().remove(this);
   }
 
-  /// A client that has nothing more to say before its request was granted is gone; so is one whose
-  /// association lasts as long as this connection.
+  /// A half-close abandons a pending request, or ends a UDP association.
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof ChannelInputShutdownEvent) {
@@ -108,7 +107,6 @@ abstract class FrontConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// The connection broke: nothing more to say on it.
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     var _ = context.close();

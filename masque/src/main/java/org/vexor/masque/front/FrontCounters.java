@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/// What a front moved and did not. Any thread.
+/// The traffic and error counters of a local listener. Thread-safe.
 public final class FrontCounters {
   final LongAdder tunnelsOpened = new LongAdder();
   final LongAdder tunnelsClosed = new LongAdder();
@@ -29,17 +29,17 @@ public final class FrontCounters {
 
   FrontCounters() {}
 
-  /// Tunnels that are open now.
+  /// The number of open tunnels.
   public long tunnels() {
     return tunnelsOpened.sum() - tunnelsClosed.sum();
   }
 
-  /// Payloads of local programs that were handed to a tunnel.
+  /// Datagrams from local applications that a tunnel accepted.
   public long payloadsOut() {
     return payloadsOut.sum();
   }
 
-  /// Payloads handed to local programs.
+  /// Datagrams sent to local applications.
   public long payloadsIn() {
     return payloadsIn.sum();
   }
@@ -54,7 +54,7 @@ public final class FrontCounters {
     return 0;
   }
 
-  /// All counts by name; those that can also fall end in `_now`.
+  /// All counters by name; the names of gauges end in `_now`.
   public Map<String, Number> figures() {
     var figures = new LinkedHashMap<String, Number>();
     figures.put("tunnels_opened", tunnelsOpened.sum());

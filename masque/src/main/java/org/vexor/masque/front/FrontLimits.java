@@ -2,14 +2,14 @@ package org.vexor.masque.front;
 
 import java.time.Duration;
 
-/// How much a front keeps open.
+/// The resource limits of a local listener.
 ///
-/// @param tunnels at once; of a SOCKS front, for each client's association
-/// @param connections at once, of SOCKS clients
-/// @param idle after which a tunnel that nobody uses is closed
+/// @param tunnels maximum number of UDP tunnels; for SOCKS, per association
+/// @param connections maximum number of TCP connections
+/// @param idle the idle timeout of a UDP tunnel
 public record FrontLimits(int tunnels, int connections, Duration idle) {
-  /// As many tunnels as a gossip node has peers that it talks to; idle for as long as RFC 4787 §4.3
-  /// has a NAT keep a mapping at least.
+  /// Enough tunnels for the active peers of a gossip node, and the minimum NAT mapping timeout of
+  /// RFC 4787 §4.3.
   public static final FrontLimits DEFAULT = new FrontLimits(1_024, 1_024, Duration.ofMinutes(2));
 
   public FrontLimits {

@@ -3,19 +3,17 @@ package org.vexor.masque.front;
 import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.uri.UdpTarget;
 
-/// Is told what becomes of the tunnels of a front. On any of the client's event loops; must not
-/// block.
+/// Observes the tunnels of a local listener. Called on the client's event loops; must not block.
 @FunctionalInterface
 public interface FrontListener {
-  /// Tells nobody.
+  /// Ignores all events.
   FrontListener NONE = (_, _) -> {};
 
-  /// A tunnel to `target` stands like this now.
+  /// Called when a tunnel to `target` changes its state.
   void state(UdpTarget target, TunnelState state);
 
-  /// A datagram of a program was dropped, as the tunnel to `target` has no room for one so large.
-  /// Called for each.
+  /// Called for each local datagram that is dropped because it exceeds the tunnel's maximum size.
   ///
-  /// @param largestBytes that would have fitted
+  /// @param largestBytes the current maximum
   default void tooLarge(UdpTarget target, int bytes, int largestBytes) {}
 }

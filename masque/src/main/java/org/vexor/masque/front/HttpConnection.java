@@ -39,7 +39,7 @@ final class HttpConnection extends FrontConnection {
 
   private void request(ChannelHandlerContext context, HttpRequest request) {
     asked(context);
-    // What is behind the head comes out of it as it is.
+    // Bytes after the head leave the decoder unparsed.
     context.pipeline().remove(DECODER);
     String target = request.uri();
     if (request.decoderResult().isFailure() || !HttpRequests.isTarget(target)) {

@@ -12,14 +12,14 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import org.vexor.quic.DatagramTransport;
 
-/// The UDP side of a front: bound where local programs send.
+/// Helpers for the UDP port to which local applications send.
 final class LocalPort {
-  /// Payloads that may wait to be sent, in bytes: some hundred full ones.
+  /// Bounds the unsent replies at a few hundred full datagrams.
   static final WriteBufferWaterMark WAITING = new WriteBufferWaterMark(128 << 10, 512 << 10);
 
   private LocalPort() {}
 
-  /// Binds; the future's channel is the port.
+  /// Binds a datagram channel.
   static ChannelFuture bind(
       DatagramTransport transport, InetSocketAddress address, ChannelHandler handler) {
     var bootstrap =
@@ -39,7 +39,7 @@ final class LocalPort {
     bootstrap.option(option, (T) value);
   }
 
-  /// A copy that may be kept: what was received is lent, or holds a frame of the engine.
+  /// Copies a received payload, which is only borrowed or pins one of the engine's frames.
   static ByteBuf copy(Channel channel, ByteBuf payload) {
     int length = payload.readableBytes();
     return channel
@@ -48,9 +48,9 @@ final class LocalPort {
         .writeBytes(payload, payload.readerIndex(), length);
   }
 
-  /// Sends to a local program, without a flush, or drops where too much waits. Any thread.
+  /// Queues a reply without flushing, or drops it if the channel is not writable. Thread-safe.
   ///
-  /// @param payload taken over
+  /// @param payload released by this method or the channel
   static void send(Channel channel, ByteBuf payload, InetSocketAddress to, FrontCounters counters) {
     if (channel.isWritable()) {
       counters.payloadsIn.increment();

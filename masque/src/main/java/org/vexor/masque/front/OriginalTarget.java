@@ -9,7 +9,7 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/// Where a connection was going that the kernel handed over.
+/// Finds the original destination of an intercepted TCP connection.
 final class OriginalTarget {
   /// SO_ORIGINAL_DST and IP6T_SO_ORIGINAL_DST (linux/netfilter_ipv4.h,
   /// linux/netfilter_ipv6/ip6_tables.h).
@@ -22,8 +22,8 @@ final class OriginalTarget {
 
   private OriginalTarget() {}
 
-  /// By TPROXY it is the connection's own address; by REDIRECT the kernel remembers it. Empty for
-  /// one that was going nowhere else.
+  /// With TPROXY it is the socket's local address; with REDIRECT, connection tracking has it. Empty
+  /// if the client connected to the listener itself.
   static Optional<InetSocketAddress> of(Channel accepted) {
     var own = (InetSocketAddress) accepted.localAddress();
     if (!own.equals(accepted.parent().localAddress())) {
@@ -44,11 +44,11 @@ final class OriginalTarget {
           .map(bytes -> read(bytes, ipv4))
           .filter(target -> !target.equals(own));
     } catch (ChannelException _) {
-      return Optional.empty(); // the kernel knows of none
+      return Optional.empty(); // the connection was not redirected
     }
   }
 
-  /// sockaddr_in: port 2, address 4; sockaddr_in6: port 2, address 8.
+  /// The port is at offset 2; the address at 4 in sockaddr_in, and at 8 in sockaddr_in6.
   private static InetSocketAddress read(ByteBuffer name, boolean ipv4) {
     byte[] address = new byte[ipv4 ? 4 : 16];
     name.get(ipv4 ? 4 : 8, address);

@@ -8,7 +8,7 @@ import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.client.UdpTunnel;
 import org.vexor.masque.uri.UdpTarget;
 
-/// Gives what comes back by a tunnel to the program that uses it. On the client's event loop.
+/// Sends a tunnel's datagrams back to the local sender. Runs on the client's event loop.
 class ProgramAnswers implements TunnelListener {
   private final Channel port;
   private final InetSocketAddress program;
@@ -16,7 +16,7 @@ class ProgramAnswers implements TunnelListener {
   private final FrontCounters counters;
   private final FrontListener listener;
 
-  /// @param port that the program hears from
+  /// @param port the channel that replies are sent from
   ProgramAnswers(
       Channel port,
       InetSocketAddress program,

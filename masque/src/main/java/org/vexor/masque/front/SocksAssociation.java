@@ -16,11 +16,11 @@ import org.vexor.masque.client.TunnelState;
 import org.vexor.masque.client.UdpTunnel;
 import org.vexor.masque.uri.UdpTarget;
 
-/// One UDP ASSOCIATE: a UDP port for one SOCKS client, for as long as its TCP connection lasts (RFC
-/// 1928 §7). A tunnel for each port of the client and each target. On the UDP port's event loop.
+/// A SOCKS UDP association, which lasts as long as its TCP connection (RFC 1928 §7). It has one
+/// tunnel per client port and target. Confined to the UDP port's event loop.
 ///
-/// Datagrams are taken from the address that the TCP connection comes from. The port that a client
-/// names beforehand says nothing: many name that of their target.
+/// Datagrams are accepted from the TCP connection's address. The port in the request is ignored,
+/// since many clients put their target's there.
 final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket> {
   private final SocksServices services;
   private final InetAddress client;
@@ -33,10 +33,10 @@ final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket>
     this.client = client;
   }
 
-  /// Opens one.
+  /// Binds the association's UDP port.
   ///
   /// @param control the client's TCP connection
-  /// @param outcome told on the port's event loop: the address, or nothing when there is none
+  /// @param outcome receives the port's address on its event loop; empty if binding failed
   static void open(
       SocksServices services, Channel control, Consumer<Optional<InetSocketAddress>> outcome) {
     var peer = (InetSocketAddress) control.remoteAddress();
@@ -101,7 +101,7 @@ final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket>
         LocalPort.copy(port, payload));
   }
 
-  /// An ICMP error for an answer.
+  /// An ICMP error for a reply.
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     services.counters().droppedIn.increment();

@@ -19,7 +19,8 @@ import org.vexor.masque.http.Unheard;
 import org.vexor.masque.relay.TcpRelay;
 import org.vexor.masque.uri.UdpTarget;
 
-/// One CONNECT of a SOCKS client, on its way to the proxy and back. On the stream's event loop.
+/// Handles the proxy's response to a CONNECT made for a local SOCKS or HTTP client. Runs on the
+/// stream's event loop.
 final class SocksConnect implements ResponseHandler {
   private static final int UNAUTHORIZED = 401;
   private static final int FORBIDDEN = 403;
@@ -33,17 +34,17 @@ final class SocksConnect implements ResponseHandler {
   private final Function<RequestStream, StreamListener> onGranted;
   private final Consumer<Socks5CommandStatus> onRefused;
 
-  /// Is told one thing, on the channel's event loop.
+  /// Exactly one method is called, on the channel's event loop.
   interface Outcome {
-    /// To be begun once the SOCKS client was told.
+    /// The relay must be started after the client has been sent its response.
     void granted(TcpRelay relay);
 
     void refused(Socks5CommandStatus status);
   }
 
-  /// @param channel of the SOCKS client, which does not read by itself
+  /// @param channel the local client, with auto-read disabled
   /// @param target `HOST:PORT`
-  /// @param listener told when the proxy does not want us, which SOCKS cannot say
+  /// @param listener notified of authentication failures at the proxy, which SOCKS cannot express
   SocksConnect(Channel channel, String target, FrontListener listener, Outcome outcome) {
     this(channel, target, listener, stream -> relay(stream, channel, outcome), outcome::refused);
   }
@@ -72,7 +73,7 @@ final class SocksConnect implements ResponseHandler {
     try {
       loop.execute(task);
     } catch (RejectedExecutionException _) {
-      // That loop has ended, and all that lived on it.
+      // The event loop has shut down, which closed its channels.
     }
   }
 
@@ -101,7 +102,7 @@ final class SocksConnect implements ResponseHandler {
       listener.state(
           UdpTarget.of(target), new TunnelState.Refused(head.status(), head.proxyStatus()));
     } catch (IllegalArgumentException _) {
-      // A name that only the proxy could make sense of.
+      // The target is not a valid host and port, so it cannot be reported.
     }
   }
 
@@ -117,7 +118,7 @@ final class SocksConnect implements ResponseHandler {
                     : Socks5CommandStatus.FAILURE));
   }
 
-  /// What the proxy's answer is in SOCKS (RFC 1928 §6, RFC 9209 §2.3).
+  /// Maps the proxy's response to a SOCKS reply code (RFC 1928 §6, RFC 9209 §2.3).
   static Socks5CommandStatus status(ResponseHead head) {
     for (ProxyStatus said : head.proxyStatus()) {
       ProxyError error = said.error().flatMap(ProxyError::of).orElse(null);

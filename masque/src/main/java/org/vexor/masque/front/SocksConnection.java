@@ -23,8 +23,7 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.vexor.masque.relay.TcpRelay;
 
-/// One connection of a SOCKS5 client up to the point where its request is granted (RFC 1928, 1929).
-/// On its event loop.
+/// The SOCKS5 handshake of one connection (RFC 1928, RFC 1929). Confined to its event loop.
 final class SocksConnection extends FrontConnection {
   private SocksConnection(SocksServices services) {
     super(services);
@@ -125,7 +124,7 @@ final class SocksConnection extends FrontConnection {
                     : Socks5AddressType.IPv6,
                 port.getAddress().getHostAddress(),
                 port.getPort()));
-    // To notice when it ends.
+    // Read on, to notice when the connection closes.
     context.channel().config().setAutoRead(true);
   }
 
@@ -156,7 +155,7 @@ final class SocksConnection extends FrontConnection {
             target, new SocksConnect(context.channel(), target, services.listener(), outcome));
   }
 
-  /// What a host can be made of; the proxy judges the rest.
+  /// Whether a character may appear in a host; the proxy validates the rest.
   static boolean fits(int c) {
     return c > ' ' && c <= '~' && "/?#@[]\\\"<>".indexOf(c) < 0;
   }

@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.vexor.masque.uri.UdpTarget;
 
-/// The header in front of a payload between a SOCKS client and its UDP relay (RFC 1928 §7): two
-/// bytes of zero, number of a fragment, kind of address, address, port.
+/// The SOCKS UDP request header (RFC 1928 §7): two reserved bytes, fragment number, address type,
+/// address and port.
 final class SocksDatagram {
   private static final int FIXED = 4;
   private static final int IPV4 = 1;
@@ -20,8 +20,8 @@ final class SocksDatagram {
 
   private SocksDatagram() {}
 
-  /// Takes the header off; the payload is what stays. Empty when it is none, or a fragment, which
-  /// relays need not put together.
+  /// Consumes the header, leaving the payload readable. Empty if it is malformed or a fragment;
+  /// reassembly is optional.
   static Optional<UdpTarget> read(ByteBuf datagram) {
     if (datagram.readableBytes() < FIXED + 1) {
       return Optional.empty();
@@ -67,7 +67,7 @@ final class SocksDatagram {
     }
   }
 
-  /// The header for a payload that came from there.
+  /// Encodes the header for a reply from this target.
   static byte[] header(UdpTarget from) {
     byte[] address =
         from.address()

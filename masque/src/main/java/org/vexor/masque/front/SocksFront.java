@@ -15,21 +15,20 @@ import java.util.Optional;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.quic.DatagramTransport;
 
-/// A SOCKS5 server (RFC 1928) whose CONNECT and UDP ASSOCIATE go through the proxy: TCP by CONNECT,
-/// UDP by CONNECT-UDP, on the client's connection. Names are never looked up here. Any thread, but
-/// [#close] from none of the event loops.
+/// A SOCKS5 (RFC 1928) and HTTP proxy that tunnels TCP with CONNECT and UDP with CONNECT-UDP. It
+/// never resolves names itself. Thread-safe; do not call [#close] on an event loop.
 public final class SocksFront implements AutoCloseable {
   private final FrontCounters counters = new FrontCounters();
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private final Channel server;
 
-  /// Binds and serves from now on.
+  /// Binds the port and starts serving.
   ///
-  /// @param loops of [io.netty.channel.nio.NioIoHandler], for TCP
-  /// @param udp of the ports of UDP ASSOCIATE
-  /// @param client not closed with the front
-  /// @param login that clients need; empty lets everybody in who reaches the address
-  /// @throws IllegalStateException when the address cannot be bound
+  /// @param loops [io.netty.channel.nio.NioIoHandler] event loops, for TCP
+  /// @param udp the transport for UDP associations
+  /// @param client not closed with this listener
+  /// @param login the required credentials; empty disables authentication
+  /// @throws IllegalStateException if the address cannot be bound
   public static SocksFront start(
       EventLoopGroup loops,
       DatagramTransport udp,
@@ -66,7 +65,7 @@ public final class SocksFront implements AutoCloseable {
     server = bound.channel();
   }
 
-  /// Where it listens, with the port that the system chose for 0.
+  /// The bound address, with the actual port if 0 was requested.
   public InetSocketAddress address() {
     return (InetSocketAddress) server.localAddress();
   }

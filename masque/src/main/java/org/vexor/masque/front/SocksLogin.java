@@ -3,9 +3,10 @@ package org.vexor.masque.front;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 
-/// What SOCKS clients have to prove (RFC 1929). Printed without its secret.
+/// The user name and password that SOCKS clients must present (RFC 1929). `toString` omits the
+/// password.
 public record SocksLogin(String user, String password) {
-  /// Whether both are these; takes as long whatever is wrong.
+  /// Compares both values in constant time.
   boolean isRight(String givenUser, String givenPassword) {
     boolean rightUser = equal(user, givenUser);
     boolean rightPassword = equal(password, givenPassword);

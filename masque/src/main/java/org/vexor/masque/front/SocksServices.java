@@ -4,10 +4,10 @@ import java.util.Optional;
 import org.vexor.masque.client.MasqueClient;
 import org.vexor.quic.DatagramTransport;
 
-/// What the connections of a SOCKS front share.
+/// The state that the connections of a [SocksFront] share.
 ///
-/// @param udp of the ports of associations
-/// @param login that clients need; empty when everybody may come
+/// @param udp the transport for UDP associations
+/// @param login the required credentials; empty disables authentication
 record SocksServices(
     MasqueClient client,
     DatagramTransport udp,

@@ -27,12 +27,11 @@ import org.vexor.masque.link.LastingEpoll;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.packet.Endpoint;
 
-/// Takes what programs send to anybody, where the kernel hands it over (TPROXY, or REDIRECT for TCP
-/// alone), and leads it through the proxy to where it was going. Programs see their targets'
-/// addresses. On Linux, with CAP_NET_ADMIN.
+/// A transparent proxy: accepts traffic that the kernel intercepts (TPROXY, or REDIRECT for TCP
+/// only), and tunnels it to its original destination. Needs Linux and CAP_NET_ADMIN.
 ///
-/// It listens on loopback addresses; who connects to those themselves is turned away. Any thread,
-/// but [#close] from none of the event loops.
+/// It listens on loopback, and rejects direct connections. Thread-safe; do not call [#close] on an
+/// event loop.
 public final class TransparentFront implements AutoCloseable {
   private static final long QUIET_MS = 50;
   private static final Endpoint IPV4 = Endpoint.parse("127.0.0.1:0");
@@ -56,11 +55,10 @@ public final class TransparentFront implements AutoCloseable {
             1, new DefaultThreadFactory("masque-transparent", true), LastingEpoll.newFactory());
   }
 
-  /// Binds and serves from now on; IPv6 too where the host has it.
+  /// Binds the ports and starts serving, also over IPv6 if the host has it.
   ///
-  /// @param client not closed with the front
-  /// @throws IllegalStateException when this system has no epoll of Netty's, or without
-  ///   CAP_NET_ADMIN
+  /// @param client not closed with this listener
+  /// @throws IllegalStateException without Netty's epoll transport or CAP_NET_ADMIN
   public static TransparentFront start(
       MasqueClient client, FrontLimits limits, FrontListener listener) {
     if (!isLoopbackUp()) {
@@ -80,7 +78,7 @@ public final class TransparentFront implements AutoCloseable {
     try {
       front.listen(IPV6);
     } catch (KernelException | IllegalStateException _) {
-      // A host without IPv6 has nothing to lead.
+      // A host without IPv6 has no IPv6 traffic to capture.
     }
     return front;
   }
@@ -114,14 +112,14 @@ public final class TransparentFront implements AutoCloseable {
     servers.add(bound.channel());
   }
 
-  /// Where the kernel has to hand connections over, one address for each version of IP.
+  /// The addresses to which the kernel must divert TCP, one per IP version.
   public List<Endpoint> tcp() {
     return servers.stream()
         .map(each -> Endpoint.of((InetSocketAddress) each.localAddress()))
         .toList();
   }
 
-  /// Where the kernel has to hand datagrams over, one address for each version of IP.
+  /// The addresses to which the kernel must divert UDP, one per IP version.
   public List<Endpoint> udp() {
     return datagrams.stream().map(ForeignDatagrams::address).toList();
   }

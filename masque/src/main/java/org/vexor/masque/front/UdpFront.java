@@ -10,9 +10,8 @@ import org.vexor.masque.client.MasqueClient;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.quic.DatagramTransport;
 
-/// A local UDP port that stands for one target behind the proxy: each local program that sends to
-/// it gets a tunnel of its own, by its source address, and the answers of that tunnel. Any thread,
-/// but [#close] from none of the event loops.
+/// Forwards a local UDP port to one target behind the proxy, with one tunnel per sender address.
+/// Thread-safe; do not call [#close] on an event loop.
 public final class UdpFront implements AutoCloseable {
   private final UdpTarget target;
   private final MasqueClient client;
@@ -41,11 +40,11 @@ public final class UdpFront implements AutoCloseable {
     channel.config().setAutoRead(true);
   }
 
-  /// Binds and serves from now on.
+  /// Binds the port and starts serving.
   ///
-  /// @param transport of the local port
-  /// @param client not closed with the front
-  /// @throws IllegalStateException when the address cannot be bound
+  /// @param transport for the local port
+  /// @param client not closed with this listener
+  /// @throws IllegalStateException if the address cannot be bound
   public static UdpFront start(
       DatagramTransport transport,
       MasqueClient client,
@@ -62,7 +61,7 @@ public final class UdpFront implements AutoCloseable {
         listener);
   }
 
-  /// Where it listens, with the port that the system chose for 0.
+  /// The bound address, with the actual port if 0 was requested.
   public InetSocketAddress address() {
     return (InetSocketAddress) channel.localAddress();
   }
@@ -95,7 +94,7 @@ public final class UdpFront implements AutoCloseable {
       received(packet);
     }
 
-    /// An ICMP error for an answer: that program is gone, the others are not.
+    /// An ICMP error for a reply concerns one sender, so the port stays open.
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       counters.droppedIn.increment();

@@ -6,9 +6,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/// Header fields in their order, names in lower case; no pseudo-headers.
+/// An immutable, ordered list of header fields with lower-case names, without pseudo-headers.
 public final class FieldLines {
-  /// None.
+  /// The empty list.
   public static final FieldLines EMPTY = new FieldLines(List.of());
 
   private final List<Map.Entry<String, String>> lines;
@@ -17,7 +17,7 @@ public final class FieldLines {
     this.lines = lines;
   }
 
-  /// From names and values.
+  /// Copies name-value pairs, converting the names to lower case.
   public static FieldLines of(List<Map.Entry<String, String>> lines) {
     var lower = new ArrayList<Map.Entry<String, String>>(lines.size());
     lines.forEach(line -> lower.add(Map.entry(lowerCase(line.getKey()), line.getValue())));
@@ -28,21 +28,21 @@ public final class FieldLines {
     return name.toLowerCase(Locale.ROOT);
   }
 
-  /// With one more line.
+  /// A copy with a line appended.
   public FieldLines with(String name, String value) {
     var more = new ArrayList<>(lines);
     more.add(Map.entry(lowerCase(name), value));
     return new FieldLines(List.copyOf(more));
   }
 
-  /// Without the lines of this name.
+  /// A copy without the lines of this name.
   ///
   /// @param name in lower case
   public FieldLines without(String name) {
     return new FieldLines(lines.stream().filter(line -> !line.getKey().equals(name)).toList());
   }
 
-  /// Values of all lines with this name.
+  /// The values of all lines with this name.
   ///
   /// @param name in lower case
   public List<String> values(String name) {

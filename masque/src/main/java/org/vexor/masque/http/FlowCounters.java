@@ -5,8 +5,8 @@ import java.lang.invoke.VarHandle;
 import java.util.EnumMap;
 import java.util.Map;
 
-/// UDP payloads that a tunnel moved and dropped. Written on one event loop; read on any thread,
-/// each count whole and never going back.
+/// Counts the UDP payloads that a tunnel sent, received and dropped. Written by one event loop;
+/// reads are thread-safe and monotonic.
 public final class FlowCounters {
   private static final VarHandle COUNT = MethodHandles.arrayElementVarHandle(long[].class);
   private static final FlowDrop[] DROPS = FlowDrop.values();
@@ -20,7 +20,8 @@ public final class FlowCounters {
   private final long[] counts = new long[FIRST_DROP + DROPS.length];
   private final FlowCounters[] parents;
 
-  /// @param parents that take the same counts, on the same event loop
+  /// @param parents aggregate counters that are updated too; they must belong to the same event
+  ///   loop
   public FlowCounters(FlowCounters... parents) {
     this.parents = parents.clone();
   }
@@ -38,12 +39,12 @@ public final class FlowCounters {
     add(RECEIVED_BYTES, bytes);
   }
 
-  /// One payload more was lost. On the event loop.
+  /// Counts a dropped payload. Call it on the event loop.
   public void dropped(FlowDrop reason) {
     add(FIRST_DROP + reason.ordinal(), 1);
   }
 
-  /// Payloads handed to QUIC or to the stream.
+  /// Payloads queued as datagrams or capsules.
   public long sent() {
     return get(SENT);
   }
@@ -52,12 +53,12 @@ public final class FlowCounters {
     return get(SENT_BYTES);
   }
 
-  /// Those of [#sent] that went as capsules.
+  /// The part of [#sent] that used capsules.
   public long capsulesSent() {
     return get(CAPSULES_SENT);
   }
 
-  /// Payloads handed to the tunnel's user.
+  /// Payloads delivered to the handler.
   public long received() {
     return get(RECEIVED);
   }
@@ -66,12 +67,12 @@ public final class FlowCounters {
     return get(RECEIVED_BYTES);
   }
 
-  /// Payloads lost for this reason.
+  /// Payloads dropped for this reason.
   public long total(FlowDrop reason) {
     return get(FIRST_DROP + reason.ordinal());
   }
 
-  /// All reasons with a count above zero.
+  /// The drop counts that are not zero.
   public Map<FlowDrop, Long> drops() {
     var drops = new EnumMap<FlowDrop, Long>(FlowDrop.class);
     for (FlowDrop reason : DROPS) {

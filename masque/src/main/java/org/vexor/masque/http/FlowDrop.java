@@ -1,15 +1,15 @@
 package org.vexor.masque.http;
 
-/// Why a UDP payload was lost between a tunnel's user and its stream.
+/// Why a [UdpFlow] dropped a payload.
 public enum FlowDrop {
-  /// To be sent, and larger than a packet of the path holds, or than UDP allows.
+  /// It exceeds the path's maximum datagram size, or UDP's.
   SEND_TOO_LARGE,
-  /// To be sent, and QUIC's queue or the stream's window was full.
+  /// The datagram queue or the stream's write buffer is full.
   SEND_QUEUE_FULL,
-  /// To be sent, and the tunnel was not open.
+  /// The tunnel is closed.
   SEND_CLOSED,
-  /// Received, and of a context that nobody registered (RFC 9298 §4).
+  /// Its context ID is not registered (RFC 9298 §4).
   RECEIVE_UNKNOWN_CONTEXT,
-  /// Received, and without a context id.
+  /// It has no context ID.
   RECEIVE_MALFORMED
 }

@@ -2,21 +2,21 @@ package org.vexor.masque.http;
 
 /// How a tunnel ended.
 ///
-/// @param kind who ended it, and how
-/// @param code of the peer's HTTP version, when it gave the stream up; 0 otherwise
-/// @param text what is known besides; may be empty
+/// @param kind the cause
+/// @param code the peer's HTTP error code if it reset the stream; otherwise 0
+/// @param text details; may be empty
 public record FlowEnd(Kind kind, long code, String text) {
-  /// Who ended a tunnel, and how.
+  /// The cause of a tunnel's end.
   public enum Kind {
-    /// The other side, in good order.
+    /// The peer closed it cleanly.
     FINISHED,
-    /// The other side, by giving up the stream.
+    /// The peer reset the stream.
     ABORTED,
-    /// This side, as what came was no sequence of capsules.
+    /// This side reset the stream because of malformed input.
     MALFORMED,
-    /// This side, as it wanted to.
+    /// This side closed or aborted it.
     LOCAL,
-    /// The connection went down with it.
+    /// The connection was lost.
     CONNECTION_LOST
   }
 

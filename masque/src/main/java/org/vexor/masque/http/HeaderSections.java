@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Header sections in Netty's form, and back. HTTP/2 and HTTP/3 have the same pseudo-header fields
-/// (RFC 9113 §8.3, RFC 9114 §4.3), and one type of Netty's stands above those of both.
+/// Converts between Netty's headers and request or response heads, for both HTTP/2 and HTTP/3 (RFC
+/// 9113 §8.3, RFC 9114 §4.3).
 public final class HeaderSections {
   private static final String METHOD = ":method";
   private static final String SCHEME = ":scheme";
@@ -45,7 +45,7 @@ public final class HeaderSections {
     return headers;
   }
 
-  /// Reads a request; what is missing is empty.
+  /// Reads a request; a missing pseudo-header becomes an empty string.
   public static RequestHead request(Headers<CharSequence, CharSequence, ?> headers) {
     return new RequestHead(
         text(headers.get(METHOD)),
@@ -56,7 +56,7 @@ public final class HeaderSections {
         fields(headers));
   }
 
-  /// Reads a response; empty when it has no status, or one that is none.
+  /// Reads a response; empty if `:status` is missing or invalid.
   public static Optional<ResponseHead> response(Headers<CharSequence, CharSequence, ?> headers) {
     String status = text(headers.get(STATUS));
     return status.matches("[1-9][0-9][0-9]")

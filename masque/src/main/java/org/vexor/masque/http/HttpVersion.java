@@ -1,6 +1,6 @@
 package org.vexor.masque.http;
 
-/// The HTTP versions that carry tunnels; better ones first.
+/// The HTTP versions that carry tunnels, in order of preference.
 public enum HttpVersion {
   HTTP_3("HTTP/3", "h3"),
   HTTP_2("HTTP/2", "h2"),
@@ -14,12 +14,12 @@ public enum HttpVersion {
     this.alpn = alpn;
   }
 
-  /// For people.
+  /// The display name.
   public String label() {
     return label;
   }
 
-  /// Its name in TLS (ALPN).
+  /// The ALPN protocol ID.
   public String alpn() {
     return alpn;
   }

@@ -1,22 +1,22 @@
 package org.vexor.masque.http;
 
-/// Why a request had no response.
+/// Why a request got no response.
 ///
-/// @param kind on which level it failed
-/// @param code of the peer's HTTP version, when it gave the stream up; 0 otherwise
-/// @param text for people
+/// @param kind the category
+/// @param code the peer's HTTP error code if it reset the stream; otherwise 0
+/// @param text a human-readable reason
 public record RequestFailure(Kind kind, long code, String text) {
-  /// On which level a request failed.
+  /// The category of a failure.
   public enum Kind {
-    /// The peer allows no more streams now.
+    /// The peer's stream limit is reached.
     NO_STREAM,
-    /// The peer gave the stream up, or ended it too early.
+    /// The stream was reset, ended early or timed out.
     STREAM,
-    /// What came is no response.
+    /// The response is malformed.
     MALFORMED,
-    /// The peer does not do what is needed; no connection to it will.
+    /// The peer lacks a required feature, so reconnecting will not help.
     UNSUPPORTED,
-    /// The connection is over, or takes no more requests.
+    /// The connection is closed, or accepts no new requests.
     CONNECTION
   }
 

@@ -1,10 +1,10 @@
 package org.vexor.masque.http;
 
-/// Answers requests, on each stream's event loop.
+/// Handles incoming requests, on each stream's event loop.
 @FunctionalInterface
 public interface RequestHandler {
-  /// A request came; it is to be answered by [ServerStream#respond], now or later.
+  /// Called with a new request, which must be answered with [ServerStream#respond], now or later.
   ///
-  /// @return who is told of the stream from now on
+  /// @return the listener for the stream
   StreamListener request(ServerStream stream, RequestHead head);
 }

@@ -5,13 +5,12 @@ import org.vexor.masque.field.CapsuleProtocol;
 
 /// The header section of a request.
 ///
-/// @param method such as `CONNECT` or `GET`; for a tunnel over HTTP/1.1 it is `GET` on the wire and
-///   `CONNECT` here, as the Upgrade token is `protocol`
+/// @param method such as `CONNECT` or `GET`; an HTTP/1.1 Upgrade is represented as `CONNECT`
 /// @param protocol `:protocol` of an Extended CONNECT (RFC 8441 §4), or the Upgrade token
-/// @param scheme empty where none was sent
-/// @param authority of the proxy; for plain CONNECT, of the target
+/// @param scheme empty if absent
+/// @param authority the proxy's; for plain CONNECT and forwarded requests, the target's
 /// @param path with its query; empty for plain CONNECT
-/// @param fields the rest
+/// @param fields the regular header fields
 public record RequestHead(
     String method,
     Optional<String> protocol,
@@ -25,19 +24,19 @@ public record RequestHead(
   /// `:protocol` of IP tunnels (RFC 9484 §4).
   public static final String CONNECT_IP = "connect-ip";
 
-  /// The method of tunnels.
+  /// The CONNECT method.
   public static final String CONNECT = "CONNECT";
 
-  /// Asks for a UDP tunnel.
+  /// A CONNECT-UDP request.
   ///
-  /// @param extra credentials, and what else is to be sent along
+  /// @param extra further fields, such as credentials
   public static RequestHead connectUdp(String authority, String path, FieldLines extra) {
     return capsules(CONNECT_UDP, authority, path, extra);
   }
 
-  /// Asks for a tunnel of IP packets.
+  /// A CONNECT-IP request.
   ///
-  /// @param extra credentials, and what else is to be sent along
+  /// @param extra further fields, such as credentials
   public static RequestHead connectIp(String authority, String path, FieldLines extra) {
     return capsules(CONNECT_IP, authority, path, extra);
   }
@@ -53,7 +52,7 @@ public record RequestHead(
         extra.with(CapsuleProtocol.NAME, CapsuleProtocol.VALUE));
   }
 
-  /// Asks for a TCP tunnel (RFC 9110 §9.3.6).
+  /// A plain CONNECT request (RFC 9110 §9.3.6).
   ///
   /// @param target `HOST:PORT`
   public static RequestHead connectTcp(String target, FieldLines extra) {
@@ -68,19 +67,17 @@ public record RequestHead(
     return method.equals(CONNECT) && protocol.filter(CONNECT_IP::equalsIgnoreCase).isPresent();
   }
 
-  /// Whether there are tunnels of a protocol. Names of protocols are compared without regard to
-  /// case (RFC 9110 §7.8).
+  /// Whether a protocol is CONNECT-UDP or CONNECT-IP, ignoring case (RFC 9110 §7.8).
   public static boolean isTunnelProtocol(String name) {
     return name.equalsIgnoreCase(CONNECT_UDP) || name.equalsIgnoreCase(CONNECT_IP);
   }
 
-  /// Whether a proxy is asked for a page of somebody else's (RFC 9112 §3.2.2); its authority is the
-  /// origin's then.
+  /// Whether this is an `http` request to forward to an origin server (RFC 9112 §3.2.2).
   public boolean isPage() {
     return !method.equals(CONNECT) && scheme.equalsIgnoreCase("http");
   }
 
-  /// Whether it is a CONNECT without a protocol.
+  /// Whether this is a plain CONNECT.
   public boolean isConnectTcp() {
     return method.equals(CONNECT) && protocol.isEmpty();
   }

@@ -5,7 +5,8 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import org.vexor.masque.datagram.DatagramReceiver;
 
-/// One side's view of a request, after its headers were sent. On the stream's event loop only.
+/// An HTTP request stream, on either side and over any HTTP version. Confined to the stream's event
+/// loop.
 public interface RequestStream {
   HttpVersion version();
 
@@ -13,67 +14,64 @@ public interface RequestStream {
 
   ByteBufAllocator allocator();
 
-  /// Queues bytes of the body.
+  /// Queues body bytes.
   ///
-  /// @param bytes taken over
+  /// @param bytes released by the stream
   void write(ByteBuf bytes);
 
-  /// Sends what was queued.
+  /// Sends the queued bytes.
   void flush();
 
-  /// Whether what is written now would go out soon.
+  /// Whether the write buffer is below its limit.
   boolean isWritable();
 
-  /// Lets so many bytes wait until [#isWritable] says no: for what comes in bursts, and is lost
-  /// where it finds no room.
+  /// Sets the write buffer limit of [#isWritable], in bytes, to absorb bursts that would be
+  /// dropped.
   default void setRoom(int bytes) {}
 
-  /// Stops reading, so that the peer's flow control window runs out; or goes on.
+  /// Pauses or resumes reading; a pause lets flow control stop the peer.
   void setReading(boolean reading);
 
-  /// Sends what was queued and says that nothing more comes.
+  /// Flushes, and closes the sending direction.
   void finish();
 
-  /// Gives the stream up in both directions. Nothing when it is over.
+  /// Resets the stream in both directions. Does nothing if it is closed.
   void abort(StreamError error);
 
-  /// Wants nothing more of the peer, while what was queued still reaches it: after [#finish].
+  /// Closes the receiving direction while queued data is still delivered. Call it after [#finish].
   default void stopReceiving(StreamError error) {
     abort(error);
   }
 
   boolean isOpen();
 
-  /// Whether QUIC DATAGRAMs go with this stream: both sides said so, in SETTINGS and in QUIC. Can
-  /// change from no to yes while the peer's SETTINGS are under way.
+  /// Whether both sides have negotiated QUIC DATAGRAM frames. It can become true when the peer's
+  /// SETTINGS arrive.
   default boolean hasDatagrams() {
     return false;
   }
 
-  /// The largest HTTP datagram, context id included, that fits a packet now; 0 without datagrams.
+  /// The current maximum size of an HTTP Datagram, including its context ID; 0 without datagrams.
   default int maxDatagramBytes() {
     return 0;
   }
 
-  /// Whether one of so many bytes is taken though it is above [#maxDatagramBytes]: while the path
-  /// is being found out it is kept for a moment, and goes out if it turns out to fit. On the event
-  /// loop; false elsewhere.
+  /// Whether a datagram above [#maxDatagramBytes] is accepted anyway: during path MTU discovery it
+  /// is held briefly, and sent if it turns out to fit. Always false off the event loop.
   default boolean holdsDatagram(int bytes) {
     return false;
   }
 
-  /// From now on datagrams reach `receiver`, first those that came early, from within.
+  /// Starts delivering datagrams to `receiver`. Buffered ones are delivered during this call.
   default void acceptDatagrams(DatagramReceiver receiver) {}
 
-  /// This request takes no datagrams: one that comes aborts it.
+  /// Makes any datagram for this request abort the stream.
   default void refuseDatagrams() {}
 
-  /// Sends an HTTP datagram once, or never. Needs no flush: datagrams go out when the event loop
-  /// has done what it is at. Only where there are datagrams.
+  /// Sends an HTTP Datagram unreliably. It needs no flush, and requires [#hasDatagrams].
   ///
-  /// @param payload what follows the context id; read to its end when it was queued, and stays the
-  ///   caller's
-  /// @return whether it was queued; if not, the queue is full, or it is too large
+  /// @param payload the bytes after the context ID; consumed if queued, and released by the caller
+  /// @return false if the queue is full or the datagram is too large
   default boolean sendDatagram(long contextId, ByteBuf payload) {
     return false;
   }

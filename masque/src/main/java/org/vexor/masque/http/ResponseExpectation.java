@@ -4,10 +4,10 @@ import io.netty.util.concurrent.Future;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// A request whose response is due: sees to it that its [ResponseHandler] is told exactly one
-/// thing. On the stream's event loop.
+/// A pending response. Ensures that its [ResponseHandler] is called exactly once, at the latest
+/// after a timeout. Confined to the stream's event loop.
 public final class ResponseExpectation {
-  /// Longer than any proxy takes for a name and a connection.
+  /// Longer than a proxy needs to resolve a name and connect.
   private static final long PATIENCE_SECONDS = 30;
 
   private final ResponseHandler handler;
@@ -18,7 +18,7 @@ public final class ResponseExpectation {
     this.handler = handler;
   }
 
-  /// The request was sent.
+  /// Starts the timeout; call it when the request has been sent.
   public void begin(RequestStream stream) {
     patience =
         Optional.of(
@@ -40,10 +40,10 @@ public final class ResponseExpectation {
     patience.ifPresent(timer -> timer.cancel(false));
   }
 
-  /// A header section came.
+  /// Handles a header section.
   ///
-  /// @param head empty when it is no response
-  /// @return who listens from now on; empty while nobody does
+  /// @param head empty if it is not a valid response
+  /// @return the stream's listener; empty unless this was the final response
   public Optional<StreamListener> received(RequestStream stream, Optional<ResponseHead> head) {
     if (over || head.filter(ResponseHead::isInterim).isPresent()) {
       return Optional.empty();
@@ -58,7 +58,7 @@ public final class ResponseExpectation {
     return Optional.of(handler.response(stream, head.get()));
   }
 
-  /// There will be no response.
+  /// Fails the request and aborts its stream, unless it has completed.
   public void ended(RequestStream stream, RequestFailure.Kind kind, long code, String how) {
     if (!over) {
       end();

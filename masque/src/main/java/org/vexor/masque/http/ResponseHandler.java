@@ -1,12 +1,12 @@
 package org.vexor.masque.http;
 
-/// Is told what came of a request; exactly one of the two, on the stream's event loop.
+/// Receives the outcome of a request. Exactly one method is called, on the stream's event loop.
 public interface ResponseHandler {
-  /// The final response came.
+  /// Called with the final response.
   ///
-  /// @return who is told of the stream from now on
+  /// @return the listener for the stream
   StreamListener response(RequestStream stream, ResponseHead head);
 
-  /// No response came, and none will.
+  /// Called if there will be no response.
   void failed(RequestFailure failure);
 }

@@ -1,12 +1,12 @@
 package org.vexor.masque.http;
 
-/// A request that a server answers. On the stream's event loop only.
+/// The server side of a request stream. Confined to the stream's event loop.
 public interface ServerStream extends RequestStream {
-  /// Sends the response, once.
+  /// Sends the response. Call it once.
   ///
-  /// @param last whether nothing follows; otherwise the stream stays open for the tunnel
+  /// @param last true to close the sending direction; false to keep the stream open
   void respond(ResponseHead head, boolean last);
 
-  /// Passes on an answer before the answer (1xx), where that is of use to the client.
+  /// Sends a 1xx response, if this stream supports them.
   default void interim(ResponseHead head) {}
 }

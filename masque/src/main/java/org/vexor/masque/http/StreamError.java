@@ -1,23 +1,23 @@
 package org.vexor.masque.http;
 
-/// Why a stream is given up, with the error code of each HTTP version that has one (RFC 9114 §8.1,
-/// RFC 9113 §7). HTTP/1.1 closes its connection.
+/// The reasons for resetting a stream, with their error codes (RFC 9114 §8.1, RFC 9113 §7).
+/// HTTP/1.1 closes the connection instead.
 public enum StreamError {
-  /// Nothing is wrong; the peer should send no more.
+  /// No error; the peer should stop sending.
   NONE(0x100, 0x0),
-  /// Something failed on this side.
+  /// An internal error.
   INTERNAL(0x102, 0x2),
-  /// The peer asks for too much.
+  /// The peer generates excessive load.
   EXCESSIVE_LOAD(0x107, 0xb),
-  /// Not worked on at all; may be tried again.
+  /// The request was not processed, and may be retried.
   REJECTED(0x10b, 0x7),
-  /// No longer wanted.
+  /// The request is no longer needed.
   CANCELLED(0x10c, 0x8),
-  /// What was sent is malformed, such as a capsule cut short (RFC 9297 §3.3).
+  /// A malformed message, such as a truncated capsule (RFC 9297 §3.3).
   MESSAGE(0x10e, 0x1),
-  /// What the tunnel leads to is gone.
+  /// The connection to the target failed.
   CONNECT(0x10f, 0xa),
-  /// A datagram for a request that takes none (RFC 9297 §2).
+  /// A datagram for a request that does not accept them (RFC 9297 §2).
   DATAGRAM(0x33, 0x1);
 
   private final int http3;
@@ -28,12 +28,12 @@ public enum StreamError {
     this.http2 = http2;
   }
 
-  /// Its code in HTTP/3.
+  /// The HTTP/3 error code.
   public int http3() {
     return http3;
   }
 
-  /// Its code in HTTP/2.
+  /// The HTTP/2 error code.
   public int http2() {
     return http2;
   }

@@ -2,32 +2,31 @@ package org.vexor.masque.http;
 
 import io.netty.buffer.ByteBuf;
 
-/// Is told what the other side does on a request. On the stream's event loop.
+/// Receives the events of a request stream, on its event loop.
 public interface StreamListener {
-  /// The next bytes of the body; lent until this returns.
+  /// Called with body bytes, which are valid only during the call unless retained.
   void data(ByteBuf bytes);
 
-  /// All bytes that came in together have been handed over: the time to flush.
+  /// Called after a batch of data; the time to flush.
   default void dataRead() {}
 
-  /// The other side sent all it had.
+  /// The peer closed its sending direction cleanly.
   void finished();
 
-  /// The other side gave the stream up, with a code of its HTTP version.
+  /// The peer reset the stream, with an error code of its HTTP version.
   void aborted(long code);
 
-  /// The other side takes no more, and may still have something to say. Noticed by what is written
-  /// after that.
+  /// The peer stopped reading, but may still send. Detected by a later write.
   default void stopped() {
     aborted(StreamError.CANCELLED.http3());
   }
 
-  /// There is room again after [RequestStream#isWritable] said there was none.
+  /// [RequestStream#isWritable] has become true again.
   default void writable() {}
 
-  /// The largest datagram is another one now.
+  /// The maximum datagram size has changed.
   default void maxDatagramChanged() {}
 
-  /// The stream is gone, whichever way; the last call, always made.
+  /// The stream is closed. Always called, and always last.
   void closed();
 }

@@ -9,14 +9,14 @@ import org.vexor.masque.capsule.Varint;
 import org.vexor.masque.datagram.DatagramHeader;
 import org.vexor.masque.datagram.DatagramReceiver;
 
-/// UDP payloads on a request that was granted (RFC 9298 §5): by QUIC DATAGRAM where both sides have
-/// them, by DATAGRAM capsule otherwise; both are understood. Either side's; on the stream's event
-/// loop only.
+/// Carries UDP payloads on a granted request (RFC 9298 §5), for client and proxy. It sends QUIC
+/// DATAGRAM frames if they were negotiated and DATAGRAM capsules otherwise, and accepts both.
+/// Confined to the stream's event loop.
 public final class UdpFlow implements StreamListener, DatagramReceiver {
-  /// The largest UDP payload there can be: 65535 less 8 bytes of header.
+  /// The maximum UDP payload: 65,535 less the 8-byte header.
   public static final int MAX_UDP_PAYLOAD_BYTES = 65_527;
 
-  /// What waits as capsules at the most: the shreds of a slot come within moments.
+  /// The write buffer for capsules; it absorbs the burst of a slot's shreds.
   private static final int CAPSULES_BYTES = 1 << 20;
 
   private final RequestStream stream;
@@ -24,16 +24,16 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
   private final FlowCounters counters;
   private final CapsuleParser capsules;
 
-  /// Of payloads that are the handler's without a word.
+  /// The context ID of [#send(ByteBuf)] and [UdpFlowHandler#payload(ByteBuf)].
   private long context = DatagramHeader.UDP_PAYLOAD;
 
   private boolean refusedForRoom;
   private boolean payloadsUnread;
   private boolean over;
 
-  /// What became of a payload.
+  /// The result of sending a payload.
   public enum Sent {
-    /// It is on its way, or waits for its turn.
+    /// Queued for sending.
     QUEUED,
     /// Dropped, as [FlowDrop#SEND_TOO_LARGE].
     TOO_LARGE,
@@ -43,7 +43,7 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
     CLOSED
   }
 
-  /// @param counters written on the stream's event loop
+  /// @param counters updated on the stream's event loop
   public UdpFlow(RequestStream stream, UdpFlowHandler handler, FlowCounters counters) {
     this.stream = stream;
     this.handler = handler;
@@ -54,26 +54,26 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
             stream.allocator(), new Capsules(), Varint.MAX_BYTES + MAX_UDP_PAYLOAD_BYTES);
   }
 
-  /// Begins to take datagrams; those that came early are handed over from within.
+  /// Starts receiving datagrams. Buffered ones are delivered during this call.
   public void open() {
     stream.acceptDatagrams(this);
   }
 
-  /// Takes another context in the place of 0 for its payloads, both ways (RFC 9298 §4).
+  /// Replaces the default context ID 0, in both directions (RFC 9298 §4).
   public void useContext(long id) {
     context = id;
   }
 
-  /// Sends one payload.
+  /// Sends a payload in the default context.
   ///
-  /// @param payload read to its end, and stays the caller's
+  /// @param payload consumed, and released by the caller
   public Sent send(ByteBuf payload) {
     return send(context, payload);
   }
 
-  /// Sends one payload of any context.
+  /// Sends a payload in context `id`.
   ///
-  /// @param payload read to its end, and stays the caller's
+  /// @param payload consumed, and released by the caller
   public Sent send(long id, ByteBuf payload) {
     int length = payload.readableBytes();
     int contextBytes = Varint.length(id);
@@ -113,12 +113,12 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
     return true;
   }
 
-  /// Sends what was queued; once a batch.
+  /// Flushes queued capsules; call it once per batch.
   public void flush() {
     stream.flush();
   }
 
-  /// The largest payload that can be sent now; it changes with the path.
+  /// The current maximum payload size, which follows the path MTU.
   public int maxPayloadBytes() {
     return maxPayloadBytes(Varint.length(context));
   }
@@ -129,7 +129,7 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
         : MAX_UDP_PAYLOAD_BYTES;
   }
 
-  /// Whether payloads go by QUIC DATAGRAM now.
+  /// Whether payloads currently use QUIC DATAGRAM frames.
   public boolean usesDatagrams() {
     return stream.hasDatagrams();
   }
@@ -146,7 +146,7 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
     return stream;
   }
 
-  /// Ends the tunnel in good order.
+  /// Closes the tunnel cleanly.
   public void close() {
     if (!over) {
       stream.finish();
@@ -154,7 +154,7 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
     }
   }
 
-  /// Ends the tunnel for a reason that the other side is told.
+  /// Resets the stream.
   public void abort(StreamError error, String text) {
     if (!over) {
       stream.abort(error);
@@ -283,7 +283,7 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
 
     @Override
     public void skipped(long type, long lengthBytes, boolean tooLong) {
-      // Longer than any UDP payload, which is an error of its own (RFC 9298 §5).
+      // A payload above the UDP maximum must abort the stream (RFC 9298 §5).
       if (tooLong) {
         malformed(StreamError.MESSAGE, "a DATAGRAM capsule of " + lengthBytes + " bytes");
       }

@@ -2,41 +2,40 @@ package org.vexor.masque.http;
 
 import io.netty.buffer.ByteBuf;
 
-/// Takes what comes out of a [UdpFlow], on the stream's event loop.
+/// Receives the events of a [UdpFlow], on the stream's event loop.
 public interface UdpFlowHandler {
-  /// A UDP payload; lent until this returns, may be empty.
+  /// Called with a UDP payload. It may be empty, and is valid only during the call.
   void payload(ByteBuf payload);
 
-  /// A payload of another context (RFC 9298 §4); lent until this returns.
+  /// Called with a payload of another context (RFC 9298 §4), valid only during the call.
   ///
-  /// @return whether there is such a context
+  /// @return false if the context is unknown
   default boolean payload(long context, ByteBuf payload) {
     return false;
   }
 
-  /// Whether capsules of this type are wanted; those of datagrams never come here.
+  /// Whether to deliver capsules of this type. Not asked about DATAGRAM capsules.
   default boolean wantsCapsule(long type) {
     return false;
   }
 
-  /// One that was wanted.
+  /// Called with a wanted capsule.
   ///
-  /// @param value lent until this returns
-  /// @return whether it is well-formed; if not, the tunnel ends
+  /// @param value valid only during the call
+  /// @return false if it is malformed, which aborts the tunnel
   default boolean capsule(long type, ByteBuf value) {
     return true;
   }
 
-  /// All payloads that came in together have been handed over: the time to flush.
+  /// Called after a batch of payloads; the time to flush.
   default void payloadsRead() {}
 
-  /// There is room again after a payload was lost to [FlowDrop#SEND_QUEUE_FULL]; only where
-  /// capsules are used.
+  /// Sending can resume after a [FlowDrop#SEND_QUEUE_FULL]. Only called when capsules are used.
   default void writable() {}
 
-  /// [UdpFlow#maxPayloadBytes] is another one now.
+  /// [UdpFlow#maxPayloadBytes] has changed.
   default void maxPayloadChanged() {}
 
-  /// The tunnel is over; the last call, made once.
+  /// The tunnel has ended. Called once, and last.
   void ended(FlowEnd end);
 }

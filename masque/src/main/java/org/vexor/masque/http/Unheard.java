@@ -2,7 +2,7 @@ package org.vexor.masque.http;
 
 import io.netty.buffer.ByteBuf;
 
-/// Listens to a stream whose peer has nothing more to say, such as a refused request's.
+/// A listener that ignores all events, as for a refused request.
 public enum Unheard implements StreamListener {
   STREAM;
 

@@ -1,16 +1,9 @@
-/// What a request is to client and proxy, whichever HTTP version carries it.
+/// Requests and streams, independent of the HTTP version, for client and proxy.
 ///
-/// ```
-///   RequestHead, ResponseHead           header sections, checked for what MASQUE needs
-///   RequestStream  ◀── sends            bytes of the body and, on HTTP/3, datagrams
-///   StreamListener ◀── is told          the same of the other side
-///        └ UdpFlow                      UDP payloads on a stream: QUIC DATAGRAM, or capsule where those cannot be had
-/// ```
-///
-/// Invariants: everything happens on the stream's event loop; a payload is sent once, or dropped
-/// and counted under one reason; one that does not fit a QUIC DATAGRAM never becomes a capsule;
-/// bytes that are no capsules abort the stream. Entry type: [UdpFlow]. The HTTP versions implement
-/// [RequestStream]: `org.vexor.masque.http3` and the transports of client and proxy.
+/// The packages `http1`, `http2` and `http3` implement [RequestStream] and call a [StreamListener],
+/// always on the stream's event loop. Start with [UdpFlow], which carries UDP payloads on such a
+/// stream. A payload is sent once, or dropped and counted; one that is too large for a QUIC
+/// DATAGRAM frame is never sent as a capsule instead.
 @NullMarked
 package org.vexor.masque.http;
 

@@ -15,7 +15,7 @@ import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.StreamListener;
 
-/// The client's side of a connection: sends its request, waits for the answer.
+/// The client side of an HTTP/1.1 connection: sends one request and awaits its response.
 final class ClientHandler extends TunnelHandler {
   private static final int FIRST_FINAL = 200;
   private static final int SWITCHING_PROTOCOLS = 101;
@@ -52,7 +52,7 @@ final class ClientHandler extends TunnelHandler {
         if (response.isPresent() && !begun.decoderResult().isSuccess()) {
           malformed("malformed HTTP response");
         } else if (response.isPresent() && !isTunnel(begun)) {
-          // What its body says is of no interest.
+          // The body of a refusal is ignored.
           answer(Heads.response(begun, head));
         }
       } else if (message instanceof LastHttpContent && response.isPresent()) {
@@ -77,8 +77,8 @@ final class ClientHandler extends TunnelHandler {
     }
     boolean tunnel = answer.get().isSuccess();
     if (tunnel) {
-      // First, as the listener may send at once. What came behind the answer comes out of the
-      // codec.
+      // Before the listener can write. Removing the codec forwards the bytes that followed the
+      // response.
       stream.channel().pipeline().remove(codec);
       if (head.protocol().isEmpty()) {
         stream.becomeTcpTunnel();
@@ -108,7 +108,7 @@ final class ClientHandler extends TunnelHandler {
 
   @Override
   void endedUnheard() {
-    // A proxy that gives up a handshake closes after the request: it may be sent again.
+    // A proxy that abandons a handshake closes without a response, so the request may be retried.
     expectation.ended(
         stream, RequestFailure.Kind.CONNECTION, 0, "the connection closed without a response");
   }

@@ -17,8 +17,8 @@ import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.page.PageUrl;
 
-/// Header sections in Netty's form, and back. A tunnel's request is an Upgrade here and Extended
-/// CONNECT elsewhere; its 101 is a 200 elsewhere.
+/// Converts between Netty's HTTP/1.1 messages and version-independent heads. An Upgrade request
+/// corresponds to Extended CONNECT, and status 101 to 200.
 final class Heads {
   private static final int SWITCHING_PROTOCOLS = 101;
   private static final int OK = 200;
@@ -42,8 +42,8 @@ final class Heads {
     return request;
   }
 
-  /// What the answer to a request for a tunnel says, 101 as 200; empty when it is a 101 that does
-  /// not switch to what was asked for, or a success that does not switch.
+  /// Converts the response to a tunnel request. Empty if an Upgrade got a 2xx, or a 101 for another
+  /// protocol.
   static Optional<ResponseHead> response(HttpResponse response, RequestHead request) {
     int status = response.status().code();
     FieldLines fields = fields(response.headers());
@@ -64,13 +64,12 @@ final class Heads {
     return switched ? Optional.of(new ResponseHead(OK, fields)) : Optional.empty();
   }
 
-  /// Empty when it is no request that a tunnel or an answer can be made of.
+  /// Converts a request; empty if it is malformed.
   static Optional<RequestHead> request(HttpRequest request) {
     FieldLines fields = fields(request.headers());
     Optional<String> host = fields.single("host");
     boolean connect = request.method().equals(HttpMethod.CONNECT);
-    // Much that speaks through proxies asks for its tunnel by HTTP/1.0, of which no Host is
-    // required (RFC 9112 §3.2).
+    // Many clients send proxy requests as HTTP/1.0, which needs no Host field (RFC 9112 §3.2).
     Optional<PageUrl> page = PageUrl.parse(request.uri());
     boolean older =
         (connect || page.isPresent()) && request.protocolVersion().equals(HttpVersion.HTTP_1_0);
@@ -110,7 +109,7 @@ final class Heads {
                 withoutHops(fields)));
   }
 
-  /// Of the protocols that a client offers, the first that there are tunnels of, or else its first.
+  /// The first offered Upgrade protocol that is a tunnel protocol, or else the first.
   private static Optional<String> protocol(FieldLines fields) {
     List<String> offered = words(fields, Http1Connection.UPGRADE).toList();
     return offered.stream()
@@ -119,7 +118,7 @@ final class Heads {
         .or(() -> offered.stream().findFirst());
   }
 
-  /// Of the absolute form, too.
+  /// The path of an origin-form or absolute-form target.
   private static String path(String uri) {
     int scheme = uri.indexOf("://");
     if (uri.startsWith("/") || scheme < 0) {
@@ -133,7 +132,7 @@ final class Heads {
     return words(fields, name).anyMatch(word::equalsIgnoreCase);
   }
 
-  /// Of a field that is a list, on one line or several.
+  /// The elements of a comma-separated field, over all its lines.
   private static Stream<String> words(FieldLines fields, String name) {
     return fields.values(name).stream()
         .flatMap(value -> Arrays.stream(value.split(",", -1)))
@@ -158,7 +157,7 @@ final class Heads {
     return FieldLines.of(headers.entries());
   }
 
-  /// Fields that concern this connection only.
+  /// Removes `Connection`, `Upgrade` and `Host`.
   private static FieldLines withoutHops(FieldLines fields) {
     return FieldLines.of(
         fields.lines().stream()

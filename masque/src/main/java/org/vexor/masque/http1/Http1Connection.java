@@ -12,20 +12,20 @@ import org.vexor.masque.http.RequestHandler;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHandler;
 
-/// HTTP/1.1 on a TLS connection, which carries one request.
+/// An HTTP/1.1 connection that carries a single request.
 public final class Http1Connection {
-  /// The header `Upgrade`'s and `Connection`'s names and words.
+  /// The name of the `Upgrade` field, and its token in `Connection`.
   static final String UPGRADE = "upgrade";
 
-  /// Some pages have long addresses, and large cookies.
+  /// Above Netty's defaults, for long URLs and large cookies.
   private static final int LINE_BYTES = 16 << 10;
 
   private static final int HEAD_BYTES = 32 << 10;
 
   private Http1Connection() {}
 
-  /// Sends a request on a channel whose TLS handshake is done, on its event loop. The connection
-  /// ends with the tunnel, or with a refusal.
+  /// Sends a request after the TLS handshake; call it on the channel's event loop. The connection
+  /// closes with the tunnel, or after a refusal.
   public static void request(Channel channel, RequestHead head, ResponseHandler handler) {
     var codec = new HttpClientCodec();
     var client = new ClientHandler(codec, new Http1Stream(channel), head, handler);

@@ -16,8 +16,8 @@ import org.vexor.masque.http.RequestStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 
-/// A connection that became a tunnel. One of TCP can be half closed: TLS says goodbye in each
-/// direction by itself (RFC 8446 §6.1). Of one of capsules there is no half: who finishes, ends it.
+/// An HTTP/1.1 connection as a request stream. A TCP tunnel can be half-closed with TLS
+/// `close_notify` (RFC 8446 §6.1); a capsule tunnel closes as soon as either side finishes.
 class Http1Stream implements RequestStream {
   private final Channel channel;
   private Optional<StreamListener> listener = Optional.empty();
@@ -41,14 +41,14 @@ class Http1Stream implements RequestStream {
     return listener;
   }
 
-  /// From now on each direction ends by itself.
+  /// Enables half-closure.
   final void becomeTcpTunnel() {
     halves = true;
-    // Or Netty would close all when the peer's TCP ends its direction behind its TLS.
+    // Otherwise Netty closes the channel on the FIN that follows the peer's close_notify.
     boolean _ = channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
   }
 
-  /// The peer's TLS said goodbye.
+  /// Called when the peer has closed its direction cleanly.
   final void received() {
     receiving = false;
     if (!sending) {
@@ -56,7 +56,7 @@ class Http1Stream implements RequestStream {
     }
   }
 
-  /// Sends what waits, and then closes.
+  /// Flushes pending writes, and then closes.
   void closeWhenSent() {
     channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
   }
@@ -116,7 +116,7 @@ class Http1Stream implements RequestStream {
       closeWhenSent();
       return;
     }
-    // Its goodbye would overtake what still waits to be encrypted.
+    // Flush first: close_notify would overtake data that is not encrypted yet.
     channel
         .writeAndFlush(Unpooled.EMPTY_BUFFER)
         .addListener(
@@ -141,7 +141,7 @@ class Http1Stream implements RequestStream {
     var _ = tls == null || !channel.isOpen() ? channel.close() : tls.close();
   }
 
-  /// The peer's goodbye is not waited for.
+  /// Does not wait for the peer's `close_notify`.
   @Override
   public final void stopReceiving(StreamError error) {
     receiving = false;

@@ -17,14 +17,13 @@ import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 
-/// The body of a request for a page and the answer to it, which end the connection. Unlike with a
-/// tunnel both are messages of HTTP to the end.
+/// The request body and the response of a forwarded HTTP request, after which the connection
+/// closes. Unlike a tunnel, it keeps the HTTP codec.
 final class PageExchange {
-  /// No content, and not modified.
+  /// No Content and Not Modified.
   private static final Set<Integer> WITHOUT_BODY = Set.of(204, 304);
 
-  /// For a client to read an answer that came before it had sent all: closed at once, TCP would
-  /// take that back.
+  /// Lets a client that is still uploading read an early response, which a TCP reset could discard.
   private static final long LINGER_SECONDS = 2;
 
   private final Http1Stream stream;
@@ -38,7 +37,8 @@ final class PageExchange {
     this.version = version;
   }
 
-  /// A part of a message. What comes behind the request is nobody's, and not looked at.
+  /// Handles a part of the request body. Anything after the request, such as a pipelined one, is
+  /// ignored.
   void received(Object message) {
     if (read || !(message instanceof HttpContent part)) {
       return;
@@ -56,7 +56,7 @@ final class PageExchange {
     }
   }
 
-  /// The client sends nothing more.
+  /// Called when the client half-closes, which aborts an incomplete request.
   void finished() {
     if (!read) {
       stream.listener().ifPresent(each -> each.aborted(StreamError.MESSAGE.http3()));
@@ -72,7 +72,7 @@ final class PageExchange {
     }
   }
 
-  /// Sends the head of an answer whose body follows.
+  /// Writes the head of a response whose body follows.
   void respond(ResponseHead head) {
     responded = true;
     HttpResponse response = Heads.of(head, Optional.empty());
@@ -87,7 +87,7 @@ final class PageExchange {
     var _ = stream.channel().write(response);
   }
 
-  /// Ends the answer, and the connection behind it.
+  /// Ends the response, and then the connection.
   void close() {
     if (end.isEmpty()) {
       closeAfter(
@@ -98,7 +98,7 @@ final class PageExchange {
     }
   }
 
-  /// Closes the connection as soon as this was sent, and the request was read.
+  /// Closes the connection once `sent` has completed and the request has been read.
   void closeAfter(ChannelFuture sent) {
     end = Optional.of(sent);
     if (read) {

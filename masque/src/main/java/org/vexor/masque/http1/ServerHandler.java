@@ -18,14 +18,14 @@ import org.vexor.masque.http.ResponseHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamListener;
 
-/// The server's side of a connection: one request, then its tunnel, its page or its end.
+/// The server side of an HTTP/1.1 connection: one request, which is tunneled, forwarded or refused.
 final class ServerHandler extends TunnelHandler {
 
   private final Answering stream;
   private final RequestHandler requests;
   private Optional<HttpRequest> request = Optional.empty();
 
-  /// What can be made of it.
+  /// Empty if the request is malformed.
   private Optional<RequestHead> head = Optional.empty();
 
   private boolean complete;
@@ -43,14 +43,14 @@ final class ServerHandler extends TunnelHandler {
       if (stream.page.isPresent()) {
         stream.page.get().received(message);
       } else if (complete) {
-        // Something behind the request and before its answer; nobody may have sent that.
+        // A client must not send anything between a tunnel request and its response.
         var _ = stream.channel().close();
       } else if (message instanceof HttpRequest begun) {
         request = Optional.of(begun);
         head = Heads.request(begun);
         head.filter(RequestHead::isPage).ifPresent(asked -> page(begun, asked));
       }
-      // Nothing follows a head that is none.
+      // The decoder emits nothing after a malformed head.
       boolean last =
           message instanceof LastHttpContent
               || (message instanceof HttpRequest begun && begun.decoderResult().isFailure());
@@ -69,7 +69,7 @@ final class ServerHandler extends TunnelHandler {
     stream.listener(requests.request(stream, asked));
   }
 
-  /// In the middle of a page's request it is no end.
+  /// Closing in the middle of a forwarded request aborts it.
   @Override
   void finished(StreamListener listener) {
     stream.page.ifPresentOrElse(PageExchange::finished, listener::finished);
@@ -87,13 +87,13 @@ final class ServerHandler extends TunnelHandler {
       return;
     }
     stream.protocol = head.get().protocol();
-    // Until there is an answer nothing more is read, so that nothing can be taken for the tunnel's.
+    // Pause until the response, so that earlier bytes cannot be mistaken for tunnel data.
     stream.setReading(false);
     stream.listener(requests.request(stream, head.get()));
     stream.begin();
   }
 
-  /// It came before the answer, so nobody may have sent it.
+  /// Data before the response is a protocol violation.
   @Override
   void early(ByteBuf bytes) {
     bytes.release();
@@ -105,7 +105,7 @@ final class ServerHandler extends TunnelHandler {
     // There was no request.
   }
 
-  /// A request that waits for its answer, and the tunnel after it.
+  /// The stream of a request that awaits its response, and of the tunnel after it.
   private static final class Answering extends Http1Stream implements ServerStream {
     private final HttpServerCodec codec;
     private Optional<String> protocol = Optional.empty();
@@ -137,7 +137,7 @@ final class ServerHandler extends TunnelHandler {
       var _ = channel().write(response);
       var sent = channel().writeAndFlush(new DefaultLastHttpContent());
       if (granted) {
-        // At once, as what is sent next are bytes of the tunnel.
+        // At once, because the next bytes written belong to the tunnel.
         channel().pipeline().remove(codec);
         if (protocol.isEmpty()) {
           becomeTcpTunnel();
@@ -160,7 +160,7 @@ final class ServerHandler extends TunnelHandler {
       page.ifPresentOrElse(PageExchange::close, super::closeWhenSent);
     }
 
-    /// Reads on as soon as the tunnel is granted and has its listener.
+    /// Resumes reading once the tunnel is granted and has a listener.
     private void begin() {
       if (granted && listener().isPresent()) {
         setReading(true);

@@ -8,8 +8,8 @@ import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import org.vexor.masque.http.StreamListener;
 
-/// Last on a connection: HTTP/1.1 messages until the request is answered, and after that the bytes
-/// of the tunnel.
+/// The last handler of a connection. It receives HTTP messages until the response, and tunnel data
+/// afterwards.
 abstract class TunnelHandler extends ChannelInboundHandlerAdapter {
   private static final System.Logger LOG = System.getLogger(TunnelHandler.class.getName());
 
@@ -20,10 +20,10 @@ abstract class TunnelHandler extends ChannelInboundHandlerAdapter {
     this.stream = stream;
   }
 
-  /// A message, or a part of one; to be released.
+  /// Handles a decoded HTTP object, and releases it.
   abstract void message(Object message);
 
-  /// The connection ended, and nobody listens yet.
+  /// Called if the connection ends before the stream has a listener.
   abstract void endedUnheard();
 
   @Override
@@ -43,12 +43,12 @@ abstract class TunnelHandler extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// The peer's TLS said goodbye.
+  /// Called when the peer has closed its direction cleanly.
   void finished(StreamListener listener) {
     listener.finished();
   }
 
-  /// Bytes of the tunnel came before its listener was known; taken over.
+  /// Takes ownership of tunnel data that arrived before the stream had a listener.
   abstract void early(ByteBuf bytes);
 
   @Override

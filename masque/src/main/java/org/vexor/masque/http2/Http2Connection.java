@@ -28,16 +28,15 @@ import org.vexor.masque.http.RequestHandler;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseHandler;
 
-/// HTTP/2 on one TLS connection, either side. On the connection's event loop, unless said
-/// otherwise.
+/// An HTTP/2 connection over TLS, client or server. Confined to its event loop unless noted.
 public final class Http2Connection {
   private static final System.Logger LOG = System.getLogger(Http2Connection.class.getName());
 
-  /// What every connection's window is at first (RFC 9113 §6.9.2); only WINDOW_UPDATE enlarges it.
+  /// The initial connection window, which only WINDOW_UPDATE can enlarge (RFC 9113 §6.9.2).
   private static final int INITIAL_CONNECTION_WINDOW_BYTES = 65_535;
 
-  /// Requests that a client may give up within so many seconds. Browsers and crawlers give up those
-  /// that were refused, hundreds at a time; Netty's 200 in 30 s would end all their tunnels.
+  /// The rate limit on RST_STREAM frames. Browsers and crawlers reset hundreds of refused requests
+  /// at once, so Netty's default of 200 in 30 s would close all their tunnels.
   private static final int RESETS = 2_000;
 
   private static final int RESET_SECONDS = 10;
@@ -61,7 +60,7 @@ public final class Http2Connection {
     this.channel = channel;
   }
 
-  /// Sets up the client's side on a channel whose TLS handshake agreed on `h2`.
+  /// Sets up a client on a channel that negotiated `h2`.
   public static Http2Connection client(Channel channel, Http2Options options) {
     Http2Settings own = settings(options).pushEnabled(false);
     return add(
@@ -71,7 +70,7 @@ public final class Http2Connection {
         options);
   }
 
-  /// Sets up the server's side on a channel whose TLS handshake agreed on `h2`.
+  /// Sets up a server on a channel that negotiated `h2`.
   public static Http2Connection server(
       Channel channel, Http2Options options, RequestHandler requests) {
     Http2Settings own =
@@ -117,8 +116,8 @@ public final class Http2Connection {
     channel.flush();
   }
 
-  /// Sends a request, once the peer's SETTINGS are there, which an Extended CONNECT has to wait
-  /// for. Any thread.
+  /// Sends a request once the peer's SETTINGS have arrived, as Extended CONNECT requires.
+  /// Thread-safe.
   public void request(RequestHead head, ResponseHandler handler) {
     var _ =
         settings.whenCompleteAsync(
@@ -169,17 +168,17 @@ public final class Http2Connection {
             });
   }
 
-  /// The peer's first SETTINGS; fails when the connection ends before. Any thread.
+  /// The peer's first SETTINGS; fails if the connection closes earlier. Thread-safe.
   public CompletionStage<PeerSettings> settings() {
     return settings.minimalCompletionStage();
   }
 
-  /// Done when the peer takes no more requests, with the last stream that it works on. Any thread.
+  /// Completes with the last stream ID of the peer's GOAWAY. Thread-safe.
   public CompletionStage<Integer> goAway() {
     return goAway.minimalCompletionStage();
   }
 
-  /// Says that no further requests are worked on. Any thread.
+  /// Sends GOAWAY. Thread-safe.
   public void refuseFurtherRequests() {
     channel
         .eventLoop()
@@ -189,7 +188,7 @@ public final class Http2Connection {
             });
   }
 
-  /// Makes the peer answer. Any thread.
+  /// Sends a PING. Thread-safe.
   public void ping() {
     channel
         .eventLoop()
@@ -199,23 +198,23 @@ public final class Http2Connection {
             });
   }
 
-  /// When anything was received last, as `System.nanoTime`. Any thread.
+  /// The `System.nanoTime` of the last read. Thread-safe.
   public long lastReceivedNs() {
     return lastReceivedNs;
   }
 
-  /// Bytes that wait until TCP takes them. Any thread.
+  /// The bytes that are queued for the socket. Thread-safe.
   public long waitingBytes() {
     ChannelOutboundBuffer waiting = channel.unsafe().outboundBuffer();
     return waiting == null ? 0 : waiting.totalPendingWriteBytes();
   }
 
-  /// The channel under it.
+  /// The underlying channel.
   public Channel channel() {
     return channel;
   }
 
-  /// Request streams that are open. Any thread.
+  /// The number of open request streams. Thread-safe.
   public int openStreams() {
     return openStreams.get();
   }
@@ -228,12 +227,12 @@ public final class Http2Connection {
     int _ = openStreams.decrementAndGet();
   }
 
-  /// Ends the connection. Any thread.
+  /// Closes the connection. Thread-safe.
   public void close() {
     var _ = channel.close();
   }
 
-  /// Last in the pipeline: what concerns the connection.
+  /// Handles connection-level frames, last in the pipeline.
   private final class Frames extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object frame) {
@@ -248,10 +247,10 @@ public final class Http2Connection {
           }
           case Http2GoAwayFrame received -> goAway.complete(received.lastStreamId());
           case Http2PingFrame _ -> {
-            // Netty answers; an answer to ours is the sign of life that was asked for.
+            // Netty acknowledges pings; an acknowledgement only updates lastReceivedNs.
           }
           default -> {
-            // Nothing that concerns tunnels.
+            // Irrelevant to tunnels.
           }
         }
       } finally {

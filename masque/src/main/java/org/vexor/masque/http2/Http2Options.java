@@ -1,12 +1,12 @@
 package org.vexor.masque.http2;
 
-/// How one side speaks HTTP/2.
+/// The local HTTP/2 settings.
 ///
-/// @param extendedConnect whether to offer Extended CONNECT; a server's affair
-/// @param streams that the peer may have open
-/// @param streamWindowBytes what the peer may send on a stream beyond what was read
-/// @param connectionWindowBytes the same of all streams together
-/// @param maxHeaderBytes largest header section to take
+/// @param extendedConnect whether a server offers Extended CONNECT
+/// @param streams the maximum number of concurrent streams that the peer may open
+/// @param streamWindowBytes the receive window of each stream
+/// @param connectionWindowBytes the receive window of the connection
+/// @param maxHeaderBytes the maximum size of a header section
 public record Http2Options(
     boolean extendedConnect,
     int streams,
@@ -15,11 +15,11 @@ public record Http2Options(
     int maxHeaderBytes) {
   private static final int MAX_HEADER_BYTES = 16 << 10;
 
-  /// Of a client; a window for 100 Mbit/s at 80 ms.
+  /// The client's defaults; the window allows 100 Mbit/s at a round-trip time of 80 ms.
   public static final Http2Options CLIENT =
       new Http2Options(false, 0, 1 << 20, 4 << 20, MAX_HEADER_BYTES);
 
-  /// Of a proxy, with Extended CONNECT.
+  /// The proxy's defaults, with Extended CONNECT.
   public static final Http2Options SERVER =
       new Http2Options(true, 100, 1 << 20, 4 << 20, MAX_HEADER_BYTES);
 

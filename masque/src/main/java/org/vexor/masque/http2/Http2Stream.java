@@ -19,7 +19,7 @@ import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 
-/// A request on HTTP/2, of either side.
+/// An HTTP/2 request stream, client or server.
 final class Http2Stream implements ServerStream {
   private final Http2StreamChannel channel;
   private Optional<StreamListener> listener = Optional.empty();
@@ -117,7 +117,7 @@ final class Http2Stream implements ServerStream {
     }
   }
 
-  /// RFC 9113 §8.1: a reset behind the last frame.
+  /// Sends RST_STREAM after the last frame (RFC 9113 §8.1).
   @Override
   public void stopReceiving(StreamError error) {
     if (!reset && channel.isActive()) {

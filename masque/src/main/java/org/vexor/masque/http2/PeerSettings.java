@@ -2,10 +2,10 @@ package org.vexor.masque.http2;
 
 import io.netty.handler.codec.http2.Http2Settings;
 
-/// What the peer said in its first SETTINGS.
+/// The peer's first HTTP/2 SETTINGS.
 ///
-/// @param extendedConnect it takes Extended CONNECT (0x08, RFC 8441 §3)
-/// @param streams that it lets us have open
+/// @param extendedConnect whether it supports Extended CONNECT (0x08, RFC 8441 §3)
+/// @param streams its limit on concurrent streams
 public record PeerSettings(boolean extendedConnect, long streams) {
   static PeerSettings of(Http2Settings settings) {
     Long streams = settings.maxConcurrentStreams();

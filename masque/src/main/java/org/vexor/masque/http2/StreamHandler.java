@@ -18,7 +18,7 @@ import org.vexor.masque.http.ResponseExpectation;
 import org.vexor.masque.http.ResponseHandler;
 import org.vexor.masque.http.StreamListener;
 
-/// Last on a request stream: turns what Netty says into calls of a [StreamListener].
+/// Translates the frames and events of a request stream into [StreamListener] calls.
 abstract class StreamHandler extends ChannelInboundHandlerAdapter {
   private static final System.Logger LOG = System.getLogger(StreamHandler.class.getName());
 
@@ -63,7 +63,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
         expectation.begin(stream());
       }
 
-      // RFC 9113 §6.8: it can be sent again.
+      // The request may be retried (RFC 9113 §6.8).
       @Override
       void notWorkedOn() {
         expectation.ended(
@@ -91,13 +91,13 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
     return stream;
   }
 
-  /// A header section came, and nobody listens yet.
+  /// Called with a header section while the stream has no listener.
   abstract void headers(Http2HeadersFrame frame);
 
-  /// The stream ended, and nobody listens yet.
+  /// Called if the stream ends before it has a listener.
   abstract void endedUnheard(long code, String how);
 
-  /// The peer's GOAWAY says that it will not look at this request.
+  /// Called if the peer's GOAWAY excludes this request.
   void notWorkedOn() {}
 
   @Override
@@ -116,7 +116,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
           }
         }
         case Http2HeadersFrame headers -> {
-          // A later section is trailers, which mean nothing to tunnels.
+          // Later sections are trailers, which are ignored.
           if (stream.listener().isEmpty()) {
             headers(headers);
           }
@@ -126,7 +126,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
         }
         case Http2ResetFrame reset -> aborted(reset.errorCode());
         default -> {
-          // Nothing that concerns tunnels.
+          // Irrelevant to tunnels.
         }
       }
     } finally {

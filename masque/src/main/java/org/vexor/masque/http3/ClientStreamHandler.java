@@ -10,7 +10,7 @@ import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ResponseExpectation;
 import org.vexor.masque.http.ResponseHandler;
 
-/// A request stream on the client's side: sends its request, waits for the response.
+/// The client side of an HTTP/3 request stream: sends the request and awaits the response.
 final class ClientStreamHandler extends StreamHandler {
   private final RequestHead head;
   private final ResponseExpectation expectation;
@@ -34,7 +34,7 @@ final class ClientStreamHandler extends StreamHandler {
 
   @Override
   void headers(Http3HeadersFrame frame) {
-    // A later section is trailers, which mean nothing to tunnels.
+    // Later sections are trailers, which are ignored.
     if (stream().listener().isEmpty()) {
       expectation
           .received(stream(), HeaderSections.response(frame.headers()))
@@ -42,7 +42,7 @@ final class ClientStreamHandler extends StreamHandler {
     }
   }
 
-  /// The proxy said that it will not work on it (GOAWAY, RFC 9114 §5.2): it can be sent again.
+  /// The proxy's GOAWAY excludes this request, which may be retried (RFC 9114 §5.2).
   void notWorkedOn() {
     expectation.ended(
         stream(), RequestFailure.Kind.CONNECTION, 0, "the proxy accepts no new requests (GOAWAY)");

@@ -6,7 +6,7 @@ import io.netty.handler.codec.http3.Http3GoAwayFrame;
 import io.netty.handler.codec.http3.Http3SettingsFrame;
 import io.netty.util.ReferenceCountUtil;
 
-/// Last on the peer's control stream.
+/// Handles SETTINGS and GOAWAY on the peer's control stream.
 final class ControlStreamHandler extends ChannelInboundHandlerAdapter {
   private static final System.Logger LOG = System.getLogger(ControlStreamHandler.class.getName());
 
@@ -24,7 +24,7 @@ final class ControlStreamHandler extends ChannelInboundHandlerAdapter {
             connection.settingsReceived(PeerSettings.of(settings.settings()));
         case Http3GoAwayFrame goAway -> connection.goAwayReceived(goAway.id());
         default -> {
-          // Nothing that concerns tunnels.
+          // Irrelevant to tunnels.
         }
       }
     } finally {
@@ -32,8 +32,8 @@ final class ControlStreamHandler extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// Netty's parser throws this for a value that a setting cannot have, and leaves the connection
-  /// open and itself out of step.
+  /// On an invalid setting Netty's parser throws and loses its place, but leaves the connection
+  /// open.
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     if (cause.getCause() instanceof IllegalArgumentException) {

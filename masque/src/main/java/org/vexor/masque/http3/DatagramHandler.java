@@ -11,7 +11,7 @@ import org.vexor.masque.datagram.DatagramRegistry;
 import org.vexor.quic.QuicConnection;
 import org.vexor.quic.direct.DatagramSink;
 
-/// Takes the QUIC DATAGRAMs of a connection, and hears of its path behind Netty's HTTP/3 handler.
+/// Passes a connection's QUIC DATAGRAM frames to its registry, and path changes to its streams.
 final class DatagramHandler extends ChannelInboundHandlerAdapter implements DatagramSink {
   private final Http3Connection connection;
   private final DatagramRegistry registry;
@@ -35,7 +35,8 @@ final class DatagramHandler extends ChannelInboundHandlerAdapter implements Data
     registry.readComplete();
   }
 
-  /// Streams that are given up before they say what they are for are signs of life.
+  /// Tolerates unidirectional streams that are reset before their type is sent: peers use them as
+  /// pings.
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     if (message instanceof QuicStreamChannel stream

@@ -5,11 +5,10 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import org.vexor.quic.QuicConnection;
 
-/// Streams of one connection that this side is done with, until QUIC has forgotten them. Netty does
-/// not notice that in every case, and would keep their channels as long as the connection. On its
-/// event loop.
+/// Closes the channels of finished streams once QUIC has collected them. Netty does not always
+/// notice, and would keep them for the life of the connection. Confined to its event loop.
 final class DoneStreams {
-  /// Looked at for each stream that opens; more than one, so that they become fewer.
+  /// More than one per new stream, so that the queue shrinks.
   private static final int LOOKS = 3;
 
   private final QuicConnection quic;
@@ -19,14 +18,14 @@ final class DoneStreams {
     this.quic = quic;
   }
 
-  /// This side neither sends nor receives any more.
+  /// Adds a stream that is closed in both directions.
   void add(QuicStreamChannel done) {
     if (!quic.closeForgotten(done)) {
       waiting.add(done);
     }
   }
 
-  /// Another stream opens.
+  /// Checks a few queued streams; called for each new stream.
   void look() {
     for (int left = Math.min(LOOKS, waiting.size()); left > 0; left--) {
       add(waiting.remove());

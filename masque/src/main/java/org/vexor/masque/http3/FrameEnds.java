@@ -6,16 +6,15 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.ChannelInputShutdownReadComplete;
 
-/// First on a request stream: follows where its frames end. Netty takes a frame that the end of its
-/// stream cuts off for whole; RFC 9114 §7.1 makes it an error of the connection, and without that
-/// half a transfer would pass for all of it.
+/// Tracks the frame boundaries of a request stream, to detect a truncated last frame. Netty accepts
+/// one, so a partial transfer would look complete; RFC 9114 §7.1 makes it a connection error.
 final class FrameEnds extends ChannelInboundHandlerAdapter {
   private static final int PREFIX_SHIFT = 6;
   private static final int FIRST_BITS = 0x3f;
 
   private final Http3Connection connection;
 
-  /// Bytes to come of the number being read: a frame's type, then its length (RFC 9114 §7.1).
+  /// The remaining bytes of the current varint: a frame's type, then its length.
   private int numberLeft;
 
   private boolean typeRead;

@@ -31,8 +31,7 @@ import org.vexor.quic.StreamKind;
 import org.vexor.quic.message.AbandonedStream;
 import org.vexor.quic.silence.SilenceTimes;
 
-/// HTTP/3 on one QUIC connection, either side. On the connection's event loop, unless said
-/// otherwise.
+/// An HTTP/3 connection, client or server. Confined to its event loop unless noted.
 public final class Http3Connection {
   /// H3_SETTINGS_ERROR (RFC 9114 §8.1).
   static final int SETTINGS_ERROR = 0x109;
@@ -45,15 +44,13 @@ public final class Http3Connection {
 
   private static final int NO_ERROR = 0x100;
 
-  /// A frame type that means nothing and has to be skipped (RFC 9114 §7.2.8): on the control stream
-  /// it touches no request, and QUIC has to acknowledge it. Netty offers no PING, and of the
-  /// reserved types it writes those from 0x40 on.
+  /// A reserved frame type (RFC 9114 §7.2.8), used as a ping because Netty has none: the peer
+  /// ignores it, but QUIC must acknowledge it. Netty writes only reserved types from 0x40.
   private static final long RESERVED_FRAME = 0x1f + 0x21;
 
   private static final int RESERVED_FRAME_BYTES = 3;
 
-  /// A stream type that means nothing and has to be thrown away (RFC 9114 §6.2.3), as a number of
-  /// two bytes.
+  /// A reserved stream type, which the peer must discard (RFC 9114 §6.2.3), as a two-byte varint.
   private static final byte[] RESERVED_STREAM = {0x40, 0x21};
 
   private final QuicConnection quic;
@@ -80,9 +77,9 @@ public final class Http3Connection {
     return connection;
   }
 
-  /// The client's side of connections: for [org.vexor.quic.ConnectRequest].
+  /// The client application for a [org.vexor.quic.ConnectRequest].
   ///
-  /// @param opened is given each connection before its handshake
+  /// @param opened receives each connection before its handshake
   public static Application client(Http3Options options, Consumer<Http3Connection> opened) {
     return new Application.Handlers(
         (quic, channel) -> {
@@ -101,9 +98,9 @@ public final class Http3Connection {
         });
   }
 
-  /// The server's side of connections: for [org.vexor.quic.QuicServer].
+  /// The server application for a [org.vexor.quic.QuicServer].
   ///
-  /// @param requests gives, for each connection before its handshake, who answers its requests
+  /// @param requests returns the request handler of each connection, before its handshake
   public static Application server(
       Http3Options options, Function<Http3Connection, RequestHandler> requests) {
     return new Application.Handlers(
@@ -153,8 +150,8 @@ public final class Http3Connection {
     };
   }
 
-  /// Sends a request, once the peer's SETTINGS are there, which an Extended CONNECT has to wait
-  /// for. Any thread.
+  /// Sends a request once the peer's SETTINGS have arrived, as Extended CONNECT requires.
+  /// Thread-safe.
   public void request(RequestHead head, ResponseHandler handler) {
     var _ =
         settings.whenCompleteAsync(
@@ -223,18 +220,17 @@ public final class Http3Connection {
     }
   }
 
-  /// The peer's SETTINGS; fails when the connection ends before. Any thread.
+  /// The peer's SETTINGS; fails if the connection closes earlier. Thread-safe.
   public CompletionStage<PeerSettings> settings() {
     return settings.minimalCompletionStage();
   }
 
-  /// Done when the peer takes no more requests: with the id of the first stream that it did not
-  /// work on. Any thread.
+  /// Completes with the first unprocessed stream ID of the peer's GOAWAY. Thread-safe.
   public CompletionStage<Long> goAway() {
     return goAway.minimalCompletionStage();
   }
 
-  /// Server: says that no further requests are worked on (GOAWAY, RFC 9114 §5.2). Any thread.
+  /// Sends a server's GOAWAY (RFC 9114 §5.2). Thread-safe.
   public void refuseFurtherRequests() {
     quic.channel()
         .eventLoop()
@@ -249,7 +245,7 @@ public final class Http3Connection {
             });
   }
 
-  /// Makes the peer's QUIC acknowledge something. Any thread.
+  /// Sends an ack-eliciting packet. Thread-safe.
   public void ping() {
     boolean _ =
         quic.execute(
@@ -263,14 +259,13 @@ public final class Http3Connection {
                     control.writeAndFlush(
                         new DefaultHttp3UnknownFrame(RESERVED_FRAME, Unpooled.EMPTY_BUFFER));
               } else {
-                // The peer gives no credit for stream data, as one does that has paused downloads.
+                // There is no flow control credit, as when the peer has paused its downloads.
                 AbandonedStream.send(quic.channel());
               }
             });
   }
 
-  /// Watches over the peer from when its SETTINGS came, as [QuicConnection#watchSilence] does. Any
-  /// thread.
+  /// Starts [QuicConnection#watchSilence] once the peer's SETTINGS have arrived. Thread-safe.
   public void watchSilence(SilenceTimes times) {
     var _ =
         settings.thenAccept(
@@ -280,22 +275,23 @@ public final class Http3Connection {
             });
   }
 
-  /// Whether QUIC DATAGRAMs can be sent: in both sides' SETTINGS, and taken by the peer's QUIC.
+  /// Whether QUIC DATAGRAM frames are enabled in both sides' SETTINGS and the peer's transport
+  /// parameters.
   public boolean hasDatagrams() {
     return datagramsAgreed && quic.maxDatagramBytes() > 0;
   }
 
-  /// The connection under it.
+  /// The underlying QUIC connection.
   public QuicConnection quic() {
     return quic;
   }
 
-  /// Where its datagrams go; the counts may be read by any thread.
+  /// The dispatcher of its datagrams, whose counters are thread-safe.
   public DatagramRegistry registry() {
     return registry;
   }
 
-  /// Ends the connection in good order. Any thread.
+  /// Closes the connection with H3_NO_ERROR. Thread-safe.
   public void close() {
     quic.close(NO_ERROR, "");
   }
@@ -316,7 +312,7 @@ public final class Http3Connection {
     return done;
   }
 
-  /// Request streams that are open. Any thread.
+  /// The number of open request streams. Thread-safe.
   public int openStreams() {
     return openStreams;
   }

@@ -2,21 +2,21 @@ package org.vexor.masque.http3;
 
 import org.vexor.masque.datagram.EarlyLimits;
 
-/// How one side speaks HTTP/3.
+/// The local HTTP/3 settings.
 ///
-/// @param datagrams whether to offer HTTP datagrams; without them capsules are used
-/// @param extendedConnect whether to offer Extended CONNECT; a server's affair
-/// @param early datagrams to hold for requests that are not there yet
-/// @param maxHeaderBytes largest header section to take
+/// @param datagrams whether to offer HTTP Datagrams; capsules are used otherwise
+/// @param extendedConnect whether a server offers Extended CONNECT
+/// @param early limits on datagrams that precede their request
+/// @param maxHeaderBytes the maximum size of a header section
 public record Http3Options(
     boolean datagrams, boolean extendedConnect, EarlyLimits early, int maxHeaderBytes) {
   private static final int MAX_HEADER_BYTES = 16 << 10;
 
-  /// Of a client, with datagrams.
+  /// The client's defaults, with datagrams.
   public static final Http3Options CLIENT =
       new Http3Options(true, false, EarlyLimits.DEFAULT, MAX_HEADER_BYTES);
 
-  /// Of a proxy, with datagrams and Extended CONNECT.
+  /// The proxy's defaults, with datagrams and Extended CONNECT.
   public static final Http3Options SERVER =
       new Http3Options(true, true, EarlyLimits.DEFAULT, MAX_HEADER_BYTES);
 

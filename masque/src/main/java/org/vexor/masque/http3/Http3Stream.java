@@ -20,9 +20,9 @@ import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 
-/// A request on HTTP/3, of either side.
+/// An HTTP/3 request stream, client or server.
 final class Http3Stream implements ServerStream {
-  /// Type and length, both 0 (RFC 9114 §7.2.1).
+  /// An empty DATA frame: type 0, length 0 (RFC 9114 §7.2.1).
   private static final int EMPTY_DATA_BYTES = 2;
 
   private final Http3Connection connection;
@@ -30,7 +30,7 @@ final class Http3Stream implements ServerStream {
   private final long quarterId;
   private final int quarterIdBytes;
 
-  /// In front of each UDP payload.
+  /// The datagram header of UDP payloads.
   private final byte[] udpPrefix;
 
   private Optional<StreamListener> listener = Optional.empty();
@@ -98,7 +98,7 @@ final class Http3Stream implements ServerStream {
   @Override
   public void write(ByteBuf bytes) {
     if (sending) {
-      // Netty's codec sends such a buffer from its beginning, whatever of it was read.
+      // Netty's codec ignores the reader index, and sends from index 0.
       ByteBuf unread = bytes.readerIndex() == 0 ? bytes : bytes.slice();
       var _ = channel.write(new DefaultHttp3DataFrame(unread), channel.voidPromise());
     } else {
@@ -125,9 +125,9 @@ final class Http3Stream implements ServerStream {
   public void finish() {
     if (sending) {
       sending = false;
-      // Not at once: out of the read that takes the peer's end, Netty 4.2.18 loses ours now and
-      // then. Written and not shut down, as that would pass what still waits. With a DATA frame of
-      // no bytes, as of ends that come alone one in some hundreds is not noticed.
+      // Deferred, because Netty 4.2.18 sometimes loses a FIN written while it reads the peer's. A
+      // write, because a shutdown would overtake queued data. With an empty DATA frame, because one
+      // bare FIN in a few hundred goes unnoticed.
       channel
           .eventLoop()
           .execute(
@@ -160,12 +160,12 @@ final class Http3Stream implements ServerStream {
     }
   }
 
-  /// Nothing more is received.
+  /// Marks the receiving direction as closed.
   void ended() {
     if (receiving) {
       receiving = false;
       connection.registry().finish(quarterId);
-      // Not from within the read that brought the end.
+      // Deferred until the current read has returned.
       channel.eventLoop().execute(this::doneIfOver);
     }
   }

@@ -4,7 +4,7 @@ import io.netty.handler.codec.http3.Http3HeadersFrame;
 import org.vexor.masque.http.HeaderSections;
 import org.vexor.masque.http.RequestHandler;
 
-/// A request stream on the server's side.
+/// The server side of an HTTP/3 request stream.
 final class ServerStreamHandler extends StreamHandler {
   private final RequestHandler requests;
 
@@ -15,7 +15,7 @@ final class ServerStreamHandler extends StreamHandler {
 
   @Override
   void headers(Http3HeadersFrame frame) {
-    // A second section is trailers, which mean nothing to tunnels.
+    // Later sections are trailers, which are ignored.
     if (stream().listener().isEmpty()) {
       stream().listener(requests.request(stream(), HeaderSections.request(frame.headers())));
     }

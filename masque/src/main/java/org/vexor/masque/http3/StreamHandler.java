@@ -9,7 +9,7 @@ import io.netty.handler.codec.http3.Http3RequestStreamInboundHandler;
 import io.netty.handler.codec.quic.QuicStreamResetException;
 import org.vexor.masque.http.StreamListener;
 
-/// Last on a request stream: turns what Netty says into calls of a [StreamListener].
+/// Translates the frames and events of a request stream into [StreamListener] calls.
 abstract class StreamHandler extends Http3RequestStreamInboundHandler {
   private static final System.Logger LOG = System.getLogger(StreamHandler.class.getName());
 
@@ -26,10 +26,10 @@ abstract class StreamHandler extends Http3RequestStreamInboundHandler {
     return stream;
   }
 
-  /// A header section came; trailers among them.
+  /// Called with each header section, including trailers.
   abstract void headers(Http3HeadersFrame frame);
 
-  /// The stream ended, and nobody listens yet.
+  /// Called if the stream ends before it has a listener.
   abstract void endedUnheard(long code, String how);
 
   @Override

@@ -1,19 +1,9 @@
-/// HTTP/3 for tunnels, over the QUIC of [org.vexor.quic] and Netty's HTTP/3 codec; what client and
-/// proxy share.
+/// HTTP/3 for client and proxy, on [org.vexor.quic] and Netty's HTTP/3 codec. Start with
+/// [Http3Connection]; everything runs on its event loop.
 ///
-/// ```
-/// QuicChannel:  ConnectionDriver ─ Netty's HTTP/3 handler ─ DatagramHandler ─▶ DatagramRegistry ─▶ streams
-///    ├ control stream of the peer:  ControlStreamHandler ─▶ PeerSettings, GOAWAY
-///    └ request streams:             Http3Stream ◀─▶ RequestStream, StreamListener
-/// ```
-///
-/// Netty knows the two settings and nothing behind them; closed here: a setting that is neither 0
-/// nor 1 (Netty leaves the connection out of step, RFC 9297 §2.1.1 wants H3_SETTINGS_ERROR),
-/// Extended CONNECT before the peer's SETTINGS (RFC 9220 §3), datagrams before both sides said so,
-/// datagrams without a request.
-///
-/// Invariants: everything of a connection happens on its event loop; no QUIC DATAGRAM is sent
-/// unless it was offered and asked for. Entry type: [Http3Connection].
+/// Netty only parses the settings for Extended CONNECT and datagrams. This package enforces them:
+/// it waits for the peer's SETTINGS (RFC 9220 §3), sends datagrams only if both sides enabled them,
+/// and closes the connection on an invalid value (RFC 9297 §2.1.1).
 @NullMarked
 package org.vexor.masque.http3;
 

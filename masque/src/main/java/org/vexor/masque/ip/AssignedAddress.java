@@ -6,20 +6,19 @@ import org.vexor.masque.capsule.Varint;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
 
-/// An address, or as many as have a prefix, that one end of a tunnel has or wants (RFC 9484
-/// §4.7.1).
+/// An address or prefix in an ADDRESS_ASSIGN or ADDRESS_REQUEST capsule (RFC 9484 §4.7.1).
 ///
-/// @param requestId of the wish that it belongs to; 0 for one that nobody asked for
+/// @param requestId the request that it belongs to; 0 for an unsolicited assignment
 public record AssignedAddress(long requestId, Network network) {
   private static final int IPV4_BITS = 32;
   private static final int IPV6_BITS = 128;
 
-  /// Whether it stands for no address at all: no preference in a wish, a refusal in the answer.
+  /// Whether the address is all zeros: no preference in a request, a rejection in an assignment.
   public boolean isNone() {
     return network.high() == 0 && (network.low() == 0 || network.low() == Endpoint.ipv4Low(0));
   }
 
-  /// The answer to a wish that is not granted.
+  /// The assignment that rejects this request.
   public AssignedAddress refused() {
     boolean ipv4 = Endpoint.isIpv4(network.high(), network.low());
     return new AssignedAddress(
@@ -34,7 +33,7 @@ public record AssignedAddress(long requestId, Network network) {
     out.writeByte(ipv4 ? network.prefixBits() - (IPV6_BITS - IPV4_BITS) : network.prefixBits());
   }
 
-  /// The next of a capsule; empty when it is malformed.
+  /// Reads the next entry of a capsule; empty if it is malformed.
   static Optional<AssignedAddress> read(ByteBuf in) {
     long id = Varint.read(in);
     if (id == Varint.INCOMPLETE || !in.isReadable()) {

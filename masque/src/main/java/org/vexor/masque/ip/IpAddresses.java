@@ -3,7 +3,7 @@ package org.vexor.masque.ip;
 import io.netty.buffer.ByteBuf;
 import org.vexor.packet.Endpoint;
 
-/// Addresses on the wire: 4 or 16 bytes.
+/// Reads and writes the 4-byte and 16-byte addresses in capsules.
 final class IpAddresses {
   private IpAddresses() {}
 
@@ -15,7 +15,7 @@ final class IpAddresses {
     }
   }
 
-  /// Bytes of an address of this version; 0 when there is no such version.
+  /// The address size for an IP version; 0 for an unknown version.
   static int length(int version) {
     return switch (version) {
       case 4 -> 4;
@@ -34,8 +34,8 @@ final class IpAddresses {
     return version == 4 ? Endpoint.ipv4Low(in.getInt(index)) : in.getLong(index + Long.BYTES);
   }
 
-  /// Whether an IPv6 address is a mapped IPv4 one: that is on no wire, and would change its version
-  /// here.
+  /// Whether an IPv6 address is IPv4-mapped. That is invalid on the wire, and would be taken for
+  /// IPv4 here.
   static boolean isOther(int version, long high, long low) {
     return version == 6 && Endpoint.isIpv4(high, low);
   }

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Optional;
 import org.vexor.masque.capsule.CapsuleWriter;
 
-/// What both ends of a tunnel tell each other besides packets (RFC 9484 §4.7). Each capsule has all
-/// that holds from then on: what is missing from it no longer does.
+/// The control capsules of CONNECT-IP (RFC 9484 §4.7). An assignment or advertisement replaces the
+/// previous one completely.
 public sealed interface IpCapsule {
-  /// Longest value that is looked at: some thousand addresses.
+  /// The maximum size of a value; enough for a few thousand addresses.
   int MAX_VALUE_BYTES = 1 << 16;
 
-  /// The addresses that the receiver has.
+  /// ADDRESS_ASSIGN: the receiver's addresses.
   record AddressAssign(List<AssignedAddress> addresses) implements IpCapsule {
     static final long TYPE = 0x01;
 
@@ -33,7 +33,7 @@ public sealed interface IpCapsule {
     }
   }
 
-  /// The addresses that the sender would like to have; at least one, each with an id of its own.
+  /// ADDRESS_REQUEST: at least one address that the sender wants, each with a unique request ID.
   record AddressRequest(List<AssignedAddress> addresses) implements IpCapsule {
     static final long TYPE = 0x02;
 
@@ -59,7 +59,7 @@ public sealed interface IpCapsule {
     }
   }
 
-  /// Where the sender takes packets to.
+  /// ROUTE_ADVERTISEMENT: the destinations that the sender routes.
   record RouteAdvertisement(List<IpRange> ranges) implements IpCapsule {
     static final long TYPE = 0x03;
 
@@ -67,7 +67,7 @@ public sealed interface IpCapsule {
       ranges = List.copyOf(ranges);
     }
 
-    /// In the order that the capsule needs; what overlaps for one protocol becomes one.
+    /// Sorts ranges into the required order, and merges those of one protocol that overlap.
     public static RouteAdvertisement of(List<IpRange> ranges) {
       var joined = new ArrayList<IpRange>();
       for (IpRange next : ranges.stream().sorted().toList()) {
@@ -92,7 +92,8 @@ public sealed interface IpCapsule {
       ranges.forEach(each -> each.write(out));
     }
 
-    /// In order, and no address twice for one protocol; a range for all protocols is one for each.
+    /// Ranges must be sorted and must not overlap within a protocol; protocol 0 counts as every
+    /// protocol.
     private boolean isSound() {
       for (int i = 1; i < ranges.size(); i++) {
         IpRange last = ranges.get(i - 1);
@@ -114,7 +115,7 @@ public sealed interface IpCapsule {
 
   void writeValue(ByteBuf out);
 
-  /// The whole capsule; the caller's to release.
+  /// Encodes the capsule into a buffer that the caller must release.
   default ByteBuf encode(ByteBufAllocator allocator) {
     ByteBuf value = allocator.buffer();
     try {
@@ -128,13 +129,13 @@ public sealed interface IpCapsule {
     }
   }
 
-  /// Whether a capsule is one of these.
+  /// Whether this capsule type is one of the three.
   static boolean isKnown(long type) {
     return type >= AddressAssign.TYPE && type <= RouteAdvertisement.TYPE;
   }
 
-  /// Reads the value of a capsule that [#isKnown]; empty when it is malformed, which ends the
-  /// stream.
+  /// Parses the value of a capsule for which [#isKnown] holds. Empty if it is malformed, which must
+  /// abort the stream.
   static Optional<IpCapsule> read(long type, ByteBuf value) {
     if (type == RouteAdvertisement.TYPE) {
       return ranges(value)

@@ -10,26 +10,26 @@ import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http.UdpFlow;
 
-/// IP packets and capsules on a request that was granted (RFC 9484 §4.7, §6). Packets go as UDP
-/// payloads do, whole and with the same context. Either side's; on the stream's event loop only.
+/// The packets and control capsules of a CONNECT-IP stream (RFC 9484 §4.7, §6), for client and
+/// proxy. Packets are framed like UDP payloads. Confined to the stream's event loop.
 public final class IpFlow implements StreamListener {
   private final UdpFlow packets;
   private final IpFlowHandler handler;
   private final CapsuleParser capsules;
 
-  /// @param counters of packets, written on the stream's event loop
+  /// @param counters updated on the stream's event loop
   public IpFlow(RequestStream stream, IpFlowHandler handler, FlowCounters counters) {
     this.handler = handler;
     packets = new UdpFlow(stream, handler, counters);
     capsules = new CapsuleParser(stream.allocator(), new Capsules(), IpCapsule.MAX_VALUE_BYTES);
   }
 
-  /// For packets both ways, and for the end of the tunnel.
+  /// The underlying flow, which sends packets and closes the tunnel.
   public UdpFlow packets() {
     return packets;
   }
 
-  /// Tells the other end something.
+  /// Sends and flushes a control capsule.
   public void send(IpCapsule capsule) {
     if (packets.isOpen()) {
       packets.stream().write(capsule.encode(packets.stream().allocator()));
@@ -39,7 +39,7 @@ public final class IpFlow implements StreamListener {
 
   @Override
   public void data(ByteBuf bytes) {
-    // What holds for packets comes before them.
+    // Control capsules first, since they govern the packets that follow.
     if (packets.isOpen() && !capsules.parse(bytes.duplicate())) {
       packets.abort(StreamError.MESSAGE, "a malformed address or route capsule");
     }

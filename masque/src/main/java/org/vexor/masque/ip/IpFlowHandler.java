@@ -2,8 +2,8 @@ package org.vexor.masque.ip;
 
 import org.vexor.masque.http.UdpFlowHandler;
 
-/// Takes what comes out of an [IpFlow], on the stream's event loop. Payloads are IP packets.
+/// Receives the packets and capsules of an [IpFlow], on the stream's event loop.
 public interface IpFlowHandler extends UdpFlowHandler {
-  /// The other end says something about addresses or routes; well-formed.
+  /// Called with a valid control capsule.
   void capsule(IpCapsule capsule);
 }

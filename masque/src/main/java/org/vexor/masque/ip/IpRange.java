@@ -7,10 +7,10 @@ import java.util.Optional;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
 
-/// Addresses that are reached through a tunnel, one after another, and what may be sent there (RFC
-/// 9484 §4.7.3). Addresses are two longs, IPv4 mapped.
+/// An inclusive address range of a ROUTE_ADVERTISEMENT (RFC 9484 §4.7.3). Addresses are encoded as
+/// in [Endpoint].
 ///
-/// @param protocol number of the only IP protocol; 0 for all. ICMP always goes along
+/// @param protocol the permitted IP protocol, or 0 for all; ICMP is always permitted
 public record IpRange(long startHigh, long startLow, long endHigh, long endLow, int protocol)
     implements Comparable<IpRange> {
   private static final int ADDRESS_BITS = 128;
@@ -25,7 +25,7 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
     }
   }
 
-  /// All addresses of a network.
+  /// The range that covers a network.
   public static IpRange of(Network network, int protocol) {
     long highMask = mask(network.prefixBits());
     long lowMask = mask(network.prefixBits() - Long.SIZE);
@@ -51,12 +51,12 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
     return Endpoint.isIpv4(startHigh, startLow);
   }
 
-  /// Whether an address is in it.
+  /// Whether the range contains an address.
   public boolean contains(long high, long low) {
     return compare(startHigh, startLow, high, low) <= 0 && compare(high, low, endHigh, endLow) <= 0;
   }
 
-  /// The order of a capsule: version, protocol, address.
+  /// Orders as a capsule requires: by IP version, protocol and start address.
   @Override
   public int compareTo(IpRange other) {
     if (isIpv4() != other.isIpv4()) {
@@ -68,14 +68,13 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
         : compare(startHigh, startLow, other.startHigh, other.startLow);
   }
 
-  /// Whether an address is in both.
   boolean overlaps(IpRange other) {
     return isIpv4() == other.isIpv4()
         && compare(startHigh, startLow, other.endHigh, other.endLow) <= 0
         && compare(other.startHigh, other.startLow, endHigh, endLow) <= 0;
   }
 
-  /// What is in both; of this one's protocol.
+  /// The intersection, with this range's protocol.
   public Optional<IpRange> within(IpRange other) {
     if (!overlaps(other)) {
       return Optional.empty();
@@ -91,7 +90,7 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
             protocol));
   }
 
-  /// Both as one, where they overlap and this one does not begin later.
+  /// The union with an overlapping range that does not start earlier.
   IpRange with(IpRange other) {
     return compare(endHigh, endLow, other.endHigh, other.endLow) >= 0
         ? this
@@ -102,7 +101,7 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
     return new IpRange(startHigh, startLow, endHigh, endLow, other);
   }
 
-  /// What is left of it without one address: none, one or two ranges.
+  /// Removes one address, which leaves zero, one or two ranges.
   public List<IpRange> without(long high, long low) {
     if (!contains(high, low) || Endpoint.isIpv4(high, low) != isIpv4()) {
       return List.of(this);
@@ -117,7 +116,7 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
     return List.copyOf(left);
   }
 
-  /// The fewest networks that are this range together, as routing tables want them.
+  /// The smallest set of CIDR blocks that covers exactly this range.
   public List<Network> networks() {
     var found = new ArrayList<Network>();
     long high = startHigh;
@@ -135,7 +134,7 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
     }
   }
 
-  /// The shortest prefix that begins here and does not reach beyond the end.
+  /// The shortest prefix length of a block that starts at this address and stays within the range.
   private int widest(long high, long low) {
     int zeros =
         low == 0 ? Long.SIZE + Long.numberOfTrailingZeros(high) : Long.numberOfTrailingZeros(low);

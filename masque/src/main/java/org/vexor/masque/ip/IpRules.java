@@ -5,14 +5,13 @@ import org.vexor.masque.ip.packet.IpHeader;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
 
-/// Which packets an end of a tunnel may send: those from an address that was assigned to it, to
-/// where the other end advertises a route (RFC 9484 §11, BCP 38). Immutable; a capsule makes
-/// others.
+/// Ingress filtering for a tunnel: a packet must come from an assigned address and go to an
+/// advertised route (RFC 9484 §11, BCP 38). Immutable.
 ///
-/// @param sources assigned to the sender
-/// @param routes that the receiver advertises
+/// @param sources the addresses assigned to the sender
+/// @param routes the routes that the receiver advertises
 public record IpRules(List<Network> sources, List<IpRange> routes) {
-  /// Nothing yet.
+  /// Permits nothing.
   public static final IpRules NONE = new IpRules(List.of(), List.of());
 
   public IpRules {
@@ -20,12 +19,12 @@ public record IpRules(List<Network> sources, List<IpRange> routes) {
     routes = List.copyOf(routes);
   }
 
-  /// What is to become of a packet.
+  /// The verdict on a packet.
   public enum Judgement {
     ALLOWED,
-    /// Its source is not the sender's.
+    /// The source address is not assigned to the sender.
     BAD_SOURCE,
-    /// Nothing leads there.
+    /// No advertised route covers the destination.
     NO_ROUTE
   }
 
@@ -37,14 +36,14 @@ public record IpRules(List<Network> sources, List<IpRange> routes) {
     return new IpRules(sources, advertised);
   }
 
-  /// What is left without IPv6.
+  /// A copy without IPv6 addresses and routes.
   public IpRules withoutIpv6() {
     return new IpRules(
         sources.stream().filter(each -> Endpoint.isIpv4(each.high(), each.low())).toList(),
         routes.stream().filter(IpRange::isIpv4).toList());
   }
 
-  /// Judges a packet by its header; allocates nothing. What is for one link goes nowhere beyond it.
+  /// Checks an outbound packet, without allocating. Link-local destinations have no route.
   public Judgement judge(IpHeader packet) {
     if (!isAssigned(packet.sourceHigh(), packet.sourceLow())) {
       return Judgement.BAD_SOURCE;
@@ -54,14 +53,14 @@ public record IpRules(List<Network> sources, List<IpRange> routes) {
         : Judgement.NO_ROUTE;
   }
 
-  /// Whether a packet may come the other way: for one of the sources, from where a route leads.
-  /// Errors come from any router on the way.
+  /// Checks an inbound packet: it must go to an assigned address and come from an advertised route.
+  /// ICMP may come from any router.
   public boolean admits(IpHeader packet) {
     return isAssigned(packet.targetHigh(), packet.targetLow())
         && (packet.isIcmp() || leads(packet, packet.sourceHigh(), packet.sourceLow()));
   }
 
-  /// Whether an address is one of the sources.
+  /// Whether an address is assigned.
   public boolean isAssigned(long high, long low) {
     for (int i = 0; i < sources.size(); i++) {
       if (sources.get(i).contains(high, low)) {
@@ -71,7 +70,7 @@ public record IpRules(List<Network> sources, List<IpRange> routes) {
     return false;
   }
 
-  /// ICMP goes along with every protocol (RFC 9484 §4.6).
+  /// ICMP is permitted on a route of any protocol (RFC 9484 §4.6).
   private boolean leads(IpHeader packet, long high, long low) {
     for (int i = 0; i < routes.size(); i++) {
       IpRange route = routes.get(i);

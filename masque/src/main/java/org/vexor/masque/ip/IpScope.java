@@ -7,14 +7,14 @@ import java.util.stream.Stream;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.masque.uri.UdpTarget;
 
-/// What a tunnel is asked for (RFC 9484 §4.6): everything, or a network or host alone, and one
-/// protocol of IP or all.
+/// The scope of a CONNECT-IP request (RFC 9484 §4.6): optionally one host or network, and one IP
+/// protocol.
 ///
-/// @param host a name that the proxy looks up; empty for networks
-/// @param network empty for everywhere, and where there is a host
+/// @param host a name for the proxy to resolve
+/// @param network empty with `host`, and for all destinations
 /// @param protocol 0 for all
 public record IpScope(Optional<String> host, Optional<Network> network, int protocol) {
-  /// Everything.
+  /// All destinations and protocols.
   public static final IpScope ALL = new IpScope(Optional.empty(), Optional.empty(), 0);
 
   private static final String TARGET = "target";
@@ -22,7 +22,7 @@ public record IpScope(Optional<String> host, Optional<Network> network, int prot
   private static final String ANY = "*";
   private static final int MOST_DIGITS = 3;
 
-  /// From the values of a template, decoded; empty when they are malformed.
+  /// Parses decoded template variables; empty if they are malformed.
   public static Optional<IpScope> of(Map<String, String> values) {
     String target = values.getOrDefault(TARGET, ANY);
     int protocol = protocol(values.getOrDefault(PROTOCOL, ANY));
@@ -36,7 +36,7 @@ public record IpScope(Optional<String> host, Optional<Network> network, int prot
       return network(target)
           .map(each -> new IpScope(Optional.empty(), Optional.of(each), protocol));
     }
-    // Any port will do to have a name judged.
+    // Any port will do to validate the name.
     return UdpTarget.parse(target, "1") instanceof UdpTarget.Parsed.Valid
         ? Optional.of(new IpScope(Optional.of(target), Optional.empty(), protocol))
         : Optional.empty();
@@ -51,7 +51,7 @@ public record IpScope(Optional<String> host, Optional<Network> network, int prot
             && text.length() <= MOST_DIGITS
             && text.chars().allMatch(c -> c >= '0' && c <= '9');
     int value = number ? Integer.parseInt(text) : -1;
-    // 0 is an extension header, which no packet is matched by.
+    // Protocol 0 is an IPv6 extension header, which cannot be a scope.
     return value > 0 && value <= 0xff ? value : -1;
   }
 
@@ -63,7 +63,7 @@ public record IpScope(Optional<String> host, Optional<Network> network, int prot
     }
   }
 
-  /// The values for a template.
+  /// The template variables for this scope.
   public Map<String, String> values() {
     return Map.of(
         TARGET,
@@ -72,9 +72,9 @@ public record IpScope(Optional<String> host, Optional<Network> network, int prot
         protocol == 0 ? ANY : Integer.toString(protocol));
   }
 
-  /// What of some routes it is about, in their order.
+  /// Intersects routes with this scope, keeping their order.
   ///
-  /// @param hosts addresses of the host; unused where there is none
+  /// @param hosts the resolved addresses of `host`, if there is one
   public List<IpRange> of(List<IpRange> routes, List<Network> hosts) {
     List<Network> wanted = host.isPresent() ? hosts : network.map(List::of).orElse(List.of());
     boolean everywhere = host.isEmpty() && network.isEmpty();

@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.vexor.masque.http.UdpFlow;
 
-/// Whether the way that a tunnel takes carries packets of 1,280 bytes, without which there is no
-/// IPv6 on it (RFC 8200 §5, RFC 9484 §7.2). On the stream's event loop.
+/// Tracks whether a tunnel's path carries the 1,280-byte packets that IPv6 requires (RFC 8200 §5,
+/// RFC 9484 §7.2). Confined to the stream's event loop.
 public final class Ipv6Room {
-  /// What every link of IPv6 carries.
+  /// The minimum MTU of IPv6.
   public static final int LEAST_BYTES = 1_280;
 
-  /// By then our own QUIC knows what a path carries.
+  /// The time that path MTU discovery takes in Vexor's QUIC.
   public static final Duration PATH_KNOWN = Duration.ofSeconds(10);
 
   private final UdpFlow packets;
@@ -19,15 +19,16 @@ public final class Ipv6Room {
   private boolean there = true;
   private boolean looking;
 
-  /// @param known by when it is found out what a new path carries; until then there is room
-  /// @param changed is run when there is room no more, or again
+  /// @param known the time allowed for MTU discovery on a new path, which is presumed sufficient
+  ///   until then
+  /// @param changed called when the result changes
   public Ipv6Room(UdpFlow packets, Duration known, Runnable changed) {
     this.packets = packets;
     this.known = known;
     this.changed = changed;
   }
 
-  /// The tunnel begins, or its path has changed.
+  /// Schedules a check; call it when the tunnel opens or its path changes.
   public void pathChanged() {
     if (!looking) {
       looking = true;

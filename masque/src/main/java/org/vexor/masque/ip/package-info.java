@@ -1,14 +1,8 @@
-/// IP packets through HTTP (CONNECT-IP, RFC 9484): what both ends have in common.
+/// The parts of CONNECT-IP (RFC 9484) that client and proxy share: [IpCapsule] assigns addresses
+/// and advertises routes, and [IpRules] filters packets by them (BCP 38).
 ///
-/// ```
-/// request granted ─▶ IpCapsule: addresses asked for and assigned, routes advertised
-///                 ─▶ IpRules: which packets may go each way by them
-///                 ─▶ packet: headers, hop limits, ICMP
-/// ```
-///
-/// Invariants: a malformed capsule ends its stream and only that; a packet whose source was not
-/// assigned, or whose destination was not advertised, goes nowhere (BCP 38). Addresses are two
-/// longs, IPv4 mapped. Entry types: [IpCapsule], [IpRules]. Pure; knows no interface of the system.
+/// A malformed capsule aborts only its stream. An address is two longs, with IPv4 mapped. The
+/// records are immutable; [IpFlow] and [Ipv6Room] belong to the stream's event loop.
 @NullMarked
 package org.vexor.masque.ip;
 

@@ -13,12 +13,12 @@ import io.netty.util.ReferenceCountUtil;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.ResponseHead;
 
-/// Reads the answer of an origin, which speaks HTTP/1.1. On one thread.
+/// Decodes an origin server's HTTP/1.1 response. Not thread-safe.
 final class OriginAnswer implements AutoCloseable {
   private static final int FIRST_FINAL = 200;
   private static final int SWITCHING_PROTOCOLS = 101;
 
-  /// Some origins set many cookies and long policies.
+  /// Generous, for many cookies and long security policies.
   private static final int HEAD_BYTES = 64 << 10;
 
   private static final int PIECE_BYTES = 64 << 10;
@@ -28,25 +28,25 @@ final class OriginAnswer implements AutoCloseable {
   private boolean interim;
   private boolean over;
 
-  /// Is told what came.
+  /// Receives the parts of the response.
   interface Reader {
-    /// An answer before the answer.
+    /// Called for a 1xx response.
     void interim(ResponseHead head);
 
-    /// The answer's head, with what concerns more than one connection.
+    /// Called with the final response's end-to-end fields.
     void head(ResponseHead head);
 
-    /// More of its body; taken over.
+    /// Called with body bytes, which the callee must release.
     void body(ByteBuf bytes);
 
-    /// It is whole; the last call.
+    /// The last call for a complete response.
     void complete();
 
-    /// It is none, or was cut short; the last call.
+    /// The last call for a malformed or truncated response.
     void broken();
   }
 
-  /// @param toHead whether the request was a HEAD, whose answer has no body whatever it says
+  /// @param toHead whether the request was HEAD, whose response never has a body
   OriginAnswer(boolean toHead, Reader reader) {
     this.reader = reader;
     decoder =
@@ -63,7 +63,7 @@ final class OriginAnswer implements AutoCloseable {
             });
   }
 
-  /// The next bytes; taken over.
+  /// Decodes bytes, and releases them.
   void read(ByteBuf bytes) {
     if (over) {
       bytes.release();
@@ -73,7 +73,7 @@ final class OriginAnswer implements AutoCloseable {
     take();
   }
 
-  /// The origin sent all it had.
+  /// Signals that the origin has closed its direction.
   void end() {
     if (!over) {
       boolean _ = decoder.finish();
@@ -88,7 +88,7 @@ final class OriginAnswer implements AutoCloseable {
     Object next = decoder.readInbound();
     while (next != null) {
       try {
-        // Behind a 101, which is the end, bytes come as they are.
+        // After a 101 the decoder emits raw bytes, which are ignored.
         if (!over && next instanceof HttpObject part) {
           took(part);
         }
@@ -123,7 +123,7 @@ final class OriginAnswer implements AutoCloseable {
     var head =
         new ResponseHead(status, OriginHead.endToEnd(FieldLines.of(response.headers().entries())));
     if (status == SWITCHING_PROTOCOLS) {
-      over(false); // nobody asked for it
+      over(false); // no upgrade was requested
     } else if (interim) {
       reader.interim(head);
     } else {
@@ -140,7 +140,7 @@ final class OriginAnswer implements AutoCloseable {
     }
   }
 
-  /// Gives back what it holds.
+  /// Releases buffered data.
   @Override
   public void close() {
     over = true;

@@ -10,20 +10,20 @@ import java.util.Set;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.RequestHead;
 
-/// The head of a request for a page: what an origin gets of it, and whether it may.
+/// Validates and serializes the head of a forwarded HTTP request.
 public final class OriginHead {
   private static final String LENGTH = "content-length";
   private static final String CODING = "transfer-encoding";
   private static final int MOST_LENGTH_DIGITS = 18;
 
-  /// Of one connection only (RFC 9110 §7.6.1), and `Host`, which is written anew.
+  /// The hop-by-hop fields (RFC 9110 §7.6.1), and `Host`, which is rewritten.
   private static final Set<String> HOPS =
       Set.of("connection", "keep-alive", "te", "trailer", CODING, "upgrade", "host");
 
   private OriginHead() {}
 
-  /// What concerns more than one connection. A body's length always does, whatever `Connection`
-  /// says: without it the body would pass for a request.
+  /// Removes hop-by-hop and `Proxy-` fields. `Content-Length` stays even if `Connection` lists it,
+  /// or the body would be read as another request.
   public static FieldLines endToEnd(FieldLines fields) {
     var named = new HashSet<String>();
     for (String line : fields.values("connection")) {
@@ -43,9 +43,9 @@ public final class OriginHead {
     return via.isEmpty() ? fields : fields.with("via", via);
   }
 
-  /// In HTTP/1.1, as the only request of its connection.
+  /// Serializes an HTTP/1.1 request head with `Connection: close`.
   ///
-  /// @param fields all of them, but `Host` and `Connection`
+  /// @param fields without `Host` and `Connection`
   public static String text(String method, PageUrl url, FieldLines fields) {
     var text = new StringBuilder(method).append(' ').append(url.path());
     text.append(" HTTP/1.1\r\nHost: ").append(url.authority());
@@ -59,7 +59,7 @@ public final class OriginHead {
       text.append("\r\n");
       boolean capital = true;
       for (char c : line.getKey().toCharArray()) {
-        text.append(capital ? Character.toUpperCase(c) : c); // as some old servers want it
+        text.append(capital ? Character.toUpperCase(c) : c); // some old servers require capitalized names
         capital = c == '-';
       }
       text.append(": ").append(line.getValue());
@@ -67,8 +67,8 @@ public final class OriginHead {
     return text.append("\r\nConnection: close\r\n\r\n").toString();
   }
 
-  /// Why a request must not be sent on: its end is in doubt, or its parts would not stay apart in
-  /// HTTP/1.1 (RFC 9112 §6.3, §11.2). The authority is not looked at.
+  /// Why a request must not be forwarded: its framing is ambiguous, or it has characters that allow
+  /// injection (RFC 9112 §6.3, §11.2). Does not check the authority.
   public static Optional<String> obstacle(RequestHead head) {
     List<String> lengths = head.fields().values(LENGTH);
     List<String> codings = head.fields().values(CODING);

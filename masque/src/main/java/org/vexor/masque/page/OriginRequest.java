@@ -9,7 +9,7 @@ import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.StreamListener;
 
-/// Writes a request as its origin gets it. A body is as long as was said, or goes in chunks. On the
+/// Encodes a forwarded request as HTTP/1.1, with its declared length or chunked. Confined to the
 /// stream's event loop.
 final class OriginRequest {
   private static final Set<String> WITH_BODY = Set.of("POST", "PUT", "PATCH");
@@ -18,29 +18,29 @@ final class OriginRequest {
   private final String via;
   private final StreamListener origin;
 
-  /// What is still to come of a body of known length.
+  /// The remaining bytes of a body with a `Content-Length`.
   private long left;
 
   private Body body = Body.UNKNOWN;
   private boolean done;
 
   private enum Body {
-    /// HTTP/2 and HTTP/3 need not say beforehand whether there is one.
+    /// HTTP/2 and HTTP/3 need not announce a body.
     UNKNOWN,
     OF_LENGTH,
     CHUNKED
   }
 
   /// @param head without an [OriginHead#obstacle]
-  /// @param via the proxy's entry in that field
-  /// @param origin is given the bytes
+  /// @param via the proxy's entry in the `Via` field
+  /// @param origin receives the encoded bytes
   OriginRequest(RequestHead head, String via, StreamListener origin) {
     this.head = head;
     this.via = via;
     this.origin = origin;
   }
 
-  /// Sends what can be sent before there is a body.
+  /// Sends the head if the framing is already known.
   void begin() {
     Optional<String> length = head.fields().single("content-length");
     if (length.isPresent()) {
@@ -65,9 +65,9 @@ final class OriginRequest {
             name.isEmpty() ? fields : fields.with(name, value)));
   }
 
-  /// More of the body.
+  /// Sends body bytes.
   ///
-  /// @return whether it may have so much
+  /// @return false if they exceed the declared length
   boolean data(ByteBuf bytes) {
     int length = bytes.readableBytes();
     if (length == 0) {
@@ -89,9 +89,9 @@ final class OriginRequest {
     return left >= 0;
   }
 
-  /// The body is over; only the first call counts.
+  /// Ends the body. Idempotent.
   ///
-  /// @return whether it is whole
+  /// @return false if it is shorter than declared
   boolean finish() {
     if (!done && body == Body.UNKNOWN) {
       boolean expected = WITH_BODY.contains(head.method());

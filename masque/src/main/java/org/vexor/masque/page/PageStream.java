@@ -15,8 +15,9 @@ import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http.Unheard;
 
-/// A request for a page, as a tunnel to its origin sees it: a client that asked for the tunnel, and
-/// then speaks HTTP/1.1 through it. On the stream's event loop.
+/// Adapts a forwarded HTTP request to a TCP tunnel. The tunnel sees a client that sends one
+/// HTTP/1.1 request through it, and what it writes back is parsed as the response. Confined to the
+/// stream's event loop.
 public final class PageStream implements ServerStream {
   private final ServerStream client;
   private final RequestHead head;
@@ -29,11 +30,11 @@ public final class PageStream implements ServerStream {
   private boolean answered;
   private boolean over;
 
-  /// @param client who asked
+  /// @param client the stream of the request
   /// @param head without an [OriginHead#obstacle]
-  /// @param proxy the name by which the proxy speaks of itself
+  /// @param proxy the proxy's name in `Proxy-Status`
   /// @param via its entry in the `Via` field; empty for none
-  /// @param status is told that of the answer
+  /// @param status receives the response's status code
   public PageStream(
       ServerStream client, RequestHead head, String proxy, String via, IntConsumer status) {
     this.client = client;
@@ -44,10 +45,10 @@ public final class PageStream implements ServerStream {
     this.answer = new OriginAnswer(head.method().equals("HEAD"), new Answer());
   }
 
-  /// Sends the request as soon as the tunnel is there.
+  /// Starts writing the request to a tunnel.
   ///
-  /// @param newTunnel that this was given to
-  /// @return who is to be told of the client's stream
+  /// @param newTunnel a tunnel that was created with this stream
+  /// @return the listener for the client's stream
   public StreamListener begin(StreamListener newTunnel) {
     tunnel = newTunnel;
     var request = new OriginRequest(head, via, newTunnel);
@@ -62,10 +63,10 @@ public final class PageStream implements ServerStream {
       over = true;
       client.respond(said, true);
     }
-    // Otherwise there is a tunnel, of which the client need not know.
+    // A granted tunnel is not reported to the client, who awaits the origin's response.
   }
 
-  /// What the origin sends.
+  /// Receives bytes from the origin server.
   @Override
   public void write(ByteBuf bytes) {
     answer.read(bytes);
@@ -88,7 +89,7 @@ public final class PageStream implements ServerStream {
 
   @Override
   public void stopReceiving(StreamError error) {
-    // The answer's end says what there is to say.
+    // The end of the response determines how the client's stream ends.
   }
 
   private void broken(String why) {
@@ -111,7 +112,7 @@ public final class PageStream implements ServerStream {
         true);
   }
 
-  /// Not from within a call of the tunnel's.
+  /// Deferred, because the tunnel is not reentrant.
   private void endTunnel() {
     client
         .eventLoop()
@@ -158,7 +159,7 @@ public final class PageStream implements ServerStream {
     }
   }
 
-  /// Hears of the client.
+  /// Listens to the client's stream.
   private final class Upload implements StreamListener {
     private final OriginRequest request;
 

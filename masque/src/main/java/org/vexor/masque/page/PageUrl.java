@@ -2,15 +2,14 @@ package org.vexor.masque.page;
 
 import java.util.Optional;
 
-/// An `http` URL that a program asks a proxy for (RFC 9112 §3.2.2), as far as the two parts go that
-/// an origin is told.
+/// An absolute-form `http` request target (RFC 9112 §3.2.2).
 ///
-/// @param authority `HOST` or `HOST:PORT`, without a user
+/// @param authority `HOST` or `HOST:PORT`, without user information
 /// @param path with its query
 public record PageUrl(String authority, String path) {
   private static final String SCHEME = "http://";
 
-  /// Empty when it is no such URL.
+  /// Parses a URL; empty if its scheme is not `http`.
   public static Optional<PageUrl> parse(String url) {
     if (!url.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
       return Optional.empty();
@@ -30,8 +29,7 @@ public record PageUrl(String authority, String path) {
             path.startsWith("/") ? path : "/" + path));
   }
 
-  /// Where the authority of such a URL leads: `HOST:PORT`. Whether there can be such a host is not
-  /// looked at.
+  /// Converts an authority to `HOST:PORT`, with port 80 by default. Does not validate the host.
   public static String target(String authority) {
     int colon = authority.lastIndexOf(':');
     if (colon <= authority.lastIndexOf(']')) {

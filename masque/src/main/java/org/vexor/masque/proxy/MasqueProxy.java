@@ -50,16 +50,16 @@ import org.vexor.quic.silence.SilenceTimes;
 
 /// A running MASQUE proxy. Thread-safe, but must not be called from its own event loops.
 public final class MasqueProxy implements AutoCloseable {
-  /// Some 900 full packets. Acknowledgements wait in it too, and with them the windows towards
-  /// clients stay as they are: with four times as much, a proxy that was offered twice what it can
-  /// do took in everything a third of a second late and could send the half of it back.
+  /// About 900 full packets. A larger buffer delays acknowledgements and stalls the congestion
+  /// windows: with 4 MiB, a proxy at twice its capacity added a third of a second and returned only
+  /// half the traffic.
   private static final int RECEIVE_BUFFER_BYTES = 1 << 20;
 
   private static final int SEND_BUFFER_BYTES = 4 << 20;
   private static final int HANDSHAKES = 1_000;
 
-  /// Room for two lost flights at 0.6 s round trip: QUIC repeats after 1 s, then after 2 s more
-  /// (RFC 9002 §6.2).
+  /// Allows two lost flights at a round-trip time of 0.6 s: QUIC retransmits after 1 s, and after
+  /// another 2 s (RFC 9002 §6.2).
   private static final Duration HANDSHAKE_TIME = Duration.ofSeconds(10);
 
   private static final long QUIET_MS = 100;
@@ -173,7 +173,7 @@ public final class MasqueProxy implements AutoCloseable {
       Optional<IpService> packets,
       Optional<BindService> ports,
       Optional<Upstream> upstream) {
-    // The number that UDP was given may be another program's on TCP: another number, then.
+    // The ephemeral UDP port may be taken on TCP; then try another.
     boolean anyPort = options.listen().getPort() == 0;
     for (int attempt = 1; anyPort && attempt < PORT_ATTEMPTS; attempt++) {
       try {
@@ -192,7 +192,7 @@ public final class MasqueProxy implements AutoCloseable {
             .withOption(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
             .withOption(ChannelOption.SO_SNDBUF, SEND_BUFFER_BYTES)
             .withOption(PacketChannelConfig.UNFRAGMENTED, true);
-    // Past the kernel nobody reads what ICMP says of them: such clients end by their silence.
+    // AF_XDP reports no ICMP errors, so there a vanished client times out instead.
     if (sockets.all().stream()
         .noneMatch(each -> each.engine().report().backend() == Backend.AF_XDP)) {
       transport = transport.withOption(PacketChannelConfig.REPORT_UNDELIVERED, true);
@@ -211,7 +211,7 @@ public final class MasqueProxy implements AutoCloseable {
         application);
   }
 
-  /// On the number that UDP got.
+  /// Binds the same port number as UDP.
   private StreamFront bindTcp(ProxyLimits limits) {
     InetSocketAddress address = quic.map(QuicServer::localAddress).orElse(options.listen());
     return new StreamFront(address, tcpLoops, options.tls(), limits, this::requests);
@@ -224,7 +224,7 @@ public final class MasqueProxy implements AutoCloseable {
     return requests(new Client(connection.quic()::remoteAddress, connection.quic()::peer));
   }
 
-  /// Who answers the requests of a connection.
+  /// The request handler of a connection.
   private RequestHandler requests(Client client) {
     return desk.requests(
         client, Stream.<TunnelService>concat(ip.stream(), bound.stream()).toList());

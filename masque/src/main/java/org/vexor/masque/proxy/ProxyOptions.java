@@ -9,16 +9,16 @@ import org.vexor.packet.select.Wanted;
 import org.vexor.quic.EndpointOptions;
 import org.vexor.quic.tls.TlsOptions;
 
-/// How a proxy is started; nothing of this changes while it runs.
+/// The options of a proxy that are fixed at start-up.
 ///
-/// @param name by which it speaks of itself in `Proxy-Status` and knows itself in `Via`
-/// @param listen address and port number, the same for UDP and TCP; number 0 lets the system choose
-/// @param tls what it shows, and what it does about clients' certificates
-/// @param cores event loops for packets, one engine each
+/// @param name its name in `Proxy-Status`, and for loop detection in `Via`
+/// @param listen the address for both UDP and TCP; port 0 selects an ephemeral one
+/// @param tls its certificate, and the verification of client certificates
+/// @param cores the number of packet event loops, each with an engine
 /// @param http3 whether to serve HTTP/3 on UDP
 /// @param tcp whether to serve HTTP/2 and HTTP/1.1 on TCP
-/// @param quic of connections of clients
-/// @param packets what moves the packets of HTTP/3; sockets towards targets are always the kernel's
+/// @param quic the options of client connections
+/// @param packets the backend of the HTTP/3 port; target sockets always use the kernel
 public record ProxyOptions(
     String name,
     InetSocketAddress listen,
@@ -28,30 +28,27 @@ public record ProxyOptions(
     boolean tcp,
     EndpointOptions quic,
     Selection packets) {
-  /// What a client may send on a stream whose target takes nothing, as over HTTP/2. The streams of
-  /// a connection bound it together: with one bound for all of them, those to slow targets would
-  /// hold up the others.
+  /// The receive window of a stream, as for HTTP/2. There is no connection-level limit, which
+  /// streams to slow targets would exhaust for all others.
   private static final long STREAM_WINDOW_BYTES = 1 << 20;
 
-  /// What an Ethernet path carries, over IPv6 too: tunnels then carry the full packets of any QUIC
-  /// (1,252 bytes Firefox's, 1,350 Chrome's). Probed for, so that narrower paths get what they
-  /// carry; where it fits, it is known before the first request is there, as both take a round
-  /// trip.
+  /// The largest UDP payload on Ethernet with IPv6, so that tunnels carry full QUIC packets
+  /// (Firefox sends 1,252 bytes, Chrome 1,350). It is probed within the first round trip; narrower
+  /// paths use less.
   public static final int PACKET_BYTES = 1_452;
 
-  /// Longer than any packet of QUIC on Ethernet; some turns' worth of frames, as QUIC gives each
-  /// back at once. What comes in a burst waits in the system's buffers.
+  /// Frames exceed any QUIC packet on Ethernet. Few are needed, since QUIC releases each at once
+  /// and bursts wait in the socket buffers.
   private static final EngineOptions ENGINE = new EngineOptions(2_048, 2_048, 1_024);
 
-  /// A tunnel ends with its connection, and should last two minutes without a datagram (RFC 9298
-  /// §3.1).
+  /// Tunnels end with their connection, and must survive two idle minutes (RFC 9298 §3.1).
   private static final Duration IDLE = Duration.ofMinutes(2);
 
-  /// On the way into QUIC, and out of it: a few turns' worth. A longer queue under overload makes
-  /// every datagram late instead of losing some.
+  /// A few duty cycles' worth in each direction. Under overload a longer queue would delay every
+  /// datagram instead of dropping some.
   private static final int DATAGRAM_QUEUE = 512;
 
-  /// Control, QPACK's two, and what a peer greases with.
+  /// The control stream, two QPACK streams, and reserved (GREASE) streams.
   private static final int UNIDIRECTIONAL_STREAMS = 16;
 
   public ProxyOptions {
@@ -73,7 +70,7 @@ public record ProxyOptions(
     }
   }
 
-  /// On kernel sockets.
+  /// Options for a proxy on kernel sockets.
   public ProxyOptions(
       String name,
       InetSocketAddress listen,
@@ -85,14 +82,14 @@ public record ProxyOptions(
     this(name, listen, tls, cores, http3, tcp, quic, packets(Endpoint.of(listen), Wanted.UDP));
   }
 
-  /// What moves the packets, with memory fit for a proxy.
+  /// A backend selection with buffers sized for a proxy.
   ///
-  /// @param wanted of [Wanted#AUTO] each core gets the best that is left for it
+  /// @param wanted with [Wanted#AUTO], each core gets the best backend that is still available
   public static Selection packets(Endpoint listen, Wanted wanted) {
     return Selection.automatic(listen).withWanted(wanted).withEngine(ENGINE);
   }
 
-  /// Of connections of clients, when nothing else is said.
+  /// The default options of client connections.
   public static EndpointOptions quic(int streamsPerConnection) {
     return EndpointOptions.DEFAULT
         .withIdleTimeout(IDLE)

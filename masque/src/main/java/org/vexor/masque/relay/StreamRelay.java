@@ -7,16 +7,15 @@ import org.vexor.masque.http.RequestStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 
-/// One tunnel's bytes between two request streams, each on an event loop of its own: that of a
-/// proxy's client, and the one by which the proxy goes on to the next. Ends and breaks are handed
-/// over as they were.
+/// Relays a TCP tunnel between two request streams, which may be on different event loops. It
+/// preserves back pressure, half-closes and aborts.
 public final class StreamRelay {
   private final Side near;
   private final Side far;
   private final TcpRelay.Outcome outcome;
 
-  /// @param near of the client; `outcome` is told on its event loop
-  /// @param far towards the target
+  /// @param near the client's stream; `outcome` is called on its event loop
+  /// @param far the stream towards the target
   public StreamRelay(RequestStream near, RequestStream far, TcpRelay.Outcome outcome) {
     this.near = new Side(near, true);
     this.far = new Side(far, false);
@@ -25,26 +24,26 @@ public final class StreamRelay {
     this.outcome = outcome;
   }
 
-  /// Hears of the client's stream.
+  /// The listener for the client's stream.
   public StreamListener near() {
     return near;
   }
 
-  /// Hears of the other one.
+  /// The listener for the stream towards the target.
   public StreamListener far() {
     return far;
   }
 
-  /// One of the two; its fields belong to the event loop of its stream.
+  /// One of the streams. Its fields are confined to that stream's event loop.
   private final class Side implements StreamListener {
     private final RequestStream stream;
     private final boolean isNear;
     private Optional<Side> other = Optional.empty();
 
-    /// The other side waits for room here.
+    /// Whether the other side is paused until this stream is writable.
     private boolean isFull;
 
-    /// This side takes no more.
+    /// Whether this stream's peer has stopped reading.
     private boolean stopped;
 
     private boolean finished;
@@ -69,7 +68,7 @@ public final class StreamRelay {
       try {
         stream.eventLoop().execute(task);
       } catch (RejectedExecutionException _) {
-        // That loop has ended, and its streams with it.
+        // The event loop has shut down, which closed the stream.
       }
     }
 

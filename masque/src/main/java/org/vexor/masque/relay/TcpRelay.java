@@ -14,8 +14,9 @@ import org.vexor.masque.http.RequestStream;
 import org.vexor.masque.http.StreamError;
 import org.vexor.masque.http.StreamListener;
 
-/// One tunnel's bytes. Its state belongs to the stream's event loop; the connection may live on
-/// another one, and hands over what it read before it reads again.
+/// Relays a tunnel between a request stream and a TCP connection. Its state is confined to the
+/// stream's event loop. The connection may be on another, and reads its next batch only after the
+/// last was handed over.
 public final class TcpRelay implements StreamListener {
   private final RequestStream stream;
   private final Channel connection;
@@ -29,17 +30,17 @@ public final class TcpRelay implements StreamListener {
   private long toConnection;
   private long toStream;
 
-  /// Is told of the end, once, on the stream's event loop.
+  /// Notified once, on the stream's event loop.
   public interface Outcome {
-    /// The tunnel is over, and its connection closed.
+    /// Called when the tunnel has ended and its connection is closing.
     ///
-    /// @param how for people; `finished` when both directions ended in order
-    /// @param byConnection whether it was the connection that broke
+    /// @param how a human-readable reason; `finished` if both directions closed cleanly
+    /// @param byConnection whether the TCP connection failed
     void over(String how, boolean byConnection, long toConnectionBytes, long toStreamBytes);
   }
 
-  /// @param connection does not read by itself, and allows half closure; closed with the tunnel
-  /// @param lost what the stream is given up with when the connection breaks
+  /// @param connection with auto-read disabled and half-closure allowed; closed with the tunnel
+  /// @param lost the error that aborts the stream if the connection fails
   public TcpRelay(RequestStream stream, Channel connection, StreamError lost, Outcome outcome) {
     this.stream = stream;
     this.connection = connection;
@@ -47,7 +48,7 @@ public final class TcpRelay implements StreamListener {
     this.outcome = outcome;
   }
 
-  /// Takes what the connection reads from now on. Any thread.
+  /// Starts reading from the connection. Thread-safe.
   public void begin() {
     connection.pipeline().addLast(new ConnectionSide());
   }
@@ -60,7 +61,7 @@ public final class TcpRelay implements StreamListener {
     try {
       stream.eventLoop().execute(task);
     } catch (RejectedExecutionException _) {
-      // The stream's loop has ended, and its streams with it.
+      // The stream's event loop has shut down.
       var _ = connection.close();
     }
   }
@@ -69,8 +70,8 @@ public final class TcpRelay implements StreamListener {
   public void data(ByteBuf bytes) {
     if (!over) {
       toConnection += bytes.readableBytes();
-      // Not with a promise that tells its failures to the pipeline: who takes no more may have said
-      // why, and that is still to be read.
+      // A write failure is not propagated: a peer that stopped reading may have sent a response
+      // that must still be read.
       var _ = connection.write(bytes.retainedSlice());
     }
   }
@@ -102,7 +103,7 @@ public final class TcpRelay implements StreamListener {
     if (connectionDone || stopped) {
       finish("finished");
     } else {
-      // Netty drops what still waits when an output is shut down, so that comes after it.
+      // Flush first, because shutdownOutput discards pending writes.
       var _ =
           connection
               .writeAndFlush(Unpooled.EMPTY_BUFFER)
@@ -113,9 +114,9 @@ public final class TcpRelay implements StreamListener {
     }
   }
 
-  /// Closes behind the last byte.
+  /// Closes the connection after its pending writes.
   private void finish(String how) {
-    // With its event loop a connection ends by itself.
+    // An event loop that shuts down closes its channels.
     if (!connection.eventLoop().isShuttingDown()) {
       var _ =
           connection.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
@@ -131,7 +132,8 @@ public final class TcpRelay implements StreamListener {
     }
   }
 
-  /// The other side's bytes are still to be delivered; what the connection sends is for nobody.
+  /// The stream's peer has stopped reading. Its data is still delivered, and the connection's is
+  /// discarded.
   @Override
   public void stopped() {
     stopped = true;
@@ -146,16 +148,16 @@ public final class TcpRelay implements StreamListener {
       return;
     }
     if (streamDone) {
-      // All that came is delivered; whoever goes on sending learns that nobody listens.
+      // All data is delivered; a peer that keeps sending gets a reset.
       finish("closed");
     } else {
       reset("closed");
     }
   }
 
-  /// Whoever is behind the connection learns that this was no orderly end.
+  /// Resets the connection, so that its peer sees the failure.
   private void reset(String how) {
-    // There, as a connection that is closed meanwhile takes no option.
+    // On the connection's loop, because setting an option on a closed channel throws.
     if (connection.eventLoop().inEventLoop()) {
       resetConnection();
     } else if (!connection.eventLoop().isShuttingDown()) {
@@ -212,7 +214,7 @@ public final class TcpRelay implements StreamListener {
       return;
     }
     if (connectionDone) {
-      // What it sent was all, and is still to arrive.
+      // The connection's data is complete, and must still be delivered.
       stream.stopReceiving(lost);
     } else {
       stream.abort(lost);
@@ -220,7 +222,7 @@ public final class TcpRelay implements StreamListener {
     end(how, true);
   }
 
-  /// On the connection's event loop.
+  /// Runs on the connection's event loop.
   private final class ConnectionSide extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext context) {

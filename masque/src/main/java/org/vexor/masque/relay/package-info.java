@@ -1,14 +1,8 @@
-/// Bytes between a request stream and a TCP connection, the same on both sides of a tunnel (RFC
-/// 9110 §9.3.6).
+/// Relays the bytes of TCP tunnels (RFC 9110 §9.3.6), in client and proxy. Start with [TcpRelay],
+/// which runs on the stream's event loop.
 ///
-/// ```
-///   stream ends its direction   ─▶ FIN, behind the last byte        connection ends its direction ─▶ the stream's end
-///   stream is given up, or lost ─▶ RST                              connection breaks             ─▶ the stream is given up
-/// ```
-///
-/// Invariants: an end that was orderly on one side is so on the other, and a broken one broken; all
-/// that came before an end is delivered before it; neither side is read faster than the other
-/// takes. Entry type: [TcpRelay].
+/// The end of a stream maps to FIN and an abort to RST, in both directions. All data precedes a
+/// clean close, and neither side is read faster than the other can write.
 @NullMarked
 package org.vexor.masque.relay;
 

@@ -5,7 +5,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/// Percent-encoding of RFC 3986 §2.1: everything but unreserved characters is encoded.
+/// Percent-encoding (RFC 3986 §2.1) of everything except unreserved characters.
 final class PercentCoding {
   private static final char[] DIGITS = "0123456789ABCDEF".toCharArray();
   private static final int ESCAPE_LENGTH = 3;
@@ -23,8 +23,8 @@ final class PercentCoding {
         || c == '~';
   }
 
-  /// Whether a value may hold it as it is: unreserved characters, and `*`, by which CONNECT-IP
-  /// means everything (RFC 9484 §4.6).
+  /// Whether a character may appear unencoded: unreserved, or the wildcard `*` of CONNECT-IP (RFC
+  /// 9484 §4.6).
   static boolean isPlain(char c) {
     return isUnreserved(c) || c == '*';
   }
@@ -42,7 +42,7 @@ final class PercentCoding {
     return encoded.toString();
   }
 
-  /// Once; empty when it is not the encoding of any text.
+  /// Decodes one level; empty for an invalid escape, character or UTF-8 sequence.
   static Optional<String> decode(String encoded) {
     ByteBuffer bytes = ByteBuffer.allocate(encoded.length());
     for (int i = 0; i < encoded.length(); i++) {

@@ -3,13 +3,13 @@ package org.vexor.masque.uri;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Cuts a template into its parts.
+/// Splits a URI template into literals and expressions.
 final class TemplateParser {
   private TemplateParser() {}
 
-  /// Of the path and query of `text`, which begin at `from`.
+  /// Parses the path and query, which start at `from`.
   ///
-  /// @throws IllegalArgumentException when an expression is not allowed
+  /// @throws IllegalArgumentException if an expression is not allowed
   static List<TemplatePart> parse(String text, int from) {
     var parts = new ArrayList<TemplatePart>();
     int at = from;

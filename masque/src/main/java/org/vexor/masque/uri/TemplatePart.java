@@ -3,21 +3,21 @@ package org.vexor.masque.uri;
 import java.util.List;
 import java.util.Map;
 
-/// A piece of a template.
+/// A literal or an expression of a URI template.
 sealed interface TemplatePart {
-  /// [#match]: it does not.
+  /// Returned by [#match] if the path does not match.
   int NO_MATCH = -1;
 
   List<String> variables();
 
   void expand(StringBuilder path, Map<String, String> values);
 
-  /// Takes the part of `path` from `at` that this piece can have made.
+  /// Matches this part against `path` at index `at`.
   ///
-  /// @return where the next piece begins, or [#NO_MATCH]
+  /// @return the index after the match, or [#NO_MATCH]
   int match(String path, int at, Map<String, String> encoded);
 
-  /// Text.
+  /// Literal text.
   record Literal(String text) implements TemplatePart {
     @Override
     public List<String> variables() {
@@ -35,8 +35,8 @@ sealed interface TemplatePart {
     }
   }
 
-  /// `{a}` or `{a,b}`: values, with commas between them. Those without a value are left out (RFC
-  /// 6570 §3.2.1), so that fewer may be matched than there are variables.
+  /// `{a}` or `{a,b}`: comma-separated values. Undefined variables are omitted (RFC 6570 §3.2.1),
+  /// so a match may bind fewer.
   record Simple(List<String> variables) implements TemplatePart {
     @Override
     public void expand(StringBuilder path, Map<String, String> values) {
@@ -67,8 +67,8 @@ sealed interface TemplatePart {
     }
   }
 
-  /// `{?a,b}` or `{&a,b}`: `a=1&b=2`, without those that have no value; when matched, in any order,
-  /// each at most once.
+  /// `{?a,b}` or `{&a,b}`: `a=1&b=2`, omitting undefined variables. Matches them in any order, each
+  /// at most once.
   record Query(char first, List<String> variables) implements TemplatePart {
     @Override
     public void expand(StringBuilder path, Map<String, String> values) {

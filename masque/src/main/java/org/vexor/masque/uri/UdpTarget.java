@@ -6,11 +6,11 @@ import java.net.UnknownHostException;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Where a tunnel leads: an IP address or a host name, and a UDP port.
+/// The destination of a tunnel: an IP address or host name, and a port.
 ///
-/// @param host as in a URI, an IPv6 address without brackets
-/// @param address when the host is an address; a name is never resolved here. An IPv4-mapped IPv6
-///   address is the IPv4 address that it means
+/// @param host as in a URI, but without brackets
+/// @param address present if the host is a literal; names are never resolved here. An IPv4-mapped
+///   address becomes IPv4
 /// @param port 1 to 65535
 public record UdpTarget(String host, Optional<InetAddress> address, int port) {
   private static final int LONGEST_NAME = 253;
@@ -25,19 +25,19 @@ public record UdpTarget(String host, Optional<InetAddress> address, int port) {
     }
   }
 
-  /// What came of reading a target.
+  /// The result of parsing a target.
   public sealed interface Parsed {
-    /// It is one.
+    /// A valid target.
     record Valid(UdpTarget target) implements Parsed {}
 
-    /// It is none.
+    /// An invalid target.
     ///
-    /// @param reason in words that may be told to whoever sent it
+    /// @param reason safe to return to the client
     record Invalid(String reason) implements Parsed {}
   }
 
-  /// Reads decoded values of a template (RFC 9298 §3): dotted IPv4 of four decimal numbers, IPv6
-  /// without a zone, or a host name; a port of digits only.
+  /// Parses decoded template variables (RFC 9298 §3): dotted-decimal IPv4, IPv6 without a zone, or
+  /// a host name; and a decimal port.
   public static Parsed parse(String host, String port) {
     int number = portNumber(port);
     if (number < 0) {
@@ -54,9 +54,9 @@ public record UdpTarget(String host, Optional<InetAddress> address, int port) {
         : new Parsed.Invalid("target host is neither an IP address nor a host name");
   }
 
-  /// From what users write: `HOST:PORT`, `[V6]:PORT`.
+  /// Parses `HOST:PORT` or `[V6]:PORT`.
   ///
-  /// @throws IllegalArgumentException when it is not of that form
+  /// @throws IllegalArgumentException if it is malformed
   public static UdpTarget of(String hostAndPort) {
     int colon = hostAndPort.lastIndexOf(':');
     if (colon < 1) {
@@ -76,7 +76,7 @@ public record UdpTarget(String host, Optional<InetAddress> address, int port) {
     };
   }
 
-  /// To an address.
+  /// A target with a literal address.
   public static UdpTarget of(InetAddress address, int port) {
     InetAddress withoutZone = address(address.getAddress());
     return new UdpTarget(withoutZone.getHostAddress(), Optional.of(withoutZone), port);
@@ -112,7 +112,8 @@ public record UdpTarget(String host, Optional<InetAddress> address, int port) {
         : new Parsed.Valid(new UdpTarget(host, Optional.of(address(bytes)), port));
   }
 
-  /// What system resolvers read as a number in some form, such as `127.1` or `0x7f000001`.
+  /// Whether a system resolver could take the host for an address, as it does `127.1` and
+  /// `0x7f000001`.
   private static boolean endsInNumber(String host) {
     String name = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
     String last = name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);

@@ -16,10 +16,10 @@ import java.util.regex.Pattern;
 /// An absolute RFC 6570 template with simple and query expressions in the path and query only (RFC
 /// 9298 §2). Unknown variables are undefined. Immutable.
 public final class UriTemplate {
-  /// Variable: the target's host.
+  /// The variable for the target's host.
   public static final String TARGET_HOST = "target_host";
 
-  /// Variable: the target's UDP port.
+  /// The variable for the target's UDP port.
   public static final String TARGET_PORT = "target_port";
 
   /// The default CONNECT-UDP path (RFC 9298 §3).
@@ -30,8 +30,7 @@ public final class UriTemplate {
   private static final String SCHEME = "https";
   private static final String START = SCHEME + "://";
 
-  /// What stands between `//` and the path. Names of containers have underscores, which RFC 3986
-  /// §3.2.2 allows.
+  /// Matches the authority. Container names have underscores, which RFC 3986 §3.2.2 allows.
   private static final Pattern PLACE =
       Pattern.compile(
           "(?:\\[(?<address>[0-9A-Fa-f:.]+)]|(?<name>[\\w.~-]+))(?::(?<port>\\d{0,5}))?");
@@ -127,7 +126,7 @@ public final class UriTemplate {
     return new UriTemplate(needed, text, host, port, authority, parts);
   }
 
-  /// Schemes are compared without regard to case (RFC 3986 §3.1).
+  /// Schemes are case-insensitive (RFC 3986 §3.1).
   private static boolean isSecure(String text) {
     return text.regionMatches(true, 0, START, 0, START.length());
   }
@@ -136,7 +135,7 @@ public final class UriTemplate {
     return NetUtil.isValidIpV6Address(host);
   }
 
-  /// Without what stands in front of an `@`, which may be a password.
+  /// Masks user information, which may contain a password.
   private static String hidden(String text) {
     return text.replaceFirst("^((?i)https://)?.*@", "$1***@");
   }
@@ -160,17 +159,17 @@ public final class UriTemplate {
     return port;
   }
 
-  /// `:authority` of requests, as it was written.
+  /// The `:authority` of requests, as written in the template.
   public String authority() {
     return authority;
   }
 
-  /// `:path` of a request for this target.
+  /// The `:path` of a request for this target.
   public String path(UdpTarget target) {
     return expand(Map.of(TARGET_HOST, target.host(), TARGET_PORT, Integer.toString(target.port())));
   }
 
-  /// `:path` of a request with these values; variables without one are left out.
+  /// Expands the template to a `:path`, omitting undefined variables.
   public String expand(Map<String, String> values) {
     var path = new StringBuilder();
     for (TemplatePart part : parts) {
@@ -196,8 +195,8 @@ public final class UriTemplate {
     return values.keySet().containsAll(needed) ? Optional.of(values) : Optional.empty();
   }
 
-  /// Each part takes what it can: values hold no character that a literal could begin with, or the
-  /// template cannot be matched.
+  /// Greedy, without backtracking: a literal after an expression must start with a character that
+  /// no value contains.
   private boolean match(String path, Map<String, String> values) {
     int at = 0;
     for (TemplatePart part : parts) {

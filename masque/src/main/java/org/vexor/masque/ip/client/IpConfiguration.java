@@ -4,11 +4,11 @@ import java.util.List;
 import org.vexor.masque.ip.IpRange;
 import org.vexor.masque.proxy.policy.Network;
 
-/// What the interface at the near end of a tunnel is to have now.
+/// The configuration for the client's tunnel interface.
 ///
-/// @param addresses that the proxy assigned
-/// @param routes to where it leads
-/// @param mtu longest packet that goes through; 1,280 at least where there is an IPv6 address
+/// @param addresses assigned by the proxy
+/// @param routes advertised by the proxy
+/// @param mtu the largest packet that fits; at least 1,280 if there is an IPv6 address
 public record IpConfiguration(List<Network> addresses, List<IpRange> routes, int mtu) {
   public IpConfiguration {
     addresses = List.copyOf(addresses);

@@ -31,15 +31,16 @@ import org.vexor.masque.ip.port.PacketQueue;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
 
-/// One opening of an IP tunnel. On the stream's event loop, unless said otherwise.
+/// One CONNECT-IP request of an [IpTunnel]. Confined to the stream's event loop unless noted.
 final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consumer {
-  /// What every host takes (RFC 791 §3.1).
+  /// The size that every IPv4 host must accept (RFC 791 §3.1).
   private static final int LEAST_IPV4_MTU = 576;
 
-  /// What the rest of the world is used to.
+  /// The MTU of Ethernet.
   private static final int USUAL_MTU = 1_500;
 
-  /// Most proxies assign addresses unasked, and some cannot be asked (connect-ip-go 0.1.0).
+  /// How long to wait for an assignment. Most proxies send one unsolicited, and connect-ip-go 0.1.0
+  /// cannot handle a request.
   private static final long UNASKED_MS = 500;
 
   private static final List<AssignedAddress> WISHES =
@@ -57,16 +58,16 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   private volatile Optional<IpFlow> flow = Optional.empty();
   private Optional<Ipv6Room> room = Optional.empty();
 
-  /// As the proxy has it.
+  /// Everything that the proxy assigned and advertised.
   private IpRules all = IpRules.NONE;
 
-  /// What of it is of use.
+  /// The usable part: without IPv6 if the MTU is too small.
   private IpRules rules = IpRules.NONE;
 
-  /// Assigned, while it is open whether we get back what we had.
+  /// The proxy's assignment, held back while a request for the previous addresses is pending.
   private List<Network> offered = List.of();
 
-  /// Addresses were assigned before.
+  /// Whether this request has had an assignment.
   private boolean greeted;
 
   private boolean up;
@@ -119,7 +120,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     }
   }
 
-  /// Connections lean on the addresses that they began with.
+  /// Requests the previous addresses, so that open connections survive a reconnect.
   private void askForThoseBefore(List<Network> before) {
     var wishes = new ArrayList<AssignedAddress>();
     before.forEach(
@@ -170,7 +171,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
         configure();
       }
       case IpCapsule.AddressRequest request ->
-          // The proxy has addresses of its own.
+          // A client assigns no addresses to the proxy.
           flow.ifPresent(
               each ->
                   each.send(
@@ -179,7 +180,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     }
   }
 
-  /// Both capsules have to be there before it is of use; afterwards each change counts.
+  /// Reports the configuration once there are addresses and routes, and on every later change.
   private void configure() {
     rules = room.isEmpty() || room.get().isThere() ? all : all.withoutIpv6();
     up |= !rules.sources().isEmpty() && !rules.routes().isEmpty();
@@ -230,7 +231,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     }
   }
 
-  /// From this host; the port's thread.
+  /// Queues a packet from the host. Called on the port's thread.
   void fromPort(ByteBuf packet) {
     outbound.ifPresent(queue -> queue.add(packet));
   }
@@ -264,7 +265,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     }
   }
 
-  /// In the name of where the packet was to go, as there is no router in between.
+  /// Returns an ICMP error from the packet's destination address, since no router lies in between.
   private void tell(ByteBuf packet, IcmpError error, int mtu) {
     tunnel.dropped.increment();
     // Before the proxy has sent its configuration, an error would break connections needlessly.
@@ -298,7 +299,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     run(packets -> packets.abort(StreamError.CANCELLED, why));
   }
 
-  /// Any thread.
+  /// Thread-safe.
   void close() {
     run(UdpFlow::close);
   }

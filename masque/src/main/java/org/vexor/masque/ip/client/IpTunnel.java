@@ -18,8 +18,8 @@ import org.vexor.masque.uri.UriTemplate;
 import org.vexor.packet.EngineThread;
 import org.vexor.quic.cache.Backoff;
 
-/// A tunnel of IP packets through a proxy, from a port of this host; it opens by itself, and again
-/// whenever it is lost. Any thread.
+/// A CONNECT-IP tunnel between a local [IpPort] and a proxy, which reconnects automatically.
+/// Thread-safe.
 public final class IpTunnel implements AutoCloseable {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(200);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
@@ -45,10 +45,10 @@ public final class IpTunnel implements AutoCloseable {
     this.listener = listener;
   }
 
-  /// Begins to open one, with the port on a thread of its own.
+  /// Starts opening a tunnel; the port reads on a thread of its own.
   ///
-  /// @param template where the proxy offers it; its host means nothing here
-  /// @param port stays the caller's to close, after this
+  /// @param template the proxy's CONNECT-IP template; its host is ignored
+  /// @param port closed by the caller, after this tunnel
   public static IpTunnel open(
       MasqueClient client,
       UriTemplate template,
@@ -58,10 +58,10 @@ public final class IpTunnel implements AutoCloseable {
     return open(client, Optional.empty(), template, scope, port, listener);
   }
 
-  /// Begins to open one, with the port on the thread that HTTP/3 comes by, where it can be.
+  /// Starts opening a tunnel; the port reads on the HTTP/3 event loop if it can.
   ///
-  /// @param template where the proxy offers it; its host means nothing here
-  /// @param port stays the caller's to close, after this and before `proxy`
+  /// @param template the proxy's CONNECT-IP template; its host is ignored
+  /// @param port closed by the caller, after this tunnel and before `proxy`
   public static IpTunnel open(
       ProxyClient proxy,
       UriTemplate template,
@@ -102,7 +102,7 @@ public final class IpTunnel implements AutoCloseable {
     if (closed) {
       return;
     }
-    // What is wrong with the connection, the client says.
+    // The client itself reports connection failures.
     if (client.status().version().isEmpty()) {
       later(FIRST_PAUSE, this::ask);
     } else {
@@ -114,21 +114,21 @@ public final class IpTunnel implements AutoCloseable {
     CompletableFuture.delayedExecutor(pause.toNanos(), TimeUnit.NANOSECONDS).execute(task);
   }
 
-  /// The proxy said what holds in the tunnel.
+  /// Called when the proxy has configured the tunnel.
   void settled(List<Network> addresses) {
     failures = 0;
     former = addresses;
   }
 
-  /// The addresses that this host had last, once: a proxy that takes it ill to be asked for them
-  /// (connect-ip-go 0.1.0) is not asked again.
+  /// Returns the previous addresses only once, because connect-ip-go 0.1.0 closes a tunnel that
+  /// requests them.
   List<Network> takeFormer() {
     List<Network> last = former;
     former = List.of();
     return last;
   }
 
-  /// This one is open now.
+  /// Called when a request is granted.
   void up(IpLink opened) {
     link = Optional.of(opened);
     if (closed) {
@@ -136,7 +136,7 @@ public final class IpTunnel implements AutoCloseable {
     }
   }
 
-  /// It is over, or never began.
+  /// Called when a request fails or its tunnel ends; schedules a retry.
   void down(String why) {
     link = Optional.empty();
     if (closed) {
@@ -148,12 +148,12 @@ public final class IpTunnel implements AutoCloseable {
     later(backoff.pause(inARow), this::ask);
   }
 
-  /// Packets that were handed to the proxy's connection.
+  /// Packets sent to the proxy.
   public long packetsOut() {
     return packetsOut.sum();
   }
 
-  /// Packets that came out of the tunnel.
+  /// Packets received from the proxy.
   public long packetsIn() {
     return packetsIn.sum();
   }
@@ -164,7 +164,7 @@ public final class IpTunnel implements AutoCloseable {
     return dropped.sum();
   }
 
-  /// Ends it; packets go nowhere from now on.
+  /// Closes the tunnel; later packets are dropped.
   @Override
   public void close() {
     closed = true;

@@ -1,12 +1,12 @@
 package org.vexor.masque.ip.client;
 
-/// Is told how it stands with a tunnel, on event loops: it must not block for long.
+/// Observes an [IpTunnel]. Called on event loops; must not block.
 public interface IpTunnelListener {
-  /// Packets go through, under this configuration from now on.
+  /// Called when the tunnel is up, and whenever its configuration changes.
   void configured(IpConfiguration now);
 
-  /// They do not, and it is tried for again.
+  /// Called when the tunnel is down; it will be retried.
   ///
-  /// @param why in words
+  /// @param why a human-readable reason
   void lost(String why);
 }

@@ -1,12 +1,8 @@
-/// The client's end of IP tunnels.
+/// The CONNECT-IP client (RFC 9484).
 ///
-/// ```
-/// IpTunnel: asks, and asks again ─▶ IpLink: one request ─▶ IpConfiguration ─▶ whoever has the interface
-/// IpPort ─▶ IpLink ─▶ proxy;  proxy ─▶ IpLink ─▶ IpPort
-/// ```
-///
-/// Invariants: packets go out from assigned addresses to advertised routes alone, and only such
-/// come in. Entry type: [IpTunnel]. Source: RFC 9484.
+/// Start with [IpTunnel], which is thread-safe. It opens an `IpLink` per request, and reports each
+/// [IpConfiguration] to the owner of the interface. Only packets between assigned addresses and
+/// advertised routes pass, in either direction.
 @NullMarked
 package org.vexor.masque.ip.client;
 

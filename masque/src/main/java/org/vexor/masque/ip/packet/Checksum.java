@@ -2,11 +2,12 @@ package org.vexor.masque.ip.packet;
 
 import io.netty.buffer.ByteBuf;
 
-/// The checksum of IP, ICMP, UDP and TCP (RFC 1071).
+/// The Internet checksum (RFC 1071).
 final class Checksum {
   private Checksum() {}
 
-  /// The sum of 16-bit words, an odd last byte filled up; of at most 64 KiB, so that it fits.
+  /// The one's complement sum of 16-bit words, with an odd byte padded. At most 64 KiB, so that it
+  /// cannot overflow.
   static int sum(ByteBuf bytes, int from, int length) {
     int sum = 0;
     int end = from + (length & ~1);
@@ -21,7 +22,7 @@ final class Checksum {
     return (once & 0xffff) + (once >>> 16);
   }
 
-  /// What goes into the header, of the sum of everything with zero there.
+  /// The checksum field for a sum that was computed with that field zero.
   static int of(int sum) {
     return ~fold(sum) & 0xffff;
   }

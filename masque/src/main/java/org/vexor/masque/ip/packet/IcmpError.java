@@ -4,13 +4,13 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import org.vexor.packet.Endpoint;
 
-/// Why a packet went no further, as its sender is told (RFC 792, RFC 4443, RFC 9484 §7.2.1).
+/// The ICMP and ICMPv6 errors that a tunnel generates (RFC 792, RFC 4443, RFC 9484 §7.2.1).
 public enum IcmpError {
   HOP_LIMIT(11, 0, 3, 0),
   NO_ROUTE(3, 0, 1, 0),
   PROHIBITED(3, 13, 1, 1),
 
-  /// Where IPv4 has no such code, it is a prohibition.
+  /// ICMP for IPv4 has no such code, and uses "administratively prohibited".
   BAD_SOURCE(3, 13, 1, 5),
   TOO_BIG(3, 4, 2, 0);
 
@@ -18,8 +18,7 @@ public enum IcmpError {
   private static final int IPV6_BYTES = 40;
   private static final int ICMP_BYTES = 8;
 
-  /// Of the packet that it is about: what every host has to take (RFC 1812 §4.3.2.3, RFC 4443
-  /// §2.4).
+  /// The maximum size of an error packet (RFC 1812 §4.3.2.3, RFC 4443 §2.4).
   private static final int IPV4_LONGEST = 576;
 
   private static final int IPV6_LONGEST = 1_280;
@@ -37,8 +36,8 @@ public enum IcmpError {
     this.code6 = (byte) code6;
   }
 
-  /// Whether a packet may be answered at all: no error about an error, none about a later fragment,
-  /// none to or about a group (RFC 1122 §3.2.2, RFC 4443 §2.4).
+  /// Whether a packet may trigger an error. ICMP errors, non-initial fragments, and multicast or
+  /// broadcast packets must not (RFC 1122 §3.2.2, RFC 4443 §2.4).
   public static boolean isAllowed(ByteBuf packet, IpHeader header) {
     if (header.isLaterFragment() || isNobody(header.sourceHigh(), header.sourceLow())) {
       return false;
@@ -53,7 +52,7 @@ public enum IcmpError {
       return false;
     }
     int type = packet.getUnsignedByte(packet.readerIndex() + header.payloadOffset());
-    // Of ICMPv6 the lower half are errors; of ICMP, questions and answers are few.
+    // ICMPv6 types from 128 are informational; ICMP's query types are listed.
     return header.isIpv4()
         ? type == 0 || type == 8 || (type >= 13 && type <= 18) || type == 42 || type == 43
         : type >= 128;
@@ -69,13 +68,13 @@ public enum IcmpError {
     return isGroup(high, low) || (high == 0 && (low == 0 || low == Endpoint.ipv4Low(0)));
   }
 
-  /// The packet that tells it.
+  /// Builds the ICMP error packet.
   ///
-  /// @param packet that went no further; stays as it is
-  /// @param header of it
-  /// @param fromHigh with `fromLow`: who tells it, of the same version
-  /// @param mtu what would have fitted, for [#TOO_BIG]; 0 otherwise
-  /// @return the caller's to release
+  /// @param packet the offending packet, which is not modified
+  /// @param header as read from `packet`
+  /// @param fromHigh with `fromLow`, the error's source address, of the same IP version
+  /// @param mtu the next-hop MTU for [#TOO_BIG], otherwise 0
+  /// @return a buffer that the caller must release
   public ByteBuf about(
       ByteBufAllocator allocator,
       ByteBuf packet,

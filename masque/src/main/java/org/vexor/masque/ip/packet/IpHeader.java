@@ -3,13 +3,13 @@ package org.vexor.masque.ip.packet;
 import io.netty.buffer.ByteBuf;
 import org.vexor.packet.Endpoint;
 
-/// The header of an IP packet, read into fields that the next packet overwrites. Addresses are two
-/// longs, IPv4 mapped. One thread; allocates nothing.
+/// A reusable parser for IPv4 and IPv6 headers. An address is two longs, with IPv4 mapped. Does not
+/// allocate. Not thread-safe.
 public final class IpHeader {
-  /// ICMP for IPv4.
+  /// The protocol number of ICMP.
   public static final int ICMP = 1;
 
-  /// ICMP for IPv6.
+  /// The protocol number of ICMPv6.
   public static final int ICMPV6 = 58;
 
   private static final int IPV4_MIN_BYTES = 20;
@@ -28,7 +28,7 @@ public final class IpHeader {
 
   private static final long LINK_GROUPS = 0xe000_0000L;
 
-  /// fe80::/10, and groups of a link or less (RFC 4291 §2.7).
+  /// fe80::/10, and the multicast scope up to which a group is link-local (RFC 4291 §2.7).
   private static final long LINK_LOCAL_IPV6 = 0xfe80 >>> 6;
 
   private static final int LINK_SCOPE = 2;
@@ -44,10 +44,10 @@ public final class IpHeader {
   private boolean laterFragment;
   private boolean truncated;
 
-  /// Reads a packet, which stays as it is.
+  /// Parses a packet without modifying it.
   ///
-  /// @param packet one whole IP packet and nothing else
-  /// @return whether it is one, as far as lengths and version go
+  /// @param packet exactly one IP packet
+  /// @return false if its version or lengths are invalid
   public boolean read(ByteBuf packet) {
     if (packet.readableBytes() < IPV4_MIN_BYTES) {
       return false;
@@ -103,12 +103,11 @@ public final class IpHeader {
               !laterFragment;
           default -> false;
         };
-    // Such an address is on no wire, and means an IPv4 one here.
+    // A mapped address is invalid on the wire, and would be taken for IPv4 here.
     return !Endpoint.isIpv4(sourceHigh, sourceLow) && !Endpoint.isIpv4(targetHigh, targetLow);
   }
 
-  /// Past the extension headers (RFC 9484 §4.8). One that does not end within the packet is what
-  /// the packet has.
+  /// Skips the extension headers (RFC 9484 §4.8). A truncated one becomes the packet's protocol.
   private void walk(ByteBuf packet, int at, int first) {
     protocol = first;
     payloadOffset = IPV6_BYTES;
@@ -138,8 +137,7 @@ public final class IpHeader {
     }
   }
 
-  /// Takes one from the hop limit of the packet that was read, as a router does; an IPv4 checksum
-  /// is brought in line (RFC 1624).
+  /// Decrements the hop limit of the parsed packet, and updates the IPv4 checksum (RFC 1624).
   public void takeHop(ByteBuf packet) {
     int at = packet.readerIndex();
     hopLimit--;
@@ -176,22 +174,23 @@ public final class IpHeader {
     return hopLimit;
   }
 
-  /// Of the outermost header that is no extension.
+  /// The protocol that follows the extension headers.
   public int protocol() {
     return protocol;
   }
 
-  /// Where that header begins in the packet.
+  /// The offset of that protocol's header in the packet.
   public int payloadOffset() {
     return payloadOffset;
   }
 
-  /// Whether it is a fragment without the beginning of its packet.
+  /// Whether the packet is a non-initial fragment.
   public boolean isLaterFragment() {
     return laterFragment;
   }
 
-  /// Whether it is for somebody on one link alone, which it must not leave (RFC 9484 §7.2).
+  /// Whether the destination is link-local, so that the packet must not be forwarded (RFC 9484
+  /// §7.2).
   public boolean isForLink() {
     return ipv4
         ? (targetLow & 0xffff_0000L) == LINK_LOCAL_IPV4 || (targetLow & 0xffff_ff00L) == LINK_GROUPS

@@ -3,8 +3,8 @@ package org.vexor.masque.ip.packet;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
-/// An ICMPv6 echo to all nodes of the link, by which the other end of a tunnel finds out whether
-/// packets of 1,280 bytes go through; unanswered, it takes the tunnel down (RFC 9484 §7.2).
+/// Answers the link-local ICMPv6 echo with which a peer verifies that 1,280-byte packets pass.
+/// Without a reply it closes the tunnel (RFC 9484 §7.2).
 public final class LinkEcho {
   private static final int REQUEST = 128;
   private static final int REPLY = 129;
@@ -17,7 +17,7 @@ public final class LinkEcho {
 
   private LinkEcho() {}
 
-  /// Whether a packet asks.
+  /// Whether a packet is such an echo request.
   public static boolean isAsked(ByteBuf packet, IpHeader header) {
     return !header.isIpv4()
         && header.targetHigh() == GROUP_HIGH
@@ -28,10 +28,10 @@ public final class LinkEcho {
         && packet.getUnsignedByte(packet.readerIndex() + HEADER_BYTES) == REQUEST;
   }
 
-  /// The answer to a packet that asks.
+  /// Builds the echo reply.
   ///
-  /// @param fromHigh with `fromLow`: who answers
-  /// @return as long as the packet; the caller's to release
+  /// @param fromHigh with `fromLow`, the reply's source address
+  /// @return a buffer of the request's size, which the caller must release
   public static ByteBuf answer(
       ByteBufAllocator allocator, ByteBuf packet, IpHeader header, long fromHigh, long fromLow) {
     int payload = packet.readableBytes() - HEADER_BYTES;

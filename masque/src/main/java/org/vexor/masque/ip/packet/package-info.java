@@ -1,13 +1,8 @@
-/// IP headers as a router sees them.
+/// A router's handling of IP packets: [IpHeader] parses them, [Ipv4Fragmenter] splits them, and
+/// [IcmpError] reports why one was dropped (RFC 791, 792, 1812, 4443, 8200).
 ///
-/// ```
-/// packet ─▶ IpHeader.read ─▶ addresses, protocol behind all extension headers, hop limit
-///                │ cannot go on
-///                └▶ IcmpError.isAllowed, about ─▶ the packet that tells its sender
-/// ```
-///
-/// Invariants: any bytes are read or refused, nothing beyond their end is looked at; no error about
-/// an error. Entry types: [IpHeader], [IcmpError]. Facts: RFC 791, 792, 1812, 4443, 8200.
+/// No input makes the parser throw or read out of bounds. [IpHeader] and [ErrorLimit] belong to one
+/// thread; the rest is stateless.
 @NullMarked
 package org.vexor.masque.ip.packet;
 

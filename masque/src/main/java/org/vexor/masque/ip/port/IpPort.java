@@ -4,26 +4,25 @@ import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 import org.vexor.packet.EngineThread;
 
-/// Where IP packets come from and go to besides tunnels: a TUN interface, or a program's own stack.
+/// The local source and sink of tunneled IP packets: a TUN interface, or a user-space stack.
 public interface IpPort extends AutoCloseable {
-  /// Takes packets, on the port's own thread, or on that of an engine.
+  /// Receives packets, on the port's thread or an engine's.
   interface Receiver {
-    /// A whole IP packet; lent until this returns.
+    /// Called with a complete IP packet, which is valid only during the call.
     void packet(ByteBuf packet);
   }
 
-  /// From now on packets go to `receiver`; once.
+  /// Starts delivering packets. Call it once.
   ///
-  /// @param tunnels where they live, if they share a thread: a port that can has its packets come
-  ///   there, so that they need not change threads
+  /// @param tunnels the thread that all tunnels share, if any; reading there avoids a handoff
   void start(Receiver receiver, Optional<EngineThread> tunnels);
 
-  /// Hands over a packet, or drops it. Any thread.
+  /// Writes a packet, or drops it. Thread-safe.
   ///
-  /// @param packet stays the caller's, and as it is
+  /// @param packet neither released nor modified
   void send(ByteBuf packet);
 
-  /// Ends it; packets on their way are lost.
+  /// Closes the port, discarding packets in flight.
   @Override
   void close();
 }

@@ -8,9 +8,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Carries packets from any thread to one event loop, as many as wait there in one task.
+/// A bounded MPSC queue that delivers packets to an event loop in batches.
 public final class PacketQueue {
-  /// Some milliseconds of a fast link; what waits longer comes too late.
+  /// A few milliseconds of a fast link; a longer queue would only add delay.
   private static final int MOST = 1_024;
 
   private final EventLoop loop;
@@ -20,27 +20,26 @@ public final class PacketQueue {
   private final LongAdder drops;
   private volatile boolean closed;
 
-  /// The consumer took packets and was not told that they were all; on the event loop.
+  /// Whether the consumer is owed a `packetsRead`. Confined to the event loop.
   private boolean unread;
 
-  /// Takes packets on the event loop.
+  /// Receives the packets on the event loop.
   public interface Consumer {
-    /// A packet; lent until this returns.
+    /// Called with a packet, which is valid only during the call.
     void packet(ByteBuf packet);
 
-    /// No more wait now: the time to flush.
+    /// Called after a batch; the time to flush.
     void packetsRead();
   }
 
-  /// @param drops counts what there was no room for
+  /// @param drops counts the packets that find the queue full or closed
   public PacketQueue(EventLoop loop, Consumer consumer, LongAdder drops) {
     this.loop = loop;
     this.consumer = consumer;
     this.drops = drops;
   }
 
-  /// Copies a packet and lets it wait its turn, or drops it. On the event loop itself it is handed
-  /// on at once.
+  /// Queues a copy of a packet, or drops it. On the event loop itself it is delivered at once.
   public void add(ByteBuf packet) {
     if (loop.inEventLoop() && !closed) {
       consumer.packet(packet);
@@ -60,13 +59,13 @@ public final class PacketQueue {
       try {
         loop.execute(this::drain);
       } catch (RejectedExecutionException _) {
-        closed = true; // the loop has ended, and with it who waits there
+        closed = true; // the event loop has shut down
       }
     }
   }
 
   private void drain() {
-    // Before the queue is looked at, so that what comes after the last look is not forgotten.
+    // Before polling, so that a packet added after the last poll schedules another drain.
     scheduled.set(false);
     for (int i = 0; i < MOST; i++) {
       ByteBuf next = waiting.poll();
@@ -88,7 +87,7 @@ public final class PacketQueue {
     }
   }
 
-  /// Takes no more; what waits is dropped. Any thread.
+  /// Discards queued and later packets. Thread-safe.
   public void close() {
     closed = true;
     if (scheduled.compareAndSet(false, true) && !loop.isShuttingDown()) {

@@ -17,12 +17,12 @@ import org.vexor.packet.Companion;
 import org.vexor.packet.EngineThread;
 import org.vexor.packet.PacketEngine;
 
-/// A TUN interface as a port, read on the thread of the tunnels or on one of its own.
+/// An [IpPort] on a TUN interface, read on the tunnels' thread or a dedicated one.
 public final class TunPort implements IpPort {
-  /// The longest IP packet.
+  /// The maximum size of an IP packet.
   private static final int PACKET_BYTES = 1 << 16;
 
-  /// Packets taken before what came by the network has its turn.
+  /// Packets per read batch, so that network input is not starved.
   private static final int TURN = 64;
 
   private static final System.Logger LOG = System.getLogger(TunPort.class.getName());
@@ -32,7 +32,7 @@ public final class TunPort implements IpPort {
   private volatile boolean closed;
   private volatile Runnable stop = () -> {};
 
-  /// @param device closed with this
+  /// @param device closed with this port
   public TunPort(TunDevice device) {
     this.device = device;
   }
@@ -115,12 +115,12 @@ public final class TunPort implements IpPort {
     }
   }
 
-  /// Packets that the kernel did not take.
+  /// Packets that the kernel rejected.
   public long refused() {
     return refused.sum();
   }
 
-  /// The interface.
+  /// The TUN interface.
   public TunDevice device() {
     return device;
   }
@@ -134,19 +134,19 @@ public final class TunPort implements IpPort {
     try {
       stop.run();
     } catch (RejectedExecutionException _) {
-      // The thread of the tunnels has ended, and reads no more.
+      // The tunnels' thread has stopped, and with it the reader.
     }
     device.close();
   }
 
-  /// Hands on what the kernel has.
+  /// Reads packets from the interface, and passes them to the receiver.
   private final class Reader implements Companion, AutoCloseable {
     private final ByteBuf packet =
         PooledByteBufAllocator.DEFAULT.directBuffer(PACKET_BYTES, PACKET_BYTES);
     private final Receiver receiver;
     private final Consumer<Reader> failed;
 
-    /// The interface was taken away.
+    /// Set after a read error, as when the interface was deleted.
     private boolean over;
 
     private Reader(Receiver receiver, Consumer<Reader> failed) {

@@ -1,13 +1,7 @@
-/// Where the packets of IP tunnels come from and go to on a host.
+/// The host side of IP tunnels. Start with [IpPort], and [TunPort] for a TUN interface.
 ///
-/// ```
-/// kernel ─▶ TunPort ─▶ PacketQueue ─▶ event loop of the tunnel's stream
-/// kernel ◀─ TunPort.send ◀───────────┘
-/// ```
-///
-/// Where all tunnels live on one event loop, it reads the port itself. Invariants: a packet that
-/// changes threads is copied once, into pooled memory; queues are bounded, what they have no room
-/// for is counted. Entry types: [IpPort], [TunPort].
+/// If all tunnels share an event loop, that loop reads the port. Otherwise a [PacketQueue] copies
+/// each packet once into pooled memory, and counts those that do not fit.
 @NullMarked
 package org.vexor.masque.ip.port;
 

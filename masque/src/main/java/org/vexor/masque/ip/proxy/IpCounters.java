@@ -4,7 +4,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/// What a proxy did with IP packets. Any thread.
+/// The packet counters of a proxy's IP tunnels. Thread-safe.
 public final class IpCounters {
   private final Map<IpDrop, LongAdder> drops = new EnumMap<>(IpDrop.class);
   final LongAdder opened = new LongAdder();
@@ -20,7 +20,7 @@ public final class IpCounters {
     }
   }
 
-  @SuppressWarnings("NullAway") // every reason has its adder from the start
+  @SuppressWarnings("NullAway") // the constructor fills the map
   LongAdder drops(IpDrop reason) {
     return drops.get(reason);
   }
@@ -29,17 +29,17 @@ public final class IpCounters {
     return drops(reason).sum();
   }
 
-  /// Tunnels that came to be.
+  /// Tunnels opened in total.
   public long opened() {
     return opened.sum();
   }
 
-  /// Tunnels that are there.
+  /// Tunnels that are open now.
   public long open() {
     return opened.sum() - closed.sum();
   }
 
-  /// Packets that went on, from clients.
+  /// Packets forwarded from clients.
   public long fromClients() {
     return fromClients.sum();
   }
@@ -48,7 +48,7 @@ public final class IpCounters {
     return fromClientsBytes.sum();
   }
 
-  /// Packets handed to the tunnels of clients.
+  /// Packets sent to clients.
   public long toClients() {
     return toClients.sum();
   }

@@ -29,8 +29,8 @@ import org.vexor.masque.proxy.tunnel.TunnelService;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineThread;
 
-/// Takes requests for tunnels of IP packets, and finds the tunnel that a packet belongs to. Any
-/// thread.
+/// The proxy's CONNECT-IP service: accepts requests, leases addresses, and routes packets to their
+/// tunnels. Thread-safe.
 public final class IpDesk implements TunnelService, AutoCloseable {
   private final Gatekeeper gate;
   private final IpService service;
@@ -38,10 +38,10 @@ public final class IpDesk implements TunnelService, AutoCloseable {
   private final IpCounters counters = new IpCounters();
   private final Map<String, Integer> leasesByClient = new HashMap<>();
 
-  /// By the numbers of their leases.
+  /// Indexed by lease number.
   private final AtomicReferenceArray<Optional<IpSession>> sessions;
 
-  /// @param resolver for requests about one host
+  /// @param resolver for requests whose scope is a host name
   public IpDesk(Gatekeeper gate, IpService service, HostResolver resolver) {
     this.gate = gate;
     this.service = service;
@@ -52,9 +52,9 @@ public final class IpDesk implements TunnelService, AutoCloseable {
     }
   }
 
-  /// Takes packets from the port from now on; once.
+  /// Starts reading from the port. Call it once.
   ///
-  /// @param tunnels where they live, if they share a thread
+  /// @param tunnels the thread that all tunnels share, if any
   public void start(Optional<EngineThread> tunnels) {
     var header = new IpHeader();
     service.port().start(packet -> fromPort(packet, header), tunnels);
@@ -112,7 +112,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
         found.thenAccept(answer -> stream.eventLoop().execute(() -> session.found(scope, answer)));
   }
 
-  /// The addresses of a host, as networks of one each.
+  /// The resolved addresses, as host routes.
   static List<Network> hosts(Resolution answer) {
     return answer instanceof Resolution.Addresses found
         ? found.addresses().stream()
@@ -122,7 +122,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
         : List.of();
   }
 
-  /// On the port's thread.
+  /// Called on the port's thread.
   private void fromPort(ByteBuf packet, IpHeader header) {
     if (!header.read(packet)) {
       counters.drops(IpDrop.MALFORMED).increment();
@@ -131,9 +131,9 @@ public final class IpDesk implements TunnelService, AutoCloseable {
     }
   }
 
-  /// Gives a packet to the client whose address it is for; any thread.
+  /// Passes a packet to the tunnel that holds its destination address.
   ///
-  /// @return whether there is one
+  /// @return false if there is none
   boolean deliver(ByteBuf packet, IpHeader header) {
     int number = service.pool().number(header.targetHigh(), header.targetLow());
     Optional<IpSession> session = sessions.get(number);
@@ -194,7 +194,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
     }
   }
 
-  /// What it offers.
+  /// The service's configuration.
   public IpService service() {
     return service;
   }

@@ -2,30 +2,30 @@ package org.vexor.masque.ip.proxy;
 
 import java.util.Locale;
 
-/// Why a packet went no further.
+/// Why the proxy dropped an IP packet.
 public enum IpDrop {
-  /// No whole IP packet.
+  /// Not a valid IP packet.
   MALFORMED,
-  /// From an address that its client does not have.
+  /// The source address is not assigned to the client.
   BAD_SOURCE,
-  /// To where no route was advertised.
+  /// No advertised route matches.
   NO_ROUTE,
-  /// To an address that the policy denies.
+  /// The access policy denies it.
   PROHIBITED,
-  /// Its hop limit was used up.
+  /// The hop limit expired.
   HOP_LIMIT,
-  /// Above what a client may send.
+  /// The client's rate limit is exceeded.
   RATE,
-  /// Larger than what the way to its client carries.
+  /// It exceeds the MTU of the client's tunnel.
   TOO_BIG,
-  /// To an address that no client has now.
+  /// No client holds the destination address.
   NOBODY,
-  /// More than waits on the way to an event loop.
+  /// A queue towards the client is full.
   QUEUE_FULL,
   /// The destination has never responded, and the `unanswered` limit is reached.
   UNANSWERED;
 
-  /// For metrics.
+  /// The name in metrics.
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

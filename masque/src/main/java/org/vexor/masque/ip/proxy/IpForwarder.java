@@ -19,7 +19,8 @@ import org.vexor.masque.proxy.tunnel.PeerFilter;
 import org.vexor.masque.proxy.tunnel.Session;
 import org.vexor.packet.Endpoint;
 
-/// Judges each packet of a tunnel and passes it on, or says why not. On the stream's event loop.
+/// Filters and forwards the packets of one IP tunnel in both directions, and generates ICMP errors.
+/// Confined to the stream's event loop.
 final class IpForwarder implements PacketQueue.Consumer {
   private static final int TCP = 6;
   private static final int UDP = 17;
@@ -43,7 +44,7 @@ final class IpForwarder implements PacketQueue.Consumer {
     filter = new PeerFilter(session, CACHED_VERDICTS);
   }
 
-  /// What holds from now on.
+  /// Replaces the addresses and routes.
   void use(IpRules now) {
     rules = now;
   }
@@ -52,7 +53,7 @@ final class IpForwarder implements PacketQueue.Consumer {
     return rules;
   }
 
-  /// From the client.
+  /// Handles a packet from the client.
   void fromClient(ByteBuf packet, long nowNs) {
     if (!header.read(packet)) {
       drop(IpDrop.MALFORMED);
@@ -111,7 +112,7 @@ final class IpForwarder implements PacketQueue.Consumer {
     desk.counters().drops(reason).increment();
   }
 
-  /// The proxy's end of the tunnel may be pinged.
+  /// Whether it is ICMP for the proxy's own tunnel address, which may be pinged.
   private boolean isForUs() {
     return header.isIcmp()
         && desk.service().pool().own().stream()
@@ -123,7 +124,7 @@ final class IpForwarder implements PacketQueue.Consumer {
     desk.counters().fromClients.increment();
     desk.counters().fromClientsBytes.add(packet.readableBytes());
     if (desk.service().pool().number(header.targetHigh(), header.targetLow()) == 0) {
-      desk.service().port().send(packet); // where it is, the kernel takes a hop
+      desk.service().port().send(packet); // the kernel decrements the hop limit
     } else if (header.hopLimit() <= 1) {
       refuse(packet, IpDrop.HOP_LIMIT, IcmpError.HOP_LIMIT, nowNs);
     } else {
@@ -134,7 +135,7 @@ final class IpForwarder implements PacketQueue.Consumer {
     }
   }
 
-  /// The proxy's end of the tunnel.
+  /// The proxy's tunnel address of the packet's IP version.
   private Optional<Network> own() {
     return desk.service().pool().own().stream()
         .filter(each -> Endpoint.isIpv4(each.high(), each.low()) == header.isIpv4())
@@ -153,7 +154,7 @@ final class IpForwarder implements PacketQueue.Consumer {
     boolean _ = told.release();
   }
 
-  /// Tells the client, in the name of the proxy's end of the tunnel.
+  /// Drops a packet, and sends the client an ICMP error from the proxy's tunnel address.
   private void refuse(ByteBuf packet, IpDrop drop, IcmpError error, long nowNs) {
     drop(drop);
     Optional<Network> own = own();
@@ -162,8 +163,8 @@ final class IpForwarder implements PacketQueue.Consumer {
     }
   }
 
-  /// Tells who sent a packet to the client what would have fitted, in the client's name: the kernel
-  /// takes none from outside that bears an address of its own.
+  /// Sends Packet Too Big from the client's address, because the kernel rejects inbound packets
+  /// with a local source.
   private void tellTooBig(ByteBuf packet) {
     drop(IpDrop.TOO_BIG);
     if (IcmpError.isAllowed(packet, header) && errors.take(System.nanoTime())) {
@@ -180,7 +181,7 @@ final class IpForwarder implements PacketQueue.Consumer {
     }
   }
 
-  /// For the client.
+  /// Handles a packet for the client.
   @Override
   public void packet(ByteBuf packet) {
     if (!flow.packets().isOpen() || !header.read(packet)) {

@@ -9,43 +9,43 @@ import java.util.Optional;
 import org.vexor.masque.proxy.policy.Network;
 import org.vexor.packet.Endpoint;
 
-/// The addresses that a proxy lends to its clients, each to one at a time. A client has one of each
-/// network, all at the same distance from its beginning. The first is the proxy's own. Any thread.
+/// The addresses that a proxy leases to clients. A lease has one address from each network, at the
+/// same offset. Offset 1 is the proxy's. Thread-safe.
 public final class IpPool {
-  /// Clients at most; each has a place in a table.
+  /// Bounds the pool, since each lease has a table slot.
   private static final int MOST = 1 << 16;
 
   private static final int ADDRESS_BITS = 128;
 
-  /// Before it are the network's own address and the proxy's.
+  /// Offset 0 is the network address, and 1 the proxy's.
   private static final int FIRST = 2;
 
   private final List<Network> networks;
   private final int highest;
   private final int perClient;
 
-  /// Free ones, those given back last at the end.
+  /// Released leases, oldest first.
   private final Deque<Place> free = new ArrayDeque<>();
 
-  /// Places that are lent, or free and somebody's.
+  /// Offsets that are leased, or released and remembered for their client.
   private final BitSet known = new BitSet();
 
-  /// @param number distance from the beginning of each network
-  /// @param lastClient who had it
+  /// @param number the offset in each network
+  /// @param lastClient its last holder
   private record Place(int number, String lastClient) {}
 
   /// A client's addresses.
   ///
-  /// @param number its place in the pool, from 1 on
-  /// @param addresses one of each network, with full prefixes
+  /// @param number the offset in each network
+  /// @param addresses one host address per network
   public record Lease(int number, List<Network> addresses) {
     public Lease {
       addresses = List.copyOf(addresses);
     }
   }
 
-  /// @param networks each with room for the proxy and a client, at most one of each IP version
-  /// @throws IllegalArgumentException when they are others
+  /// @param networks at most one per IP version, each with at least four addresses
+  /// @throws IllegalArgumentException otherwise
   public IpPool(List<Network> networks) {
     this(networks, MOST);
   }
@@ -74,7 +74,7 @@ public final class IpPool {
       throw new IllegalArgumentException(
           "expected at most one IPv4 and one IPv6 network: " + networks);
     }
-    // The last address of an IPv4 network means all of it.
+    // The last address of an IPv4 network is its broadcast address.
     highest = Math.min(least, MOST) - 2;
     this.perClient = perClient > 0 ? perClient : Math.max(2, highest / 4);
   }
@@ -83,10 +83,10 @@ public final class IpPool {
     return Endpoint.isIpv4(network.high(), network.low());
   }
 
-  /// Lends addresses, those that the client had last if they are free.
+  /// Leases addresses, preferring the client's previous ones.
   ///
-  /// @param client a name or address that it comes back under
-  /// @return empty when there are none left
+  /// @param client a name or address that is stable across reconnects
+  /// @return empty if the pool is exhausted
   public synchronized Optional<Lease> lend(String client) {
     Optional<Place> last =
         free.stream().filter(place -> place.lastClient.equals(client)).reduce((_, next) -> next);
@@ -94,7 +94,7 @@ public final class IpPool {
       boolean _ = free.remove(last.get());
       return Optional.of(lease(last.get().number()));
     }
-    // Never used ones first, so that those who come back find theirs.
+    // Unused offsets first, so that returning clients find theirs free.
     int next = known.nextClearBit(FIRST);
     if (next <= highest) {
       known.set(next);
@@ -104,9 +104,9 @@ public final class IpPool {
     return oldest == null ? Optional.empty() : Optional.of(lease(oldest.number()));
   }
 
-  /// Lends the place of an address, to a client that had it before this proxy began anew.
+  /// Leases a specific address, as a client requests after a proxy restart.
   ///
-  /// @return empty when it is no place, or was somebody else's
+  /// @return empty if it is outside the pool, in use, or remembered for another client
   synchronized Optional<Lease> lend(String client, long high, long low) {
     int number = number(high, low);
     if (number == 0 || (known.get(number) && !free.remove(new Place(number, client)))) {
@@ -116,7 +116,7 @@ public final class IpPool {
     return Optional.of(lease(number));
   }
 
-  /// Takes back what was hardly used: it is nobody's.
+  /// Releases a lease without remembering its client.
   synchronized void forget(Lease lease) {
     known.clear(lease.number());
   }
@@ -136,22 +136,22 @@ public final class IpPool {
     return addresses;
   }
 
-  /// Takes them back.
+  /// Releases a lease, and remembers its client.
   public synchronized void giveBack(Lease lease, String client) {
     free.add(new Place(lease.number(), client));
   }
 
-  /// The proxy's own, one of each network.
+  /// The proxy's address in each network.
   public List<Network> own() {
     return at(1);
   }
 
-  /// What it lends from.
+  /// The pool's networks.
   public List<Network> networks() {
     return networks;
   }
 
-  /// The place of an address; 0 when it is none of a client's.
+  /// The offset of an address; 0 if it cannot be leased.
   int number(long high, long low) {
     for (Network each : networks) {
       if (high == each.high() && each.contains(high, low)) {

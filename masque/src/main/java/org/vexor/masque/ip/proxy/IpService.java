@@ -7,13 +7,13 @@ import org.vexor.masque.ip.Ipv6Room;
 import org.vexor.masque.ip.port.IpPort;
 import org.vexor.masque.uri.UriTemplate;
 
-/// What a proxy needs to offer tunnels of IP packets.
+/// The configuration of a proxy's CONNECT-IP service.
 ///
-/// @param templates whose paths ask for them; the host in them means nothing here
-/// @param pool of addresses for clients
-/// @param routes that clients are told of
-/// @param port to the rest of the world; closed with the proxy
-/// @param pathKnown by when it is found out what the path to a client carries
+/// @param templates the URI templates that it serves; their hosts are ignored
+/// @param pool the clients' addresses
+/// @param routes advertised to clients
+/// @param port the egress; closed with the proxy
+/// @param pathKnown the time allowed for path MTU discovery
 public record IpService(
     List<UriTemplate> templates,
     IpPool pool,
@@ -25,7 +25,7 @@ public record IpService(
     routes = List.copyOf(routes);
   }
 
-  /// With the time that our own QUIC takes for a path.
+  /// Allows [Ipv6Room#PATH_KNOWN] for path MTU discovery.
   public IpService(List<UriTemplate> templates, IpPool pool, List<IpRange> routes, IpPort port) {
     this(templates, pool, routes, port, Ipv6Room.PATH_KNOWN);
   }

@@ -29,8 +29,8 @@ import org.vexor.masque.proxy.resolve.Resolution;
 import org.vexor.masque.proxy.tunnel.Session;
 import org.vexor.packet.Endpoint;
 
-/// One CONNECT-IP request (RFC 9484): what its client may have, and is told of it. On the stream's
-/// event loop, but for [#deliver].
+/// The proxy's side of one CONNECT-IP request (RFC 9484): its lease, routes and capsules. Confined
+/// to the stream's event loop unless noted.
 final class IpSession implements IpFlowHandler {
   /// Idle time after which a new tunnel of the same client may take over the address.
   private static final long SILENT_NS = 1_000_000_000;
@@ -64,14 +64,14 @@ final class IpSession implements IpFlowHandler {
     return flow;
   }
 
-  /// Takes datagrams from now on; those that come before the answer are lost.
+  /// Starts accepting datagrams; those that precede the response are dropped.
   void open() {
     if (!over) {
       flow.packets().open();
     }
   }
 
-  /// The host of the request, if it is about one, was looked up.
+  /// Grants or refuses the request, once a host name in its scope has been resolved.
   void found(IpScope scope, Resolution answer) {
     if (over) {
       return;
@@ -110,13 +110,13 @@ final class IpSession implements IpFlowHandler {
     flow.packets().close();
   }
 
-  /// Says all that holds from now on.
+  /// Sends the current addresses and routes.
   private void offer() {
     assign(List.of());
     flow.send(IpCapsule.RouteAdvertisement.of(packets.rules().routes()));
   }
 
-  /// @param answers to wishes
+  /// @param answers the responses to an ADDRESS_REQUEST
   private void assign(List<AssignedAddress> answers) {
     packets.use(rules());
     var all = new ArrayList<>(answers);
@@ -140,8 +140,7 @@ final class IpSession implements IpFlowHandler {
     room.pathChanged();
   }
 
-  /// IPv6 is taken back as long as there is no room for it; where there is nothing else the tunnel
-  /// ends.
+  /// Withdraws IPv6 while the MTU is too small for it, and ends a tunnel that has nothing else.
   private void roomChanged() {
     if (rules().sources().isEmpty()) {
       flow.packets()
@@ -153,7 +152,7 @@ final class IpSession implements IpFlowHandler {
 
   @Override
   public void capsule(IpCapsule capsule) {
-    // What a client has behind it is of no use here: it is one host, or translates.
+    // The client's own addresses and routes are ignored: it is a single host, or a NAT.
     if (capsule instanceof IpCapsule.AddressRequest request && lease.isPresent()) {
       List<AssignedAddress> wishes = request.addresses();
       // An address that was used is never exchanged, so the access log accounts for all traffic.
@@ -168,7 +167,8 @@ final class IpSession implements IpFlowHandler {
     }
   }
 
-  /// A client has one address of each version, whichever it would like; more are refused.
+  /// A client gets its leased address of each IP version, whichever it requests; further requests
+  /// are rejected.
   private AssignedAddress answer(AssignedAddress wish, List<AssignedAddress> answered) {
     return rules().sources().stream()
         .filter(each -> isIpv4(each) == isIpv4(wish.network()))
@@ -190,7 +190,7 @@ final class IpSession implements IpFlowHandler {
     flow.packets().flush();
   }
 
-  /// A packet for the client. Any thread.
+  /// Queues a packet for the client. Thread-safe.
   void deliver(ByteBuf packet) {
     inbound.add(packet);
   }

@@ -1,15 +1,9 @@
-/// The proxy's end of IP tunnels.
+/// The CONNECT-IP proxy (RFC 9484). Start with [IpDesk], configured by an [IpService].
 ///
-/// ```
-/// request, capsules ─▶ IpSession: addresses of the IpPool, routes ─▶ IpRules
-/// client ─▶ IpForwarder: IpRules, policy ─┬▶ IpPort ─▶ kernel's forwarding
-///                                         └▶ another client's IpForwarder
-/// IpPort ─▶ IpDesk: whose address is it? ─▶ IpForwarder ─▶ client
-/// ```
-///
-/// Invariants: no address belongs to two clients; the policy that holds for CONNECT-UDP holds for
-/// every packet; addresses are given back when their tunnel ends, however it does. Entry types:
-/// [IpDesk], [IpService]. Source: RFC 9484.
+/// Each request has an `IpSession`, with a lease from the [IpPool], and an `IpForwarder`; both run
+/// on the stream's event loop. Packets go to the kernel or straight to another client, under the
+/// same access policy as CONNECT-UDP. An address has one holder at a time, and is released however
+/// its tunnel ends.
 @NullMarked
 package org.vexor.masque.ip.proxy;
 

@@ -1,15 +1,15 @@
 package org.vexor.masque.proxy.access;
 
-/// Whether a client may use the proxy.
+/// The result of authenticating a client.
 public sealed interface AccessDecision {
-  /// It may.
+  /// The client is admitted.
   ///
-  /// @param name that its tunnels are counted and logged by; empty when nobody has to say who it is
+  /// @param name identifies it in quotas and logs; empty without authentication
   record Granted(String name) implements AccessDecision {}
 
-  /// It did not say who it is.
+  /// The client presented no credentials.
   record Missing() implements AccessDecision {}
 
-  /// It is not who it says, or nobody we know.
+  /// The credentials are invalid.
   record Wrong() implements AccessDecision {}
 }

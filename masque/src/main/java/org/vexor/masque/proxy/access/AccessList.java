@@ -12,18 +12,18 @@ import java.util.Optional;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.quic.tls.PeerIdentity;
 
-/// The clients that a proxy knows. Immutable; a change of the file makes another one.
+/// The credentials that a proxy accepts. Immutable.
 public final class AccessList {
   static final List<String> FIELDS = List.of("proxy-authorization", "authorization");
 
-  /// As long as any header that HTTP/3 lets through.
+  /// The maximum length of an authorization field.
   private static final int LONGEST_FIELD = 8_192;
 
   private final boolean open;
   private final boolean authorities;
   private final List<Credential> credentials;
 
-  /// Names by the digests of keys, which are no secrets, and may be those of a whole cluster.
+  /// Client names by the digest of their public key. Keys are not secret, and may number thousands.
   private final Map<String, String> keys = new HashMap<>();
 
   private AccessList(boolean open, boolean authorities, List<Credential> credentials) {
@@ -35,17 +35,16 @@ public final class AccessList {
         .forEach(each -> keys.put(each.digest(), each.name()));
   }
 
-  /// Lets everybody in. For loopback addresses only.
+  /// Disables authentication. For loopback listeners only.
   public static AccessList everybody() {
     return new AccessList(true, false, List.of());
   }
 
-  /// From the lines of a file, of the form that the package's page shows.
+  /// Parses the lines of a credentials file; the package description shows the format.
   ///
-  /// @param authorities whether TLS has accepted clients' certificates by an authority, which then
-  ///   is enough to be let in
-  /// @throws IllegalArgumentException when a line is of another form; the message has its number
-  ///   and no secrets
+  /// @param authorities whether a client certificate that TLS verified against a CA is sufficient
+  /// @throws IllegalArgumentException for a malformed line; the message has its number and no
+  ///   secret
   public static AccessList parse(List<String> lines, boolean authorities) {
     var credentials = new ArrayList<Credential>();
     for (int i = 0; i < lines.size(); i++) {
@@ -58,22 +57,22 @@ public final class AccessList {
     return new AccessList(false, authorities, credentials);
   }
 
-  /// Whether a certificate of a client may be of use, so that TLS has to ask for one.
+  /// Whether any client is identified by its key, so that TLS must request a certificate.
   public boolean usesKeys() {
     return !keys.isEmpty();
   }
 
-  /// Whether everybody is let in.
+  /// Whether authentication is disabled.
   public boolean isOpen() {
     return open;
   }
 
-  /// How many credentials there are.
+  /// The number of credentials.
   public int size() {
     return credentials.size();
   }
 
-  /// Judges a request.
+  /// Authenticates a request.
   public AccessDecision judge(FieldLines fields, PeerIdentity peer) {
     if (open) {
       return new AccessDecision.Granted("");
@@ -133,8 +132,8 @@ public final class AccessList {
     }
   }
 
-  /// The name that a secret belongs to. Looks at all credentials in any case, so that the time
-  /// taken says nothing of which one was nearly right.
+  /// The name of the matching credential. Always compares all of them, so that timing reveals
+  /// nothing.
   private Optional<String> find(CredentialLine.Kind kind, Optional<String> name, byte[] secret) {
     byte[] digest = Credential.sha256(secret);
     Optional<String> found = Optional.empty();

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.vexor.masque.proxy.access.CredentialLine.Kind;
 
-/// One way in.
+/// A password, token or key that admits a client, stored as a digest.
 final class Credential {
   private static final String HASHED = "sha256:";
   private static final int KEY_HEX_DIGITS = 64;
@@ -25,7 +25,7 @@ final class Credential {
   private final Kind kind;
   private final String name;
 
-  /// SHA-256 of the secret; the secrets of all kinds are then of one length.
+  /// The SHA-256 of the secret, so that all secrets compare at the same length.
   private final byte[] digest;
 
   private Credential(Kind kind, String name, byte[] digest) {
@@ -34,10 +34,10 @@ final class Credential {
     this.digest = digest;
   }
 
-  /// From a line of the file. What looks like a remark behind a password may be part of it: both
-  /// count, so that passwords from before there were remarks go on to work.
+  /// Converts a line. A password is accepted with and without a trailing comment, which older
+  /// releases took for a part of it.
   ///
-  /// @throws IllegalArgumentException when the secret has another form; it is not in the message
+  /// @throws IllegalArgumentException if the secret is malformed; the message does not contain it
   static List<Credential> of(CredentialLine line) {
     Credential plain = of(line.kind(), line.name(), line.secret());
     boolean twofold =
@@ -94,7 +94,7 @@ final class Credential {
     return kind;
   }
 
-  /// As hexadecimal digits.
+  /// The digest in hexadecimal.
   String digest() {
     return HexFormat.of().formatHex(digest);
   }
@@ -103,7 +103,7 @@ final class Credential {
     return name;
   }
 
-  /// Takes as long whether it matches or not.
+  /// Compares in constant time.
   boolean matches(Kind otherKind, byte[] otherDigest) {
     boolean same = MessageDigest.isEqual(digest, otherDigest);
     return same && kind == otherKind;

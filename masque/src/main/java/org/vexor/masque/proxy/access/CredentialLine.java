@@ -6,21 +6,21 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A line of a file of credentials, as proxy and client read it: `KIND NAME SECRET # remark`.
-/// Printed without its secret.
+/// A line of a credentials file, for proxy and client: `KIND NAME SECRET # comment`. `toString`
+/// omits the secret.
 ///
-/// @param secret the rest of the line for a password, which may have spaces in it
-/// @param whole the same with the remark, which may have been meant for a part of it
+/// @param secret the rest of the line without its comment; may contain spaces
+/// @param whole the secret including the comment, in case that is part of a password
 public record CredentialLine(Kind kind, String name, String secret, String whole) {
-  /// Spaces of all kinds, as web pages have some that look like any other.
+  /// Includes Unicode spaces, which come with text copied from web pages.
   private static final String SPACES = "[\\h\\s]+";
 
   private static final Pattern ENDS = Pattern.compile("^" + SPACES + "|" + SPACES + "$");
 
-  /// A sign that stands alone: one within a word belongs to a password.
+  /// A `#` starts a comment only if it stands alone; inside a word it belongs to the password.
   private static final Pattern REMARK = Pattern.compile("(?:^|[\\h\\s])#(?:[\\h\\s].*)?$");
 
-  /// How someone proves who he is.
+  /// The authentication method.
   public enum Kind {
     /// User name and password (RFC 7617).
     BASIC,
@@ -30,10 +30,10 @@ public record CredentialLine(Kind kind, String name, String secret, String whole
     KEY
   }
 
-  /// Reads a line.
+  /// Parses a line.
   ///
-  /// @return empty when there is nothing but a remark on it
-  /// @throws IllegalArgumentException when it has another form; no secret is in the message
+  /// @return empty for a blank line or a comment
+  /// @throws IllegalArgumentException if it is malformed; the message does not contain the secret
   public static Optional<CredentialLine> parse(String line) {
     String text = ENDS.matcher(line).replaceAll("");
     if (text.isEmpty() || text.startsWith("#")) {

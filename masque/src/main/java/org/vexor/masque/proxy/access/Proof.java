@@ -4,14 +4,14 @@ import java.util.List;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.quic.tls.PeerIdentity;
 
-/// What a client was let in by, to be judged again when the list has changed. Has secrets, and is
-/// never printed.
+/// The credentials that a client presented, kept to authenticate it again after a reload. Contains
+/// secrets; never print it.
 public final class Proof {
   private final FieldLines credentials;
   private final PeerIdentity peer;
 
-  /// @param fields of its request, of which those with credentials are kept
-  /// @param peer who it proved to be in TLS
+  /// @param fields the request's fields, of which only the credentials are kept
+  /// @param peer the client's TLS identity
   public Proof(FieldLines fields, PeerIdentity peer) {
     FieldLines kept = FieldLines.EMPTY;
     for (String name : AccessList.FIELDS) {
@@ -24,7 +24,7 @@ public final class Proof {
     this.peer = peer;
   }
 
-  /// Whether it would be let in now.
+  /// Whether this list still admits the client.
   public boolean holds(AccessList now) {
     return now.judge(credentials, peer) instanceof AccessDecision.Granted;
   }

@@ -7,14 +7,14 @@ import java.util.concurrent.TimeUnit;
 import org.vexor.masque.http.RequestHandler;
 import org.vexor.masque.http2.Http2Connection;
 
-/// Ends connections that nobody uses, as each takes a place from others. Tunnels are never idle in
-/// this sense: of those, TCP itself finds out whether the client is still there.
+/// Idle timeouts for TCP connections without tunnels, which count against the connection limit.
+/// Connections with tunnels rely on TCP keepalive.
 final class IdleWatch {
   private IdleWatch() {}
 
-  /// Closes an HTTP/1.1 connection on which no whole request comes in time.
+  /// Closes an HTTP/1.1 connection unless a request arrives in time.
   ///
-  /// @return who is to be told of the request
+  /// @return a handler that cancels the timeout and delegates to `handler`
   static RequestHandler firstRequest(Channel channel, Duration patience, RequestHandler handler) {
     Future<?> end = end(channel, patience);
     return (stream, head) -> {
@@ -23,7 +23,7 @@ final class IdleWatch {
     };
   }
 
-  /// Closes a connection unless that is cancelled in time.
+  /// Closes a channel after a timeout, unless the returned future is cancelled.
   static Future<?> end(Channel channel, Duration patience) {
     Future<?> end =
         channel
@@ -38,7 +38,7 @@ final class IdleWatch {
     return end;
   }
 
-  /// Closes an HTTP/2 connection that has no streams and is silent, pings included, for too long.
+  /// Closes an HTTP/2 connection that has no streams and receives nothing for too long.
   static void streams(Http2Connection connection, Duration patience) {
     Channel channel = connection.channel();
     Future<?> looks =

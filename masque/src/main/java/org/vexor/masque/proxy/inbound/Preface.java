@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
-/// Tells by its first bytes (RFC 9113 §3.4) whether a client that agreed on HTTP/2 speaks it. Each
-/// program of Go's net/http offers it to a proxy, and then says CONNECT in HTTP/1.1.
+/// Detects by the connection preface (RFC 9113 §3.4) whether a client that negotiated HTTP/2 really
+/// uses it. Go's net/http offers `h2` to a proxy, and then sends an HTTP/1.1 CONNECT.
 final class Preface extends ByteToMessageDecoder {
   private static final String BEGINNING = "PRI";
 
@@ -18,9 +18,10 @@ final class Preface extends ByteToMessageDecoder {
   private final Runnable http2;
   private final Runnable http1;
 
-  /// One of the two is called, on the channel's loop, and adds who gets all bytes.
+  /// Runs `http2` or `http1` on the event loop, to install the handlers that then receive all
+  /// bytes.
   ///
-  /// @param patience after which a silent connection is closed
+  /// @param patience the timeout for the first bytes
   Preface(Channel channel, Duration patience, Runnable http2, Runnable http1) {
     this.http2 = http2;
     this.http1 = http1;

@@ -39,24 +39,25 @@ import org.vexor.quic.tls.PeerIdentity;
 import org.vexor.quic.tls.TcpTlsContext;
 import org.vexor.quic.tls.TlsOptions;
 
-/// Accepts TCP connections on one address. Any thread.
+/// The proxy's TCP listener, for HTTP/2 and HTTP/1.1 over TLS. Thread-safe.
 public final class StreamFront implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(StreamFront.class.getName());
   private static final int BACKLOG = 1_024;
 
-  /// As long as clients wait: TLS 1.3 has them believe that it is done before it is.
+  /// As long as clients wait. In TLS 1.3 a client considers the handshake complete before the
+  /// server does.
   private static final int HANDSHAKE_MS = 10_000;
 
   private static final Duration FIRST_REQUEST = Duration.ofMinutes(1);
 
-  /// A host that is gone, or behind a NAT that has forgotten it, is noticed within two minutes.
+  /// Detects a dead host or an expired NAT mapping within two minutes.
   private static final Map<SocketOption<Integer>, Integer> KEEP_ALIVE =
       Map.of(
           ExtendedSocketOptions.TCP_KEEPIDLE, 60,
           ExtendedSocketOptions.TCP_KEEPINTERVAL, 15,
           ExtendedSocketOptions.TCP_KEEPCOUNT, 4);
 
-  /// What a slow client may leave unread before datagrams for it are dropped.
+  /// Bounds the output queued for a slow client, beyond which its datagrams are dropped.
   private static final WriteBufferWaterMark WRITE_MARKS =
       new WriteBufferWaterMark(128 << 10, 512 << 10);
 
@@ -72,8 +73,8 @@ public final class StreamFront implements AutoCloseable {
 
   /// Binds the address.
   ///
-  /// @param requests gives who answers the requests of a client
-  /// @throws IllegalStateException when it cannot be bound
+  /// @param requests returns the request handler for a client
+  /// @throws IllegalStateException if the address cannot be bound
   public StreamFront(
       InetSocketAddress address,
       EventLoopGroup loops,
@@ -152,7 +153,7 @@ public final class StreamFront implements AutoCloseable {
     }
   }
 
-  /// Waits for the handshake, then speaks what it agreed on.
+  /// Installs the negotiated protocol after the TLS handshake.
   private final class Agreed extends ChannelInboundHandlerAdapter {
     private final SslHandler handshake;
 
@@ -213,27 +214,27 @@ public final class StreamFront implements AutoCloseable {
     }
   }
 
-  /// Connections that are open.
+  /// The number of open connections.
   public int connections() {
     return open.size();
   }
 
-  /// Connections that were closed at once, as there were too many.
+  /// Connections that were closed because a connection limit was reached.
   public long refusedConnections() {
     return refused.sum();
   }
 
-  /// Connections that came to no end of their handshake, or showed a certificate of no use.
+  /// Connections whose TLS handshake or certificate verification failed.
   public long failedHandshakes() {
     return failedHandshakes.sum();
   }
 
-  /// Says on each HTTP/2 connection that no further requests are worked on.
+  /// Sends GOAWAY on all HTTP/2 connections.
   public void refuseFurtherRequests() {
     http2.forEach(Http2Connection::refuseFurtherRequests);
   }
 
-  /// Gives the port back and ends all connections.
+  /// Closes the port and all connections.
   @Override
   public void close() {
     server.close().awaitUninterruptibly();

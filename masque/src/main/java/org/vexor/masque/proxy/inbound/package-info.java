@@ -1,9 +1,8 @@
-/// The side of a proxy that faces clients on TCP: TLS, then HTTP/2 or HTTP/1.1 as the handshake
-/// agreed on (ALPN), or HTTP/1.1 all the same where the client speaks that.
+/// The proxy's TCP listener: TLS, then HTTP/2 or HTTP/1.1 by ALPN. Start with [StreamFront];
+/// connections run on NIO event loops.
 ///
-/// Invariants: as many connections as were said, in total and from one address, the others are
-/// closed at once and counted; a handshake that takes too long, and an HTTP/1.1 connection without
-/// a request, are given up. Entry type: [StreamFront].
+/// Connections beyond the total or per-address limit are closed and counted. Handshakes and first
+/// requests have timeouts.
 @NullMarked
 package org.vexor.masque.proxy.inbound;
 

@@ -4,23 +4,22 @@ import java.time.Duration;
 
 /// The limits of a proxy.
 ///
-/// @param tunnels in total, UDP and TCP
-/// @param tunnelsPerClient of one client
-/// @param streamsPerConnection requests that a client may have open on one connection
-/// @param connections of HTTP, in total
-/// @param connectionsPerAddress of HTTP, from one address
-/// @param datagramsPerSecond of one client, from and to its targets together; 0 is no limit
-/// @param bytesPerSecond of one client, likewise; 0 is no limit
-/// @param unanswered datagrams that a tunnel may send before its target answers for the first time,
-///   against floods that nobody asked for; 0 is no limit
-/// @param earlyDatagrams kept of one tunnel while its target's name is looked up
-/// @param lookUps of names, under way at a time
-/// @param lookUpTime for one of them
-/// @param connectTime for a TCP target to answer
-/// @param silenceTime after which a client that acknowledges nothing, though it was asked to, is
-///   given up; one whose port turns out to be closed is at once
-/// @param idleTime without a datagram either way after which a UDP tunnel ends; RFC 9298 §3.1 asks
-///   for two minutes at least
+/// @param tunnels open tunnels of all types
+/// @param tunnelsPerClient open tunnels of one client
+/// @param streamsPerConnection concurrent requests on one connection
+/// @param connections HTTP connections in total
+/// @param connectionsPerAddress HTTP connections from one address
+/// @param datagramsPerSecond a client's rate limit, both directions together; 0 for none
+/// @param bytesPerSecond likewise, in bytes
+/// @param unanswered datagrams that may be sent to a target before its first response, which limits
+///   floods; 0 for no limit
+/// @param earlyDatagrams buffered per tunnel while its target is resolved
+/// @param lookUps concurrent DNS lookups
+/// @param lookUpTime the DNS timeout
+/// @param connectTime the TCP connect timeout
+/// @param silenceTime how long a client may leave probes unacknowledged; ICMP port unreachable
+///   disconnects it at once
+/// @param idleTime the idle timeout of a UDP tunnel; at least two minutes (RFC 9298 §3.1)
 public record ProxyLimits(
     int tunnels,
     int tunnelsPerClient,
@@ -39,7 +38,7 @@ public record ProxyLimits(
   private static final Duration SHORTEST_IDLE = Duration.ofMinutes(2);
   private static final Duration SHORTEST_SILENCE = Duration.ofSeconds(1);
 
-  /// For one host of the size that a home or a small company has: 10,000 tunnels.
+  /// Sized for a home or a small company: 10,000 tunnels.
   public static final ProxyLimits DEFAULT =
       new ProxyLimits(
           10_000,

@@ -15,7 +15,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.vexor.masque.proxy.access.Proof;
 
-/// Counts tunnels, in total and for each client. Any thread; asked once a tunnel, so a lock does.
+/// Enforces the total and per-client tunnel quotas. Thread-safe; it locks, but only when a tunnel
+/// opens or closes.
 public final class TunnelLedger {
   private static final int IPV6_NETWORK_BYTES = 8;
 
@@ -41,21 +42,21 @@ public final class TunnelLedger {
     this.limits = limits;
   }
 
-  /// What came of asking for one more tunnel.
+  /// The result of requesting a tunnel.
   public sealed interface Outcome {
-    /// There is room.
+    /// The tunnel is within the quotas.
     record Admitted(Place place) implements Outcome {}
 
-    /// The proxy is full.
+    /// The proxy's limit is reached.
     record Full() implements Outcome {}
 
-    /// This client has as many as it may have.
+    /// The client's limit is reached.
     record ClientFull() implements Outcome {}
   }
 
-  /// Whom a client is counted as.
+  /// The key for a client's quota: its name, or else its IPv4 address or IPv6 /64.
   ///
-  /// @param name that it proved; empty when it did not have to
+  /// @param name empty without authentication
   public static String client(String name, InetAddress address) {
     if (!name.isEmpty()) {
       return "user " + name;
@@ -80,9 +81,9 @@ public final class TunnelLedger {
     return open(client, Optional.empty());
   }
 
-  /// The same for a client that had to prove something.
+  /// Requests a tunnel for an authenticated client.
   ///
-  /// @param proof what it was let in by; [#revoke] asks whether that still holds
+  /// @param proof its credentials, which [#revoke] checks again
   public synchronized Outcome open(String client, Proof proof) {
     return open(client, Optional.of(proof));
   }
@@ -105,9 +106,9 @@ public final class TunnelLedger {
     return new Outcome.Admitted(place);
   }
 
-  /// Ends the tunnels of clients that are no longer let in.
+  /// Ends the tunnels whose credentials fail the check.
   ///
-  /// @return how many each of them had
+  /// @return their number for each client
   public Map<String, Integer> revoke(Predicate<Proof> holds) {
     Set<Place> open;
     synchronized (this) {
@@ -147,12 +148,12 @@ public final class TunnelLedger {
     return tunnels;
   }
 
-  /// Clients that have one.
+  /// Clients that have a tunnel.
   public synchronized int clients() {
     return accounts.size();
   }
 
-  /// One tunnel's place in the accounts.
+  /// The permit for one tunnel. Closing it releases the quota.
   public final class Place implements AutoCloseable {
     private final String client;
     private final Account account;
@@ -168,8 +169,8 @@ public final class TunnelLedger {
       this.proof = proof;
     }
 
-    /// Says what ends the tunnel when its client is no longer let in; called once at most, on any
-    /// thread.
+    /// Sets the task that ends the tunnel if its credentials are revoked. It runs at most once, on
+    /// any thread.
     public void endBy(Runnable task) {
       synchronized (TunnelLedger.this) {
         if (!revoked) {
@@ -185,7 +186,7 @@ public final class TunnelLedger {
       onReload = task;
     }
 
-    /// Whether its client is no longer let in.
+    /// Whether the client's credentials were revoked.
     public boolean isRevoked() {
       synchronized (TunnelLedger.this) {
         return revoked;
@@ -205,7 +206,7 @@ public final class TunnelLedger {
       return account.allowance;
     }
 
-    /// Gives it back; calling it again does nothing.
+    /// Releases the quota. Idempotent.
     @Override
     public void close() {
       synchronized (TunnelLedger.this) {

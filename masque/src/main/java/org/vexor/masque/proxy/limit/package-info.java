@@ -1,13 +1,8 @@
-/// What a proxy spends on its clients.
+/// Quotas and rate limits, configured by [ProxyLimits]. [TunnelLedger] counts tunnels, and all
+/// tunnels of a client share an [Allowance].
 ///
-/// ```
-/// TunnelLedger   how many tunnels, in total and for each client; a Place is given back once
-/// Allowance      datagrams and bytes a second of one client, shared by its tunnels
-/// ```
-///
-/// A client is who it proved to be, or its address: IPv4, or the first 64 bits of IPv6. Any thread.
-/// Invariant: whatever is refused is told by name, so that it can be counted. Entry types:
-/// [ProxyLimits], [TunnelLedger].
+/// A client is identified by its authenticated name, or else by its IPv4 address or IPv6 /64. All
+/// types are thread-safe.
 @NullMarked
 package org.vexor.masque.proxy.limit;
 

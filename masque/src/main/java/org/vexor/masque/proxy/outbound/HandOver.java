@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 
-/// A socket on a packet loop for a stream that lives on another one: payloads are copied and handed
-/// over as tasks, so many at a time and no more.
+/// A target socket on another event loop than its stream. Payloads are copied and passed as tasks,
+/// with a bound in each direction.
 final class HandOver implements TargetSocket {
-  /// Under way in one direction; more than a TCP window brings at once.
+  /// Per direction; more than one TCP window delivers at once.
   private static final int MOST = 512;
 
   private final EventLoop streamLoop;
@@ -24,7 +24,7 @@ final class HandOver implements TargetSocket {
   private final AtomicInteger outward = new AtomicInteger();
   private final AtomicInteger inward = new AtomicInteger();
 
-  /// Socket loop only.
+  /// Confined to the socket's loop.
   private @Nullable TargetSocket socket;
 
   private volatile boolean closed;
@@ -59,18 +59,19 @@ final class HandOver implements TargetSocket {
     return result;
   }
 
-  /// For a socket that is still to be made: its maker gives it [#ear], and sets it.
+  /// A bridge without a socket yet. The caller creates one with [#ear] as its listener, and passes
+  /// it to [#socket].
   static HandOver between(
       EventLoop streamLoop, EventLoop socketLoop, TargetListener listener, LongAdder drops) {
     return new HandOver(streamLoop, socketLoop, listener, drops);
   }
 
-  /// What the socket tells; on its event loop.
+  /// The listener for the socket, called on the socket's loop.
   TargetListener ear() {
     return new Ear();
   }
 
-  /// On the socket's event loop.
+  /// Call it on the socket's loop.
   void socket(TargetSocket made) {
     socket = made;
   }
@@ -79,7 +80,7 @@ final class HandOver implements TargetSocket {
     try {
       streamLoop.execute(task);
     } catch (RejectedExecutionException _) {
-      // The stream's loop has ended, and its streams with it.
+      // The stream's event loop has shut down.
       closeSocket();
     }
   }
@@ -125,7 +126,7 @@ final class HandOver implements TargetSocket {
     socketLoop.execute(this::closeSocket);
   }
 
-  /// On the socket's loop.
+  /// Runs on the socket's loop.
   private final class Ear implements TargetListener {
     @Override
     public void received(ByteBuf payload) {

@@ -8,12 +8,12 @@ import org.vexor.packet.connected.ConnectedSockets;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
 
-/// What moves the packets of one loop.
+/// The packet I/O of one event loop.
 ///
-/// @param engine of the ports towards clients, and what drives both
-/// @param sockets towards targets; always the kernel's
+/// @param engine serves the client-facing ports, and drives `sockets`
+/// @param sockets the kernel sockets towards targets
 record LoopEngine(PacketEngine engine, ConnectedSockets sockets) {
-  /// @throws org.vexor.packet.PortException when the backend asked for does not work here
+  /// @throws org.vexor.packet.PortException if the requested backend is unavailable
   static LoopEngine open(Selection selection) {
     List<ConnectedSockets> made = new ArrayList<>();
     PacketEngine engine =

@@ -19,7 +19,7 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 
-/// A port of one packet loop's engine, for a stream on that loop or another one.
+/// A bound UDP port on a packet loop, used by a stream on that loop or another.
 final class LoopPort implements PublicPort {
   private static final ByteBufAllocator ALLOCATOR = PooledByteBufAllocator.DEFAULT;
 
@@ -31,7 +31,7 @@ final class LoopPort implements PublicPort {
   private final PeerHeader header = new PeerHeader();
   private Endpoint local;
 
-  /// The packet loop's.
+  /// Confined to the packet loop.
   private @Nullable PacketPort port;
 
   private boolean batchDue;
@@ -46,7 +46,7 @@ final class LoopPort implements PublicPort {
     this.inward = new PacketQueue(streamLoop, new Inward(), drops);
   }
 
-  /// Opens one; the stage is completed on `streamLoop`, and fails with [PortException].
+  /// Opens a port. The stage completes on `streamLoop`, or fails with [PortException].
   static CompletionStage<PublicPort> open(
       EventLoop streamLoop, LoopSockets there, Endpoint bind, Listener listener, LongAdder drops) {
     var result = new CompletableFuture<PublicPort>();
@@ -75,7 +75,7 @@ final class LoopPort implements PublicPort {
     try {
       streamLoop.execute(task);
     } catch (RejectedExecutionException _) {
-      // The stream's loop has ended, and its streams with it.
+      // The stream's event loop has shut down.
       closePort();
     }
   }
@@ -89,7 +89,7 @@ final class LoopPort implements PublicPort {
     return local;
   }
 
-  /// On the packet loop.
+  /// Called on the packet loop.
   private void received(Datagram datagram) {
     int length = datagram.length();
     ByteBuf headed = ALLOCATOR.directBuffer(PeerHeader.MAX_BYTES + length);
@@ -130,7 +130,7 @@ final class LoopPort implements PublicPort {
     boolean _ = headed.release();
   }
 
-  /// On the packet loop.
+  /// Called on the packet loop.
   private void transmit(ByteBuf payload, long high, long low, int number) {
     PacketPort open = port;
     if (open == null) {
@@ -151,7 +151,7 @@ final class LoopPort implements PublicPort {
     }
   }
 
-  /// Over another loop, it is done at the end of each batch there.
+  /// From another loop this does nothing, since the queue flushes after each batch.
   @Override
   public void flush() {
     if (isHere()) {

@@ -14,14 +14,14 @@ import org.vexor.packet.connected.ConnectedSocket;
 import org.vexor.packet.connected.ConnectedSockets;
 import org.vexor.packet.connected.PeerHandler;
 
-/// The sockets of one packet loop. On that loop, but for what says otherwise.
+/// The engine and target sockets of one packet loop. Confined to that loop unless noted.
 public final class LoopSockets {
   final BoundPortCounters boundPorts = new BoundPortCounters();
 
   private final PacketEngine engine;
   private final ConnectedSockets sockets;
 
-  /// Points at one received payload after another.
+  /// A reusable view of the current received payload.
   private final ByteBuf window;
 
   private @Nullable EventLoop loop;
@@ -36,7 +36,7 @@ public final class LoopSockets {
     loop = own;
   }
 
-  /// Any thread.
+  /// Thread-safe.
   public EventLoop loop() {
     if (loop == null) {
       throw new IllegalStateException("the event loop has not started");
@@ -44,17 +44,17 @@ public final class LoopSockets {
     return loop;
   }
 
-  /// The engine with its loop. Any thread.
+  /// The engine and its loop. Thread-safe.
   public EngineThread thread() {
     return new EngineThread(engine, loop());
   }
 
-  /// Any thread may read its counters and its report.
+  /// The engine, whose counters and report are thread-safe.
   public PacketEngine engine() {
     return engine;
   }
 
-  /// Any thread may read their counters.
+  /// The target sockets, whose counters are thread-safe.
   public ConnectedSockets sockets() {
     return sockets;
   }
@@ -68,7 +68,7 @@ public final class LoopSockets {
     return new Direct(sockets.open(target, new Ear(listener)));
   }
 
-  /// Calls a listener for what a socket hears.
+  /// Adapts a socket's events to a [TargetListener].
   private final class Ear implements PeerHandler {
     private final TargetListener listener;
 
@@ -109,7 +109,7 @@ public final class LoopSockets {
       boolean _ = socket.send(bytes);
     }
 
-    /// Others' datagrams go out with it; the system is called once for all.
+    /// Flushes the datagrams of all sockets of this loop together.
     @Override
     public void flush() {
       int _ = sockets.flush();

@@ -3,31 +3,31 @@ package org.vexor.masque.proxy.outbound;
 import io.netty.buffer.ByteBuf;
 import org.vexor.packet.Endpoint;
 
-/// A UDP port of the proxy's host that anybody can send to. On the event loop of whoever opened it.
+/// An unconnected UDP port of the proxy, for bound UDP. Confined to the event loop that opened it.
 public interface PublicPort extends AutoCloseable {
-  /// Where it is bound.
+  /// The bound address.
   Endpoint local();
 
-  /// Sends one datagram with the next flush, or drops and counts it.
+  /// Queues a datagram for the next flush, or drops and counts it.
   ///
-  /// @param payload stays the caller's
+  /// @param payload released by the caller
   void send(ByteBuf payload, Endpoint to);
 
-  /// Sends what waits; once a batch.
+  /// Sends the queued datagrams; call it once per batch.
   void flush();
 
   @Override
   void close();
 
-  /// Is told what comes, on the event loop of whoever opened the port.
+  /// Receives datagrams, on the event loop that opened the port.
   interface Listener {
-    /// A datagram came.
+    /// Called with a datagram.
     ///
-    /// @param headed a [org.vexor.masque.bind.PeerHeader] with its source, then the payload; lent
-    ///   until this returns
+    /// @param headed its source as a [org.vexor.masque.bind.PeerHeader], then the payload; valid
+    ///   only during the call
     void received(ByteBuf headed);
 
-    /// All that came in together has been handed over: the time to flush.
+    /// Called after a batch; the time to flush.
     void batchRead();
   }
 }

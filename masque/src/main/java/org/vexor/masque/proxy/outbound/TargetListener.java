@@ -2,16 +2,16 @@ package org.vexor.masque.proxy.outbound;
 
 import io.netty.buffer.ByteBuf;
 
-/// Is told what a target does. On the event loop of whoever opened the socket.
+/// Receives the events of a [TargetSocket], on the event loop that opened it.
 public interface TargetListener {
-  /// A datagram came; lent until this returns.
+  /// Called with a datagram, which is valid only during the call.
   void received(ByteBuf payload);
 
-  /// All datagrams that came in together have been handed over: the time to flush.
+  /// Called after a batch; the time to flush.
   void batchRead();
 
-  /// What was sent earlier did not arrive.
+  /// Called with the error of an earlier datagram.
   ///
-  /// @param errno ECONNREFUSED when no such port is open there
+  /// @param errno ECONNREFUSED if the target's port is closed
   void failed(int errno);
 }

@@ -2,14 +2,14 @@ package org.vexor.masque.proxy.outbound;
 
 import io.netty.buffer.ByteBuf;
 
-/// A UDP socket towards one target. On the event loop of whoever opened it.
+/// A UDP socket connected to one target. Confined to the event loop that opened it.
 public interface TargetSocket extends AutoCloseable {
-  /// Sends one datagram with the next flush, or drops and counts it.
+  /// Queues a datagram for the next flush, or drops and counts it.
   ///
-  /// @param payload stays the caller's
+  /// @param payload released by the caller
   void send(ByteBuf payload);
 
-  /// Sends what waits; once a batch.
+  /// Sends the queued datagrams; call it once per batch.
   void flush();
 
   @Override

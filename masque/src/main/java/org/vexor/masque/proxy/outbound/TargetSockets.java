@@ -21,8 +21,8 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 import org.vexor.packet.select.Selection;
 
-/// The event loops of a proxy's packets, each with an engine that carries the ports towards clients
-/// and the sockets towards targets. Any thread.
+/// The proxy's packet event loops. Each has an engine for the client-facing ports and the target
+/// sockets. Thread-safe.
 public final class TargetSockets {
   private final EventLoopGroup loops;
   private final Map<Object, LoopSockets> byLoop = new ConcurrentHashMap<>();
@@ -33,8 +33,8 @@ public final class TargetSockets {
 
   /// Starts the loops.
   ///
-  /// @param packets what the engine of each loop is to be
-  /// @throws PortException when the backend asked for does not work here
+  /// @param packets the backend of each loop's engine
+  /// @throws PortException if the requested backend is unavailable
   public TargetSockets(int loopCount, ThreadFactory threads, Selection packets) {
     IoHandlerFactory factory =
         executor -> {
@@ -53,38 +53,38 @@ public final class TargetSockets {
         });
   }
 
-  /// For the channels towards clients.
+  /// The event loops, for client-facing channels.
   public EventLoopGroup loops() {
     return loops;
   }
 
-  /// What a packet loop has of its own; empty for other loops.
+  /// The sockets of a packet loop; empty for any other loop.
   public Optional<LoopSockets> on(EventLoop loop) {
     return Optional.ofNullable(byLoop.get(loop));
   }
 
-  /// Sums up the tunnels whose streams live on `loop`, of whatever kind it is.
+  /// The aggregate counters of the tunnels on `loop`, which may be any loop.
   public FlowCounters flows(EventLoop loop) {
     return flows.computeIfAbsent(loop, _ -> new FlowCounters());
   }
 
-  /// One of each loop that ever had a stream.
+  /// The aggregate counters of every loop that has had a tunnel.
   public List<FlowCounters> flows() {
     return List.copyOf(flows.values());
   }
 
-  /// Of every packet loop.
+  /// The sockets of all packet loops.
   public List<LoopSockets> all() {
     return all;
   }
 
-  /// What the loops have, if there is one alone.
+  /// The sockets of the only packet loop; empty if there are several.
   public Optional<LoopSockets> only() {
     return all.size() == 1 ? Optional.of(all.getFirst()) : Optional.empty();
   }
 
-  /// Opens a socket for a stream that lives on `loop`; the stage is completed there, and fails with
-  /// [PortException]. To be called there.
+  /// Opens a socket for a stream. Call it on the stream's `loop`, where the stage completes or
+  /// fails with [PortException].
   public CompletionStage<TargetSocket> open(
       EventLoop loop, Endpoint target, TargetListener listener) {
     LoopSockets here = byLoop.get(loop);
@@ -99,8 +99,8 @@ public final class TargetSockets {
     return HandOver.open(loop, there, target, listener, handOverDrops);
   }
 
-  /// Opens a port that anybody can send to, for a stream that lives on `loop`; the stage is
-  /// completed there, and fails with [PortException].
+  /// Opens a bound UDP port for a stream. The stage completes on the stream's `loop`, or fails with
+  /// [PortException].
   public CompletionStage<PublicPort> openPublic(
       EventLoop loop, Endpoint bind, PublicPort.Listener listener) {
     LoopSockets there =
@@ -108,12 +108,12 @@ public final class TargetSockets {
     return LoopPort.open(loop, there, bind, listener, handOverDrops);
   }
 
-  /// Open sockets, on all loops.
+  /// The number of open target sockets.
   public int openSockets() {
     return all.stream().mapToInt(each -> each.sockets().open()).sum();
   }
 
-  /// Datagrams lost between two event loops, as too many were under way.
+  /// Datagrams dropped because a queue between two event loops was full.
   public long handOverDrops() {
     return handOverDrops.sum();
   }

@@ -16,19 +16,19 @@ import java.util.function.Supplier;
 import org.vexor.masque.dial.AddressRace;
 import org.vexor.packet.Endpoint;
 
-/// Connects to TCP targets. Any thread.
+/// Connects to TCP targets. Thread-safe.
 public final class TcpDialer {
   private final EventLoopGroup loops;
 
-  /// @param loops of NIO
+  /// @param loops NIO event loops
   public TcpDialer(EventLoopGroup loops) {
     this.loops = loops;
   }
 
-  /// Connects to the address that answers first. The channel does not read by itself, and stays
-  /// open when the target has sent all; the stage fails with what the last attempt failed with.
+  /// Races the addresses, and returns the first connection, with auto-read disabled and
+  /// half-closure allowed. The stage fails with the last attempt's error.
   ///
-  /// @param handlers makes one for each attempt
+  /// @param handlers creates a handler for each attempt
   public CompletionStage<Channel> dial(
       List<Endpoint> targets, Duration patience, Supplier<ChannelHandler> handlers) {
     return AddressRace.run(
@@ -47,7 +47,7 @@ public final class TcpDialer {
         .channel(NioSocketChannel.class)
         .option(ChannelOption.AUTO_READ, false)
         .option(ChannelOption.ALLOW_HALF_CLOSURE, true)
-        // A target that takes no more may have answered before.
+        // A target that stopped reading may have sent a response.
         .option(ChannelOption.AUTO_CLOSE, false)
         .option(ChannelOption.TCP_NODELAY, true)
         .option(ChannelOption.SO_KEEPALIVE, true)

@@ -23,18 +23,18 @@ import org.vexor.masque.http.UdpFlow;
 import org.vexor.masque.http.UdpFlowHandler;
 import org.vexor.masque.uri.UdpTarget;
 
-/// Another proxy, by which this one reaches targets instead of by sockets of its own. A client's
-/// tunnel is one there; names are looked up there. Any thread.
+/// Reaches targets through an upstream proxy, with one upstream tunnel per client tunnel. The
+/// upstream proxy resolves names. Thread-safe.
 public final class Upstream {
   private final MasqueClient client;
   private final LongAdder drops = new LongAdder();
 
-  /// @param client of that proxy; the caller's
+  /// @param client connected to the upstream proxy; closed by the caller
   public Upstream(MasqueClient client) {
     this.client = client;
   }
 
-  /// That proxy granted no tunnel.
+  /// The upstream proxy refused the tunnel.
   public static final class RefusedException extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -45,13 +45,13 @@ public final class Upstream {
       this.head = head;
     }
 
-    /// What it answered.
+    /// Its response.
     public ResponseHead head() {
       return head;
     }
   }
 
-  /// There was no answer; the message says why.
+  /// The upstream proxy did not respond.
   public static final class UnansweredException extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -60,10 +60,10 @@ public final class Upstream {
     }
   }
 
-  /// Opens a tunnel of UDP for a stream that lives on `loop`; the stage is completed there, and
-  /// fails with one of the exceptions above.
+  /// Opens a UDP tunnel. The stage completes on the stream's `loop`, or fails with
+  /// [RefusedException] or [UnansweredException].
   ///
-  /// @param via through whom the request came, for `Via`
+  /// @param via the entries of the `Via` field
   public CompletionStage<TargetSocket> open(
       EventLoop loop, UdpTarget target, List<String> via, TargetListener listener) {
     ClientOptions options = client.options();
@@ -99,9 +99,9 @@ public final class Upstream {
     return result;
   }
 
-  /// Asks for a tunnel of TCP.
+  /// Requests a TCP tunnel.
   ///
-  /// @param via through whom the request came, for `Via`
+  /// @param via the entries of the `Via` field
   public void connect(UdpTarget target, List<String> via, ResponseHandler handler) {
     FieldLines credentials = client.options().credentials().fields(false);
     client.request(RequestHead.connectTcp(target.toString(), with(credentials, via)), handler);
@@ -111,7 +111,7 @@ public final class Upstream {
     return fields.with("via", String.join(", ", via));
   }
 
-  /// A tunnel there as a socket; on the event loop of its stream.
+  /// Presents an upstream tunnel as a target socket. Confined to its stream's event loop.
   private static final class Tunnel implements TargetSocket, UdpFlowHandler {
     private final UdpFlow flow;
     private final TargetListener ear;

@@ -1,15 +1,9 @@
-/// The side of a proxy that faces targets: UDP sockets, each connected to one target.
+/// The proxy's connections to targets: connected UDP sockets, bound ports, TCP, or an upstream
+/// proxy. Start with [TargetSockets].
 ///
-/// ```
-/// stream on a packet loop:   UdpTunnel ─▶ ConnectedSocket                       the same thread, nothing handed over
-/// stream on a TCP loop:      UdpTunnel ─▶ HandOver ─task─▶ ConnectedSocket      bounded, drops counted
-/// ```
-///
-/// A loop has one engine for the ports towards clients, of whatever backend, and beside it the
-/// sockets towards targets, which are the kernel's.
-///
-/// Invariants: a socket lives on one packet loop; whoever opened it is called back on its own event
-/// loop only; a socket that is closed calls nobody any more. Entry type: [TargetSockets].
+/// A UDP socket lives on one packet loop. An HTTP/3 stream shares that loop; streams of TCP
+/// connections reach it through bounded queues. Listeners are called on the loop that opened the
+/// socket, and never after it is closed.
 @NullMarked
 package org.vexor.masque.proxy.outbound;
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.vexor.packet.Endpoint;
 
-/// Where clients may go. Immutable; a change of configuration makes another one.
+/// Destination access control. Immutable.
 public final class AddressPolicy {
   private static final Verdict ALLOWED = new Verdict.Allowed();
 
@@ -17,23 +17,24 @@ public final class AddressPolicy {
   private final List<Rule> deny;
   private final OwnAddresses own;
 
-  /// @param allow makes exceptions from what is denied by itself
-  /// @param deny comes before all else
-  /// @param own the proxy's addresses: services that trust their neighbours listen there
+  /// @param allow exceptions to what is denied by default
+  /// @param deny takes precedence over everything
+  /// @param own the proxy's addresses, which are denied by default because local services trust
+  ///   them
   public AddressPolicy(List<Rule> allow, List<Rule> deny, OwnAddresses own) {
     this.allow = List.copyOf(allow);
     this.deny = List.copyOf(deny);
     this.own = own;
   }
 
-  /// With addresses of the proxy that never change.
+  /// A policy with a fixed set of proxy addresses.
   public AddressPolicy(List<Rule> allow, List<Rule> deny, Set<InetAddress> own) {
     this(allow, deny, OwnAddresses.fixed(own));
   }
 
-  /// The addresses of this host's interfaces, now.
+  /// The current addresses of this host's interfaces.
   ///
-  /// @throws IllegalStateException when the system does not tell them; without them nothing is safe
+  /// @throws IllegalStateException if they cannot be listed, which would leave them unprotected
   public static Set<InetAddress> ownAddresses() {
     try {
       var all = new HashSet<InetAddress>();
@@ -44,7 +45,7 @@ public final class AddressPolicy {
     }
   }
 
-  /// Judges a resolved address.
+  /// Checks a resolved address.
   public Verdict judge(InetAddress address, int port) {
     Endpoint target = Endpoint.of(address, port);
     Optional<String> denial = denial(target.high(), target.low(), port);
@@ -98,7 +99,7 @@ public final class AddressPolicy {
     return false;
   }
 
-  /// The rules of exceptions, for status pages.
+  /// The allow rules, for status output.
   public List<Rule> allow() {
     return allow;
   }

@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.vexor.packet.Endpoint;
 
-/// The IPv4 addresses that an IPv6 address stands for, or leads to by way of a translator.
+/// An IPv4 address that is embedded in an IPv6 address by a transition mechanism.
 ///
-/// @param form of the IPv6 address, in words
-/// @param low of the IPv4 address, in the form of [Endpoint]
+/// @param form the mechanism's name
+/// @param low the IPv4 address, encoded as in [Endpoint]
 record EmbeddedIpv4(String form, long low) {
   private static final Network COMPATIBLE = Network.parse("::/96");
   private static final Network TRANSLATED = Network.parse("::ffff:0:0:0/96");
@@ -21,7 +21,7 @@ record EmbeddedIpv4(String form, long low) {
 
   private static final int UNIVERSAL_BIT = 0x0200_0000;
 
-  /// All that are in an IPv6 address; none in an IPv4 one.
+  /// All embedded addresses; none for an IPv4 address.
   static List<EmbeddedIpv4> in(long high, long low) {
     if (Endpoint.isIpv4(high, low)) {
       return List.of();

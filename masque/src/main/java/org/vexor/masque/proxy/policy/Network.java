@@ -6,11 +6,11 @@ import java.net.UnknownHostException;
 import java.util.Optional;
 import org.vexor.packet.Endpoint;
 
-/// Addresses that begin alike, in the form of [Endpoint]: IPv4 as IPv4-mapped IPv6.
+/// An IP network, encoded as in [Endpoint]: IPv4 is mapped into IPv6.
 ///
-/// @param high upper half of the address
-/// @param low lower half
-/// @param prefixBits how many bits count, of 128
+/// @param high the upper half of the address
+/// @param low the lower half
+/// @param prefixBits the prefix length, out of 128
 public record Network(long high, long low, int prefixBits) {
   private static final int MAPPED_BITS = 96;
   private static final int BITS = 128;
@@ -78,7 +78,7 @@ public record Network(long high, long low, int prefixBits) {
     return NetUtil.isValidIpV4Address(literal) && !literal.matches("(^|.*\\.)0[0-9].*");
   }
 
-  /// Whether bits beyond the prefix are set, so that it is an address rather than a network.
+  /// Whether any bit after the prefix is set.
   public boolean hasHostBits() {
     return (high & ~mask(prefixBits, 0)) != 0 || (low & ~mask(prefixBits, 64)) != 0;
   }
@@ -88,7 +88,7 @@ public record Network(long high, long low, int prefixBits) {
         && ((low ^ otherLow) & mask(prefixBits, 64)) == 0;
   }
 
-  /// The mask of the half that begins at bit `from`.
+  /// The mask of the 64-bit half that starts at bit `from`.
   private static long mask(int prefixBits, int from) {
     int bits = Math.clamp(prefixBits - from, 0, 64);
     return bits == 0 ? 0 : -1L << (64 - bits);

@@ -8,10 +8,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.vexor.packet.Endpoint;
 
-/// The addresses of this host as they come and go: temporary ones of IPv6, new leases, a failover.
-/// Any thread.
+/// The current addresses of this host, which change with temporary IPv6 addresses, DHCP and
+/// failover. Thread-safe.
 public final class OwnAddresses {
-  /// How old an answer may be. Listing the interfaces takes some 0.1 ms.
+  /// The cache lifetime. Listing the interfaces takes about 0.1 ms.
   private static final long FRESH_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final Supplier<Set<InetAddress>> source;
@@ -20,22 +20,22 @@ public final class OwnAddresses {
 
   private record Known(Set<Endpoint> addresses, long atNs) {}
 
-  /// @param source lists them, and may throw IllegalStateException when it cannot
-  /// @param clockNs as System.nanoTime
+  /// @param source lists the addresses, or throws IllegalStateException
+  /// @param clockNs a monotonic clock
   OwnAddresses(Supplier<Set<InetAddress>> source, LongSupplier clockNs) {
     this.source = source;
     this.clockNs = clockNs;
     known = read();
   }
 
-  /// Those of this host's interfaces.
+  /// Follows this host's interfaces.
   ///
-  /// @throws IllegalStateException when the system does not tell them; without them nothing is safe
+  /// @throws IllegalStateException if they cannot be listed, which would leave them unprotected
   public static OwnAddresses ofHost() {
     return new OwnAddresses(AddressPolicy::ownAddresses, System::nanoTime);
   }
 
-  /// Never any others than these.
+  /// A constant set.
   static OwnAddresses fixed(Set<InetAddress> addresses) {
     return new OwnAddresses(() -> addresses, () -> 0);
   }
@@ -46,7 +46,7 @@ public final class OwnAddresses {
     return new Known(addresses, clockNs.getAsLong());
   }
 
-  /// Whether an address is one of them, whatever the port.
+  /// Whether an address belongs to this host, ignoring the port.
   public boolean contains(Endpoint target) {
     if (clockNs.getAsLong() - known.atNs > FRESH_NS) {
       known = read();

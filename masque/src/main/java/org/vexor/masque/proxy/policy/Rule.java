@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// What an operator allows or denies: networks and ports.
+/// The networks and ports of an allow or deny rule.
 ///
-/// @param networks one, or those of all addresses
+/// @param networks one network, or the default routes of both IP versions
 /// @param ports empty for all
 public record Rule(List<Network> networks, List<Ports> ports) {
   private static final String ANY = "*";
@@ -18,7 +18,7 @@ public record Rule(List<Network> networks, List<Ports> ports) {
     ports = List.copyOf(ports);
   }
 
-  /// Neighbouring port numbers, both ends included.
+  /// An inclusive port range.
   public record Ports(int first, int last) {
     public Ports {
       if (first < 1 || last > 0xffff || first > last) {
@@ -43,10 +43,10 @@ public record Rule(List<Network> networks, List<Ports> ports) {
     }
   }
 
-  /// From `CIDR[:PORTS]`: `192.0.2.0/24`, `192.0.2.7:53,8000-8999`, `[2001:db8::/32]:443`,
-  /// `2001:db8::/32`, `*:25`. Ports of an IPv6 network need the brackets.
+  /// Parses `CIDR[:PORTS]`: `192.0.2.0/24`, `192.0.2.7:53,8000-8999`, `[2001:db8::/32]:443`,
+  /// `2001:db8::/32`, `*:25`. An IPv6 network with ports needs brackets.
   ///
-  /// @throws IllegalArgumentException when it is none of these
+  /// @throws IllegalArgumentException if it is malformed
   public static Rule parse(String text) {
     String network = text;
     String ports = "";

@@ -5,8 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.vexor.packet.Endpoint;
 
-/// Addresses that no proxy goes to unless it is told: not plain global unicast (IANA's
-/// special-purpose registries, RFC 6890).
+/// The IANA special-purpose address ranges (RFC 6890), which a proxy denies by default.
 enum SpecialRange {
   UNSPECIFIED("this network", "0.0.0.0/8", "::/128"),
   LOOPBACK("loopback", "127.0.0.0/8", "::1/128"),
@@ -28,18 +27,18 @@ enum SpecialRange {
   LOCAL_TRANSLATION("local translation", "64:ff9b:1::/48"),
   COMPATIBLE("IPv4-compatible, deprecated", "::/96");
 
-  /// What IPv6 addresses have been given out of (IANA): all else is nobody's.
+  /// The range from which IANA allocates global IPv6 addresses.
   private static final Network GLOBAL_UNICAST = Network.parse("2000::/3");
 
-  /// The well-known prefix of RFC 6052, whose addresses are judged by the IPv4 address in them.
+  /// The NAT64 well-known prefix (RFC 6052), which is checked by its embedded IPv4 address.
   private static final Network TRANSLATION = Network.parse("64:ff9b::/96");
 
-  /// Teredo lies among the protocol assignments, and is judged by the IPv4 addresses in it.
+  /// Teredo lies within the protocol assignments, but is checked by its embedded IPv4 addresses.
   private static final Network TEREDO = Network.parse("2001::/32");
 
   private final String words;
 
-  @SuppressWarnings("ImmutableEnumChecker") // made by toList, never changed
+  @SuppressWarnings("ImmutableEnumChecker") // an unmodifiable list
   private final List<Network> networks;
 
   SpecialRange(String words, String... networks) {
@@ -47,7 +46,7 @@ enum SpecialRange {
     this.networks = Arrays.stream(networks).map(Network::parse).toList();
   }
 
-  /// The name of the range that an address is in; empty for plain global unicast.
+  /// The name of the range that contains an address; empty for global unicast.
   static Optional<String> of(long high, long low) {
     boolean ipv4 = Endpoint.isIpv4(high, low);
     if (!ipv4 && (TEREDO.contains(high, low) || TRANSLATION.contains(high, low))) {

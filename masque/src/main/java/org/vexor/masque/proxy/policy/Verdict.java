@@ -1,12 +1,12 @@
 package org.vexor.masque.proxy.policy;
 
-/// Whether clients may go to an address.
+/// The result of checking a destination.
 public sealed interface Verdict {
-  /// They may.
+  /// It is allowed.
   record Allowed() implements Verdict {}
 
-  /// They may not.
+  /// It is denied.
   ///
-  /// @param why as may be told to the client: a kind of range, not the operator's rule
+  /// @param why safe to return to the client: it names a kind of range, never the operator's rule
   record Denied(String why) implements Verdict {}
 }

@@ -1,14 +1,9 @@
-/// Where a proxy lets its clients go. Asked about resolved addresses, never about names.
+/// Destination access control, on resolved addresses. Start with [AddressPolicy], which is
+/// immutable.
 ///
-/// ```
-/// address, port ─▶ deny rules ─▶ allow rules ─▶ own addresses ─▶ special ranges ─▶ allowed
-///                  (IPv4 inside IPv6 forms is judged as well, with each of them)
-/// ```
-///
-/// Invariants: what no rule allows and is not plain global unicast is denied; an IPv4 address that
-/// an IPv6 one stands for is denied in every form that is known. Entry type: [AddressPolicy]. Pure;
-/// knows nothing of HTTP. Ranges: IANA's special-purpose registries (RFC 6890), RFC 4291, 6052,
-/// 3056, 4380.
+/// It checks deny rules, then allow rules, and then denies the host's own addresses and the
+/// special-purpose ranges (RFC 6890). IPv4 addresses embedded in IPv6 are checked too (RFC 4291,
+/// 6052, 3056, 4380).
 @NullMarked
 package org.vexor.masque.proxy.policy;
 

@@ -21,9 +21,10 @@ import org.vexor.masque.uri.UdpTarget;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.quic.tls.PeerIdentity;
 
-/// Decides on requests as far as their headers go. Any thread.
+/// Admission control: authenticates and validates a request head, and reserves its quota.
+/// Thread-safe.
 public final class Gatekeeper {
-  /// What capsules forbid in front of them (RFC 9297 §3.2).
+  /// Fields that the Capsule Protocol forbids (RFC 9297 §3.2).
   private static final Set<String> CONTENT_FIELDS =
       Set.of("content-length", "content-type", "transfer-encoding");
 
@@ -34,14 +35,14 @@ public final class Gatekeeper {
 
   private final String proxy;
 
-  /// Unlike the name, no other proxy has it.
+  /// The name in `Via`, made unique to this process.
   private final String pseudonym;
 
   private final TunnelLedger ledger;
   private volatile ProxySettings settings;
   private volatile boolean draining;
 
-  /// @param proxy the name by which it speaks of itself, in `Via` too
+  /// @param proxy the proxy's name in `Proxy-Status` and `Via`
   public Gatekeeper(String proxy, ProxySettings settings) {
     this.proxy = proxy;
     this.pseudonym = proxy + "-" + Integer.toHexString(new SecureRandom().nextInt());
@@ -49,24 +50,24 @@ public final class Gatekeeper {
     this.ledger = new TunnelLedger(settings.limits());
   }
 
-  /// What came of a request.
+  /// The decision on a request for one target.
   public sealed interface Decision {
-    /// It may be tried.
+    /// The request is admitted.
     record Admitted(Wanted wanted) implements Decision {}
 
-    /// It may not.
+    /// The request is refused.
     record Refused(Refusal refusal) implements Decision {}
   }
 
-  /// What came of a request for a tunnel of IP packets.
+  /// The decision on a CONNECT-IP or bound UDP request.
   public sealed interface IpDecision {
-    /// It may be tried.
+    /// The request is admitted.
     ///
-    /// @param client the name that it proved; empty when it did not have to
-    /// @param place in the accounts, to be given back when the tunnel is over
+    /// @param client the authenticated name; empty without authentication
+    /// @param place the quota permit, to be closed when the tunnel ends
     record Admitted(String client, TunnelLedger.Place place) implements IpDecision {}
 
-    /// It may not.
+    /// The request is refused.
     record Refused(Refusal refusal) implements IpDecision {}
   }
 
@@ -74,7 +75,7 @@ public final class Gatekeeper {
     return proxy;
   }
 
-  /// By whom a request came that is sent on, for its `Via` (RFC 9110 §7.6.3).
+  /// The `Via` entries for forwarding this request, with this proxy last (RFC 9110 §7.6.3).
   public List<String> via(RequestHead head) {
     var hops = new ArrayList<>(head.fields().values("via"));
     hops.add("1.1 " + pseudonym);
@@ -93,16 +94,16 @@ public final class Gatekeeper {
     var _ = change(changed);
   }
 
-  /// Other settings from now on; ends the tunnels of clients that these no longer let in.
+  /// Applies new settings, and ends the tunnels of clients that lost access.
   ///
-  /// @return how many tunnels each of them had
+  /// @return their number for each client
   public Map<String, Integer> change(ProxySettings changed) {
     settings = changed;
     ledger.limits(changed.limits());
     return ledger.revoke(proof -> proof.holds(changed.access()));
   }
 
-  /// From now on nothing is admitted.
+  /// Refuses all further requests.
   public void drain() {
     draining = true;
   }
@@ -111,9 +112,9 @@ public final class Gatekeeper {
     return draining;
   }
 
-  /// Has an admitted tunnel end when its client is no longer let in.
+  /// Arranges for a tunnel to be aborted when its credentials are revoked.
   ///
-  /// @param listener hears of it as if the client had given the tunnel up
+  /// @param listener notified as if the client had reset the stream
   public static void endWithCredentials(
       TunnelLedger.Place place, ServerStream stream, StreamListener listener) {
     place.endBy(
@@ -127,12 +128,12 @@ public final class Gatekeeper {
                     }));
   }
 
-  /// Judges a request, and takes a place for one that is admitted.
+  /// Decides on a request, and reserves quota if it is admitted.
   ///
-  /// @param peer who the client proved to be in TLS
+  /// @param peer the client's TLS identity
   public Decision judge(RequestHead head, InetSocketAddress client, PeerIdentity peer) {
     ProxySettings now = settings;
-    // With a page `Authorization` is for its origin.
+    // In a forwarded request, `Authorization` is meant for the origin server.
     FieldLines fields = head.isPage() ? head.fields().without("authorization") : head.fields();
     AccessDecision access = now.access().judge(fields, peer);
     Optional<Refusal> refusal = refusal(head, access);
@@ -141,9 +142,9 @@ public final class Gatekeeper {
         : judge(head, client, name(access), new Proof(fields, peer), now);
   }
 
-  /// As [#judge], for a request without a single target: CONNECT-IP or bound UDP.
+  /// Like [#judge], for a request without a single target: CONNECT-IP or bound UDP.
   ///
-  /// @param peer who the client proved to be in TLS
+  /// @param peer the client's TLS identity
   public IpDecision judgeIp(RequestHead head, InetSocketAddress client, PeerIdentity peer) {
     AccessDecision access = settings.access().judge(head.fields(), peer);
     Optional<Refusal> refusal = refusal(head, access).or(() -> looped(head));
@@ -167,7 +168,7 @@ public final class Gatekeeper {
     };
   }
 
-  /// What speaks against any tunnel for this client.
+  /// The checks that apply to all request types.
   private Optional<Refusal> refusal(RequestHead head, AccessDecision access) {
     if (draining) {
       return Optional.of(Refusal.of(RefusalReason.DRAINING, "the proxy is shutting down"));
@@ -230,7 +231,8 @@ public final class Gatekeeper {
     };
   }
 
-  /// A CONNECT of `Content-Length: 0` has none (RFC 9110 §8.6), and libraries write that.
+  /// Why a tunnel request's content is invalid. Libraries send CONNECT with `Content-Length: 0`,
+  /// which is no content (RFC 9110 §8.6).
   private static Optional<String> content(RequestHead head) {
     boolean some =
         head.isConnectTcp()
@@ -241,7 +243,7 @@ public final class Gatekeeper {
     return some ? Optional.of("a tunnel request must not have content") : Optional.empty();
   }
 
-  /// Whether a line of `Via` has this proxy's name: `protocol name, protocol name (comment)`.
+  /// Whether a `Via` line (`protocol name, protocol name (comment)`) lists this proxy.
   private boolean names(String via) {
     for (String hop : via.split(",", -1)) {
       String[] words = hop.strip().split("\\s+", -1);

@@ -7,12 +7,12 @@ import org.vexor.masque.proxy.limit.ProxyLimits;
 import org.vexor.masque.proxy.policy.AddressPolicy;
 import org.vexor.masque.uri.UriTemplate;
 
-/// What can change while a proxy runs. Immutable. Credentials, access control and rate limits also
+/// The settings that can be reloaded. Immutable. Credentials, access control and rate limits also
 /// apply to open tunnels.
 ///
-/// @param templates whose paths ask for UDP tunnels; the host in them means nothing here
-/// @param transports offered
-/// @param logTargets whether the access log names them
+/// @param templates the CONNECT-UDP templates; their hosts are ignored
+/// @param transports the enabled tunnel types
+/// @param logTargets whether the access log includes targets
 public record ProxySettings(
     List<UriTemplate> templates,
     Set<Wanted.Transport> transports,

@@ -6,10 +6,10 @@ import org.vexor.masque.field.ProxyStatus;
 import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.ResponseHead;
 
-/// A request that is not granted.
+/// The error response to a request.
 ///
-/// @param details for the client, in words; may be empty
-/// @param rcode of DNS, where that is the reason
+/// @param details a human-readable explanation for the client; may be empty
+/// @param rcode the DNS response code, for a DNS error
 public record Refusal(RefusalReason reason, String details, Optional<String> rcode) {
   private static final String CHALLENGE = "Basic realm=\"proxy\", charset=\"UTF-8\"";
 
@@ -17,7 +17,8 @@ public record Refusal(RefusalReason reason, String details, Optional<String> rco
     return new Refusal(reason, details, Optional.empty());
   }
 
-  /// What another proxy refused, as far as that is this one's client's affair.
+  /// Translates an upstream proxy's refusal. Its 407 becomes an internal error, since it does not
+  /// concern the client.
   public static Refusal of(ResponseHead upstream) {
     for (ProxyStatus said : upstream.proxyStatus()) {
       Optional<ProxyError> error = said.error().flatMap(ProxyError::of);
@@ -37,9 +38,9 @@ public record Refusal(RefusalReason reason, String details, Optional<String> rco
     return upstream.status() == RefusalReason.CREDENTIALS_WRONG.status();
   }
 
-  /// The answer.
+  /// Builds the response.
   ///
-  /// @param proxy the name by which the proxy speaks of itself
+  /// @param proxy the proxy's name in `Proxy-Status`
   public ResponseHead response(String proxy) {
     ProxyStatus status = ProxyStatus.failure(proxy, reason.error(), details);
     FieldLines fields =

@@ -3,7 +3,7 @@ package org.vexor.masque.proxy.request;
 import java.util.Locale;
 import org.vexor.masque.field.ProxyError;
 
-/// Why a request was refused: the HTTP status and the error of RFC 9209 that each is told by.
+/// Why a request was refused, with the HTTP status and the RFC 9209 error type of its response.
 public enum RefusalReason {
   DRAINING(503, ProxyError.DESTINATION_UNAVAILABLE),
   TOO_MANY_TUNNELS(503, ProxyError.CONNECTION_LIMIT_REACHED),
@@ -41,7 +41,7 @@ public enum RefusalReason {
     return error;
   }
 
-  /// For metrics.
+  /// The name in metrics.
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -14,32 +14,32 @@ import org.vexor.masque.proxy.resolve.Resolution;
 import org.vexor.masque.uri.UdpTarget;
 import org.vexor.packet.Endpoint;
 
-/// From a target to the addresses that may be gone to. A name is asked for once; what is gone to is
-/// what was judged. Any thread.
+/// Resolves a target to the addresses that access control allows. A name is resolved once, so the
+/// checked addresses are the ones used, which prevents DNS rebinding. Thread-safe.
 public final class TargetFinder {
   private final HostResolver resolver;
   private final Predicate<Endpoint> own;
 
-  /// @param own whether the proxy itself listens there
+  /// @param own whether the proxy itself listens on an address
   public TargetFinder(HostResolver resolver, Predicate<Endpoint> own) {
     this.resolver = resolver;
     this.own = own;
   }
 
-  /// What was found.
+  /// The result of a lookup.
   public sealed interface Found {
-    /// In the order in which they should be tried; at least one.
+    /// At least one allowed address, in order of preference.
     record Addresses(List<Endpoint> endpoints) implements Found {
       public Addresses {
         endpoints = List.copyOf(endpoints);
       }
     }
 
-    /// None.
+    /// No address is usable.
     record Refused(Refusal refusal) implements Found {}
   }
 
-  /// Finds out; the stage never fails, and may be completed on any thread.
+  /// Resolves and checks a target. The stage never fails, and may complete on any thread.
   public CompletionStage<Found> find(UdpTarget target, AddressPolicy policy) {
     if (target.address().isPresent()) {
       return CompletableFuture.completedFuture(

@@ -3,14 +3,14 @@ package org.vexor.masque.proxy.request;
 import org.vexor.masque.proxy.limit.TunnelLedger;
 import org.vexor.masque.uri.UdpTarget;
 
-/// A request that may be tried.
+/// An admitted request for one target.
 ///
-/// @param transport of the tunnel's far side
-/// @param client the name that it proved; empty when it did not have to
-/// @param place in the accounts, to be given back when the tunnel is over
+/// @param transport the protocol towards the target
+/// @param client the authenticated name; empty without authentication
+/// @param place the quota permit, to be closed when the tunnel ends
 public record Wanted(
     Transport transport, UdpTarget target, String client, TunnelLedger.Place place) {
-  /// What the target speaks.
+  /// The protocol towards a target.
   public enum Transport {
     UDP,
     TCP

@@ -1,14 +1,8 @@
-/// What a proxy makes of a request before anything is opened for it.
+/// Admission of requests. [Gatekeeper] authenticates, validates and reserves quota; [TargetFinder]
+/// then resolves and checks the target. Both are thread-safe.
 ///
-/// ```
-/// RequestHead ─▶ Gatekeeper ─▶ Wanted(UDP or TCP, target) and a place, or Refusal(reason)
-/// Wanted ─▶ TargetFinder ─▶ the addresses that may be gone to, or Refusal
-/// Refusal ─▶ status, Proxy-Status (RFC 9209)
-/// ```
-///
-/// Invariants: every request ends in exactly one of both; every refusal has a reason that is
-/// counted and told; nothing is opened, and no name is asked for, before the client is known and
-/// has a place. Entry types: [Gatekeeper], [TargetFinder].
+/// No name is resolved and no socket opened before admission. Every [Refusal] has a reason, which
+/// is counted and returned in `Proxy-Status` (RFC 9209).
 @NullMarked
 package org.vexor.masque.proxy.request;
 

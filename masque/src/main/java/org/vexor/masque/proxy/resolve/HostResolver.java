@@ -2,10 +2,10 @@ package org.vexor.masque.proxy.resolve;
 
 import java.util.concurrent.CompletionStage;
 
-/// Finds the addresses of host names. Any thread; never blocks.
+/// An asynchronous DNS resolver. Thread-safe; never blocks.
 @FunctionalInterface
 public interface HostResolver {
-  /// Asks once for the addresses of both families. The stage never fails; it may be completed on
-  /// any thread.
+  /// Resolves a name to IPv4 and IPv6 addresses. The stage never fails, and may complete on any
+  /// thread.
   CompletionStage<Resolution> resolve(String host);
 }

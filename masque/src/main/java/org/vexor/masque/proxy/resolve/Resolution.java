@@ -3,9 +3,9 @@ package org.vexor.masque.proxy.resolve;
 import java.net.InetAddress;
 import java.util.List;
 
-/// What came of asking for a name.
+/// The result of a DNS lookup.
 public sealed interface Resolution {
-  /// It has addresses, in the order in which they should be tried.
+  /// At least one address, in order of preference.
   record Addresses(List<InetAddress> addresses) implements Resolution {
     public Addresses {
       addresses = List.copyOf(addresses);
@@ -15,17 +15,17 @@ public sealed interface Resolution {
     }
   }
 
-  /// There is no such name, or it has no address.
+  /// The name does not exist, or has no address.
   ///
-  /// @param rcode of DNS, as RFC 9209 §2.3.2 wants it
+  /// @param rcode the DNS response code (RFC 9209 §2.3.2)
   record NotFound(String rcode) implements Resolution {}
 
-  /// Those who know could not be asked.
+  /// The name servers failed or were unreachable.
   record Failed(String why) implements Resolution {}
 
-  /// No answer in time.
+  /// The lookup timed out.
   record TimedOut() implements Resolution {}
 
-  /// As many look-ups as allowed are under way.
+  /// The limit on concurrent lookups is reached.
   record Busy() implements Resolution {}
 }

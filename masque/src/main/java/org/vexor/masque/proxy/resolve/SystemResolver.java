@@ -9,22 +9,22 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// The system's resolver with its hosts file, order and cache, each look-up on a virtual thread.
+/// Resolves with the system resolver, including its hosts file and cache, on one virtual thread per
+/// lookup.
 public final class SystemResolver implements HostResolver {
-  /// What the C library says when nobody could be asked (gai_strerror of EAI_AGAIN, EAI_FAIL); the
-  /// JDK gives its words and no number.
+  /// The gai_strerror texts of EAI_AGAIN, EAI_FAIL and EAI_SYSTEM; the JDK exposes no error code.
   private static final List<String> FAILURES =
       List.of("Temporary failure", "Non-recoverable failure", "System error");
 
-  /// Of EAI_NODATA, EAI_ADDRFAMILY: the name is there, and has no address.
+  /// The texts of EAI_NODATA and EAI_ADDRFAMILY: the name exists, but has no address.
   private static final List<String> WITHOUT_ADDRESS =
       List.of("No address associated", "Address family for hostname");
 
   private final Semaphore places;
   private final Duration patience;
 
-  /// @param patience for one look-up
-  /// @param atOnce look-ups under way; further ones are refused
+  /// @param patience the timeout of a lookup
+  /// @param atOnce the maximum number of concurrent lookups; more are refused
   public SystemResolver(Duration patience, int atOnce) {
     this.patience = patience;
     this.places = new Semaphore(atOnce);
@@ -36,7 +36,7 @@ public final class SystemResolver implements HostResolver {
       return CompletableFuture.completedFuture(new Resolution.Busy());
     }
     var result = new CompletableFuture<Resolution>();
-    // The place stays taken until the system has answered, however late.
+    // The permit is held until the resolver returns, even after the timeout.
     Thread _ =
         Thread.ofVirtual()
             .name("resolve")
@@ -60,9 +60,9 @@ public final class SystemResolver implements HostResolver {
     }
   }
 
-  /// What a failure means.
+  /// Classifies a failure.
   ///
-  /// @param message of the JDK, with that of the C library in it
+  /// @param message of the JDK's exception, which includes the C library's
   static Resolution answer(String message) {
     if (FAILURES.stream().anyMatch(message::contains)) {
       return new Resolution.Failed(message);

@@ -1,10 +1,10 @@
 package org.vexor.masque.proxy.tunnel;
 
-/// Takes a record of each request that is over. Called on event loops: it must not block, and drops
-/// what it has no room for.
+/// Receives a record of each completed request. Called on event loops, so it must drop records
+/// rather than block.
 @FunctionalInterface
 public interface AccessLog {
-  /// Keeps nothing.
+  /// Discards all records.
   AccessLog NONE = _ -> {};
 
   void ended(TunnelRecord record);

@@ -4,6 +4,6 @@ import java.net.InetSocketAddress;
 import java.util.function.Supplier;
 import org.vexor.quic.tls.PeerIdentity;
 
-/// Whose connection a request came by. Asked when a request is there: addresses change, and the
-/// handshake may not be over when the connection is set up.
+/// The peer of a connection. Queried per request, because a QUIC address can change and the
+/// handshake may be incomplete when the connection is set up.
 public record Client(Supplier<InetSocketAddress> address, Supplier<PeerIdentity> identity) {}

@@ -17,8 +17,8 @@ import org.vexor.masque.proxy.request.Refusal;
 import org.vexor.masque.proxy.request.TargetFinder;
 import org.vexor.masque.proxy.request.Wanted;
 
-/// Takes the requests of all connections, whichever HTTP version they come by. Any thread; each
-/// request on its stream's event loop.
+/// Dispatches the requests of all connections and HTTP versions to their tunnel types. Thread-safe;
+/// each request runs on its stream's event loop.
 public final class FrontDesk {
   private final Gatekeeper gate;
   private final TargetFinder finder;
@@ -36,7 +36,7 @@ public final class FrontDesk {
     this(gate, finder, sockets, dialer, log, Optional.empty());
   }
 
-  /// @param upstream the way to all targets, where there is one
+  /// @param upstream if present, all targets are reached through it
   public FrontDesk(
       Gatekeeper gate,
       TargetFinder finder,
@@ -52,7 +52,7 @@ public final class FrontDesk {
     this.upstream = upstream;
   }
 
-  /// Answers the requests of one connection.
+  /// The request handler for one connection.
   public RequestHandler requests(Client client) {
     return requests(client, List.of());
   }
@@ -96,7 +96,7 @@ public final class FrontDesk {
     return tunnel;
   }
 
-  /// Finds the target of an admitted request; `then` runs on `loop`.
+  /// Resolves and checks the target of an admitted request, and calls `then` on `loop`.
   void find(Wanted wanted, EventLoop loop, Consumer<TargetFinder.Found> then) {
     var _ =
         finder
@@ -111,7 +111,7 @@ public final class FrontDesk {
                 });
   }
 
-  /// What speaks against going there by the next proxy.
+  /// Checks a target that will be reached through the upstream proxy.
   Optional<Refusal> refusal(Wanted wanted) {
     return finder.judgeUnresolved(wanted.target(), gate.settings().policy());
   }

@@ -7,9 +7,9 @@ import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.proxy.request.RefusalReason;
 import org.vexor.masque.proxy.request.Wanted;
 
-/// What became of the requests of a proxy, and of the datagrams that it dropped itself. Any thread.
+/// The proxy's request and drop counters. Thread-safe.
 ///
-/// requests = granted + refused + abandoned + those still being looked up
+/// requests = granted + refused + abandoned + pending
 public final class ProxyCounters {
   private final Map<HttpVersion, LongAdder> requests = adders(HttpVersion.class);
   private final Map<TunnelKind, LongAdder> granted = adders(TunnelKind.class);
@@ -30,7 +30,7 @@ public final class ProxyCounters {
     return adders;
   }
 
-  @SuppressWarnings("NullAway") // every value has its adder from the start
+  @SuppressWarnings("NullAway") // the map has every constant
   private static <E extends Enum<E>> LongAdder of(Map<E, LongAdder> adders, E which) {
     return adders.get(which);
   }
@@ -76,7 +76,7 @@ public final class ProxyCounters {
     return of(requests, version).sum();
   }
 
-  /// Tunnels that came to be.
+  /// Tunnels opened since the start.
   public long granted(Wanted.Transport transport) {
     return granted(TunnelKind.of(transport));
   }
@@ -86,7 +86,7 @@ public final class ProxyCounters {
     return of(granted, kind).sum();
   }
 
-  /// Tunnels that are there.
+  /// Tunnels open now.
   public long open(Wanted.Transport transport) {
     return open(TunnelKind.of(transport));
   }
@@ -105,27 +105,27 @@ public final class ProxyCounters {
     return of(drops, reason).sum();
   }
 
-  /// Requests whose client gave up before they were answered.
+  /// Requests that the client cancelled before the response.
   public long abandonedRequests() {
     return abandoned.sum();
   }
 
-  /// Tunnels that ended since the target's host said that nobody listens, or that there is no way.
+  /// Tunnels that ended because the target was unreachable or its connection failed.
   public long endedByTarget() {
     return targetsGone.sum();
   }
 
-  /// Tunnels that ended since nothing went through them.
+  /// Tunnels that reached the idle timeout.
   public long endedAsIdle() {
     return idle.sum();
   }
 
-  /// Bytes of TCP tunnels that went to targets.
+  /// Bytes sent to TCP targets.
   public long tcpBytesToTargets() {
     return tcpToTarget.sum();
   }
 
-  /// Bytes of TCP tunnels that went to clients.
+  /// Bytes of TCP tunnels sent to clients.
   public long tcpBytesToClients() {
     return tcpToClient.sum();
   }

@@ -31,8 +31,8 @@ import org.vexor.masque.relay.StreamRelay;
 import org.vexor.masque.relay.TcpRelay;
 import org.vexor.packet.Endpoint;
 
-/// One plain CONNECT request (RFC 9110 §9.3.6): finds its target, and leaves the rest to a relay.
-/// On the stream's event loop.
+/// A plain CONNECT request (RFC 9110 §9.3.6): resolves and connects to its target, and then
+/// delegates to a relay. Confined to the stream's event loop.
 final class TcpTunnel implements StreamListener {
   private final FrontDesk desk;
   private final ThrottledStream stream;
@@ -40,13 +40,13 @@ final class TcpTunnel implements StreamListener {
   private final Wanted wanted;
   private final List<String> via;
 
-  /// What came with the request; nothing more is read before the answer.
+  /// Data that arrived with the request. Reading is paused until the response.
   private final Queue<ByteBuf> early = new ArrayDeque<>(0);
 
   private boolean finishedEarly;
   private boolean over;
 
-  /// Hears of the stream once the tunnel is granted.
+  /// Replaced by the relay once the tunnel is granted.
   private StreamListener relay = Unheard.STREAM;
 
   TcpTunnel(FrontDesk desk, ServerStream stream, Session session, Wanted wanted, List<String> via) {
@@ -68,7 +68,7 @@ final class TcpTunnel implements StreamListener {
     }
   }
 
-  /// What the next proxy makes of it; on the event loop of the stream there.
+  /// Handles the upstream proxy's response, on the upstream stream's event loop.
   private final class Next implements ResponseHandler {
     private void onStream(Runnable task) {
       if (stream.eventLoop().inEventLoop()) {
@@ -136,7 +136,7 @@ final class TcpTunnel implements StreamListener {
                   try {
                     stream.eventLoop().execute(() -> dialled(channel, failure));
                   } catch (RejectedExecutionException _) {
-                    // The stream's loop has ended, and its streams with it.
+                    // The stream's event loop has shut down.
                     if (channel != null) {
                       var _ = channel.close();
                     }
@@ -218,7 +218,7 @@ final class TcpTunnel implements StreamListener {
     session.over(how, toTarget, toClient);
   }
 
-  /// Waits for no target any more.
+  /// Leaves the connecting state, and releases the early data.
   private void end() {
     over = true;
     early.forEach(ByteBuf::release);

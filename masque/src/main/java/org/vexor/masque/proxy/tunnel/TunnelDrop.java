@@ -2,24 +2,24 @@ package org.vexor.masque.proxy.tunnel;
 
 import java.util.Locale;
 
-/// Why a proxy dropped a datagram that its stream or its socket had brought.
+/// Why the proxy dropped a datagram.
 public enum TunnelDrop {
-  /// Came before the target was known, and there was no more room to keep it.
+  /// It arrived before the target was connected, and the buffer was full.
   EARLY_FULL,
-  /// Came for a target that was then refused, or was kept when the tunnel ended.
+  /// It was buffered for a tunnel that was then refused or closed.
   EARLY_UNUSED,
-  /// The client has used up what it may send and receive in a second.
+  /// The client's rate limit is exceeded.
   RATE,
-  /// The target has never answered, and enough was sent to it.
+  /// The target has never responded, and the `unanswered` limit is reached.
   UNANSWERED,
-  /// Larger than what the way to the target carries, as a router on it said.
+  /// It exceeds the path MTU towards the target.
   TOO_LARGE,
   /// Sent from a bound port to a destination that access control denies.
   PROHIBITED,
   /// Received on a bound port from a peer for which the client has no context.
   NO_CONTEXT;
 
-  /// For metrics.
+  /// The name in metrics.
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

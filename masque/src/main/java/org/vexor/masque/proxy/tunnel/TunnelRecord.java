@@ -5,18 +5,18 @@ import java.util.List;
 import java.util.Optional;
 import org.vexor.masque.http.HttpVersion;
 
-/// One request in the access log, when it is over.
+/// The access log record of a completed request.
 ///
-/// @param version of HTTP
-/// @param kind `udp`, `tcp`, `ip`, `bind`, or empty when it did not get so far
-/// @param client where it came from
-/// @param user who the client proved to be; empty when it did not have to
-/// @param target only where the configuration asks for it
-/// @param status of the answer; 0 when there was none
-/// @param end how it ended, in words
-/// @param toTargetBytes payload
-/// @param toClientBytes payload
-/// @param durationNs from the request on
+/// @param version the HTTP version
+/// @param kind `udp`, `tcp`, `ip` or `bind`; empty if the request was not admitted
+/// @param client the client's address
+/// @param user the authenticated name; empty without authentication
+/// @param target present only if logging of targets is enabled
+/// @param status the response status; 0 without a response
+/// @param end how the tunnel ended
+/// @param toTargetBytes payload bytes sent to the target
+/// @param toClientBytes payload bytes sent to the client
+/// @param durationNs since the request
 /// @param assigned the addresses of an IP tunnel, or the public address and port of bound UDP
 public record TunnelRecord(
     HttpVersion version,

@@ -31,7 +31,7 @@ import org.vexor.masque.proxy.request.TargetFinder;
 import org.vexor.masque.proxy.request.Wanted;
 import org.vexor.packet.Endpoint;
 
-/// One CONNECT-UDP request (RFC 9298). On the stream's event loop.
+/// The proxy's side of a CONNECT-UDP request (RFC 9298). Confined to the stream's event loop.
 final class UdpTunnel implements UdpFlowHandler, TargetListener {
   private final FrontDesk desk;
   private final ServerStream stream;
@@ -100,7 +100,7 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
     }
   }
 
-  /// UDP answers nothing to an attempt, so the first address that the system has a way to is it.
+  /// Uses the first address that has a route, since UDP has no handshake to test one with.
   private void open(Iterator<Endpoint> addresses) {
     Endpoint next = addresses.next();
     var _ =
@@ -224,7 +224,7 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
   @Override
   public void failed(int errno) {
     if (errno == Errno.EMSGSIZE) {
-      // A router on the way has no room for it: lost, as RFC 9298 §3.1 has it, and nothing more.
+      // Too large for the path: the datagram is dropped, and the tunnel stays open (RFC 9298 §3.1).
       desk.counters().addDropped(TunnelDrop.TOO_LARGE, 1);
     } else if (!over) {
       desk.counters().addTargetGone();
