@@ -18,7 +18,7 @@ public final class CapsuleParser implements AutoCloseable {
   private int headerBytes;
   private State state = State.HEADER;
   private long type;
-  private long leftBytes;
+  private long remainingBytes;
   private @Nullable ByteBuf value;
 
   private enum State {
@@ -57,7 +57,7 @@ public final class CapsuleParser implements AutoCloseable {
   }
 
   private boolean isValueComplete() {
-    return leftBytes == 0 && (state == State.VALUE || state == State.SKIP);
+    return remainingBytes == 0 && (state == State.VALUE || state == State.SKIP);
   }
 
   private void readHeader(ByteBuf in) {
@@ -68,14 +68,14 @@ public final class CapsuleParser implements AutoCloseable {
         int lengthBytes = Varint.lengthOfForm(header[typeBytes]);
         if (headerBytes == typeBytes + lengthBytes) {
           headerBytes = 0;
-          begin(number(0, typeBytes), number(typeBytes, lengthBytes));
+          begin(decodeVarint(0, typeBytes), decodeVarint(typeBytes, lengthBytes));
           return;
         }
       }
     }
   }
 
-  private long number(int at, int length) {
+  private long decodeVarint(int at, int length) {
     long bits = 0;
     for (int i = 0; i < length; i++) {
       bits = bits << Byte.SIZE | (header[at + i] & 0xff);
@@ -85,7 +85,7 @@ public final class CapsuleParser implements AutoCloseable {
 
   private void begin(long newType, long lengthBytes) {
     type = newType;
-    leftBytes = lengthBytes;
+    remainingBytes = lengthBytes;
     boolean wanted = receiver.wants(newType, lengthBytes);
     boolean tooLong = lengthBytes > maxValueBytes;
     if (wanted && !tooLong) {
@@ -97,40 +97,40 @@ public final class CapsuleParser implements AutoCloseable {
   }
 
   private void skip(ByteBuf in) {
-    int skipped = (int) Math.min(leftBytes, in.readableBytes());
+    int skipped = (int) Math.min(remainingBytes, in.readableBytes());
     in.skipBytes(skipped);
-    leftBytes -= skipped;
-    if (leftBytes == 0) {
+    remainingBytes -= skipped;
+    if (remainingBytes == 0) {
       state = State.HEADER;
     }
   }
 
   private void readValue(ByteBuf in) {
-    ByteBuf begun = value;
-    if (begun == null && in.readableBytes() >= leftBytes) {
-      ByteBuf whole = in.readSlice((int) leftBytes);
-      leftBytes = 0;
-      hand(whole);
+    ByteBuf partial = value;
+    if (partial == null && in.readableBytes() >= remainingBytes) {
+      ByteBuf whole = in.readSlice((int) remainingBytes);
+      remainingBytes = 0;
+      deliver(whole);
       return;
     }
-    if (begun == null) {
-      begun = allocator.buffer((int) leftBytes);
-      value = begun;
+    if (partial == null) {
+      partial = allocator.buffer((int) remainingBytes);
+      value = partial;
     }
-    int taken = (int) Math.min(leftBytes, in.readableBytes());
-    begun.writeBytes(in, taken);
-    leftBytes -= taken;
-    if (leftBytes == 0) {
+    int taken = (int) Math.min(remainingBytes, in.readableBytes());
+    partial.writeBytes(in, taken);
+    remainingBytes -= taken;
+    if (remainingBytes == 0) {
       value = null;
       try {
-        hand(begun);
+        deliver(partial);
       } finally {
-        begun.release();
+        partial.release();
       }
     }
   }
 
-  private void hand(ByteBuf whole) {
+  private void deliver(ByteBuf whole) {
     state = State.HEADER;
     if (!receiver.capsule(type, whole)) {
       state = State.MALFORMED;

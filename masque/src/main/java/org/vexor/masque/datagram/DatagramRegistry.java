@@ -17,20 +17,20 @@ public final class DatagramRegistry implements AutoCloseable {
   /// How many finished requests are remembered; a datagram for an older one is buffered until it
   /// expires. Streams can arrive out of order, so a low ID does not prove that a request has
   /// finished.
-  private static final int REMEMBERED = 256;
+  private static final int MAX_FINISHED = 256;
 
   private final EarlyLimits limits;
   private final LongSupplier clockNs;
   private final LongObjectMap<DatagramReceiver> open = new LongObjectHashMap<>();
-  private final long[] finished = new long[REMEMBERED];
-  private int finishedKnown;
+  private final long[] finished = new long[MAX_FINISHED];
+  private int finishedCount;
   private int finishedNext;
-  private final Deque<Early> early = new ArrayDeque<>();
+  private final Deque<EarlyDatagram> early = new ArrayDeque<>();
   private int earlyBytes;
   private final List<DatagramReceiver> touched = new ArrayList<>();
   private final AtomicLongArray counts = new AtomicLongArray(DatagramFate.values().length);
 
-  private record Early(long quarterId, ByteBuf payload, long expiresNs) {}
+  private record EarlyDatagram(long quarterId, ByteBuf payload, long expiresNs) {}
 
   /// The receiver of a request that does not accept datagrams.
   private record Refusal(Runnable abort) implements DatagramReceiver {
@@ -50,22 +50,22 @@ public final class DatagramRegistry implements AutoCloseable {
   public void open(long quarterId, DatagramReceiver receiver) {
     open.put(quarterId, receiver);
     if (!early.isEmpty()) {
-      release(quarterId, receiver);
+      deliverBuffered(quarterId, receiver);
     }
   }
 
-  private void release(long quarterId, DatagramReceiver receiver) {
-    var mine = new ArrayList<ByteBuf>();
-    Iterator<Early> each = early.iterator();
+  private void deliverBuffered(long quarterId, DatagramReceiver receiver) {
+    var buffered = new ArrayList<ByteBuf>();
+    Iterator<EarlyDatagram> each = early.iterator();
     while (each.hasNext()) {
-      Early next = each.next();
+      EarlyDatagram next = each.next();
       if (next.quarterId() == quarterId) {
         each.remove();
         earlyBytes -= next.payload().readableBytes();
-        mine.add(next.payload());
+        buffered.add(next.payload());
       }
     }
-    for (ByteBuf payload : mine) {
+    for (ByteBuf payload : buffered) {
       try {
         count(receiver instanceof Refusal ? DatagramFate.NOT_ALLOWED : DatagramFate.DELIVERED);
         receiver.datagram(payload);
@@ -73,7 +73,7 @@ public final class DatagramRegistry implements AutoCloseable {
         payload.release();
       }
     }
-    if (!mine.isEmpty()) {
+    if (!buffered.isEmpty()) {
       receiver.datagramsRead();
     }
   }
@@ -89,8 +89,8 @@ public final class DatagramRegistry implements AutoCloseable {
   public void finish(long quarterId) {
     if (open.remove(quarterId) != null) {
       finished[finishedNext] = quarterId;
-      finishedNext = (finishedNext + 1) % REMEMBERED;
-      finishedKnown = Math.max(finishedKnown, finishedNext == 0 ? REMEMBERED : finishedNext);
+      finishedNext = (finishedNext + 1) % MAX_FINISHED;
+      finishedCount = Math.max(finishedCount, finishedNext == 0 ? MAX_FINISHED : finishedNext);
     }
   }
 
@@ -136,7 +136,7 @@ public final class DatagramRegistry implements AutoCloseable {
   }
 
   private boolean isFinished(long quarterId) {
-    for (int i = 0; i < finishedKnown; i++) {
+    for (int i = 0; i < finishedCount; i++) {
       if (finished[i] == quarterId) {
         return true;
       }
@@ -152,19 +152,19 @@ public final class DatagramRegistry implements AutoCloseable {
       return DatagramFate.EARLY_FULL;
     }
     earlyBytes += length;
-    early.add(new Early(quarterId, payload.copy(), nowNs + limits.age().toNanos()));
+    early.add(new EarlyDatagram(quarterId, payload.copy(), nowNs + limits.age().toNanos()));
     return DatagramFate.HELD;
   }
 
   private void expire(long nowNs) {
-    Early oldest = early.peek();
+    EarlyDatagram oldest = early.peek();
     while (oldest != null && nowNs - oldest.expiresNs() >= 0) {
       drop(early.remove());
       oldest = early.peek();
     }
   }
 
-  private void drop(Early late) {
+  private void drop(EarlyDatagram late) {
     earlyBytes -= late.payload().readableBytes();
     late.payload().release();
     count(DatagramFate.EARLY_EXPIRED);

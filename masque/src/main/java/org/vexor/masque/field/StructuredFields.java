@@ -10,13 +10,13 @@ import java.util.Optional;
 /// Parses Structured Field items and lists (RFC 9651 §4.2). Inner lists, dates and display strings
 /// are rejected, since no MASQUE field uses them.
 public final class StructuredFields {
-  private static final int MOST_INTEGER_DIGITS = 15;
-  private static final int MOST_DECIMAL_DIGITS = 12;
-  private static final int MOST_FRACTION_DIGITS = 3;
+  private static final int MAX_INTEGER_DIGITS = 15;
+  private static final int MAX_DECIMAL_DIGITS = 12;
+  private static final int MAX_FRACTION_DIGITS = 3;
   private static final String TOKEN_EXTRAS = "!#$%&'*+-.^_`|~";
 
   private final String text;
-  private int at;
+  private int position;
 
   private StructuredFields(String text) {
     this.text = text;
@@ -76,12 +76,12 @@ public final class StructuredFields {
     BareItem value = bareItem();
     Map<String, BareItem> parameters = new LinkedHashMap<>();
     while (!isAtEnd() && peek() == ';') {
-      at++;
+      position++;
       skipSpaces();
       String key = key();
       BareItem parameter = new BareItem.BooleanItem(true);
       if (!isAtEnd() && peek() == '=') {
-        at++;
+        position++;
         parameter = bareItem();
       }
       // A repeated key keeps its first position and its last value.
@@ -109,39 +109,39 @@ public final class StructuredFields {
   }
 
   private BareItem number() throws Malformed {
-    int begin = at;
+    int begin = position;
     if (peek() == '-') {
-      at++;
+      position++;
     }
     int whole = digits();
     if (isAtEnd() || peek() != '.') {
-      if (whole == 0 || whole > MOST_INTEGER_DIGITS) {
+      if (whole == 0 || whole > MAX_INTEGER_DIGITS) {
         throw new Malformed();
       }
-      return new BareItem.IntegerItem(Long.parseLong(text.substring(begin, at)));
+      return new BareItem.IntegerItem(Long.parseLong(text.substring(begin, position)));
     }
-    at++;
+    position++;
     int fraction = digits();
     if (whole == 0
-        || whole > MOST_DECIMAL_DIGITS
+        || whole > MAX_DECIMAL_DIGITS
         || fraction == 0
-        || fraction > MOST_FRACTION_DIGITS) {
+        || fraction > MAX_FRACTION_DIGITS) {
       throw new Malformed();
     }
-    return new BareItem.DecimalItem(new BigDecimal(text.substring(begin, at)));
+    return new BareItem.DecimalItem(new BigDecimal(text.substring(begin, position)));
   }
 
   private int digits() {
-    int begin = at;
-    while (!isAtEnd() && isDigit(text.charAt(at))) {
-      at++;
+    int begin = position;
+    while (!isAtEnd() && isDigit(text.charAt(position))) {
+      position++;
     }
-    return at - begin;
+    return position - begin;
   }
 
   private BareItem string() throws Malformed {
     var value = new StringBuilder();
-    at++;
+    position++;
     while (true) {
       char next = take();
       if (next == '"') {
@@ -161,28 +161,28 @@ public final class StructuredFields {
   }
 
   private BareItem token() {
-    int begin = at++;
-    while (!isAtEnd() && isTokenCharacter(text.charAt(at))) {
-      at++;
+    int begin = position++;
+    while (!isAtEnd() && isTokenCharacter(text.charAt(position))) {
+      position++;
     }
-    return new BareItem.TokenItem(text.substring(begin, at));
+    return new BareItem.TokenItem(text.substring(begin, position));
   }
 
   private BareItem bytes() throws Malformed {
-    int end = text.indexOf(':', at + 1);
+    int end = text.indexOf(':', position + 1);
     if (end < 0) {
       throw new Malformed();
     }
-    String base64 = text.substring(at + 1, end);
+    String base64 = text.substring(position + 1, end);
     if (!base64.chars().allMatch(StructuredFields::isBase64)) {
       throw new Malformed();
     }
-    at = end + 1;
+    position = end + 1;
     return new BareItem.BytesItem(base64);
   }
 
   private BareItem bool() throws Malformed {
-    at++;
+    position++;
     return switch (take()) {
       case '1' -> new BareItem.BooleanItem(true);
       case '0' -> new BareItem.BooleanItem(false);
@@ -191,15 +191,15 @@ public final class StructuredFields {
   }
 
   private String key() throws Malformed {
-    int begin = at;
+    int begin = position;
     char first = take();
     if (first != '*' && !isLowerCase(first)) {
       throw new Malformed();
     }
-    while (!isAtEnd() && isKeyCharacter(text.charAt(at))) {
-      at++;
+    while (!isAtEnd() && isKeyCharacter(text.charAt(position))) {
+      position++;
     }
-    return text.substring(begin, at);
+    return text.substring(begin, position);
   }
 
   private void expect(char wanted) throws Malformed {
@@ -210,7 +210,7 @@ public final class StructuredFields {
 
   private char take() throws Malformed {
     char next = peek();
-    at++;
+    position++;
     return next;
   }
 
@@ -218,22 +218,22 @@ public final class StructuredFields {
     if (isAtEnd()) {
       throw new Malformed();
     }
-    return text.charAt(at);
+    return text.charAt(position);
   }
 
   private boolean isAtEnd() {
-    return at >= text.length();
+    return position >= text.length();
   }
 
   private void skipSpaces() {
-    while (!isAtEnd() && text.charAt(at) == ' ') {
-      at++;
+    while (!isAtEnd() && text.charAt(position) == ' ') {
+      position++;
     }
   }
 
   private void skipBlanks() {
-    while (!isAtEnd() && (text.charAt(at) == ' ' || text.charAt(at) == '\t')) {
-      at++;
+    while (!isAtEnd() && (text.charAt(position) == ' ' || text.charAt(position) == '\t')) {
+      position++;
     }
   }
 

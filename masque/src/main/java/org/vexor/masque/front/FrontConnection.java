@@ -19,10 +19,10 @@ abstract class FrontConnection extends ChannelInboundHandlerAdapter {
   static final String ENCODER = "encoder";
 
   /// The time for the client to send its request; the proxy's response has a separate timeout.
-  static final long PATIENCE_SECONDS = 10;
+  static final long REQUEST_TIMEOUT_SECONDS = 10;
 
   final SocksServices services;
-  private @Nullable Future<?> patience;
+  private @Nullable Future<?> requestTimeout;
 
   /// Bytes that followed the request in the same read. Reading is paused until the response.
   private final Deque<ByteBuf> early = new ArrayDeque<>();
@@ -36,13 +36,15 @@ abstract class FrontConnection extends ChannelInboundHandlerAdapter {
 
   @Override
   public final void handlerAdded(ChannelHandlerContext context) {
-    patience =
-        context.executor().schedule(() -> close(context), PATIENCE_SECONDS, TimeUnit.SECONDS);
+    requestTimeout =
+        context
+            .executor()
+            .schedule(() -> close(context), REQUEST_TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   @Override
   public final void handlerRemoved(ChannelHandlerContext context) {
-    endPatience();
+    cancelTimeout();
     early.forEach(ByteBuf::release);
     early.clear();
   }
@@ -56,9 +58,9 @@ abstract class FrontConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private void endPatience() {
-    if (patience != null) {
-      boolean _ = patience.cancel(false);
+  private void cancelTimeout() {
+    if (requestTimeout != null) {
+      boolean _ = requestTimeout.cancel(false);
     }
   }
 
@@ -66,25 +68,25 @@ abstract class FrontConnection extends ChannelInboundHandlerAdapter {
     var _ = context.close();
   }
 
-  static void end(ChannelHandlerContext context, Object lastWord) {
-    var _ = context.writeAndFlush(lastWord).addListener(ChannelFutureListener.CLOSE);
+  static void respondAndClose(ChannelHandlerContext context, Object response) {
+    var _ = context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
   }
 
   /// Called when the request is complete: cancels the timeout and pauses reading.
-  final void asked(ChannelHandlerContext context) {
-    endPatience();
+  final void onRequestComplete(ChannelHandlerContext context) {
+    cancelTimeout();
     context.channel().config().setAutoRead(false);
   }
 
   /// Starts relaying, and removes this handler.
   ///
-  /// @param yes the success response for the client
-  final void begin(ChannelHandlerContext context, TcpRelay relay, Object yes) {
+  /// @param success the success response for the client
+  final void begin(ChannelHandlerContext context, TcpRelay relay, Object success) {
     if (!context.channel().isActive()) {
       relay.begin();
       return;
     }
-    var _ = context.writeAndFlush(yes);
+    var _ = context.writeAndFlush(success);
     relay.begin();
     while (!early.isEmpty()) {
       context.fireChannelRead(early.remove());

@@ -20,11 +20,11 @@ public final class FrontCounters {
   final LongAdder droppedIn = new LongAdder();
   final LongAdder tooLarge = new LongAdder();
   final LongAdder malformed = new LongAdder();
-  final LongAdder strangers = new LongAdder();
+  final LongAdder unexpectedSenders = new LongAdder();
   final LongAdder connectionsOpened = new LongAdder();
   final LongAdder connectionsClosed = new LongAdder();
   final LongAdder connectionsRefused = new LongAdder();
-  final LongAdder logInsRefused = new LongAdder();
+  final LongAdder authenticationFailures = new LongAdder();
   final LongAdder requestsFailed = new LongAdder();
 
   FrontCounters() {}
@@ -66,20 +66,20 @@ public final class FrontCounters {
     figures.put("tunnels_evicted_early", tunnelsEvictedEarly.sum());
     figures.put("dropped_out", droppedOut.sum());
     figures.put("dropped_in", droppedIn.sum());
-    some(figures, "dropped_too_large", tooLarge);
-    some(figures, "dropped_malformed", malformed);
-    some(figures, "dropped_stranger", strangers);
+    putIfPositive(figures, "dropped_too_large", tooLarge);
+    putIfPositive(figures, "dropped_malformed", malformed);
+    putIfPositive(figures, "dropped_stranger", unexpectedSenders);
     if (connectionsOpened.sum() > 0 || connectionsRefused.sum() > 0) {
       figures.put("connections_opened", connectionsOpened.sum());
       figures.put("connections_now", connectionsOpened.sum() - connectionsClosed.sum());
-      some(figures, "connections_refused", connectionsRefused);
-      some(figures, "log_ins_refused", logInsRefused);
-      some(figures, "requests_failed", requestsFailed);
+      putIfPositive(figures, "connections_refused", connectionsRefused);
+      putIfPositive(figures, "log_ins_refused", authenticationFailures);
+      putIfPositive(figures, "requests_failed", requestsFailed);
     }
     return Collections.unmodifiableMap(figures);
   }
 
-  private static void some(Map<String, Number> figures, String name, LongAdder count) {
+  private static void putIfPositive(Map<String, Number> figures, String name, LongAdder count) {
     if (count.sum() > 0) {
       figures.put(name, count.sum());
     }

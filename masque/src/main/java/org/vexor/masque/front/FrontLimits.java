@@ -24,8 +24,8 @@ public record FrontLimits(int tunnels, int connections, Duration idle) {
     }
   }
 
-  public FrontLimits withTunnels(int most) {
-    return new FrontLimits(most, connections, idle);
+  public FrontLimits withTunnels(int maxTunnels) {
+    return new FrontLimits(maxTunnels, connections, idle);
   }
 
   public FrontLimits withIdle(Duration after) {

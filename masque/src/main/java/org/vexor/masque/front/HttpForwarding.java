@@ -45,7 +45,7 @@ final class HttpForwarding implements RequestHandler {
                 () -> {
                   var _ = channel.close();
                 },
-                FrontConnection.PATIENCE_SECONDS,
+                FrontConnection.REQUEST_TIMEOUT_SECONDS,
                 TimeUnit.SECONDS);
   }
 

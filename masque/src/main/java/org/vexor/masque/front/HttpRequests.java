@@ -17,10 +17,10 @@ final class HttpRequests {
     boolean isAdmitted =
         services.login().isEmpty()
             || parseBasic(authorization)
-                .filter(given -> services.login().get().isRight(given.user(), given.password()))
+                .filter(given -> services.login().get().matches(given.user(), given.password()))
                 .isPresent();
     if (!isAdmitted) {
-      services.counters().logInsRefused.increment();
+      services.counters().authenticationFailures.increment();
     }
     return isAdmitted;
   }
@@ -43,7 +43,7 @@ final class HttpRequests {
     int colon = text.lastIndexOf(':');
     return colon > 0
         && colon < text.length() - 1
-        && text.chars().allMatch(c -> c == '[' || c == ']' || SocksConnection.fits(c));
+        && text.chars().allMatch(c -> c == '[' || c == ']' || SocksConnection.isHostCharacter(c));
   }
 
   /// The HTTP status for a tunnel that could not be opened.

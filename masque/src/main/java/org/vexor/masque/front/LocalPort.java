@@ -15,7 +15,7 @@ import org.vexor.quic.DatagramTransport;
 /// Helpers for the UDP port to which local applications send.
 final class LocalPort {
   /// Bounds the unsent replies at a few hundred full datagrams.
-  static final WriteBufferWaterMark WAITING = new WriteBufferWaterMark(128 << 10, 512 << 10);
+  static final WriteBufferWaterMark WRITE_BUFFER = new WriteBufferWaterMark(128 << 10, 512 << 10);
 
   private LocalPort() {}
 
@@ -26,7 +26,7 @@ final class LocalPort {
         new Bootstrap()
             .group(transport.loops())
             .channelFactory(transport.channels())
-            .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WAITING)
+            .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER)
             .handler(handler);
     for (Map.Entry<ChannelOption<?>, Object> option : transport.options().entrySet()) {
       set(bootstrap, option.getKey(), option.getValue());

@@ -13,7 +13,7 @@ import java.util.Optional;
 final class OriginalTarget {
   /// SO_ORIGINAL_DST and IP6T_SO_ORIGINAL_DST (linux/netfilter_ipv4.h,
   /// linux/netfilter_ipv6/ip6_tables.h).
-  private static final int ORIGINAL = 80;
+  private static final int SO_ORIGINAL_DST = 80;
 
   private static final int SOL_IP = 0;
   private static final int SOL_IPV6 = 41;
@@ -25,11 +25,11 @@ final class OriginalTarget {
   /// With TPROXY it is the socket's local address; with REDIRECT, connection tracking has it. Empty
   /// if the client connected to the listener itself.
   static Optional<InetSocketAddress> of(Channel accepted) {
-    var own = (InetSocketAddress) accepted.localAddress();
-    if (!own.equals(accepted.parent().localAddress())) {
-      return Optional.of(own);
+    var local = (InetSocketAddress) accepted.localAddress();
+    if (!local.equals(accepted.parent().localAddress())) {
+      return Optional.of(local);
     }
-    boolean ipv4 = own.getAddress().getAddress().length == 4;
+    boolean ipv4 = local.getAddress().getAddress().length == 4;
     try {
       ByteBuffer name =
           accepted
@@ -38,11 +38,11 @@ final class OriginalTarget {
                   new RawUnixChannelOption(
                       "SO_ORIGINAL_DST",
                       ipv4 ? SOL_IP : SOL_IPV6,
-                      ORIGINAL,
+                      SO_ORIGINAL_DST,
                       ipv4 ? INET_BYTES : INET6_BYTES));
       return Optional.ofNullable(name)
           .map(bytes -> read(bytes, ipv4))
-          .filter(target -> !target.equals(own));
+          .filter(target -> !target.equals(local));
     } catch (ChannelException _) {
       return Optional.empty(); // the connection was not redirected
     }

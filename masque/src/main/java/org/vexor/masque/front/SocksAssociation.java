@@ -24,9 +24,9 @@ import org.vexor.masque.uri.UdpTarget;
 final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket> {
   private final SocksServices services;
   private final InetAddress client;
-  private @Nullable TunnelTable<Pair> tunnels;
+  private @Nullable TunnelTable<Flow> tunnels;
 
-  private record Pair(InetSocketAddress program, UdpTarget target) {}
+  private record Flow(InetSocketAddress sender, UdpTarget target) {}
 
   private SocksAssociation(SocksServices services, InetAddress client) {
     this.services = services;
@@ -40,9 +40,9 @@ final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket>
   static void open(
       SocksServices services, Channel control, Consumer<Optional<InetSocketAddress>> outcome) {
     var peer = (InetSocketAddress) control.remoteAddress();
-    var own = (InetSocketAddress) control.localAddress();
+    var local = (InetSocketAddress) control.localAddress();
     var association = new SocksAssociation(services, peer.getAddress());
-    LocalPort.bind(services.udp(), new InetSocketAddress(own.getAddress(), 0), association)
+    LocalPort.bind(services.udp(), new InetSocketAddress(local.getAddress(), 0), association)
         .addListener(
             (ChannelFuture bound) -> {
               if (bound.isSuccess()) {
@@ -78,9 +78,9 @@ final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket>
 
   @Override
   protected void channelRead0(ChannelHandlerContext context, DatagramPacket packet) {
-    InetSocketAddress program = packet.sender();
-    if (!program.getAddress().equals(client)) {
-      services.counters().strangers.increment();
+    InetSocketAddress sender = packet.sender();
+    if (!sender.getAddress().equals(client)) {
+      services.counters().unexpectedSenders.increment();
       return;
     }
     Optional<UdpTarget> target = SocksDatagram.read(packet.content());
@@ -88,16 +88,16 @@ final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket>
       services.counters().malformed.increment();
       return;
     }
-    send(context.channel(), new Pair(program, target.get()), packet.content());
+    send(context.channel(), new Flow(sender, target.get()), packet.content());
   }
 
-  private void send(Channel port, Pair pair, ByteBuf payload) {
+  private void send(Channel port, Flow flow, ByteBuf payload) {
     if (tunnels == null) {
       tunnels = new TunnelTable<>(port.eventLoop(), services.limits(), services.counters());
     }
     tunnels.send(
-        pair,
-        () -> services.client().open(pair.target(), new Answers(port, pair)),
+        flow,
+        () -> services.client().open(flow.target(), new Replies(port, flow)),
         LocalPort.copy(port, payload));
   }
 
@@ -107,15 +107,15 @@ final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket>
     services.counters().droppedIn.increment();
   }
 
-  private final class Answers implements TunnelListener {
+  private final class Replies implements TunnelListener {
     private final Channel port;
-    private final Pair pair;
+    private final Flow flow;
     private final byte[] header;
 
-    private Answers(Channel port, Pair pair) {
+    private Replies(Channel port, Flow flow) {
       this.port = port;
-      this.pair = pair;
-      this.header = SocksDatagram.header(pair.target());
+      this.flow = flow;
+      this.header = SocksDatagram.header(flow.target());
     }
 
     @Override
@@ -126,7 +126,7 @@ final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket>
               .directBuffer(header.length + length)
               .writeBytes(header)
               .writeBytes(payload, payload.readerIndex(), length);
-      LocalPort.send(port, whole, pair.program(), services.counters());
+      LocalPort.send(port, whole, flow.sender(), services.counters());
     }
 
     @Override
@@ -136,7 +136,7 @@ final class SocksAssociation extends SimpleChannelInboundHandler<DatagramPacket>
 
     @Override
     public void state(UdpTunnel tunnel, TunnelState state) {
-      services.listener().state(pair.target(), state);
+      services.listener().state(flow.target(), state);
     }
   }
 }

@@ -82,7 +82,7 @@ final class SocksConnect implements ResponseHandler {
     if (!head.isSuccess() || !channel.isActive()) {
       stream.abort(StreamError.CANCELLED);
       if (head.status() == UNAUTHORIZED || head.status() == PROXY_UNAUTHORIZED) {
-        unwanted(head);
+        reportUnauthorized(head);
       }
       runOn(channel.eventLoop(), () -> onRefused.accept(status(head)));
       return Unheard.STREAM;
@@ -97,7 +97,7 @@ final class SocksConnect implements ResponseHandler {
     return relay;
   }
 
-  private void unwanted(ResponseHead head) {
+  private void reportUnauthorized(ResponseHead head) {
     try {
       listener.state(
           UdpTarget.of(target), new TunnelState.Refused(head.status(), head.proxyStatus()));
@@ -120,8 +120,8 @@ final class SocksConnect implements ResponseHandler {
 
   /// Maps the proxy's response to a SOCKS reply code (RFC 1928 §6, RFC 9209 §2.3).
   static Socks5CommandStatus status(ResponseHead head) {
-    for (ProxyStatus said : head.proxyStatus()) {
-      ProxyError error = said.error().flatMap(ProxyError::of).orElse(null);
+    for (ProxyStatus member : head.proxyStatus()) {
+      ProxyError error = member.error().flatMap(ProxyError::of).orElse(null);
       if (error != null) {
         return switch (error) {
           case DESTINATION_IP_PROHIBITED, HTTP_REQUEST_DENIED -> Socks5CommandStatus.FORBIDDEN;

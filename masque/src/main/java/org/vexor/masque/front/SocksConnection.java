@@ -32,15 +32,15 @@ final class SocksConnection extends FrontConnection {
   static void begin(Channel channel, SocksServices services) {
     channel
         .pipeline()
-        .addLast(new FirstByte(services))
+        .addLast(new ProtocolDetector(services))
         .addLast(DECODER, new Socks5InitialRequestDecoder())
         .addLast(ENCODER, Socks5ServerEncoder.DEFAULT)
         .addLast(new SocksConnection(services));
   }
 
   @Override
-  void message(ChannelHandlerContext context, Object said) {
-    if (!(said instanceof Socks5Message message)) {
+  void message(ChannelHandlerContext context, Object decoded) {
+    if (!(decoded instanceof Socks5Message message)) {
       close(context);
       return;
     }
@@ -51,7 +51,7 @@ final class SocksConnection extends FrontConnection {
     }
     switch (message) {
       case Socks5InitialRequest initial -> greet(context, initial);
-      case Socks5PasswordAuthRequest login -> logIn(context, login);
+      case Socks5PasswordAuthRequest login -> authenticate(context, login);
       case Socks5CommandRequest command -> command(context, command);
       default -> close(context);
     }
@@ -61,8 +61,8 @@ final class SocksConnection extends FrontConnection {
     Socks5AuthMethod wanted =
         services.login().isPresent() ? Socks5AuthMethod.PASSWORD : Socks5AuthMethod.NO_AUTH;
     if (!initial.authMethods().contains(wanted)) {
-      services.counters().logInsRefused.increment();
-      end(context, new DefaultSocks5InitialResponse(Socks5AuthMethod.UNACCEPTED));
+      services.counters().authenticationFailures.increment();
+      respondAndClose(context, new DefaultSocks5InitialResponse(Socks5AuthMethod.UNACCEPTED));
       return;
     }
     var _ = context.writeAndFlush(new DefaultSocks5InitialResponse(wanted));
@@ -76,12 +76,16 @@ final class SocksConnection extends FrontConnection {
                 : new Socks5CommandRequestDecoder());
   }
 
-  private void logIn(ChannelHandlerContext context, Socks5PasswordAuthRequest login) {
-    boolean right =
-        services.login().filter(own -> own.isRight(login.username(), login.password())).isPresent();
-    if (!right) {
-      services.counters().logInsRefused.increment();
-      end(context, new DefaultSocks5PasswordAuthResponse(Socks5PasswordAuthStatus.FAILURE));
+  private void authenticate(ChannelHandlerContext context, Socks5PasswordAuthRequest login) {
+    boolean isValid =
+        services
+            .login()
+            .filter(expected -> expected.matches(login.username(), login.password()))
+            .isPresent();
+    if (!isValid) {
+      services.counters().authenticationFailures.increment();
+      respondAndClose(
+          context, new DefaultSocks5PasswordAuthResponse(Socks5PasswordAuthStatus.FAILURE));
       return;
     }
     var _ =
@@ -91,7 +95,7 @@ final class SocksConnection extends FrontConnection {
   }
 
   private void command(ChannelHandlerContext context, Socks5CommandRequest command) {
-    asked(context);
+    onRequestComplete(context);
     if (command.type().equals(Socks5CommandType.CONNECT)) {
       connect(context, command);
     } else if (command.type().equals(Socks5CommandType.UDP_ASSOCIATE)) {
@@ -100,7 +104,7 @@ final class SocksConnection extends FrontConnection {
           context.channel(),
           address -> context.executor().execute(() -> associated(context, address)));
     } else {
-      end(context, response(Socks5CommandStatus.COMMAND_UNSUPPORTED));
+      respondAndClose(context, response(Socks5CommandStatus.COMMAND_UNSUPPORTED));
     }
   }
 
@@ -111,7 +115,7 @@ final class SocksConnection extends FrontConnection {
   private void associated(ChannelHandlerContext context, Optional<InetSocketAddress> address) {
     if (address.isEmpty()) {
       services.counters().requestsFailed.increment();
-      end(context, response(Socks5CommandStatus.FAILURE));
+      respondAndClose(context, response(Socks5CommandStatus.FAILURE));
       return;
     }
     InetSocketAddress port = address.get();
@@ -130,10 +134,12 @@ final class SocksConnection extends FrontConnection {
 
   private void connect(ChannelHandlerContext context, Socks5CommandRequest command) {
     String host = command.dstAddr();
-    boolean bare = host.indexOf(':') >= 0;
-    String target = (bare ? "[" + host + "]" : host) + ":" + command.dstPort();
-    if (host.isEmpty() || command.dstPort() == 0 || !host.chars().allMatch(SocksConnection::fits)) {
-      end(context, response(Socks5CommandStatus.ADDRESS_UNSUPPORTED));
+    boolean isIpv6 = host.indexOf(':') >= 0;
+    String target = (isIpv6 ? "[" + host + "]" : host) + ":" + command.dstPort();
+    if (host.isEmpty()
+        || command.dstPort() == 0
+        || !host.chars().allMatch(SocksConnection::isHostCharacter)) {
+      respondAndClose(context, response(Socks5CommandStatus.ADDRESS_UNSUPPORTED));
       return;
     }
     var outcome =
@@ -146,7 +152,7 @@ final class SocksConnection extends FrontConnection {
           @Override
           public void refused(Socks5CommandStatus status) {
             services.counters().requestsFailed.increment();
-            end(context, response(status));
+            respondAndClose(context, response(status));
           }
         };
     services
@@ -156,7 +162,7 @@ final class SocksConnection extends FrontConnection {
   }
 
   /// Whether a character may appear in a host; the proxy validates the rest.
-  static boolean fits(int c) {
+  static boolean isHostCharacter(int c) {
     return c > ' ' && c <= '~' && "/?#@[]\\\"<>".indexOf(c) < 0;
   }
 }

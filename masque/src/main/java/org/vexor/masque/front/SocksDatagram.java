@@ -10,7 +10,7 @@ import org.vexor.masque.uri.UdpTarget;
 /// The SOCKS UDP request header (RFC 1928 §7): two reserved bytes, fragment number, address type,
 /// address and port.
 final class SocksDatagram {
-  private static final int FIXED = 4;
+  private static final int FIXED_BYTES = 4;
   private static final int IPV4 = 1;
   private static final int NAME = 3;
   private static final int IPV6 = 4;
@@ -23,15 +23,15 @@ final class SocksDatagram {
   /// Consumes the header, leaving the payload readable. Empty if it is malformed or a fragment;
   /// reassembly is optional.
   static Optional<UdpTarget> read(ByteBuf datagram) {
-    if (datagram.readableBytes() < FIXED + 1) {
+    if (datagram.readableBytes() < FIXED_BYTES + 1) {
       return Optional.empty();
     }
     int reserved = datagram.readShort();
     int fragment = datagram.readByte();
     boolean whole = reserved == 0 && fragment == 0;
-    int kind = datagram.readByte();
+    int addressType = datagram.readByte();
     int length =
-        switch (kind) {
+        switch (addressType) {
           case IPV4 -> IPV4_BYTES;
           case IPV6 -> IPV6_BYTES;
           case NAME -> datagram.readUnsignedByte();
@@ -46,7 +46,7 @@ final class SocksDatagram {
     if (port == 0) {
       return Optional.empty();
     }
-    return kind == NAME ? named(address, port) : Optional.of(numbered(address, port));
+    return addressType == NAME ? named(address, port) : Optional.of(numbered(address, port));
   }
 
   private static Optional<UdpTarget> named(byte[] name, int port) {
@@ -74,10 +74,10 @@ final class SocksDatagram {
             .map(InetAddress::getAddress)
             .orElseGet(() -> from.host().getBytes(StandardCharsets.ISO_8859_1));
     boolean named = from.address().isEmpty();
-    int kind = named ? NAME : address.length == IPV4_BYTES ? IPV4 : IPV6;
-    byte[] header = new byte[FIXED + (named ? 1 : 0) + address.length + PORT_BYTES];
-    header[FIXED - 1] = (byte) kind;
-    int at = FIXED;
+    int addressType = named ? NAME : address.length == IPV4_BYTES ? IPV4 : IPV6;
+    byte[] header = new byte[FIXED_BYTES + (named ? 1 : 0) + address.length + PORT_BYTES];
+    header[FIXED_BYTES - 1] = (byte) addressType;
+    int at = FIXED_BYTES;
     if (named) {
       header[at++] = (byte) address.length;
     }

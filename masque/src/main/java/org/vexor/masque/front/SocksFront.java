@@ -55,7 +55,7 @@ public final class SocksFront implements AutoCloseable {
             .channel(NioServerSocketChannel.class)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
-            .childHandler(new Arrivals(services))
+            .childHandler(new Acceptor(services))
             .bind(listen)
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
@@ -80,10 +80,10 @@ public final class SocksFront implements AutoCloseable {
     var _ = connections.close().awaitUninterruptibly();
   }
 
-  private final class Arrivals extends ChannelInitializer<Channel> {
+  private final class Acceptor extends ChannelInitializer<Channel> {
     private final SocksServices services;
 
-    private Arrivals(SocksServices services) {
+    private Acceptor(SocksServices services) {
       this.services = services;
     }
 

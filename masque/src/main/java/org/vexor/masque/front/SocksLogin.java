@@ -7,15 +7,15 @@ import java.security.MessageDigest;
 /// password.
 public record SocksLogin(String user, String password) {
   /// Compares both values in constant time.
-  boolean isRight(String givenUser, String givenPassword) {
+  boolean matches(String givenUser, String givenPassword) {
     boolean rightUser = equal(user, givenUser);
     boolean rightPassword = equal(password, givenPassword);
     return rightUser && rightPassword;
   }
 
-  private static boolean equal(String own, String given) {
+  private static boolean equal(String expected, String given) {
     return MessageDigest.isEqual(
-        own.getBytes(StandardCharsets.UTF_8), given.getBytes(StandardCharsets.UTF_8));
+        expected.getBytes(StandardCharsets.UTF_8), given.getBytes(StandardCharsets.UTF_8));
   }
 
   @Override

@@ -33,7 +33,7 @@ import org.vexor.packet.Endpoint;
 /// It listens on loopback, and rejects direct connections. Thread-safe; do not call [#close] on an
 /// event loop.
 public final class TransparentFront implements AutoCloseable {
-  private static final long QUIET_MS = 50;
+  private static final long SHUTDOWN_TIMEOUT_MS = 50;
   private static final Endpoint IPV4 = Endpoint.parse("127.0.0.1:0");
   private static final Endpoint IPV6 = Endpoint.parse("[::1]:0");
 
@@ -41,7 +41,7 @@ public final class TransparentFront implements AutoCloseable {
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private final EventLoopGroup loops;
   private final List<Channel> servers = new ArrayList<>();
-  private final List<ForeignDatagrams> datagrams = new ArrayList<>();
+  private final List<TransparentUdp> datagrams = new ArrayList<>();
   private final MasqueClient client;
   private final FrontLimits limits;
   private final FrontListener listener;
@@ -93,7 +93,7 @@ public final class TransparentFront implements AutoCloseable {
   }
 
   private void listen(Endpoint address) {
-    datagrams.add(new ForeignDatagrams(address, loops.next(), client, limits, counters, listener));
+    datagrams.add(new TransparentUdp(address, loops.next(), client, limits, counters, listener));
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loops)
@@ -102,7 +102,7 @@ public final class TransparentFront implements AutoCloseable {
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childOption(ChannelOption.AUTO_READ, false)
-            .childHandler(new Arrivals())
+            .childHandler(new Acceptor())
             .bind(address.toSocketAddress())
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
@@ -121,7 +121,7 @@ public final class TransparentFront implements AutoCloseable {
 
   /// The addresses to which the kernel must divert UDP, one per IP version.
   public List<Endpoint> udp() {
-    return datagrams.stream().map(ForeignDatagrams::address).toList();
+    return datagrams.stream().map(TransparentUdp::address).toList();
   }
 
   public FrontCounters counters() {
@@ -131,17 +131,20 @@ public final class TransparentFront implements AutoCloseable {
   @Override
   public void close() {
     servers.forEach(each -> each.close().awaitUninterruptibly());
-    datagrams.forEach(ForeignDatagrams::close);
+    datagrams.forEach(TransparentUdp::close);
     var _ = connections.close().awaitUninterruptibly();
-    var _ = loops.shutdownGracefully(0, QUIET_MS, TimeUnit.MILLISECONDS).awaitUninterruptibly();
+    var _ =
+        loops
+            .shutdownGracefully(0, SHUTDOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+            .awaitUninterruptibly();
   }
 
-  private final class Arrivals extends ChannelInitializer<Channel> {
+  private final class Acceptor extends ChannelInitializer<Channel> {
     @Override
     protected void initChannel(Channel channel) {
       Optional<InetSocketAddress> target = OriginalTarget.of(channel);
       if (target.isEmpty() || connections.size() >= limits.connections()) {
-        (target.isEmpty() ? counters.strangers : counters.connectionsRefused).increment();
+        (target.isEmpty() ? counters.unexpectedSenders : counters.connectionsRefused).increment();
         var _ = channel.close();
         return;
       }
@@ -149,9 +152,9 @@ public final class TransparentFront implements AutoCloseable {
       channel.closeFuture().addListener(_ -> counters.connectionsClosed.increment());
       connections.add(channel);
       UdpTarget to = UdpTarget.of(target.get().getAddress(), target.get().getPort());
-      var connect = new ForeignConnect(channel, to, counters, listener);
+      var connect = new TransparentConnection(channel, to, counters, listener);
       channel.pipeline().addLast(connect);
-      client.connectTcp(to.toString(), connect.answer());
+      client.connectTcp(to.toString(), connect.responseHandler());
     }
   }
 }

@@ -30,7 +30,7 @@ public final class UdpFront implements AutoCloseable {
     this.target = target;
     this.client = client;
     this.listener = listener;
-    var bound = LocalPort.bind(transport, listen, new FromPrograms()).awaitUninterruptibly();
+    var bound = LocalPort.bind(transport, listen, new LocalHandler()).awaitUninterruptibly();
     if (!bound.isSuccess()) {
       throw new IllegalStateException(
           "cannot bind " + listen + ": " + bound.cause().getMessage(), bound.cause());
@@ -75,10 +75,10 @@ public final class UdpFront implements AutoCloseable {
   }
 
   private void received(DatagramPacket packet) {
-    InetSocketAddress program = packet.sender();
+    InetSocketAddress sender = packet.sender();
     tunnels.send(
-        program,
-        () -> client.open(target, new ProgramAnswers(channel, program, target, counters, listener)),
+        sender,
+        () -> client.open(target, new LocalReplies(channel, sender, target, counters, listener)),
         LocalPort.copy(channel, packet.content()));
   }
 
@@ -88,7 +88,7 @@ public final class UdpFront implements AutoCloseable {
     var _ = channel.eventLoop().submit(tunnels::close).awaitUninterruptibly();
   }
 
-  private final class FromPrograms extends SimpleChannelInboundHandler<DatagramPacket> {
+  private final class LocalHandler extends SimpleChannelInboundHandler<DatagramPacket> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, DatagramPacket packet) {
       received(packet);

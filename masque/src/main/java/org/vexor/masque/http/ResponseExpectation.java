@@ -8,11 +8,11 @@ import java.util.concurrent.TimeUnit;
 /// after a timeout. Confined to the stream's event loop.
 public final class ResponseExpectation {
   /// Longer than a proxy needs to resolve a name and connect.
-  private static final long PATIENCE_SECONDS = 30;
+  private static final long TIMEOUT_SECONDS = 30;
 
   private final ResponseHandler handler;
-  private Optional<Future<?>> patience = Optional.empty();
-  private boolean over;
+  private Optional<Future<?>> timeout = Optional.empty();
+  private boolean isDone;
 
   public ResponseExpectation(ResponseHandler handler) {
     this.handler = handler;
@@ -20,7 +20,7 @@ public final class ResponseExpectation {
 
   /// Starts the timeout; call it when the request has been sent.
   public void begin(RequestStream stream) {
-    patience =
+    timeout =
         Optional.of(
             stream
                 .eventLoop()
@@ -30,14 +30,14 @@ public final class ResponseExpectation {
                             stream,
                             RequestFailure.Kind.STREAM,
                             0,
-                            "timeout after " + PATIENCE_SECONDS + " s"),
-                    PATIENCE_SECONDS,
+                            "timeout after " + TIMEOUT_SECONDS + " s"),
+                    TIMEOUT_SECONDS,
                     TimeUnit.SECONDS));
   }
 
   private void end() {
-    over = true;
-    patience.ifPresent(timer -> timer.cancel(false));
+    isDone = true;
+    timeout.ifPresent(timer -> timer.cancel(false));
   }
 
   /// Handles a header section.
@@ -45,7 +45,7 @@ public final class ResponseExpectation {
   /// @param head empty if it is not a valid response
   /// @return the stream's listener; empty unless this was the final response
   public Optional<StreamListener> received(RequestStream stream, Optional<ResponseHead> head) {
-    if (over || head.filter(ResponseHead::isInterim).isPresent()) {
+    if (isDone || head.filter(ResponseHead::isInterim).isPresent()) {
       return Optional.empty();
     }
     end();
@@ -60,7 +60,7 @@ public final class ResponseExpectation {
 
   /// Fails the request and aborts its stream, unless it has completed.
   public void ended(RequestStream stream, RequestFailure.Kind kind, long code, String how) {
-    if (!over) {
+    if (!isDone) {
       end();
       stream.abort(StreamError.CANCELLED);
       handler.failed(new RequestFailure(kind, code, "no response: " + how));

@@ -17,7 +17,7 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
   public static final int MAX_UDP_PAYLOAD_BYTES = 65_527;
 
   /// The write buffer for capsules; it absorbs the burst of a slot's shreds.
-  private static final int CAPSULES_BYTES = 1 << 20;
+  private static final int WRITE_BUFFER_BYTES = 1 << 20;
 
   private final RequestStream stream;
   private final UdpFlowHandler handler;
@@ -27,9 +27,9 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
   /// The context ID of [#send(ByteBuf)] and [UdpFlowHandler#payload(ByteBuf)].
   private long context = DatagramHeader.UDP_PAYLOAD;
 
-  private boolean refusedForRoom;
-  private boolean payloadsUnread;
-  private boolean over;
+  private boolean awaitsWritable;
+  private boolean needsFlush;
+  private boolean isClosed;
 
   /// The result of sending a payload.
   public enum Sent {
@@ -48,7 +48,7 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
     this.stream = stream;
     this.handler = handler;
     this.counters = counters;
-    stream.setRoom(CAPSULES_BYTES);
+    stream.setRoom(WRITE_BUFFER_BYTES);
     this.capsules =
         new CapsuleParser(
             stream.allocator(), new Capsules(), Varint.MAX_BYTES + MAX_UDP_PAYLOAD_BYTES);
@@ -77,7 +77,7 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
   public Sent send(long id, ByteBuf payload) {
     int length = payload.readableBytes();
     int contextBytes = Varint.length(id);
-    if (over) {
+    if (isClosed) {
       return drop(payload, FlowDrop.SEND_CLOSED, Sent.CLOSED);
     }
     if (length > maxPayloadBytes(contextBytes) && !stream.holdsDatagram(contextBytes + length)) {
@@ -86,7 +86,7 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
     boolean datagram = stream.hasDatagrams();
     boolean queued = datagram ? stream.sendDatagram(id, payload) : sendCapsule(id, payload, length);
     if (!queued) {
-      refusedForRoom = true;
+      awaitsWritable = true;
       return drop(payload, FlowDrop.SEND_QUEUE_FULL, Sent.QUEUE_FULL);
     }
     counters.sent(length, !datagram);
@@ -135,7 +135,7 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
   }
 
   public boolean isOpen() {
-    return !over;
+    return !isClosed;
   }
 
   public FlowCounters counters() {
@@ -148,7 +148,7 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
 
   /// Closes the tunnel cleanly.
   public void close() {
-    if (!over) {
+    if (!isClosed) {
       stream.finish();
       end(new FlowEnd(FlowEnd.Kind.LOCAL, 0, ""));
     }
@@ -156,22 +156,22 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
 
   /// Resets the stream.
   public void abort(StreamError error, String text) {
-    if (!over) {
+    if (!isClosed) {
       stream.abort(error);
       end(new FlowEnd(FlowEnd.Kind.LOCAL, 0, text));
     }
   }
 
   private void malformed(StreamError error, String text) {
-    if (!over) {
+    if (!isClosed) {
       stream.abort(error);
       end(new FlowEnd(FlowEnd.Kind.MALFORMED, 0, text));
     }
   }
 
   private void end(FlowEnd how) {
-    if (!over) {
-      over = true;
+    if (!isClosed) {
+      isClosed = true;
       capsules.close();
       handler.ended(how);
     }
@@ -179,22 +179,22 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
 
   @Override
   public void data(ByteBuf bytes) {
-    if (!over && !capsules.parse(bytes)) {
+    if (!isClosed && !capsules.parse(bytes)) {
       malformed(StreamError.MESSAGE, "a malformed capsule");
     }
   }
 
   @Override
   public void dataRead() {
-    if (payloadsUnread) {
-      payloadsUnread = false;
+    if (needsFlush) {
+      needsFlush = false;
       handler.payloadsRead();
     }
   }
 
   @Override
   public void datagram(ByteBuf httpDatagram) {
-    if (!over) {
+    if (!isClosed) {
       receive(httpDatagram);
     }
   }
@@ -213,11 +213,11 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
       malformed(StreamError.MESSAGE, "a UDP payload of more than 65527 bytes");
     } else if (id == context) {
       counters.received(length);
-      payloadsUnread = true;
+      needsFlush = true;
       handler.payload(httpDatagram);
     } else if (handler.payload(id, httpDatagram)) {
       counters.received(length);
-      payloadsUnread = true;
+      needsFlush = true;
     } else {
       counters.dropped(FlowDrop.RECEIVE_UNKNOWN_CONTEXT);
     }
@@ -225,7 +225,7 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
 
   @Override
   public void finished() {
-    if (over) {
+    if (isClosed) {
       return;
     }
     dataRead();
@@ -239,7 +239,7 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
 
   @Override
   public void aborted(long code) {
-    if (!over) {
+    if (!isClosed) {
       stream.abort(StreamError.CANCELLED);
       end(new FlowEnd(FlowEnd.Kind.ABORTED, code, ""));
     }
@@ -247,15 +247,15 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
 
   @Override
   public void writable() {
-    if (refusedForRoom && !over) {
-      refusedForRoom = false;
+    if (awaitsWritable && !isClosed) {
+      awaitsWritable = false;
       handler.writable();
     }
   }
 
   @Override
   public void maxDatagramChanged() {
-    if (!over) {
+    if (!isClosed) {
       handler.maxPayloadChanged();
     }
   }
@@ -278,7 +278,7 @@ public final class UdpFlow implements StreamListener, DatagramReceiver {
       } else if (!handler.capsule(type, value)) {
         return false;
       }
-      return !over;
+      return !isClosed;
     }
 
     @Override

@@ -25,7 +25,7 @@ final class ClientHandler extends TunnelHandler {
   private final RequestHead head;
   private final ResponseExpectation expectation;
   private Optional<HttpResponse> response = Optional.empty();
-  private ByteBuf behindAnswer = Unpooled.EMPTY_BUFFER;
+  private ByteBuf earlyBytes = Unpooled.EMPTY_BUFFER;
 
   ClientHandler(
       HttpClientCodec codec, Http1Stream stream, RequestHead head, ResponseHandler responses) {
@@ -45,37 +45,37 @@ final class ClientHandler extends TunnelHandler {
   @Override
   void message(Object message) {
     try {
-      if (message instanceof HttpResponse begun) {
-        int status = begun.status().code();
+      if (message instanceof HttpResponse started) {
+        int status = started.status().code();
         boolean interim = status < FIRST_FINAL && status != SWITCHING_PROTOCOLS;
-        response = interim ? Optional.empty() : Optional.of(begun);
-        if (response.isPresent() && !begun.decoderResult().isSuccess()) {
+        response = interim ? Optional.empty() : Optional.of(started);
+        if (response.isPresent() && !started.decoderResult().isSuccess()) {
           malformed("malformed HTTP response");
-        } else if (response.isPresent() && !isTunnel(begun)) {
+        } else if (response.isPresent() && !isTunnel(started)) {
           // The body of a refusal is ignored.
-          answer(Heads.response(begun, head));
+          onResponse(Heads.response(started, head));
         }
       } else if (message instanceof LastHttpContent && response.isPresent()) {
-        answer(Heads.response(response.get(), head));
+        onResponse(Heads.response(response.get(), head));
       }
     } finally {
       ReferenceCountUtil.release(message);
     }
   }
 
-  private boolean isTunnel(HttpResponse begun) {
-    int status = begun.status().code();
+  private boolean isTunnel(HttpResponse started) {
+    int status = started.status().code();
     return head.protocol().isPresent()
         ? status == SWITCHING_PROTOCOLS
         : status >= FIRST_FINAL && status < 300;
   }
 
-  private void answer(Optional<ResponseHead> answer) {
-    if (answer.isEmpty()) {
+  private void onResponse(Optional<ResponseHead> onResponse) {
+    if (onResponse.isEmpty()) {
       malformed("the response to the Upgrade request does not switch protocols");
       return;
     }
-    boolean tunnel = answer.get().isSuccess();
+    boolean tunnel = onResponse.get().isSuccess();
     if (tunnel) {
       // Before the listener can write. Removing the codec forwards the bytes that followed the
       // response.
@@ -84,13 +84,13 @@ final class ClientHandler extends TunnelHandler {
         stream.becomeTcpTunnel();
       }
     }
-    Optional<StreamListener> listener = expectation.received(stream, answer);
+    Optional<StreamListener> listener = expectation.received(stream, onResponse);
     listener.ifPresent(stream::listener);
     try {
-      listener.ifPresent(each -> each.data(behindAnswer));
+      listener.ifPresent(each -> each.data(earlyBytes));
     } finally {
-      behindAnswer.release();
-      behindAnswer = Unpooled.EMPTY_BUFFER;
+      earlyBytes.release();
+      earlyBytes = Unpooled.EMPTY_BUFFER;
     }
     if (!tunnel) {
       var _ = stream.channel().close();
@@ -98,8 +98,8 @@ final class ClientHandler extends TunnelHandler {
   }
 
   @Override
-  void early(ByteBuf bytes) {
-    behindAnswer = behindAnswer.isReadable() ? Unpooled.wrappedBuffer(behindAnswer, bytes) : bytes;
+  void onEarlyData(ByteBuf bytes) {
+    earlyBytes = earlyBytes.isReadable() ? Unpooled.wrappedBuffer(earlyBytes, bytes) : bytes;
   }
 
   private void malformed(String what) {
@@ -107,7 +107,7 @@ final class ClientHandler extends TunnelHandler {
   }
 
   @Override
-  void endedUnheard() {
+  void onClosedWithoutListener() {
     // A proxy that abandons a handshake closes without a response, so the request may be retried.
     expectation.ended(
         stream, RequestFailure.Kind.CONNECTION, 0, "the connection closed without a response");

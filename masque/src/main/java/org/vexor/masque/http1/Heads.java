@@ -56,7 +56,7 @@ final class Heads {
           : Optional.of(new ResponseHead(status, fields));
     }
     boolean switched =
-        lists(fields, "connection", Http1Connection.UPGRADE)
+        containsToken(fields, "connection", Http1Connection.UPGRADE)
             && fields
                 .single(Http1Connection.UPGRADE)
                 .filter(request.protocol().get()::equalsIgnoreCase)
@@ -71,24 +71,29 @@ final class Heads {
     boolean connect = request.method().equals(HttpMethod.CONNECT);
     // Many clients send proxy requests as HTTP/1.0, which needs no Host field (RFC 9112 §3.2).
     Optional<PageUrl> page = PageUrl.parse(request.uri());
-    boolean older =
+    boolean isHttp10 =
         (connect || page.isPresent()) && request.protocolVersion().equals(HttpVersion.HTTP_1_0);
-    boolean current = request.protocolVersion().equals(HttpVersion.HTTP_1_1) && host.isPresent();
-    if (!(older || current) || !request.decoderResult().isSuccess()) {
+    boolean isHttp11 = request.protocolVersion().equals(HttpVersion.HTTP_1_1) && host.isPresent();
+    if (!(isHttp10 || isHttp11) || !request.decoderResult().isSuccess()) {
       return Optional.empty();
     }
     if (connect) {
       return Optional.of(
           new RequestHead(
-              RequestHead.CONNECT, Optional.empty(), "", request.uri(), "", withoutHops(fields)));
+              RequestHead.CONNECT,
+              Optional.empty(),
+              "",
+              request.uri(),
+              "",
+              withoutConnectionFields(fields)));
     }
     Optional<String> protocol =
         request.method().equals(HttpMethod.GET)
-                && lists(fields, "connection", Http1Connection.UPGRADE)
+                && containsToken(fields, "connection", Http1Connection.UPGRADE)
             ? protocol(fields)
             : Optional.empty();
     boolean tunnel = protocol.filter(RequestHead::isTunnelProtocol).isPresent();
-    if (page.isPresent() && (older || !tunnel)) {
+    if (page.isPresent() && (isHttp10 || !tunnel)) {
       return Optional.of(
           new RequestHead(
               request.method().name(),
@@ -106,12 +111,12 @@ final class Heads {
                 "https",
                 authority,
                 path(request.uri()),
-                withoutHops(fields)));
+                withoutConnectionFields(fields)));
   }
 
   /// The first offered Upgrade protocol that is a tunnel protocol, or else the first.
   private static Optional<String> protocol(FieldLines fields) {
-    List<String> offered = words(fields, Http1Connection.UPGRADE).toList();
+    List<String> offered = elements(fields, Http1Connection.UPGRADE).toList();
     return offered.stream()
         .filter(RequestHead::isTunnelProtocol)
         .findFirst()
@@ -128,12 +133,12 @@ final class Heads {
     return path < 0 ? "/" : uri.substring(path);
   }
 
-  private static boolean lists(FieldLines fields, String name, String word) {
-    return words(fields, name).anyMatch(word::equalsIgnoreCase);
+  private static boolean containsToken(FieldLines fields, String name, String word) {
+    return elements(fields, name).anyMatch(word::equalsIgnoreCase);
   }
 
   /// The elements of a comma-separated field, over all its lines.
-  private static Stream<String> words(FieldLines fields, String name) {
+  private static Stream<String> elements(FieldLines fields, String name) {
     return fields.values(name).stream()
         .flatMap(value -> Arrays.stream(value.split(",", -1)))
         .map(String::strip)
@@ -158,7 +163,7 @@ final class Heads {
   }
 
   /// Removes `Connection`, `Upgrade` and `Host`.
-  private static FieldLines withoutHops(FieldLines fields) {
+  private static FieldLines withoutConnectionFields(FieldLines fields) {
     return FieldLines.of(
         fields.lines().stream()
             .filter(

@@ -18,9 +18,9 @@ public final class Http1Connection {
   static final String UPGRADE = "upgrade";
 
   /// Above Netty's defaults, for long URLs and large cookies.
-  private static final int LINE_BYTES = 16 << 10;
+  private static final int MAX_LINE_BYTES = 16 << 10;
 
-  private static final int HEAD_BYTES = 32 << 10;
+  private static final int MAX_HEADER_BYTES = 32 << 10;
 
   private Http1Connection() {}
 
@@ -42,8 +42,8 @@ public final class Http1Connection {
   /// The limits of a request head. Parsing is strict, which prevents request smuggling.
   public static HttpDecoderConfig decoderConfig() {
     return new HttpDecoderConfig()
-        .setMaxInitialLineLength(LINE_BYTES)
-        .setMaxHeaderSize(HEAD_BYTES)
+        .setMaxInitialLineLength(MAX_LINE_BYTES)
+        .setMaxHeaderSize(MAX_HEADER_BYTES)
         .setStrictLineParsing(true)
         .setUseRfc9112TransferEncoding(true);
   }

@@ -23,7 +23,7 @@ class Http1Stream implements RequestStream {
   private Optional<StreamListener> listener = Optional.empty();
   private boolean sending = true;
   private boolean receiving = true;
-  private boolean halves;
+  private boolean allowsHalfClosure;
 
   Http1Stream(Channel channel) {
     this.channel = channel;
@@ -43,13 +43,13 @@ class Http1Stream implements RequestStream {
 
   /// Enables half-closure.
   final void becomeTcpTunnel() {
-    halves = true;
+    allowsHalfClosure = true;
     // Otherwise Netty closes the channel on the FIN that follows the peer's close_notify.
     boolean _ = channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
   }
 
   /// Called when the peer has closed its direction cleanly.
-  final void received() {
+  final void onInputClosed() {
     receiving = false;
     if (!sending) {
       closeWhenSent();
@@ -112,7 +112,7 @@ class Http1Stream implements RequestStream {
     }
     sending = false;
     SslHandler tls = channel.pipeline().get(SslHandler.class);
-    if (!halves || !receiving || tls == null) {
+    if (!allowsHalfClosure || !receiving || tls == null) {
       closeWhenSent();
       return;
     }

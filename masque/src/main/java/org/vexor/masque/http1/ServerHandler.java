@@ -21,7 +21,7 @@ import org.vexor.masque.http.StreamListener;
 /// The server side of an HTTP/1.1 connection: one request, which is tunneled, forwarded or refused.
 final class ServerHandler extends TunnelHandler {
 
-  private final Answering stream;
+  private final ResponseStream stream;
   private final RequestHandler requests;
   private Optional<HttpRequest> request = Optional.empty();
 
@@ -31,7 +31,7 @@ final class ServerHandler extends TunnelHandler {
   private boolean complete;
 
   ServerHandler(HttpServerCodec codec, Channel channel, RequestHandler requests) {
-    var stream = new Answering(channel, codec);
+    var stream = new ResponseStream(channel, codec);
     super(stream);
     this.stream = stream;
     this.requests = requests;
@@ -45,37 +45,37 @@ final class ServerHandler extends TunnelHandler {
       } else if (complete) {
         // A client must not send anything between a tunnel request and its response.
         var _ = stream.channel().close();
-      } else if (message instanceof HttpRequest begun) {
-        request = Optional.of(begun);
-        head = Heads.request(begun);
-        head.filter(RequestHead::isPage).ifPresent(asked -> page(begun, asked));
+      } else if (message instanceof HttpRequest started) {
+        request = Optional.of(started);
+        head = Heads.request(started);
+        head.filter(RequestHead::isPage).ifPresent(parsed -> page(started, parsed));
       }
       // The decoder emits nothing after a malformed head.
       boolean last =
           message instanceof LastHttpContent
-              || (message instanceof HttpRequest begun && begun.decoderResult().isFailure());
+              || (message instanceof HttpRequest started && started.decoderResult().isFailure());
       if (last && stream.page.isEmpty() && request.isPresent() && !complete) {
         complete = true;
-        answer(request.get());
+        dispatch(request.get());
       }
     } finally {
       ReferenceCountUtil.release(message);
     }
   }
 
-  private void page(HttpRequest sent, RequestHead asked) {
-    var exchange = new PageExchange(stream, sent.protocolVersion());
+  private void page(HttpRequest sent, RequestHead parsed) {
+    var exchange = new ForwardedExchange(stream, sent.protocolVersion());
     stream.page = Optional.of(exchange);
-    stream.listener(requests.request(stream, asked));
+    stream.listener(requests.request(stream, parsed));
   }
 
   /// Closing in the middle of a forwarded request aborts it.
   @Override
   void finished(StreamListener listener) {
-    stream.page.ifPresentOrElse(PageExchange::finished, listener::finished);
+    stream.page.ifPresentOrElse(ForwardedExchange::finished, listener::finished);
   }
 
-  private void answer(HttpRequest sent) {
+  private void dispatch(HttpRequest sent) {
     HttpHeaders headers = sent.headers();
     boolean content =
         headers.contains("transfer-encoding")
@@ -95,25 +95,25 @@ final class ServerHandler extends TunnelHandler {
 
   /// Data before the response is a protocol violation.
   @Override
-  void early(ByteBuf bytes) {
+  void onEarlyData(ByteBuf bytes) {
     bytes.release();
     var _ = stream.channel().close();
   }
 
   @Override
-  void endedUnheard() {
+  void onClosedWithoutListener() {
     // There was no request.
   }
 
   /// The stream of a request that awaits its response, and of the tunnel after it.
-  private static final class Answering extends Http1Stream implements ServerStream {
+  private static final class ResponseStream extends Http1Stream implements ServerStream {
     private final HttpServerCodec codec;
     private Optional<String> protocol = Optional.empty();
-    private Optional<PageExchange> page = Optional.empty();
+    private Optional<ForwardedExchange> page = Optional.empty();
     private boolean responded;
     private boolean granted;
 
-    private Answering(Channel channel, HttpServerCodec codec) {
+    private ResponseStream(Channel channel, HttpServerCodec codec) {
       super(channel);
       this.codec = codec;
     }
@@ -157,7 +157,7 @@ final class ServerHandler extends TunnelHandler {
 
     @Override
     void closeWhenSent() {
-      page.ifPresentOrElse(PageExchange::close, super::closeWhenSent);
+      page.ifPresentOrElse(ForwardedExchange::close, super::closeWhenSent);
     }
 
     /// Resumes reading once the tunnel is granted and has a listener.

@@ -24,7 +24,7 @@ abstract class TunnelHandler extends ChannelInboundHandlerAdapter {
   abstract void message(Object message);
 
   /// Called if the connection ends before the stream has a listener.
-  abstract void endedUnheard();
+  abstract void onClosedWithoutListener();
 
   @Override
   public final void channelRead(ChannelHandlerContext context, Object message) {
@@ -39,7 +39,7 @@ abstract class TunnelHandler extends ChannelInboundHandlerAdapter {
         bytes.release();
       }
     } else {
-      early(bytes);
+      onEarlyData(bytes);
     }
   }
 
@@ -49,7 +49,7 @@ abstract class TunnelHandler extends ChannelInboundHandlerAdapter {
   }
 
   /// Takes ownership of tunnel data that arrived before the stream had a listener.
-  abstract void early(ByteBuf bytes);
+  abstract void onEarlyData(ByteBuf bytes);
 
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
@@ -68,8 +68,8 @@ abstract class TunnelHandler extends ChannelInboundHandlerAdapter {
                 && stream.listener().isPresent();
     if (isEnd && !ended) {
       ended = true;
-      stream.received();
-      stream.listener().ifPresentOrElse(this::finished, this::endedUnheard);
+      stream.onInputClosed();
+      stream.listener().ifPresentOrElse(this::finished, this::onClosedWithoutListener);
     } else if (event instanceof ChannelInputShutdownEvent && !ended) {
       var _ = context.close();
     }
@@ -92,7 +92,7 @@ abstract class TunnelHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    stream.listener().ifPresentOrElse(StreamListener::closed, this::endedUnheard);
+    stream.listener().ifPresentOrElse(StreamListener::closed, this::onClosedWithoutListener);
     context.fireChannelInactive();
   }
 }

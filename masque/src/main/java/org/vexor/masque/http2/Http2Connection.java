@@ -37,9 +37,9 @@ public final class Http2Connection {
 
   /// The rate limit on RST_STREAM frames. Browsers and crawlers reset hundreds of refused requests
   /// at once, so Netty's default of 200 in 30 s would close all their tunnels.
-  private static final int RESETS = 2_000;
+  private static final int MAX_RESETS = 2_000;
 
-  private static final int RESET_SECONDS = 10;
+  private static final int RESET_WINDOW_SECONDS = 10;
 
   private static final ChannelHandler NO_PUSHED_STREAMS =
       new ChannelInitializer<>() {
@@ -52,7 +52,7 @@ public final class Http2Connection {
   private final Channel channel;
   private final CompletableFuture<PeerSettings> settings = new CompletableFuture<>();
   private final CompletableFuture<Integer> goAway = new CompletableFuture<>();
-  private long streamsAllowed = Long.MAX_VALUE;
+  private long peerMaxStreams = Long.MAX_VALUE;
   private final AtomicInteger openStreams = new AtomicInteger();
   private volatile long lastReceivedNs = System.nanoTime();
 
@@ -62,10 +62,10 @@ public final class Http2Connection {
 
   /// Sets up a client on a channel that negotiated `h2`.
   public static Http2Connection client(Channel channel, Http2Options options) {
-    Http2Settings own = settings(options).pushEnabled(false);
+    Http2Settings local = settings(options).pushEnabled(false);
     return add(
         channel,
-        Http2FrameCodecBuilder.forClient().initialSettings(own),
+        Http2FrameCodecBuilder.forClient().initialSettings(local),
         NO_PUSHED_STREAMS,
         options);
   }
@@ -73,7 +73,7 @@ public final class Http2Connection {
   /// Sets up a server on a channel that negotiated `h2`.
   public static Http2Connection server(
       Channel channel, Http2Options options, RequestHandler requests) {
-    Http2Settings own =
+    Http2Settings local =
         settings(options)
             .connectProtocolEnabled(options.extendedConnect())
             .maxConcurrentStreams(options.streams());
@@ -87,8 +87,8 @@ public final class Http2Connection {
         };
     connection.add(
         Http2FrameCodecBuilder.forServer()
-            .initialSettings(own)
-            .decoderEnforceMaxRstFramesPerWindow(RESETS, RESET_SECONDS),
+            .initialSettings(local)
+            .decoderEnforceMaxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_SECONDS),
         streams,
         options);
     return connection;
@@ -108,7 +108,9 @@ public final class Http2Connection {
   }
 
   private void add(Http2FrameCodecBuilder codec, ChannelHandler streams, Http2Options options) {
-    channel.pipeline().addLast(codec.build(), new Http2MultiplexHandler(streams), new Frames());
+    channel
+        .pipeline()
+        .addLast(codec.build(), new Http2MultiplexHandler(streams), new ConnectionFrameHandler());
     int more = options.connectionWindowBytes() - INITIAL_CONNECTION_WINDOW_BYTES;
     if (more > 0) {
       var _ = channel.write(new DefaultHttp2WindowUpdateFrame(more));
@@ -134,7 +136,7 @@ public final class Http2Connection {
                     handler,
                     RequestFailure.Kind.CONNECTION,
                     "the proxy accepts no new requests (GOAWAY)");
-              } else if (openStreams.get() >= streamsAllowed) {
+              } else if (openStreams.get() >= peerMaxStreams) {
                 fail(handler, RequestFailure.Kind.NO_STREAM, "the proxy's stream limit is reached");
               } else {
                 open(head, handler);
@@ -233,7 +235,7 @@ public final class Http2Connection {
   }
 
   /// Handles connection-level frames, last in the pipeline.
-  private final class Frames extends ChannelInboundHandlerAdapter {
+  private final class ConnectionFrameHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object frame) {
       try {
@@ -241,7 +243,7 @@ public final class Http2Connection {
           case Http2SettingsFrame received -> {
             Long streams = received.settings().maxConcurrentStreams();
             if (streams != null) {
-              streamsAllowed = streams;
+              peerMaxStreams = streams;
             }
             settings.complete(PeerSettings.of(received.settings()));
           }

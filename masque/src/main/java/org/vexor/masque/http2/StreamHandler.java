@@ -40,7 +40,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
       }
 
       @Override
-      void endedUnheard(long code, String how) {
+      void onClosedWithoutListener(long code, String how) {
         // There was no request.
       }
     };
@@ -65,7 +65,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
 
       // The request may be retried (RFC 9113 §6.8).
       @Override
-      void notWorkedOn() {
+      void onGoAway() {
         expectation.ended(
             stream(),
             RequestFailure.Kind.CONNECTION,
@@ -81,7 +81,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
       }
 
       @Override
-      void endedUnheard(long code, String how) {
+      void onClosedWithoutListener(long code, String how) {
         expectation.ended(stream(), RequestFailure.Kind.STREAM, code, how);
       }
     };
@@ -95,10 +95,10 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
   abstract void headers(Http2HeadersFrame frame);
 
   /// Called if the stream ends before it has a listener.
-  abstract void endedUnheard(long code, String how);
+  abstract void onClosedWithoutListener(long code, String how);
 
   /// Called if the peer's GOAWAY excludes this request.
-  void notWorkedOn() {}
+  void onGoAway() {}
 
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
@@ -112,7 +112,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
         case Http2DataFrame data -> {
           stream.listener().ifPresent(listener -> listener.data(data.content()));
           if (data.isEndStream()) {
-            inputOver();
+            onInputClosed();
           }
         }
         case Http2HeadersFrame headers -> {
@@ -121,7 +121,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
             headers(headers);
           }
           if (headers.isEndStream()) {
-            inputOver();
+            onInputClosed();
           }
         }
         case Http2ResetFrame reset -> aborted(reset.errorCode());
@@ -134,14 +134,14 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private void inputOver() {
+  private void onInputClosed() {
     if (!ended) {
       ended = true;
       stream
           .listener()
           .ifPresentOrElse(
               StreamListener::finished,
-              () -> endedUnheard(0, "the stream ended before the response headers"));
+              () -> onClosedWithoutListener(0, "the stream ended before the response headers"));
     }
   }
 
@@ -152,7 +152,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
           .listener()
           .ifPresentOrElse(
               listener -> listener.aborted(code),
-              () -> endedUnheard(code, "the stream was aborted"));
+              () -> onClosedWithoutListener(code, "the stream was aborted"));
     }
   }
 
@@ -167,7 +167,7 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
     if (event instanceof Http2ResetFrame reset) {
       aborted(reset.errorCode());
     } else if (event instanceof Http2GoAwayFrame) {
-      notWorkedOn();
+      onGoAway();
     }
     context.fireUserEventTriggered(event);
   }
@@ -191,7 +191,8 @@ abstract class StreamHandler extends ChannelInboundHandlerAdapter {
     connection.streamClosed();
     stream
         .listener()
-        .ifPresentOrElse(StreamListener::closed, () -> endedUnheard(0, "the connection is closed"));
+        .ifPresentOrElse(
+            StreamListener::closed, () -> onClosedWithoutListener(0, "the connection is closed"));
     context.fireChannelInactive();
   }
 }

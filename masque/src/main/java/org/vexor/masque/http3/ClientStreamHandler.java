@@ -43,13 +43,13 @@ final class ClientStreamHandler extends StreamHandler {
   }
 
   /// The proxy's GOAWAY excludes this request, which may be retried (RFC 9114 §5.2).
-  void notWorkedOn() {
+  void onGoAway() {
     expectation.ended(
         stream(), RequestFailure.Kind.CONNECTION, 0, "the proxy accepts no new requests (GOAWAY)");
   }
 
   @Override
-  void endedUnheard(long code, String how) {
+  void onClosedWithoutListener(long code, String how) {
     expectation.ended(stream(), RequestFailure.Kind.STREAM, code, how);
   }
 }

@@ -41,12 +41,12 @@ final class DatagramHandler extends ChannelInboundHandlerAdapter implements Data
   public void channelRead(ChannelHandlerContext context, Object message) {
     if (message instanceof QuicStreamChannel stream
         && stream.type() == QuicStreamType.UNIDIRECTIONAL) {
-      stream.pipeline().addLast(new GivenUp());
+      stream.pipeline().addLast(new ResetHandler());
     }
     context.fireChannelRead(message);
   }
 
-  private static final class GivenUp extends ChannelInboundHandlerAdapter {
+  private static final class ResetHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       if (cause instanceof QuicStreamResetException) {

@@ -59,7 +59,7 @@ public final class Http3Connection {
   private final CompletableFuture<PeerSettings> settings = new CompletableFuture<>();
   private final CompletableFuture<Long> goAway = new CompletableFuture<>();
   private final LongObjectMap<Http3Stream> streams = new LongObjectHashMap<>();
-  private final DoneStreams done;
+  private final StreamReaper reaper;
   private volatile boolean datagramsAgreed;
   private long nextRequestId;
   private volatile int openStreams;
@@ -67,7 +67,7 @@ public final class Http3Connection {
   private Http3Connection(QuicConnection quic, Http3Options options) {
     this.quic = quic;
     this.options = options;
-    this.done = new DoneStreams(quic);
+    this.reaper = new StreamReaper(quic);
     this.registry = new DatagramRegistry(options.early(), System::nanoTime);
   }
 
@@ -91,7 +91,7 @@ public final class Http3Connection {
                       new ControlStreamHandler(connection),
                       null,
                       null,
-                      connection.ownSettings(),
+                      connection.localSettings(),
                       true),
                   connection.datagramHandler());
           opened.accept(connection);
@@ -114,7 +114,7 @@ public final class Http3Connection {
                       connection.requestStreams(handler),
                       new ControlStreamHandler(connection),
                       null,
-                      connection.ownSettings(),
+                      connection.localSettings(),
                       true),
                   connection.datagramHandler());
         });
@@ -126,7 +126,7 @@ public final class Http3Connection {
     return handler;
   }
 
-  private DefaultHttp3SettingsFrame ownSettings() {
+  private DefaultHttp3SettingsFrame localSettings() {
     return new DefaultHttp3SettingsFrame(
         new Http3Settings()
             .qpackMaxTableCapacity(0)
@@ -144,7 +144,7 @@ public final class Http3Connection {
         var stream = new Http3Stream(Http3Connection.this, channel);
         channel
             .pipeline()
-            .addFirst(new FrameEnds(Http3Connection.this))
+            .addFirst(new TruncationDetector(Http3Connection.this))
             .addLast(new ServerStreamHandler(Http3Connection.this, stream, handler));
       }
     };
@@ -189,7 +189,7 @@ public final class Http3Connection {
             var stream = new Http3Stream(Http3Connection.this, channel);
             channel
                 .pipeline()
-                .addFirst(new FrameEnds(Http3Connection.this))
+                .addFirst(new TruncationDetector(Http3Connection.this))
                 .addLast(new ClientStreamHandler(Http3Connection.this, stream, head, handler));
           }
         };
@@ -215,7 +215,7 @@ public final class Http3Connection {
     goAway.complete(id);
     for (Http3Stream stream : List.copyOf(streams.values())) {
       if (stream.id() >= id) {
-        stream.notWorkedOn();
+        stream.onGoAway();
       }
     }
   }
@@ -299,7 +299,7 @@ public final class Http3Connection {
   void streamOpened(Http3Stream stream) {
     streams.put(stream.id(), stream);
     openStreams = streams.size();
-    done.look();
+    reaper.reap();
   }
 
   void streamClosed(Http3Stream stream) {
@@ -308,8 +308,8 @@ public final class Http3Connection {
     registry.finish(stream.quarterId());
   }
 
-  DoneStreams done() {
-    return done;
+  StreamReaper reaper() {
+    return reaper;
   }
 
   /// The number of open request streams. Thread-safe.

@@ -137,7 +137,7 @@ final class Http3Stream implements ServerStream {
                   ByteBuf last = channel.alloc().directBuffer(EMPTY_DATA_BYTES).writeShort(0);
                   var _ = first.writeAndFlush(new DefaultQuicStreamFrame(last, true));
                 }
-                doneIfOver();
+                reapIfClosed();
               });
     }
   }
@@ -146,34 +146,34 @@ final class Http3Stream implements ServerStream {
   public void abort(StreamError error) {
     if (channel.isOpen() && (sending || receiving)) {
       sending = false;
-      ended();
+      onInputClosed();
       var _ = channel.shutdown(error.http3(), channel.newPromise());
-      channel.eventLoop().execute(this::doneIfOver);
+      channel.eventLoop().execute(this::reapIfClosed);
     }
   }
 
   @Override
   public void stopReceiving(StreamError error) {
     if (channel.isOpen() && receiving) {
-      ended();
+      onInputClosed();
       var _ = channel.shutdownInput(error.http3());
     }
   }
 
   /// Marks the receiving direction as closed.
-  void ended() {
+  void onInputClosed() {
     if (receiving) {
       receiving = false;
       connection.registry().finish(quarterId);
       // Deferred until the current read has returned.
-      channel.eventLoop().execute(this::doneIfOver);
+      channel.eventLoop().execute(this::reapIfClosed);
     }
   }
 
-  private void doneIfOver() {
+  private void reapIfClosed() {
     if (!sending && !receiving && !done) {
       done = true;
-      connection.done().add(channel);
+      connection.reaper().add(channel);
     }
   }
 
@@ -222,10 +222,10 @@ final class Http3Stream implements ServerStream {
     return sending && connection.quic().sendDatagram(prefix, payload);
   }
 
-  void notWorkedOn() {
+  void onGoAway() {
     ClientStreamHandler request = channel.pipeline().get(ClientStreamHandler.class);
     if (request != null) {
-      request.notWorkedOn();
+      request.onGoAway();
     }
   }
 

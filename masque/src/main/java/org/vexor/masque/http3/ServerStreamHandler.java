@@ -22,7 +22,7 @@ final class ServerStreamHandler extends StreamHandler {
   }
 
   @Override
-  void endedUnheard(long code, String how) {
+  void onClosedWithoutListener(long code, String how) {
     // There was no request.
   }
 }

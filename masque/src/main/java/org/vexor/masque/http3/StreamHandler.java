@@ -30,7 +30,7 @@ abstract class StreamHandler extends Http3RequestStreamInboundHandler {
   abstract void headers(Http3HeadersFrame frame);
 
   /// Called if the stream ends before it has a listener.
-  abstract void endedUnheard(long code, String how);
+  abstract void onClosedWithoutListener(long code, String how);
 
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
@@ -59,26 +59,26 @@ abstract class StreamHandler extends Http3RequestStreamInboundHandler {
 
   @Override
   protected void channelInputClosed(ChannelHandlerContext context) {
-    inputOver();
+    onInputClosed();
   }
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
     super.userEventTriggered(context, event);
     if (event instanceof ChannelInputShutdownReadComplete) {
-      inputOver();
+      onInputClosed();
     }
   }
 
-  private void inputOver() {
+  private void onInputClosed() {
     if (!ended) {
       ended = true;
-      stream.ended();
+      stream.onInputClosed();
       stream
           .listener()
           .ifPresentOrElse(
               StreamListener::finished,
-              () -> endedUnheard(0, "the stream ended before the response headers"));
+              () -> onClosedWithoutListener(0, "the stream ended before the response headers"));
     }
   }
 
@@ -95,13 +95,13 @@ abstract class StreamHandler extends Http3RequestStreamInboundHandler {
     if (cause instanceof QuicStreamResetException reset) {
       if (!ended) {
         ended = true;
-        stream.ended();
+        stream.onInputClosed();
         long code = reset.applicationProtocolCode();
         stream
             .listener()
             .ifPresentOrElse(
                 listener -> listener.aborted(code),
-                () -> endedUnheard(code, "the stream was aborted"));
+                () -> onClosedWithoutListener(code, "the stream was aborted"));
       }
     } else if (cause instanceof ChannelOutputShutdownException) {
       stream.listener().ifPresent(StreamListener::stopped);
@@ -115,7 +115,8 @@ abstract class StreamHandler extends Http3RequestStreamInboundHandler {
     connection.streamClosed(stream);
     stream
         .listener()
-        .ifPresentOrElse(StreamListener::closed, () -> endedUnheard(0, "the connection is closed"));
+        .ifPresentOrElse(
+            StreamListener::closed, () -> onClosedWithoutListener(0, "the connection is closed"));
     context.fireChannelInactive();
   }
 }

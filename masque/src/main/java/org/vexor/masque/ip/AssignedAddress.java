@@ -47,7 +47,7 @@ public record AssignedAddress(long requestId, Network network) {
     long high = IpAddresses.high(in, in.readerIndex(), version);
     long low = IpAddresses.low(in, in.readerIndex(), version);
     int prefix = in.skipBytes(length).readUnsignedByte();
-    if (prefix > length * Byte.SIZE || IpAddresses.isOther(version, high, low)) {
+    if (prefix > length * Byte.SIZE || IpAddresses.isMappedIpv4(version, high, low)) {
       return Optional.empty();
     }
     var network = new Network(high, low, IPV6_BITS - length * Byte.SIZE + prefix);

@@ -36,7 +36,7 @@ final class IpAddresses {
 
   /// Whether an IPv6 address is IPv4-mapped. That is invalid on the wire, and would be taken for
   /// IPv4 here.
-  static boolean isOther(int version, long high, long low) {
+  static boolean isMappedIpv4(int version, long high, long low) {
     return version == 6 && Endpoint.isIpv4(high, low);
   }
 }

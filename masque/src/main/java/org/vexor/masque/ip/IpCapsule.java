@@ -51,7 +51,7 @@ public sealed interface IpCapsule {
       addresses.forEach(each -> each.write(out));
     }
 
-    private boolean isSound() {
+    private boolean isValid() {
       var ids = new HashSet<Long>();
       return !addresses.isEmpty()
           && addresses.stream()
@@ -73,7 +73,7 @@ public sealed interface IpCapsule {
       for (IpRange next : ranges.stream().sorted().toList()) {
         IpRange last = joined.isEmpty() ? next : joined.removeLast();
         if (last.protocol() == next.protocol() && last.overlaps(next)) {
-          joined.add(last.with(next));
+          joined.add(last.union(next));
         } else {
           joined.add(last);
           joined.add(next);
@@ -94,7 +94,7 @@ public sealed interface IpCapsule {
 
     /// Ranges must be sorted and must not overlap within a protocol; protocol 0 counts as every
     /// protocol.
-    private boolean isSound() {
+    private boolean isValid() {
       for (int i = 1; i < ranges.size(); i++) {
         IpRange last = ranges.get(i - 1);
         IpRange next = ranges.get(i);
@@ -140,7 +140,7 @@ public sealed interface IpCapsule {
     if (type == RouteAdvertisement.TYPE) {
       return ranges(value)
           .map(RouteAdvertisement::new)
-          .filter(RouteAdvertisement::isSound)
+          .filter(RouteAdvertisement::isValid)
           .<IpCapsule>map(each -> each);
     }
     var addresses = new ArrayList<AssignedAddress>();
@@ -154,7 +154,7 @@ public sealed interface IpCapsule {
     return type == AddressAssign.TYPE
         ? Optional.of(new AddressAssign(addresses))
         : Optional.of(new AddressRequest(addresses))
-            .filter(AddressRequest::isSound)
+            .filter(AddressRequest::isValid)
             .<IpCapsule>map(each -> each);
   }
 
@@ -174,8 +174,8 @@ public sealed interface IpCapsule {
       long endLow = IpAddresses.low(value, end, version);
       int protocol = value.skipBytes(2 * length).readUnsignedByte();
       boolean other =
-          IpAddresses.isOther(version, startHigh, startLow)
-              || IpAddresses.isOther(version, endHigh, endLow);
+          IpAddresses.isMappedIpv4(version, startHigh, startLow)
+              || IpAddresses.isMappedIpv4(version, endHigh, endLow);
       if (other || IpRange.compare(startHigh, startLow, endHigh, endLow) > 0) {
         return Optional.empty();
       }

@@ -91,7 +91,7 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
   }
 
   /// The union with an overlapping range that does not start earlier.
-  IpRange with(IpRange other) {
+  IpRange union(IpRange other) {
     return compare(endHigh, endLow, other.endHigh, other.endLow) >= 0
         ? this
         : new IpRange(startHigh, startLow, other.endHigh, other.endLow, protocol);
@@ -122,7 +122,7 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
     long high = startHigh;
     long low = startLow;
     while (true) {
-      int bits = widest(high, low);
+      int bits = shortestPrefix(high, low);
       var network = new Network(high, low, bits);
       found.add(network);
       IpRange covered = of(network, 0);
@@ -135,7 +135,7 @@ public record IpRange(long startHigh, long startLow, long endHigh, long endLow, 
   }
 
   /// The shortest prefix length of a block that starts at this address and stays within the range.
-  private int widest(long high, long low) {
+  private int shortestPrefix(long high, long low) {
     int zeros =
         low == 0 ? Long.SIZE + Long.numberOfTrailingZeros(high) : Long.numberOfTrailingZeros(low);
     int bits = Math.max(isIpv4() ? ADDRESS_BITS - Integer.SIZE : 0, ADDRESS_BITS - zeros);

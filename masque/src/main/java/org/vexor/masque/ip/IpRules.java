@@ -48,7 +48,7 @@ public record IpRules(List<Network> sources, List<IpRange> routes) {
     if (!isAssigned(packet.sourceHigh(), packet.sourceLow())) {
       return Judgement.BAD_SOURCE;
     }
-    return !packet.isForLink() && leads(packet, packet.targetHigh(), packet.targetLow())
+    return !packet.isForLink() && hasRoute(packet, packet.targetHigh(), packet.targetLow())
         ? Judgement.ALLOWED
         : Judgement.NO_ROUTE;
   }
@@ -57,7 +57,7 @@ public record IpRules(List<Network> sources, List<IpRange> routes) {
   /// ICMP may come from any router.
   public boolean admits(IpHeader packet) {
     return isAssigned(packet.targetHigh(), packet.targetLow())
-        && (packet.isIcmp() || leads(packet, packet.sourceHigh(), packet.sourceLow()));
+        && (packet.isIcmp() || hasRoute(packet, packet.sourceHigh(), packet.sourceLow()));
   }
 
   /// Whether an address is assigned.
@@ -71,12 +71,12 @@ public record IpRules(List<Network> sources, List<IpRange> routes) {
   }
 
   /// ICMP is permitted on a route of any protocol (RFC 9484 §4.6).
-  private boolean leads(IpHeader packet, long high, long low) {
+  private boolean hasRoute(IpHeader packet, long high, long low) {
     for (int i = 0; i < routes.size(); i++) {
       IpRange route = routes.get(i);
-      boolean carried =
+      boolean protocolMatches =
           route.protocol() == 0 || route.protocol() == packet.protocol() || packet.isIcmp();
-      if (carried && route.contains(high, low)) {
+      if (protocolMatches && route.contains(high, low)) {
         return true;
       }
     }

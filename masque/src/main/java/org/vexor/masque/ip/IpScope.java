@@ -20,7 +20,7 @@ public record IpScope(Optional<String> host, Optional<Network> network, int prot
   private static final String TARGET = "target";
   private static final String PROTOCOL = "ipproto";
   private static final String ANY = "*";
-  private static final int MOST_DIGITS = 3;
+  private static final int MAX_DIGITS = 3;
 
   /// Parses decoded template variables; empty if they are malformed.
   public static Optional<IpScope> of(Map<String, String> values) {
@@ -48,7 +48,7 @@ public record IpScope(Optional<String> host, Optional<Network> network, int prot
     }
     boolean number =
         !text.isEmpty()
-            && text.length() <= MOST_DIGITS
+            && text.length() <= MAX_DIGITS
             && text.chars().allMatch(c -> c >= '0' && c <= '9');
     int value = number ? Integer.parseInt(text) : -1;
     // Protocol 0 is an IPv6 extension header, which cannot be a scope.

@@ -14,39 +14,41 @@ public final class Ipv6Room {
   public static final Duration PATH_KNOWN = Duration.ofSeconds(10);
 
   private final UdpFlow packets;
-  private final Duration known;
+  private final Duration discoveryTime;
   private final Runnable changed;
-  private boolean there = true;
-  private boolean looking;
+  private boolean fits = true;
+  private boolean checkScheduled;
 
-  /// @param known the time allowed for MTU discovery on a new path, which is presumed sufficient
-  ///   until then
+  /// @param discoveryTime the time allowed for MTU discovery on a new path, which is presumed
+  ///   sufficient until then
   /// @param changed called when the result changes
-  public Ipv6Room(UdpFlow packets, Duration known, Runnable changed) {
+  public Ipv6Room(UdpFlow packets, Duration discoveryTime, Runnable changed) {
     this.packets = packets;
-    this.known = known;
+    this.discoveryTime = discoveryTime;
     this.changed = changed;
   }
 
   /// Schedules a check; call it when the tunnel opens or its path changes.
   public void pathChanged() {
-    if (!looking) {
-      looking = true;
+    if (!checkScheduled) {
+      checkScheduled = true;
       var _ =
-          packets.stream().eventLoop().schedule(this::look, known.toNanos(), TimeUnit.NANOSECONDS);
+          packets.stream()
+              .eventLoop()
+              .schedule(this::check, discoveryTime.toNanos(), TimeUnit.NANOSECONDS);
     }
   }
 
-  private void look() {
-    looking = false;
+  private void check() {
+    checkScheduled = false;
     boolean now = packets.maxPayloadBytes() >= LEAST_BYTES;
-    if (packets.isOpen() && now != there) {
-      there = now;
+    if (packets.isOpen() && now != fits) {
+      fits = now;
       changed.run();
     }
   }
 
   public boolean isThere() {
-    return there;
+    return fits;
   }
 }

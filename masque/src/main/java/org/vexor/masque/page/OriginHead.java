@@ -12,13 +12,13 @@ import org.vexor.masque.http.RequestHead;
 
 /// Validates and serializes the head of a forwarded HTTP request.
 public final class OriginHead {
-  private static final String LENGTH = "content-length";
-  private static final String CODING = "transfer-encoding";
-  private static final int MOST_LENGTH_DIGITS = 18;
+  private static final String CONTENT_LENGTH = "content-length";
+  private static final String TRANSFER_ENCODING = "transfer-encoding";
+  private static final int MAX_LENGTH_DIGITS = 18;
 
   /// The hop-by-hop fields (RFC 9110 §7.6.1), and `Host`, which is rewritten.
-  private static final Set<String> HOPS =
-      Set.of("connection", "keep-alive", "te", "trailer", CODING, "upgrade", "host");
+  private static final Set<String> HOP_BY_HOP =
+      Set.of("connection", "keep-alive", "te", "trailer", TRANSFER_ENCODING, "upgrade", "host");
 
   private OriginHead() {}
 
@@ -29,12 +29,12 @@ public final class OriginHead {
     for (String line : fields.values("connection")) {
       Arrays.stream(line.split(",", -1))
           .map(name -> name.strip().toLowerCase(Locale.ROOT))
-          .filter(name -> !name.equals(LENGTH))
+          .filter(name -> !name.equals(CONTENT_LENGTH))
           .forEach(named::add);
     }
     return FieldLines.of(
         fields.lines().stream()
-            .filter(line -> !HOPS.contains(line.getKey()) && !named.contains(line.getKey()))
+            .filter(line -> !HOP_BY_HOP.contains(line.getKey()) && !named.contains(line.getKey()))
             .filter(line -> !line.getKey().startsWith("proxy-"))
             .toList());
   }
@@ -59,7 +59,8 @@ public final class OriginHead {
       text.append("\r\n");
       boolean capital = true;
       for (char c : line.getKey().toCharArray()) {
-        text.append(capital ? Character.toUpperCase(c) : c); // some old servers require capitalized names
+        text.append(
+            capital ? Character.toUpperCase(c) : c); // some old servers require capitalized names
         capital = c == '-';
       }
       text.append(": ").append(line.getValue());
@@ -70,8 +71,8 @@ public final class OriginHead {
   /// Why a request must not be forwarded: its framing is ambiguous, or it has characters that allow
   /// injection (RFC 9112 §6.3, §11.2). Does not check the authority.
   public static Optional<String> obstacle(RequestHead head) {
-    List<String> lengths = head.fields().values(LENGTH);
-    List<String> codings = head.fields().values(CODING);
+    List<String> lengths = head.fields().values(CONTENT_LENGTH);
+    List<String> codings = head.fields().values(TRANSFER_ENCODING);
     if (!lengths.isEmpty() && !codings.isEmpty()) {
       return Optional.of("the request has both Content-Length and Transfer-Encoding");
     }
@@ -91,7 +92,7 @@ public final class OriginHead {
 
   private static boolean isLength(String text) {
     return !text.isEmpty()
-        && text.length() <= MOST_LENGTH_DIGITS
+        && text.length() <= MAX_LENGTH_DIGITS
         && text.chars().allMatch(c -> c >= '0' && c <= '9');
   }
 

@@ -19,7 +19,7 @@ final class OriginRequest {
   private final StreamListener origin;
 
   /// The remaining bytes of a body with a `Content-Length`.
-  private long left;
+  private long remaining;
 
   private Body body = Body.UNKNOWN;
   private boolean done;
@@ -27,7 +27,7 @@ final class OriginRequest {
   private enum Body {
     /// HTTP/2 and HTTP/3 need not announce a body.
     UNKNOWN,
-    OF_LENGTH,
+    FIXED_LENGTH,
     CHUNKED
   }
 
@@ -44,8 +44,8 @@ final class OriginRequest {
   void begin() {
     Optional<String> length = head.fields().single("content-length");
     if (length.isPresent()) {
-      left = Long.parseLong(length.get());
-      begin(Body.OF_LENGTH, "", "");
+      remaining = Long.parseLong(length.get());
+      begin(Body.FIXED_LENGTH, "", "");
     } else if (head.fields().contains("transfer-encoding") || head.fields().contains("expect")) {
       beginChunks();
     }
@@ -55,8 +55,8 @@ final class OriginRequest {
     begin(Body.CHUNKED, "transfer-encoding", "chunked");
   }
 
-  private void begin(Body how, String name, String value) {
-    body = how;
+  private void begin(Body framing, String name, String value) {
+    body = framing;
     FieldLines fields = OriginHead.withVia(OriginHead.endToEnd(head.fields()), via);
     write(
         OriginHead.text(
@@ -82,11 +82,11 @@ final class OriginRequest {
       write("\r\n");
       return true;
     }
-    left -= length;
-    if (left >= 0) {
+    remaining -= length;
+    if (remaining >= 0) {
       origin.data(bytes);
     }
-    return left >= 0;
+    return remaining >= 0;
   }
 
   /// Ends the body. Idempotent.
@@ -95,12 +95,12 @@ final class OriginRequest {
   boolean finish() {
     if (!done && body == Body.UNKNOWN) {
       boolean expected = WITH_BODY.contains(head.method());
-      begin(Body.OF_LENGTH, expected ? "content-length" : "", "0");
+      begin(Body.FIXED_LENGTH, expected ? "content-length" : "", "0");
     } else if (!done && body == Body.CHUNKED) {
       write("0\r\n\r\n");
     }
     done = true;
-    return left == 0;
+    return remaining == 0;
   }
 
   private void write(String text) {

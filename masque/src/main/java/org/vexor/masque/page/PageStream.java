@@ -24,11 +24,11 @@ public final class PageStream implements ServerStream {
   private final String proxy;
   private final String via;
   private final IntConsumer status;
-  private final OriginAnswer answer;
+  private final OriginResponse response;
   private StreamListener tunnel = Unheard.STREAM;
   private boolean uploaded;
-  private boolean answered;
-  private boolean over;
+  private boolean responded;
+  private boolean isDone;
 
   /// @param client the stream of the request
   /// @param head without an [OriginHead#obstacle]
@@ -42,7 +42,7 @@ public final class PageStream implements ServerStream {
     this.proxy = proxy;
     this.via = via;
     this.status = status;
-    this.answer = new OriginAnswer(head.method().equals("HEAD"), new Answer());
+    this.response = new OriginResponse(head.method().equals("HEAD"), new ResponseForwarder());
   }
 
   /// Starts writing the request to a tunnel.
@@ -57,11 +57,11 @@ public final class PageStream implements ServerStream {
   }
 
   @Override
-  public void respond(ResponseHead said, boolean last) {
+  public void respond(ResponseHead received, boolean last) {
     if (last) {
-      answered = true;
-      over = true;
-      client.respond(said, true);
+      responded = true;
+      isDone = true;
+      client.respond(received, true);
     }
     // A granted tunnel is not reported to the client, who awaits the origin's response.
   }
@@ -69,20 +69,20 @@ public final class PageStream implements ServerStream {
   /// Receives bytes from the origin server.
   @Override
   public void write(ByteBuf bytes) {
-    answer.read(bytes);
+    response.read(bytes);
   }
 
   @Override
   public void finish() {
-    answer.end();
+    response.end();
   }
 
   @Override
   public void abort(StreamError error) {
-    if (!over && error == StreamError.CONNECT) {
+    if (!isDone && error == StreamError.CONNECT) {
       broken("the connection to the origin server failed");
-    } else if (!over) {
-      over = true;
+    } else if (!isDone) {
+      isDone = true;
       client.abort(error);
     }
   }
@@ -93,8 +93,8 @@ public final class PageStream implements ServerStream {
   }
 
   private void broken(String why) {
-    over = true;
-    if (answered) {
+    isDone = true;
+    if (responded) {
       client.abort(StreamError.CONNECT);
     } else {
       refuse(ProxyError.CONNECTION_TERMINATED, why);
@@ -102,13 +102,13 @@ public final class PageStream implements ServerStream {
   }
 
   private void refuse(ProxyError error, String why) {
-    answered = true;
+    responded = true;
     status.accept(error.status());
-    ProxyStatus said = ProxyStatus.failure(proxy, error, why);
+    ProxyStatus received = ProxyStatus.failure(proxy, error, why);
     client.respond(
         new ResponseHead(
             error.status(),
-            FieldLines.EMPTY.with(ProxyStatus.NAME, said.format()).with("content-length", "0")),
+            FieldLines.EMPTY.with(ProxyStatus.NAME, received.format()).with("content-length", "0")),
         true);
   }
 
@@ -123,18 +123,18 @@ public final class PageStream implements ServerStream {
             });
   }
 
-  private final class Answer implements OriginAnswer.Reader {
+  private final class ResponseForwarder implements OriginResponse.Reader {
     @Override
-    public void interim(ResponseHead said) {
-      client.interim(said);
+    public void interim(ResponseHead received) {
+      client.interim(received);
     }
 
     @Override
-    public void head(ResponseHead said) {
-      answered = true;
-      status.accept(said.status());
+    public void head(ResponseHead received) {
+      responded = true;
+      status.accept(received.status());
       client.respond(
-          new ResponseHead(said.status(), OriginHead.withVia(said.fields(), via)), false);
+          new ResponseHead(received.status(), OriginHead.withVia(received.fields(), via)), false);
     }
 
     @Override
@@ -144,7 +144,7 @@ public final class PageStream implements ServerStream {
 
     @Override
     public void complete() {
-      over = true;
+      isDone = true;
       endTunnel();
       client.finish();
       if (!uploaded) {
@@ -169,7 +169,7 @@ public final class PageStream implements ServerStream {
 
     @Override
     public void data(ByteBuf bytes) {
-      if (!over && !request.data(bytes)) {
+      if (!isDone && !request.data(bytes)) {
         malformed();
       }
     }
@@ -181,7 +181,7 @@ public final class PageStream implements ServerStream {
 
     @Override
     public void finished() {
-      if (over) {
+      if (isDone) {
         return;
       }
       uploaded = request.finish();
@@ -193,8 +193,8 @@ public final class PageStream implements ServerStream {
     }
 
     private void malformed() {
-      over = true;
-      if (answered) {
+      isDone = true;
+      if (responded) {
         client.abort(StreamError.MESSAGE);
       } else {
         refuse(
@@ -206,7 +206,7 @@ public final class PageStream implements ServerStream {
 
     @Override
     public void aborted(long code) {
-      if (!over && code == StreamError.MESSAGE.http3()) {
+      if (!isDone && code == StreamError.MESSAGE.http3()) {
         malformed();
       } else {
         tunnel.aborted(code);
@@ -225,8 +225,8 @@ public final class PageStream implements ServerStream {
 
     @Override
     public void closed() {
-      over = true;
-      answer.close();
+      isDone = true;
+      response.close();
       tunnel.closed();
     }
   }

@@ -56,11 +56,11 @@ public final class MasqueProxy implements AutoCloseable {
   private static final int RECEIVE_BUFFER_BYTES = 1 << 20;
 
   private static final int SEND_BUFFER_BYTES = 4 << 20;
-  private static final int HANDSHAKES = 1_000;
+  private static final int MAX_HANDSHAKES = 1_000;
 
   /// Allows two lost flights at a round-trip time of 0.6 s: QUIC retransmits after 1 s, and after
   /// another 2 s (RFC 9002 §6.2).
-  private static final Duration HANDSHAKE_TIME = Duration.ofSeconds(10);
+  private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
   private static final long QUIET_MS = 100;
   private static final int PORT_ATTEMPTS = 8;
@@ -99,7 +99,7 @@ public final class MasqueProxy implements AutoCloseable {
     desk =
         new FrontDesk(
             gate,
-            new TargetFinder(resolver, this::isOwn),
+            new TargetFinder(resolver, this::isListenAddress),
             sockets,
             new TcpDialer(tcpLoops),
             log,
@@ -109,14 +109,14 @@ public final class MasqueProxy implements AutoCloseable {
     try {
       quic = options.http3() ? Optional.of(bindQuic(settings.limits())) : Optional.empty();
     } catch (IllegalStateException e) {
-      endLoops();
+      shutDownLoops();
       throw e;
     }
     try {
       streams = options.tcp() ? Optional.of(bindTcp(settings.limits())) : Optional.empty();
     } catch (IllegalStateException e) {
       quic.ifPresent(QuicServer::close);
-      endLoops();
+      shutDownLoops();
       throw e;
     }
     ip.ifPresent(desk -> desk.start(sockets.only().map(LoopSockets::thread)));
@@ -205,9 +205,10 @@ public final class MasqueProxy implements AutoCloseable {
         options.tls().withApplicationProtocols(List.of(HttpVersion.HTTP_3.alpn())),
         options.quic(),
         ConnectionLimits.DEFAULT
-            .withHandshakeTimeout(HANDSHAKE_TIME)
+            .withHandshakeTimeout(HANDSHAKE_TIMEOUT)
             .withConnections(limits.connections(), limits.connectionsPerAddress())
-            .withHandshakes(HANDSHAKES, Math.min(HANDSHAKES, limits.connectionsPerAddress())),
+            .withHandshakes(
+                MAX_HANDSHAKES, Math.min(MAX_HANDSHAKES, limits.connectionsPerAddress())),
         application);
   }
 
@@ -230,13 +231,13 @@ public final class MasqueProxy implements AutoCloseable {
         client, Stream.<TunnelService>concat(ip.stream(), bound.stream()).toList());
   }
 
-  private boolean isOwn(Endpoint target) {
+  private boolean isListenAddress(Endpoint target) {
     Endpoint own = Endpoint.of(localAddress());
     return own.port() == target.port()
-        && (own.isAnyLocal() ? isOfHost(target) : own.equals(target));
+        && (own.isAnyLocal() ? isLocalAddress(target) : own.equals(target));
   }
 
-  private boolean isOfHost(Endpoint target) {
+  private boolean isLocalAddress(Endpoint target) {
     return target.address().isLoopbackAddress() || host.contains(target);
   }
 
@@ -306,13 +307,13 @@ public final class MasqueProxy implements AutoCloseable {
   /// Rejects new tunnels (503, and GOAWAY on HTTP/3 and HTTP/2) and waits for open ones to close.
   ///
   /// @return whether all closed before the timeout
-  public boolean drain(Duration patience) throws InterruptedException {
+  public boolean drain(Duration timeout) throws InterruptedException {
     gate.drain();
     connections.forEach(Http3Connection::refuseFurtherRequests);
     streams.ifPresent(StreamFront::refuseFurtherRequests);
-    long untilNs = System.nanoTime() + patience.toNanos();
+    long untilNs = System.nanoTime() + timeout.toNanos();
     while (gate.ledger().tunnels() > 0 && System.nanoTime() < untilNs) {
-      TimeUnit.MILLISECONDS.sleep(Math.min(QUIET_MS, patience.toMillis()));
+      TimeUnit.MILLISECONDS.sleep(Math.min(QUIET_MS, timeout.toMillis()));
     }
     return gate.ledger().tunnels() == 0;
   }
@@ -324,10 +325,10 @@ public final class MasqueProxy implements AutoCloseable {
     streams.ifPresent(StreamFront::close);
     quic.ifPresent(QuicServer::close);
     ip.ifPresent(IpDesk::close);
-    endLoops();
+    shutDownLoops();
   }
 
-  private void endLoops() {
+  private void shutDownLoops() {
     var _ = sockets.loops().shutdownGracefully(0, QUIET_MS, TimeUnit.MILLISECONDS);
     var _ = tcpLoops.shutdownGracefully(0, QUIET_MS, TimeUnit.MILLISECONDS);
     sockets.loops().terminationFuture().awaitUninterruptibly();

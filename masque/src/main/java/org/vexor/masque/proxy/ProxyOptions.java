@@ -42,7 +42,7 @@ public record ProxyOptions(
   private static final EngineOptions ENGINE = new EngineOptions(2_048, 2_048, 1_024);
 
   /// Tunnels end with their connection, and must survive two idle minutes (RFC 9298 §3.1).
-  private static final Duration IDLE = Duration.ofMinutes(2);
+  private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
   /// A few duty cycles' worth in each direction. Under overload a longer queue would delay every
   /// datagram instead of dropping some.
@@ -92,7 +92,7 @@ public record ProxyOptions(
   /// The default options of client connections.
   public static EndpointOptions quic(int streamsPerConnection) {
     return EndpointOptions.DEFAULT
-        .withIdleTimeout(IDLE)
+        .withIdleTimeout(IDLE_TIMEOUT)
         .withPathMtu(PACKET_BYTES, true)
         .withStreams(streamsPerConnection, UNIDIRECTIONAL_STREAMS)
         .withDatagramQueue(DATAGRAM_QUEUE)

@@ -47,7 +47,7 @@ public final class StreamRelay {
     private boolean stopped;
 
     private boolean finished;
-    private String broken = "";
+    private String abortReason = "";
     private long written;
     private long read;
 
@@ -117,7 +117,7 @@ public final class StreamRelay {
 
     @Override
     public void aborted(long code) {
-      broken = "ABORTED 0x" + Long.toHexString(code);
+      abortReason = "ABORTED 0x" + Long.toHexString(code);
       stream.abort(StreamError.CANCELLED);
       other().run(() -> other().stream.abort(StreamError.CONNECT));
     }
@@ -134,7 +134,7 @@ public final class StreamRelay {
         other().run(() -> other().stream.abort(StreamError.CONNECT));
       }
       if (isNear) {
-        outcome.over(broken.isEmpty() ? "finished" : broken, false, read, written);
+        outcome.over(abortReason.isEmpty() ? "finished" : abortReason, false, read, written);
       }
     }
   }

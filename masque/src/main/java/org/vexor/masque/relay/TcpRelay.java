@@ -25,8 +25,8 @@ public final class TcpRelay implements StreamListener {
   private boolean streamDone;
   private boolean connectionDone;
   private boolean stopped;
-  private boolean waitsForRoom;
-  private boolean over;
+  private boolean awaitsWritable;
+  private boolean isClosed;
   private long toConnection;
   private long toStream;
 
@@ -68,7 +68,7 @@ public final class TcpRelay implements StreamListener {
 
   @Override
   public void data(ByteBuf bytes) {
-    if (!over) {
+    if (!isClosed) {
       toConnection += bytes.readableBytes();
       // A write failure is not propagated: a peer that stopped reading may have sent a response
       // that must still be read.
@@ -78,7 +78,7 @@ public final class TcpRelay implements StreamListener {
 
   @Override
   public void dataRead() {
-    if (!over) {
+    if (!isClosed) {
       var _ = connection.flush();
       if (!connection.isWritable() && !((DuplexChannel) connection).isOutputShutdown()) {
         stream.setReading(false);
@@ -88,15 +88,15 @@ public final class TcpRelay implements StreamListener {
 
   @Override
   public void writable() {
-    if (waitsForRoom && !over) {
-      waitsForRoom = false;
+    if (awaitsWritable && !isClosed) {
+      awaitsWritable = false;
       var _ = connection.read();
     }
   }
 
   @Override
   public void finished() {
-    if (over || streamDone) {
+    if (isClosed || streamDone) {
       return;
     }
     streamDone = true;
@@ -126,7 +126,7 @@ public final class TcpRelay implements StreamListener {
 
   @Override
   public void aborted(long code) {
-    if (!over) {
+    if (!isClosed) {
       stream.abort(StreamError.CANCELLED);
       reset("ABORTED 0x" + Long.toHexString(code));
     }
@@ -137,14 +137,14 @@ public final class TcpRelay implements StreamListener {
   @Override
   public void stopped() {
     stopped = true;
-    if (streamDone && !over) {
+    if (streamDone && !isClosed) {
       finish("stopped");
     }
   }
 
   @Override
   public void closed() {
-    if (over) {
+    if (isClosed) {
       return;
     }
     if (streamDone) {
@@ -174,12 +174,12 @@ public final class TcpRelay implements StreamListener {
   }
 
   private void end(String how, boolean byConnection) {
-    over = true;
+    isClosed = true;
     outcome.over(how, byConnection, toConnection, toStream);
   }
 
   private void received(ByteBuf bytes) {
-    if (over || stopped) {
+    if (isClosed || stopped) {
       bytes.release();
     } else {
       toStream += bytes.readableBytes();
@@ -188,19 +188,19 @@ public final class TcpRelay implements StreamListener {
   }
 
   private void batchRead() {
-    if (over || connectionDone) {
+    if (isClosed || connectionDone) {
       return;
     }
     stream.flush();
     if (stream.isWritable() || stopped) {
       var _ = connection.read();
     } else {
-      waitsForRoom = true;
+      awaitsWritable = true;
     }
   }
 
   private void connectionFinished() {
-    if (!over && !connectionDone) {
+    if (!isClosed && !connectionDone) {
       connectionDone = true;
       stream.finish();
       if (streamDone) {
@@ -210,7 +210,7 @@ public final class TcpRelay implements StreamListener {
   }
 
   private void connectionLost(String how) {
-    if (over) {
+    if (isClosed) {
       return;
     }
     if (connectionDone) {
@@ -249,7 +249,7 @@ public final class TcpRelay implements StreamListener {
       if (context.channel().isWritable()) {
         onStream(
             () -> {
-              if (!over) {
+              if (!isClosed) {
                 stream.setReading(true);
               }
             });

@@ -19,7 +19,7 @@ final class TemplateParser {
       if (end > at) {
         String literal = text.substring(at, end);
         if (literal.indexOf('}') >= 0) {
-          throw UriTemplate.refused(text, "unmatched }");
+          throw UriTemplate.invalid(text, "unmatched }");
         }
         parts.add(new TemplatePart.Literal(literal));
       }
@@ -28,12 +28,12 @@ final class TemplateParser {
       }
       int close = text.indexOf('}', open);
       if (close < 0) {
-        throw UriTemplate.refused(text, "unmatched {");
+        throw UriTemplate.invalid(text, "unmatched {");
       }
       TemplatePart next = expression(text, text.substring(open + 1, close));
       boolean follows = !parts.isEmpty() && !(parts.getLast() instanceof TemplatePart.Literal);
       if (follows && next instanceof TemplatePart.Simple) {
-        throw UriTemplate.refused(text, "two expressions without a separator");
+        throw UriTemplate.invalid(text, "two expressions without a separator");
       }
       parts.add(next);
       at = close + 1;
@@ -46,7 +46,7 @@ final class TemplateParser {
     List<String> names = List.of((query ? inside.substring(1) : inside).split(",", -1));
     for (String name : names) {
       if (!isName(name)) {
-        throw UriTemplate.refused(
+        throw UriTemplate.invalid(
             text, "expression {" + inside + "}: only {name}, {?name,name} and {&name} are allowed");
       }
     }

@@ -13,11 +13,11 @@ import java.util.Optional;
 ///   address becomes IPv4
 /// @param port 1 to 65535
 public record UdpTarget(String host, Optional<InetAddress> address, int port) {
-  private static final int LONGEST_NAME = 253;
-  private static final int LONGEST_LABEL = 63;
-  private static final int MOST_PORT_DIGITS = 5;
+  private static final int MAX_NAME_LENGTH = 253;
+  private static final int MAX_LABEL_LENGTH = 63;
+  private static final int MAX_PORT_DIGITS = 5;
   private static final int IPV4_PARTS = 4;
-  private static final int MOST_OCTET_DIGITS = 3;
+  private static final int MAX_OCTET_DIGITS = 3;
 
   public UdpTarget {
     if (port < 1 || port > 0xffff) {
@@ -83,7 +83,7 @@ public record UdpTarget(String host, Optional<InetAddress> address, int port) {
   }
 
   private static int portNumber(String port) {
-    if (port.isEmpty() || port.length() > MOST_PORT_DIGITS || port.charAt(0) == '0') {
+    if (port.isEmpty() || port.length() > MAX_PORT_DIGITS || port.charAt(0) == '0') {
       return -1;
     }
     int number = 0;
@@ -124,20 +124,20 @@ public record UdpTarget(String host, Optional<InetAddress> address, int port) {
   private static Parsed ipv4(String host, int port) {
     String[] parts = host.split("\\.", -1);
     var bytes = new byte[IPV4_PARTS];
-    boolean fine = parts.length == IPV4_PARTS;
-    for (int i = 0; i < IPV4_PARTS && fine; i++) {
+    boolean isValid = parts.length == IPV4_PARTS;
+    for (int i = 0; i < IPV4_PARTS && isValid; i++) {
       int octet = octet(parts[i]);
-      fine = octet >= 0;
+      isValid = octet >= 0;
       bytes[i] = (byte) octet;
     }
-    return fine
+    return isValid
         ? new Parsed.Valid(new UdpTarget(host, Optional.of(address(bytes)), port))
         : new Parsed.Invalid("target host is not a dotted-decimal IPv4 address");
   }
 
   private static int octet(String text) {
     boolean padded = text.length() > 1 && text.charAt(0) == '0';
-    if (text.isEmpty() || text.length() > MOST_OCTET_DIGITS || padded) {
+    if (text.isEmpty() || text.length() > MAX_OCTET_DIGITS || padded) {
       return -1;
     }
     int value = 0;
@@ -153,12 +153,14 @@ public record UdpTarget(String host, Optional<InetAddress> address, int port) {
 
   private static boolean isName(String host) {
     String name = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
-    if (name.isEmpty() || name.length() > LONGEST_NAME) {
+    if (name.isEmpty() || name.length() > MAX_NAME_LENGTH) {
       return false;
     }
     for (String label : name.split("\\.", -1)) {
-      boolean fine = !label.isEmpty() && label.length() <= LONGEST_LABEL;
-      if (!fine || label.startsWith("-") || !label.chars().allMatch(UdpTarget::isNameCharacter)) {
+      boolean isValid = !label.isEmpty() && label.length() <= MAX_LABEL_LENGTH;
+      if (!isValid
+          || label.startsWith("-")
+          || !label.chars().allMatch(UdpTarget::isNameCharacter)) {
         return false;
       }
     }

@@ -31,16 +31,16 @@ public final class UriTemplate {
   private static final String START = SCHEME + "://";
 
   /// Matches the authority. Container names have underscores, which RFC 3986 §3.2.2 allows.
-  private static final Pattern PLACE =
+  private static final Pattern AUTHORITY =
       Pattern.compile(
           "(?:\\[(?<address>[0-9A-Fa-f:.]+)]|(?<name>[\\w.~-]+))(?::(?<port>\\d{0,5}))?");
 
-  private static final Set<String> NEEDED = Set.of(TARGET_HOST, TARGET_PORT);
+  private static final Set<String> UDP_VARIABLES = Set.of(TARGET_HOST, TARGET_PORT);
 
   /// The default CONNECT-IP path (RFC 9484 §3).
   public static final String DEFAULT_IP_PATH = "/.well-known/masque/ip/{target}/{ipproto}/";
 
-  private final Set<String> needed;
+  private final Set<String> requiredVariables;
   private final String text;
   private final String host;
   private final int port;
@@ -48,13 +48,13 @@ public final class UriTemplate {
   private final List<TemplatePart> parts;
 
   private UriTemplate(
-      Set<String> needed,
+      Set<String> requiredVariables,
       String text,
       String host,
       int port,
       String authority,
       List<TemplatePart> parts) {
-    this.needed = needed;
+    this.requiredVariables = requiredVariables;
     this.text = text;
     this.host = host;
     this.port = port;
@@ -70,8 +70,8 @@ public final class UriTemplate {
       return parse(url);
     }
     String base = url.endsWith("/") ? url.substring(0, url.length() - 1) : url;
-    if (isSecure(base) && base.indexOf('/', START.length()) >= 0) {
-      throw refused(url, "the path lacks {target_host} and {target_port}");
+    if (isHttps(base) && base.indexOf('/', START.length()) >= 0) {
+      throw invalid(url, "the path lacks {target_host} and {target_port}");
     }
     return parse(base + DEFAULT_UDP_PATH);
   }
@@ -80,7 +80,7 @@ public final class UriTemplate {
   ///
   /// @throws IllegalArgumentException if it violates RFC 9298 §2
   public static UriTemplate parse(String text) {
-    return parse(text, NEEDED);
+    return parse(text, UDP_VARIABLES);
   }
 
   /// Parses a CONNECT-IP template, whose variables are optional.
@@ -90,44 +90,45 @@ public final class UriTemplate {
     return parse(text, Set.of());
   }
 
-  private static UriTemplate parse(String text, Set<String> needed) {
+  private static UriTemplate parse(String text, Set<String> requiredVariables) {
     for (int i = 0; i < text.length(); i++) {
       if (text.charAt(i) <= ' ' || text.charAt(i) > '~') {
-        throw refused(text, "invalid character " + (int) text.charAt(i) + " at index " + i);
+        throw invalid(text, "invalid character " + (int) text.charAt(i) + " at index " + i);
       }
     }
-    if (!isSecure(text)) {
-      throw refused(text, "it does not begin with " + START);
+    if (!isHttps(text)) {
+      throw invalid(text, "it does not begin with " + START);
     }
     int path = text.indexOf('/', START.length());
     if (path < 0) {
-      throw refused(text, "it has no path");
+      throw invalid(text, "it has no path");
     }
     if (text.indexOf('#') >= 0) {
-      throw refused(text, "it has a fragment");
+      throw invalid(text, "it has a fragment");
     }
     String authority = text.substring(START.length(), path);
     List<TemplatePart> parts = TemplateParser.parse(text, path);
     var variables = new TreeSet<String>();
     parts.forEach(part -> variables.addAll(part.variables()));
-    if (!variables.containsAll(needed)) {
-      throw refused(text, "it needs the variables {target_host} and {target_port}");
+    if (!variables.containsAll(requiredVariables)) {
+      throw invalid(text, "it needs the variables {target_host} and {target_port}");
     }
-    Matcher place = PLACE.matcher(authority);
-    if (!place.matches()) {
-      throw refused(text, "'" + hidden(authority) + "' is not HOST or HOST:PORT");
+    Matcher matcher = AUTHORITY.matcher(authority);
+    if (!matcher.matches()) {
+      throw invalid(text, "'" + redact(authority) + "' is not HOST or HOST:PORT");
     }
-    String number = place.group("port");
+    String number = matcher.group("port");
     int port = number == null || number.isEmpty() ? HTTPS_PORT : Integer.parseInt(number);
-    String host = place.group("address") == null ? place.group("name") : place.group("address");
-    if (port < 1 || port > 0xffff || (place.group("address") != null && !isAddress(host))) {
-      throw refused(text, "'" + authority + "' is not HOST or HOST:PORT");
+    String host =
+        matcher.group("address") == null ? matcher.group("name") : matcher.group("address");
+    if (port < 1 || port > 0xffff || (matcher.group("address") != null && !isAddress(host))) {
+      throw invalid(text, "'" + authority + "' is not HOST or HOST:PORT");
     }
-    return new UriTemplate(needed, text, host, port, authority, parts);
+    return new UriTemplate(requiredVariables, text, host, port, authority, parts);
   }
 
   /// Schemes are case-insensitive (RFC 3986 §3.1).
-  private static boolean isSecure(String text) {
+  private static boolean isHttps(String text) {
     return text.regionMatches(true, 0, START, 0, START.length());
   }
 
@@ -136,14 +137,14 @@ public final class UriTemplate {
   }
 
   /// Masks user information, which may contain a password.
-  private static String hidden(String text) {
+  private static String redact(String text) {
     return text.replaceFirst("^((?i)https://)?.*@", "$1***@");
   }
 
-  static IllegalArgumentException refused(String text, String why) {
+  static IllegalArgumentException invalid(String text, String why) {
     return new IllegalArgumentException(
         "'"
-            + hidden(text)
+            + redact(text)
             + "' is not a valid proxy URI template: "
             + why
             + "; use https://HOST:PORT or https://HOST:PORT/PATH/{target_host}/{target_port}/");
@@ -192,7 +193,7 @@ public final class UriTemplate {
       }
       values.put(each.getKey(), value.get());
     }
-    return values.keySet().containsAll(needed) ? Optional.of(values) : Optional.empty();
+    return values.keySet().containsAll(requiredVariables) ? Optional.of(values) : Optional.empty();
   }
 
   /// Greedy, without backtracking: a literal after an expression must start with a character that

@@ -15,7 +15,7 @@ import org.vexor.masque.http.ResponseHead;
 
 final class OriginAnswerTest {
   /// All that was told, in a line.
-  private static final class Told implements OriginAnswer.Reader {
+  private static final class Told implements OriginResponse.Reader {
     private final StringBuilder text = new StringBuilder();
     private int ends;
 
@@ -51,7 +51,7 @@ final class OriginAnswerTest {
   /// @param cuts how much comes at a time
   private static Told read(byte[] bytes, List<Byte> cuts) {
     var told = new Told();
-    try (var answer = new OriginAnswer(false, told)) {
+    try (var answer = new OriginResponse(false, told)) {
       ByteBuf all = Unpooled.wrappedBuffer(bytes);
       for (int i = 0; all.isReadable() && i < cuts.size(); i++) {
         answer.read(all.readRetainedSlice(Math.min(all.readableBytes(), cuts.get(i) & 0x1f)));

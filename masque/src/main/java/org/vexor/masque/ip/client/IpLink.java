@@ -34,16 +34,16 @@ import org.vexor.packet.Endpoint;
 /// One CONNECT-IP request of an [IpTunnel]. Confined to the stream's event loop unless noted.
 final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consumer {
   /// The size that every IPv4 host must accept (RFC 791 §3.1).
-  private static final int LEAST_IPV4_MTU = 576;
+  private static final int MIN_IPV4_MTU = 576;
 
   /// The MTU of Ethernet.
-  private static final int USUAL_MTU = 1_500;
+  private static final int MAX_MTU = 1_500;
 
   /// How long to wait for an assignment. Most proxies send one unsolicited, and connect-ip-go 0.1.0
   /// cannot handle a request.
-  private static final long UNASKED_MS = 500;
+  private static final long ASSIGNMENT_WAIT_MS = 500;
 
-  private static final List<AssignedAddress> WISHES =
+  private static final List<AssignedAddress> ANY_ADDRESSES =
       List.of(
           new AssignedAddress(1, Network.parse("0.0.0.0/32")),
           new AssignedAddress(2, Network.parse("::/128")));
@@ -56,10 +56,10 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   private final ErrorLimit errors = new ErrorLimit(System.nanoTime());
   private volatile Optional<PacketQueue> outbound = Optional.empty();
   private volatile Optional<IpFlow> flow = Optional.empty();
-  private Optional<Ipv6Room> room = Optional.empty();
+  private Optional<Ipv6Room> ipv6Mtu = Optional.empty();
 
   /// Everything that the proxy assigned and advertised.
-  private IpRules all = IpRules.NONE;
+  private IpRules advertisedRules = IpRules.NONE;
 
   /// The usable part: without IPv6 if the MTU is too small.
   private IpRules rules = IpRules.NONE;
@@ -68,7 +68,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   private List<Network> offered = List.of();
 
   /// Whether this request has had an assignment.
-  private boolean greeted;
+  private boolean wasAssigned;
 
   private boolean up;
 
@@ -92,18 +92,21 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     }
     outbound = Optional.of(new PacketQueue(stream.eventLoop(), this, tunnel.dropped));
     opened.packets().open();
-    tunnel.up(this);
+    tunnel.onOpen(this);
     var ipv6 = new Ipv6Room(opened.packets(), Ipv6Room.PATH_KNOWN, this::configure);
-    room = Optional.of(ipv6);
+    ipv6Mtu = Optional.of(ipv6);
     ipv6.pathChanged();
-    var _ = stream.eventLoop().schedule(this::askForAddresses, UNASKED_MS, TimeUnit.MILLISECONDS);
+    var _ =
+        stream
+            .eventLoop()
+            .schedule(this::requestAddresses, ASSIGNMENT_WAIT_MS, TimeUnit.MILLISECONDS);
     return opened;
   }
 
   private static String refusal(ResponseHead head) {
     return head.status()
         + head.proxyStatus().stream()
-            .flatMap(said -> said.details().or(said::error).stream())
+            .flatMap(member -> member.details().or(member::error).stream())
             .findFirst()
             .map(why -> ": " + why)
             .orElse("");
@@ -111,31 +114,32 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
 
   @Override
   public void failed(RequestFailure failure) {
-    tunnel.down(failure.toString());
+    tunnel.onLost(failure.toString());
   }
 
-  private void askForAddresses() {
-    if (all.sources().isEmpty() && offered.isEmpty()) {
-      flow.ifPresent(each -> each.send(new IpCapsule.AddressRequest(WISHES)));
+  private void requestAddresses() {
+    if (advertisedRules.sources().isEmpty() && offered.isEmpty()) {
+      flow.ifPresent(each -> each.send(new IpCapsule.AddressRequest(ANY_ADDRESSES)));
     }
   }
 
   /// Requests the previous addresses, so that open connections survive a reconnect.
-  private void askForThoseBefore(List<Network> before) {
-    var wishes = new ArrayList<AssignedAddress>();
+  private void requestPrevious(List<Network> before) {
+    var requests = new ArrayList<AssignedAddress>();
     before.forEach(
-        each -> wishes.add(new AssignedAddress(WISHES.size() + wishes.size() + 1, each)));
+        each ->
+            requests.add(new AssignedAddress(ANY_ADDRESSES.size() + requests.size() + 1, each)));
     flow.ifPresent(
         each -> {
-          each.send(new IpCapsule.AddressRequest(wishes));
+          each.send(new IpCapsule.AddressRequest(requests));
           var _ =
               each.packets().stream()
                   .eventLoop()
-                  .schedule(this::takeOffered, UNASKED_MS, TimeUnit.MILLISECONDS);
+                  .schedule(this::acceptOffered, ASSIGNMENT_WAIT_MS, TimeUnit.MILLISECONDS);
         });
   }
 
-  private void takeOffered() {
+  private void acceptOffered() {
     if (!offered.isEmpty() && isOpen()) {
       assigned(offered);
     }
@@ -143,7 +147,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
 
   private void assigned(List<Network> addresses) {
     offered = List.of();
-    all = all.withSources(addresses);
+    advertisedRules = advertisedRules.withSources(addresses);
     configure();
   }
 
@@ -157,17 +161,17 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
                 .map(AssignedAddress::network)
                 .distinct()
                 .toList();
-        List<Network> before = greeted || now.isEmpty() ? List.of() : tunnel.takeFormer();
-        greeted |= !now.isEmpty();
+        List<Network> before = wasAssigned || now.isEmpty() ? List.of() : tunnel.takeFormer();
+        wasAssigned |= !now.isEmpty();
         if (now.containsAll(before)) {
           assigned(now);
         } else {
           offered = now;
-          askForThoseBefore(before);
+          requestPrevious(before);
         }
       }
       case IpCapsule.RouteAdvertisement advertised -> {
-        all = all.withRoutes(advertised.ranges());
+        advertisedRules = advertisedRules.withRoutes(advertised.ranges());
         configure();
       }
       case IpCapsule.AddressRequest request ->
@@ -182,10 +186,13 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
 
   /// Reports the configuration once there are addresses and routes, and on every later change.
   private void configure() {
-    rules = room.isEmpty() || room.get().isThere() ? all : all.withoutIpv6();
+    rules =
+        ipv6Mtu.isEmpty() || ipv6Mtu.get().isThere()
+            ? advertisedRules
+            : advertisedRules.withoutIpv6();
     up |= !rules.sources().isEmpty() && !rules.routes().isEmpty();
     if (up) {
-      tunnel.settled(all.sources());
+      tunnel.onConfigured(advertisedRules.sources());
       listener.configured(new IpConfiguration(rules.sources(), rules.routes(), mtu()));
     }
   }
@@ -194,12 +201,12 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     int fits = flow.map(each -> each.packets().maxPayloadBytes()).orElse(Ipv6Room.LEAST_BYTES);
     boolean ipv6 =
         rules.sources().stream().anyMatch(each -> !Endpoint.isIpv4(each.high(), each.low()));
-    return Math.clamp(fits, ipv6 ? Ipv6Room.LEAST_BYTES : LEAST_IPV4_MTU, USUAL_MTU);
+    return Math.clamp(fits, ipv6 ? Ipv6Room.LEAST_BYTES : MIN_IPV4_MTU, MAX_MTU);
   }
 
   @Override
   public void maxPayloadChanged() {
-    room.ifPresent(Ipv6Room::pathChanged);
+    ipv6Mtu.ifPresent(Ipv6Room::pathChanged);
     configure();
   }
 
@@ -216,18 +223,18 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
       rules.sources().stream()
           .filter(each -> !Endpoint.isIpv4(each.high(), each.low()))
           .findFirst()
-          .ifPresent(own -> answer(packet, own));
+          .ifPresent(own -> sendEchoReply(packet, own));
     } else {
       tunnel.dropped.increment();
     }
   }
 
-  private void answer(ByteBuf packet, Network own) {
+  private void sendEchoReply(ByteBuf packet, Network own) {
     if (flow.isPresent() && errors.take(System.nanoTime())) {
-      ByteBuf told = LinkEcho.answer(packet.alloc(), packet, header, own.high(), own.low());
-      UdpFlow.Sent _ = flow.get().packets().send(told);
+      ByteBuf reply = LinkEcho.answer(packet.alloc(), packet, header, own.high(), own.low());
+      UdpFlow.Sent _ = flow.get().packets().send(reply);
       flow.get().packets().flush();
-      boolean _ = told.release();
+      boolean _ = reply.release();
     }
   }
 
@@ -243,8 +250,8 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
       return;
     }
     switch (rules.judge(header)) {
-      case BAD_SOURCE -> tell(packet, IcmpError.BAD_SOURCE, 0);
-      case NO_ROUTE -> tell(packet, IcmpError.NO_ROUTE, 0);
+      case BAD_SOURCE -> sendIcmpError(packet, IcmpError.BAD_SOURCE, 0);
+      case NO_ROUTE -> sendIcmpError(packet, IcmpError.NO_ROUTE, 0);
       case ALLOWED -> {
         if (!Ipv4Fragmenter.split(
             packet, header, flow.get().packets().maxPayloadBytes(), fragments)) {
@@ -260,20 +267,20 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
     switch (packets.send(packet)) {
       case QUEUED -> tunnel.packetsOut.increment();
       case TOO_LARGE ->
-          tell(packet.readerIndex(start), IcmpError.TOO_BIG, packets.maxPayloadBytes());
+          sendIcmpError(packet.readerIndex(start), IcmpError.TOO_BIG, packets.maxPayloadBytes());
       case QUEUE_FULL, CLOSED -> tunnel.dropped.increment();
     }
   }
 
   /// Returns an ICMP error from the packet's destination address, since no router lies in between.
-  private void tell(ByteBuf packet, IcmpError error, int mtu) {
+  private void sendIcmpError(ByteBuf packet, IcmpError error, int mtu) {
     tunnel.dropped.increment();
     // Before the proxy has sent its configuration, an error would break connections needlessly.
     if (up && IcmpError.isAllowed(packet, header) && errors.take(System.nanoTime())) {
-      ByteBuf told =
+      ByteBuf reply =
           error.about(packet.alloc(), packet, header, header.targetHigh(), header.targetLow(), mtu);
-      port.send(told);
-      boolean _ = told.release();
+      port.send(reply);
+      boolean _ = reply.release();
     }
   }
 
@@ -286,7 +293,7 @@ final class IpLink implements MovableRequest, IpFlowHandler, PacketQueue.Consume
   public void ended(FlowEnd end) {
     outbound.ifPresent(PacketQueue::close);
     outbound = Optional.empty();
-    tunnel.down(end.text().isEmpty() ? "the tunnel closed: " + end : end.text());
+    tunnel.onLost(end.text().isEmpty() ? "the tunnel closed: " + end : end.text());
   }
 
   @Override

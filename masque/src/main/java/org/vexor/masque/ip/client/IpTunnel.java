@@ -21,14 +21,14 @@ import org.vexor.quic.cache.Backoff;
 /// A CONNECT-IP tunnel between a local [IpPort] and a proxy, which reconnects automatically.
 /// Thread-safe.
 public final class IpTunnel implements AutoCloseable {
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(200);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
+  private static final Duration INITIAL_BACKOFF = Duration.ofMillis(200);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
 
   private final MasqueClient client;
   private final RequestHead request;
   private final IpPort port;
   private final IpTunnelListener listener;
-  private final Backoff backoff = new Backoff(FIRST_PAUSE, LONGEST_PAUSE, new SecureRandom());
+  private final Backoff backoff = new Backoff(INITIAL_BACKOFF, MAX_BACKOFF, new SecureRandom());
   final LongAdder packetsOut = new LongAdder();
   final LongAdder packetsIn = new LongAdder();
   final LongAdder dropped = new LongAdder();
@@ -85,7 +85,7 @@ public final class IpTunnel implements AutoCloseable {
             client.options().credentials().fields(true));
     var tunnel = new IpTunnel(client, request, port, listener);
     port.start(tunnel::fromPort, tunnels);
-    tunnel.ask();
+    tunnel.connect();
     return tunnel;
   }
 
@@ -98,24 +98,24 @@ public final class IpTunnel implements AutoCloseable {
     }
   }
 
-  private void ask() {
+  private void connect() {
     if (closed) {
       return;
     }
     // The client itself reports connection failures.
     if (client.status().version().isEmpty()) {
-      later(FIRST_PAUSE, this::ask);
+      schedule(INITIAL_BACKOFF, this::connect);
     } else {
       client.request(request, new IpLink(this, port, listener));
     }
   }
 
-  private static void later(Duration pause, Runnable task) {
+  private static void schedule(Duration pause, Runnable task) {
     CompletableFuture.delayedExecutor(pause.toNanos(), TimeUnit.NANOSECONDS).execute(task);
   }
 
   /// Called when the proxy has configured the tunnel.
-  void settled(List<Network> addresses) {
+  void onConfigured(List<Network> addresses) {
     failures = 0;
     former = addresses;
   }
@@ -129,7 +129,7 @@ public final class IpTunnel implements AutoCloseable {
   }
 
   /// Called when a request is granted.
-  void up(IpLink opened) {
+  void onOpen(IpLink opened) {
     link = Optional.of(opened);
     if (closed) {
       opened.close();
@@ -137,15 +137,15 @@ public final class IpTunnel implements AutoCloseable {
   }
 
   /// Called when a request fails or its tunnel ends; schedules a retry.
-  void down(String why) {
+  void onLost(String why) {
     link = Optional.empty();
     if (closed) {
       return;
     }
-    int inARow = failures + 1;
-    failures = inARow;
+    int attempts = failures + 1;
+    failures = attempts;
     listener.lost(why);
-    later(backoff.pause(inARow), this::ask);
+    schedule(backoff.pause(attempts), this::connect);
   }
 
   /// Packets sent to the proxy.

@@ -19,10 +19,10 @@ public enum IcmpError {
   private static final int ICMP_BYTES = 8;
 
   /// The maximum size of an error packet (RFC 1812 §4.3.2.3, RFC 4443 §2.4).
-  private static final int IPV4_LONGEST = 576;
+  private static final int IPV4_MAX_BYTES = 576;
 
-  private static final int IPV6_LONGEST = 1_280;
-  private static final int HOPS = 64;
+  private static final int IPV6_MAX_BYTES = 1_280;
+  private static final int INITIAL_HOP_LIMIT = 64;
 
   private final byte type4;
   private final byte code4;
@@ -39,10 +39,10 @@ public enum IcmpError {
   /// Whether a packet may trigger an error. ICMP errors, non-initial fragments, and multicast or
   /// broadcast packets must not (RFC 1122 §3.2.2, RFC 4443 §2.4).
   public static boolean isAllowed(ByteBuf packet, IpHeader header) {
-    if (header.isLaterFragment() || isNobody(header.sourceHigh(), header.sourceLow())) {
+    if (header.isLaterFragment() || isInvalidSource(header.sourceHigh(), header.sourceLow())) {
       return false;
     }
-    if (isGroup(header.targetHigh(), header.targetLow())) {
+    if (isMulticastOrBroadcast(header.targetHigh(), header.targetLow())) {
       return false;
     }
     if (!header.isIcmp()) {
@@ -58,14 +58,15 @@ public enum IcmpError {
         : type >= 128;
   }
 
-  private static boolean isGroup(long high, long low) {
+  private static boolean isMulticastOrBroadcast(long high, long low) {
     return Endpoint.isIpv4(high, low)
         ? (low & 0xf000_0000L) == 0xe000_0000L || (int) low == -1
         : (high >>> 56) == 0xff;
   }
 
-  private static boolean isNobody(long high, long low) {
-    return isGroup(high, low) || (high == 0 && (low == 0 || low == Endpoint.ipv4Low(0)));
+  private static boolean isInvalidSource(long high, long low) {
+    return isMulticastOrBroadcast(high, low)
+        || (high == 0 && (low == 0 || low == Endpoint.ipv4Low(0)));
   }
 
   /// Builds the ICMP error packet.
@@ -84,8 +85,8 @@ public enum IcmpError {
       int mtu) {
     boolean ipv4 = header.isIpv4();
     int headerBytes = ipv4 ? IPV4_BYTES : IPV6_BYTES;
-    int longest = ipv4 ? IPV4_LONGEST : IPV6_LONGEST;
-    int quoted = Math.min(packet.readableBytes(), longest - headerBytes - ICMP_BYTES);
+    int maxBytes = ipv4 ? IPV4_MAX_BYTES : IPV6_MAX_BYTES;
+    int quoted = Math.min(packet.readableBytes(), maxBytes - headerBytes - ICMP_BYTES);
     ByteBuf out = allocator.directBuffer(headerBytes + ICMP_BYTES + quoted);
     if (ipv4) {
       writeIpv4(out, header, fromLow, ICMP_BYTES + quoted);
@@ -101,14 +102,17 @@ public enum IcmpError {
 
   private static void writeIpv4(ByteBuf out, IpHeader header, long from, int payload) {
     out.writeByte(0x45).writeByte(0).writeShort(IPV4_BYTES + payload);
-    out.writeInt(0).writeByte(HOPS).writeByte(IpHeader.ICMP).writeShort(0);
+    out.writeInt(0).writeByte(INITIAL_HOP_LIMIT).writeByte(IpHeader.ICMP).writeShort(0);
     out.writeInt((int) from).writeInt((int) header.sourceLow());
     out.setShort(10, Checksum.of(Checksum.sum(out, 0, IPV4_BYTES)));
   }
 
   private static void writeIpv6(
       ByteBuf out, IpHeader header, long fromHigh, long fromLow, int payload) {
-    out.writeInt(6 << 28).writeShort(payload).writeByte(IpHeader.ICMPV6).writeByte(HOPS);
+    out.writeInt(6 << 28)
+        .writeShort(payload)
+        .writeByte(IpHeader.ICMPV6)
+        .writeByte(INITIAL_HOP_LIMIT);
     out.writeLong(fromHigh).writeLong(fromLow);
     out.writeLong(header.sourceHigh()).writeLong(header.sourceLow());
   }

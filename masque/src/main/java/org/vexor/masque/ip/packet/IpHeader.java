@@ -26,7 +26,7 @@ public final class IpHeader {
   /// 169.254.0.0/16 and 224.0.0.0/24.
   private static final long LINK_LOCAL_IPV4 = 0xa9fe_0000L;
 
-  private static final long LINK_GROUPS = 0xe000_0000L;
+  private static final long LINK_LOCAL_MULTICAST_IPV4 = 0xe000_0000L;
 
   /// fe80::/10, and the multicast scope up to which a group is link-local (RFC 4291 §2.7).
   private static final long LINK_LOCAL_IPV6 = 0xfe80 >>> 6;
@@ -89,7 +89,7 @@ public final class IpHeader {
     targetHigh = packet.getLong(at + 24);
     targetLow = packet.getLong(at + 32);
     hopLimit = packet.getUnsignedByte(at + 7);
-    walk(packet, at, packet.getUnsignedByte(at + 6));
+    skipExtensionHeaders(packet, at, packet.getUnsignedByte(at + 6));
     truncated =
         switch (protocol) {
           case HOP_BY_HOP,
@@ -108,7 +108,7 @@ public final class IpHeader {
   }
 
   /// Skips the extension headers (RFC 9484 §4.8). A truncated one becomes the packet's protocol.
-  private void walk(ByteBuf packet, int at, int first) {
+  private void skipExtensionHeaders(ByteBuf packet, int at, int first) {
     protocol = first;
     payloadOffset = IPV6_BYTES;
     laterFragment = false;
@@ -193,7 +193,8 @@ public final class IpHeader {
   /// §7.2).
   public boolean isForLink() {
     return ipv4
-        ? (targetLow & 0xffff_0000L) == LINK_LOCAL_IPV4 || (targetLow & 0xffff_ff00L) == LINK_GROUPS
+        ? (targetLow & 0xffff_0000L) == LINK_LOCAL_IPV4
+            || (targetLow & 0xffff_ff00L) == LINK_LOCAL_MULTICAST_IPV4
         : (targetHigh >>> 54) == LINK_LOCAL_IPV6
             || ((targetHigh >>> 56) == 0xff && ((targetHigh >>> 48) & 0xf) <= LINK_SCOPE);
   }

@@ -10,7 +10,7 @@ public final class LinkEcho {
   private static final int REPLY = 129;
   private static final int HEADER_BYTES = 40;
   private static final int ICMP_BYTES = 8;
-  private static final int HOPS = 64;
+  private static final int HOP_LIMIT = 64;
 
   /// ff02::1, all nodes, and ff02::2, all routers.
   private static final long GROUP_HIGH = 0xff02L << 48;
@@ -36,7 +36,7 @@ public final class LinkEcho {
       ByteBufAllocator allocator, ByteBuf packet, IpHeader header, long fromHigh, long fromLow) {
     int payload = packet.readableBytes() - HEADER_BYTES;
     ByteBuf out = allocator.directBuffer(HEADER_BYTES + payload);
-    out.writeInt(6 << 28).writeShort(payload).writeByte(IpHeader.ICMPV6).writeByte(HOPS);
+    out.writeInt(6 << 28).writeShort(payload).writeByte(IpHeader.ICMPV6).writeByte(HOP_LIMIT);
     out.writeLong(fromHigh).writeLong(fromLow);
     out.writeLong(header.sourceHigh()).writeLong(header.sourceLow());
     out.writeBytes(packet, packet.readerIndex() + HEADER_BYTES, payload);

@@ -11,17 +11,17 @@ import java.util.concurrent.atomic.LongAdder;
 /// A bounded MPSC queue that delivers packets to an event loop in batches.
 public final class PacketQueue {
   /// A few milliseconds of a fast link; a longer queue would only add delay.
-  private static final int MOST = 1_024;
+  private static final int CAPACITY = 1_024;
 
   private final EventLoop loop;
   private final Consumer consumer;
-  private final Queue<ByteBuf> waiting = PlatformDependent.newFixedMpscQueue(MOST);
+  private final Queue<ByteBuf> queue = PlatformDependent.newFixedMpscQueue(CAPACITY);
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final LongAdder drops;
   private volatile boolean closed;
 
   /// Whether the consumer is owed a `packetsRead`. Confined to the event loop.
-  private boolean unread;
+  private boolean needsFlush;
 
   /// Receives the packets on the event loop.
   public interface Consumer {
@@ -43,7 +43,7 @@ public final class PacketQueue {
   public void add(ByteBuf packet) {
     if (loop.inEventLoop() && !closed) {
       consumer.packet(packet);
-      unread = true;
+      needsFlush = true;
       if (scheduled.compareAndSet(false, true)) {
         loop.execute(this::drain);
       }
@@ -52,7 +52,7 @@ public final class PacketQueue {
     int length = packet.readableBytes();
     ByteBuf copy =
         packet.alloc().directBuffer(length).writeBytes(packet, packet.readerIndex(), length);
-    if (closed || !waiting.offer(copy)) {
+    if (closed || !queue.offer(copy)) {
       boolean _ = copy.release();
       drops.increment();
     } else if (scheduled.compareAndSet(false, true)) {
@@ -67,22 +67,22 @@ public final class PacketQueue {
   private void drain() {
     // Before polling, so that a packet added after the last poll schedules another drain.
     scheduled.set(false);
-    for (int i = 0; i < MOST; i++) {
-      ByteBuf next = waiting.poll();
+    for (int i = 0; i < CAPACITY; i++) {
+      ByteBuf next = queue.poll();
       if (next == null) {
         break;
       }
       if (!closed) {
         consumer.packet(next);
-        unread = true;
+        needsFlush = true;
       }
       boolean _ = next.release();
     }
-    if (unread) {
-      unread = false;
+    if (needsFlush) {
+      needsFlush = false;
       consumer.packetsRead();
     }
-    if (!waiting.isEmpty() && scheduled.compareAndSet(false, true)) {
+    if (!queue.isEmpty() && scheduled.compareAndSet(false, true)) {
       loop.execute(this::drain);
     }
   }

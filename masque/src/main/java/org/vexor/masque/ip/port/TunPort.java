@@ -23,7 +23,7 @@ public final class TunPort implements IpPort {
   private static final int PACKET_BYTES = 1 << 16;
 
   /// Packets per read batch, so that network input is not starved.
-  private static final int TURN = 64;
+  private static final int MAX_BATCH = 64;
 
   private static final System.Logger LOG = System.getLogger(TunPort.class.getName());
 
@@ -40,33 +40,33 @@ public final class TunPort implements IpPort {
   @Override
   public void start(Receiver receiver, Optional<EngineThread> tunnels) {
     tunnels.ifPresentOrElse(
-        thread -> startOn(thread, receiver), () -> startOnThreadOfItsOwn(receiver));
+        thread -> startOn(thread, receiver), () -> startDedicatedThread(receiver));
   }
 
-  private void startOnThreadOfItsOwn(Receiver receiver) {
-    var end = new EventFd();
+  private void startDedicatedThread(Receiver receiver) {
+    var wakeup = new EventFd();
     Thread thread =
         Thread.ofPlatform()
             .daemon()
             .name("tun-" + device.name())
-            .start(() -> read(new Reader(receiver, _ -> {}), end));
+            .start(() -> read(new Reader(receiver, _ -> {}), wakeup));
     stop =
         () -> {
-          end.signal();
+          wakeup.signal();
           try {
             thread.join();
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
           }
-          end.close();
+          wakeup.close();
         };
   }
 
-  private void read(Reader reader, EventFd end) {
+  private void read(Reader reader, EventFd wakeup) {
     try (var ready = new PollSet(2)) {
       int _ = ready.add(device.file(), PollSet.POLLIN);
-      int _ = ready.add(end.file(), PollSet.POLLIN);
-      while (!closed && !reader.over) {
+      int _ = ready.add(wakeup.file(), PollSet.POLLIN);
+      while (!closed && !reader.hasFailed) {
         if (reader.doWork() == 0) {
           int _ = ready.await(-1);
         }
@@ -85,7 +85,7 @@ public final class TunPort implements IpPort {
         () -> {
           if (!engine.attend(reader)) {
             reader.close();
-            startOnThreadOfItsOwn(receiver);
+            startDedicatedThread(receiver);
           }
         });
   }
@@ -144,14 +144,14 @@ public final class TunPort implements IpPort {
     private final ByteBuf packet =
         PooledByteBufAllocator.DEFAULT.directBuffer(PACKET_BYTES, PACKET_BYTES);
     private final Receiver receiver;
-    private final Consumer<Reader> failed;
+    private final Consumer<Reader> onFailure;
 
     /// Set after a read error, as when the interface was deleted.
-    private boolean over;
+    private boolean hasFailed;
 
-    private Reader(Receiver receiver, Consumer<Reader> failed) {
+    private Reader(Receiver receiver, Consumer<Reader> onFailure) {
       this.receiver = receiver;
-      this.failed = failed;
+      this.onFailure = onFailure;
     }
 
     @Override
@@ -161,7 +161,7 @@ public final class TunPort implements IpPort {
 
     @Override
     public int doWork() {
-      for (int i = 0; i < TURN; i++) {
+      for (int i = 0; i < MAX_BATCH; i++) {
         int length = device.read(packet.memoryAddress(), PACKET_BYTES);
         if (length > 0) {
           receiver.packet(packet.setIndex(0, length));
@@ -171,13 +171,13 @@ public final class TunPort implements IpPort {
             LOG.log(
                 System.Logger.Level.WARNING,
                 () -> "stopped reading from " + device.name() + ": " + why);
-            over = true;
-            failed.accept(this);
+            hasFailed = true;
+            onFailure.accept(this);
           }
           return i;
         }
       }
-      return TURN;
+      return MAX_BATCH;
     }
 
     @Override

@@ -46,7 +46,7 @@ public final class IpDesk implements TunnelService, AutoCloseable {
     this.gate = gate;
     this.service = service;
     this.resolver = resolver;
-    sessions = new AtomicReferenceArray<>(service.pool().places());
+    sessions = new AtomicReferenceArray<>(service.pool().tableSize());
     for (int i = 0; i < sessions.length(); i++) {
       sessions.setPlain(i, Optional.empty());
     }
@@ -109,12 +109,13 @@ public final class IpDesk implements TunnelService, AutoCloseable {
             .map(resolver::resolve)
             .orElseGet(() -> CompletableFuture.completedFuture(new Resolution.Busy()));
     var _ =
-        found.thenAccept(answer -> stream.eventLoop().execute(() -> session.found(scope, answer)));
+        found.thenAccept(
+            resolution -> stream.eventLoop().execute(() -> session.onResolved(scope, resolution)));
   }
 
   /// The resolved addresses, as host routes.
-  static List<Network> hosts(Resolution answer) {
-    return answer instanceof Resolution.Addresses found
+  static List<Network> hosts(Resolution resolution) {
+    return resolution instanceof Resolution.Addresses found
         ? found.addresses().stream()
             .map(each -> Endpoint.of(each, 0))
             .map(each -> new Network(each.high(), each.low(), 128))

@@ -45,7 +45,7 @@ final class IpForwarder implements PacketQueue.Consumer {
   }
 
   /// Replaces the addresses and routes.
-  void use(IpRules now) {
+  void setRules(IpRules now) {
     rules = now;
   }
 
@@ -58,13 +58,13 @@ final class IpForwarder implements PacketQueue.Consumer {
     if (!header.read(packet)) {
       drop(IpDrop.MALFORMED);
     } else if (LinkEcho.isAsked(packet, header)) {
-      answer(packet, nowNs);
+      sendEchoReply(packet, nowNs);
     } else {
       switch (rules.judge(header)) {
         case BAD_SOURCE -> refuse(packet, IpDrop.BAD_SOURCE, IcmpError.BAD_SOURCE, nowNs);
         case NO_ROUTE -> refuse(packet, IpDrop.NO_ROUTE, IcmpError.NO_ROUTE, nowNs);
         case ALLOWED -> {
-          if (!isForUs() && !isAllowed(packet, nowNs)) {
+          if (!isForProxy() && !isAllowed(packet, nowNs)) {
             refuse(packet, IpDrop.PROHIBITED, IcmpError.PROHIBITED, nowNs);
           } else if (!filter.maySend(header.targetHigh(), header.targetLow())) {
             drop(IpDrop.UNANSWERED);
@@ -113,7 +113,7 @@ final class IpForwarder implements PacketQueue.Consumer {
   }
 
   /// Whether it is ICMP for the proxy's own tunnel address, which may be pinged.
-  private boolean isForUs() {
+  private boolean isForProxy() {
     return header.isIcmp()
         && desk.service().pool().own().stream()
             .anyMatch(each -> each.contains(header.targetHigh(), header.targetLow()));
@@ -136,39 +136,48 @@ final class IpForwarder implements PacketQueue.Consumer {
   }
 
   /// The proxy's tunnel address of the packet's IP version.
-  private Optional<Network> own() {
+  private Optional<Network> proxyAddress() {
     return desk.service().pool().own().stream()
         .filter(each -> Endpoint.isIpv4(each.high(), each.low()) == header.isIpv4())
         .findFirst();
   }
 
-  private void answer(ByteBuf packet, long nowNs) {
-    Optional<Network> own = own();
-    if (own.isPresent() && errors.take(nowNs)) {
-      send(LinkEcho.answer(packet.alloc(), packet, header, own.get().high(), own.get().low()));
+  private void sendEchoReply(ByteBuf packet, long nowNs) {
+    Optional<Network> proxyAddress = proxyAddress();
+    if (proxyAddress.isPresent() && errors.take(nowNs)) {
+      send(
+          LinkEcho.answer(
+              packet.alloc(), packet, header, proxyAddress.get().high(), proxyAddress.get().low()));
     }
   }
 
-  private void send(ByteBuf told) {
-    UdpFlow.Sent _ = flow.packets().send(told);
-    boolean _ = told.release();
+  private void send(ByteBuf reply) {
+    UdpFlow.Sent _ = flow.packets().send(reply);
+    boolean _ = reply.release();
   }
 
   /// Drops a packet, and sends the client an ICMP error from the proxy's tunnel address.
   private void refuse(ByteBuf packet, IpDrop drop, IcmpError error, long nowNs) {
     drop(drop);
-    Optional<Network> own = own();
-    if (own.isPresent() && IcmpError.isAllowed(packet, header) && errors.take(nowNs)) {
-      send(error.about(packet.alloc(), packet, header, own.get().high(), own.get().low(), 0));
+    Optional<Network> proxyAddress = proxyAddress();
+    if (proxyAddress.isPresent() && IcmpError.isAllowed(packet, header) && errors.take(nowNs)) {
+      send(
+          error.about(
+              packet.alloc(),
+              packet,
+              header,
+              proxyAddress.get().high(),
+              proxyAddress.get().low(),
+              0));
     }
   }
 
   /// Sends Packet Too Big from the client's address, because the kernel rejects inbound packets
   /// with a local source.
-  private void tellTooBig(ByteBuf packet) {
+  private void sendTooBig(ByteBuf packet) {
     drop(IpDrop.TOO_BIG);
     if (IcmpError.isAllowed(packet, header) && errors.take(System.nanoTime())) {
-      ByteBuf told =
+      ByteBuf reply =
           IcmpError.TOO_BIG.about(
               packet.alloc(),
               packet,
@@ -176,8 +185,8 @@ final class IpForwarder implements PacketQueue.Consumer {
               header.targetHigh(),
               header.targetLow(),
               flow.packets().maxPayloadBytes());
-      desk.service().port().send(told);
-      boolean _ = told.release();
+      desk.service().port().send(reply);
+      boolean _ = reply.release();
     }
   }
 
@@ -209,7 +218,7 @@ final class IpForwarder implements PacketQueue.Consumer {
       desk.counters().toClientsBytes.add(length);
     } else if (sent == UdpFlow.Sent.TOO_LARGE) {
       packet.readerIndex(packet.writerIndex() - length);
-      tellTooBig(packet);
+      sendTooBig(packet);
     } else {
       drop(IpDrop.QUEUE_FULL);
     }

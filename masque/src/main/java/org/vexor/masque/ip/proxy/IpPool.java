@@ -13,26 +13,26 @@ import org.vexor.packet.Endpoint;
 /// same offset. Offset 1 is the proxy's. Thread-safe.
 public final class IpPool {
   /// Bounds the pool, since each lease has a table slot.
-  private static final int MOST = 1 << 16;
+  private static final int MAX_SIZE = 1 << 16;
 
   private static final int ADDRESS_BITS = 128;
 
   /// Offset 0 is the network address, and 1 the proxy's.
-  private static final int FIRST = 2;
+  private static final int FIRST_OFFSET = 2;
 
   private final List<Network> networks;
   private final int highest;
   private final int perClient;
 
   /// Released leases, oldest first.
-  private final Deque<Place> free = new ArrayDeque<>();
+  private final Deque<ReleasedLease> free = new ArrayDeque<>();
 
   /// Offsets that are leased, or released and remembered for their client.
   private final BitSet known = new BitSet();
 
   /// @param number the offset in each network
   /// @param lastClient its last holder
-  private record Place(int number, String lastClient) {}
+  private record ReleasedLease(int number, String lastClient) {}
 
   /// A client's addresses.
   ///
@@ -47,7 +47,7 @@ public final class IpPool {
   /// @param networks at most one per IP version, each with at least four addresses
   /// @throws IllegalArgumentException otherwise
   public IpPool(List<Network> networks) {
-    this(networks, MOST);
+    this(networks, MAX_SIZE);
   }
 
   /// A pool with a quota.
@@ -60,14 +60,14 @@ public final class IpPool {
           "the addresses per client must not be negative: " + perClient);
     }
     this.networks = List.copyOf(networks);
-    int least = Integer.MAX_VALUE;
+    int minSize = Integer.MAX_VALUE;
     for (Network each : networks) {
       int hostBits = ADDRESS_BITS - each.prefixBits();
       if (hostBits < 2) {
         throw new IllegalArgumentException(
             "the pool " + each + " is too small: it needs at least four addresses");
       }
-      least = Math.min(least, 1 << Math.min(hostBits, 16));
+      minSize = Math.min(minSize, 1 << Math.min(hostBits, 16));
     }
     long versions = networks.stream().map(each -> isIpv4(each)).distinct().count();
     if (networks.isEmpty() || versions != networks.size()) {
@@ -75,7 +75,7 @@ public final class IpPool {
           "expected at most one IPv4 and one IPv6 network: " + networks);
     }
     // The last address of an IPv4 network is its broadcast address.
-    highest = Math.min(least, MOST) - 2;
+    highest = Math.min(minSize, MAX_SIZE) - 2;
     this.perClient = perClient > 0 ? perClient : Math.max(2, highest / 4);
   }
 
@@ -88,19 +88,21 @@ public final class IpPool {
   /// @param client a name or address that is stable across reconnects
   /// @return empty if the pool is exhausted
   public synchronized Optional<Lease> lend(String client) {
-    Optional<Place> last =
-        free.stream().filter(place -> place.lastClient.equals(client)).reduce((_, next) -> next);
+    Optional<ReleasedLease> last =
+        free.stream()
+            .filter(released -> released.lastClient.equals(client))
+            .reduce((_, next) -> next);
     if (last.isPresent()) {
       boolean _ = free.remove(last.get());
       return Optional.of(lease(last.get().number()));
     }
     // Unused offsets first, so that returning clients find theirs free.
-    int next = known.nextClearBit(FIRST);
+    int next = known.nextClearBit(FIRST_OFFSET);
     if (next <= highest) {
       known.set(next);
       return Optional.of(lease(next));
     }
-    Place oldest = free.poll();
+    ReleasedLease oldest = free.poll();
     return oldest == null ? Optional.empty() : Optional.of(lease(oldest.number()));
   }
 
@@ -109,7 +111,7 @@ public final class IpPool {
   /// @return empty if it is outside the pool, in use, or remembered for another client
   synchronized Optional<Lease> lend(String client, long high, long low) {
     int number = number(high, low);
-    if (number == 0 || (known.get(number) && !free.remove(new Place(number, client)))) {
+    if (number == 0 || (known.get(number) && !free.remove(new ReleasedLease(number, client)))) {
       return Optional.empty();
     }
     known.set(number);
@@ -126,10 +128,10 @@ public final class IpPool {
   }
 
   Lease lease(int number) {
-    return new Lease(number, at(number));
+    return new Lease(number, addressesAt(number));
   }
 
-  private List<Network> at(int number) {
+  private List<Network> addressesAt(int number) {
     var addresses = new ArrayList<Network>();
     networks.forEach(
         each -> addresses.add(new Network(each.high(), each.low() + number, ADDRESS_BITS)));
@@ -138,12 +140,12 @@ public final class IpPool {
 
   /// Releases a lease, and remembers its client.
   public synchronized void giveBack(Lease lease, String client) {
-    free.add(new Place(lease.number(), client));
+    free.add(new ReleasedLease(lease.number(), client));
   }
 
   /// The proxy's address in each network.
   public List<Network> own() {
-    return at(1);
+    return addressesAt(1);
   }
 
   /// The pool's networks.
@@ -156,14 +158,14 @@ public final class IpPool {
     for (Network each : networks) {
       if (high == each.high() && each.contains(high, low)) {
         long number = low - each.low();
-        return number >= FIRST && number <= highest ? (int) number : 0;
+        return number >= FIRST_OFFSET && number <= highest ? (int) number : 0;
       }
     }
     return 0;
   }
 
   /// One above the highest [#number].
-  int places() {
+  int tableSize() {
     return highest + 1;
   }
 }

@@ -43,10 +43,10 @@ final class IpSession implements IpFlowHandler {
   private final IpFlow flow;
   private final IpForwarder packets;
   private final PacketQueue inbound;
-  private final Ipv6Room room;
+  private final Ipv6Room ipv6Mtu;
   private Optional<IpPool.Lease> lease = Optional.empty();
   private List<IpRange> routes = List.of();
-  private boolean over;
+  private boolean isClosed;
 
   IpSession(IpDesk desk, ServerStream stream, Session session) {
     this.desk = desk;
@@ -55,7 +55,7 @@ final class IpSession implements IpFlowHandler {
     owner = session.owner();
     flow = new IpFlow(stream, this, new FlowCounters());
     packets = new IpForwarder(desk, flow, session);
-    room = new Ipv6Room(flow.packets(), desk.service().pathKnown(), this::roomChanged);
+    ipv6Mtu = new Ipv6Room(flow.packets(), desk.service().pathKnown(), this::onMtuChanged);
     inbound =
         new PacketQueue(stream.eventLoop(), packets, desk.counters().drops(IpDrop.QUEUE_FULL));
   }
@@ -66,14 +66,14 @@ final class IpSession implements IpFlowHandler {
 
   /// Starts accepting datagrams; those that precede the response are dropped.
   void open() {
-    if (!over) {
+    if (!isClosed) {
       flow.packets().open();
     }
   }
 
   /// Grants or refuses the request, once a host name in its scope has been resolved.
-  void found(IpScope scope, Resolution answer) {
-    if (over) {
+  void onResolved(IpScope scope, Resolution answer) {
+    if (isClosed) {
       return;
     }
     List<Network> hosts = IpDesk.hosts(answer);
@@ -101,8 +101,8 @@ final class IpSession implements IpFlowHandler {
     desk.counters().opened.increment();
     session.granted();
     stream.respond(ResponseHead.tunnel(FieldLines.EMPTY), false);
-    offer();
-    room.pathChanged();
+    advertise();
+    ipv6Mtu.pathChanged();
   }
 
   private void refuse(Refusal refusal) {
@@ -111,14 +111,14 @@ final class IpSession implements IpFlowHandler {
   }
 
   /// Sends the current addresses and routes.
-  private void offer() {
+  private void advertise() {
     assign(List.of());
     flow.send(IpCapsule.RouteAdvertisement.of(packets.rules().routes()));
   }
 
   /// @param answers the responses to an ADDRESS_REQUEST
   private void assign(List<AssignedAddress> answers) {
-    packets.use(rules());
+    packets.setRules(rules());
     var all = new ArrayList<>(answers);
     packets.rules().sources().stream()
         .filter(each -> answers.stream().noneMatch(a -> a.network().equals(each)))
@@ -128,7 +128,7 @@ final class IpSession implements IpFlowHandler {
 
   private IpRules rules() {
     var all = new IpRules(lease.map(IpPool.Lease::addresses).orElse(List.of()), routes);
-    return room.isThere() ? all : all.withoutIpv6();
+    return ipv6Mtu.isThere() ? all : all.withoutIpv6();
   }
 
   private static boolean isIpv4(Network network) {
@@ -137,16 +137,16 @@ final class IpSession implements IpFlowHandler {
 
   @Override
   public void maxPayloadChanged() {
-    room.pathChanged();
+    ipv6Mtu.pathChanged();
   }
 
   /// Withdraws IPv6 while the MTU is too small for it, and ends a tunnel that has nothing else.
-  private void roomChanged() {
+  private void onMtuChanged() {
     if (rules().sources().isEmpty()) {
       flow.packets()
           .abort(StreamError.CONNECT, "the tunnel MTU is below the 1280 bytes that IPv6 needs");
     } else if (!rules().equals(packets.rules())) {
-      offer();
+      advertise();
     }
   }
 
@@ -154,28 +154,28 @@ final class IpSession implements IpFlowHandler {
   public void capsule(IpCapsule capsule) {
     // The client's own addresses and routes are ignored: it is a single host, or a NAT.
     if (capsule instanceof IpCapsule.AddressRequest request && lease.isPresent()) {
-      List<AssignedAddress> wishes = request.addresses();
+      List<AssignedAddress> requested = request.addresses();
       // An address that was used is never exchanged, so the access log accounts for all traffic.
-      wishes.stream()
+      requested.stream()
           .filter(each -> !each.isNone() && !packets.hasForwarded())
           .flatMap(each -> desk.move(lease.get(), each.network(), this).stream())
           .findFirst()
           .ifPresent(other -> lease = Optional.of(other));
       var answers = new ArrayList<AssignedAddress>();
-      wishes.forEach(each -> answers.add(answer(each, answers)));
+      requested.forEach(each -> answers.add(answer(each, answers)));
       assign(answers);
     }
   }
 
   /// A client gets its leased address of each IP version, whichever it requests; further requests
   /// are rejected.
-  private AssignedAddress answer(AssignedAddress wish, List<AssignedAddress> answered) {
+  private AssignedAddress answer(AssignedAddress requested, List<AssignedAddress> answered) {
     return rules().sources().stream()
-        .filter(each -> isIpv4(each) == isIpv4(wish.network()))
+        .filter(each -> isIpv4(each) == isIpv4(requested.network()))
         .filter(each -> answered.stream().noneMatch(other -> other.network().equals(each)))
         .findFirst()
-        .map(each -> new AssignedAddress(wish.requestId(), each))
-        .orElseGet(wish::refused);
+        .map(each -> new AssignedAddress(requested.requestId(), each))
+        .orElseGet(requested::refused);
   }
 
   @Override
@@ -197,7 +197,7 @@ final class IpSession implements IpFlowHandler {
 
   @Override
   public void ended(FlowEnd end) {
-    over = true;
+    isClosed = true;
     inbound.close();
     lease.ifPresent(
         own -> {

@@ -17,7 +17,7 @@ public final class AccessList {
   static final List<String> FIELDS = List.of("proxy-authorization", "authorization");
 
   /// The maximum length of an authorization field.
-  private static final int LONGEST_FIELD = 8_192;
+  private static final int MAX_FIELD_LENGTH = 8_192;
 
   private final boolean open;
   private final boolean authorities;
@@ -102,7 +102,7 @@ public final class AccessList {
   private Optional<String> byField(List<String> values) {
     String value = values.getFirst();
     int space = value.indexOf(' ');
-    if (values.size() != 1 || space < 0 || value.length() > LONGEST_FIELD) {
+    if (values.size() != 1 || space < 0 || value.length() > MAX_FIELD_LENGTH) {
       return Optional.empty();
     }
     String secret = value.substring(space + 1).strip();

@@ -11,7 +11,7 @@ import org.vexor.masque.proxy.access.CredentialLine.Kind;
 
 /// A password, token or key that admits a client, stored as a digest.
 final class Credential {
-  private static final String HASHED = "sha256:";
+  private static final String HASH_PREFIX = "sha256:";
   private static final int KEY_HEX_DIGITS = 64;
 
   /// Hashes in the formats of crypt(3), htpasswd and LDAP. Taken as a password, the hash itself
@@ -40,15 +40,17 @@ final class Credential {
   /// @throws IllegalArgumentException if the secret is malformed; the message does not contain it
   static List<Credential> of(CredentialLine line) {
     Credential plain = of(line.kind(), line.name(), line.secret());
-    boolean twofold =
+    boolean isAmbiguous =
         line.kind() == Kind.BASIC
             && !line.whole().equals(line.secret())
             && !isHashed(line.secret());
-    return twofold ? List.of(plain, of(line.kind(), line.name(), line.whole())) : List.of(plain);
+    return isAmbiguous
+        ? List.of(plain, of(line.kind(), line.name(), line.whole()))
+        : List.of(plain);
   }
 
   private static boolean isHashed(String secret) {
-    return secret.regionMatches(true, 0, HASHED, 0, HASHED.length());
+    return secret.regionMatches(true, 0, HASH_PREFIX, 0, HASH_PREFIX.length());
   }
 
   private static Credential of(Kind kind, String name, String secret) {
@@ -65,7 +67,7 @@ final class Credential {
     }
     byte[] digest =
         isHashed(secret)
-            ? hex(name, secret.substring(HASHED.length()))
+            ? hex(name, secret.substring(HASH_PREFIX.length()))
             : sha256(secret.getBytes(StandardCharsets.UTF_8));
     if (digest.length != sha256(digest).length) {
       throw new IllegalArgumentException(

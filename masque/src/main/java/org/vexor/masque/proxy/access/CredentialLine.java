@@ -15,10 +15,11 @@ public record CredentialLine(Kind kind, String name, String secret, String whole
   /// Includes Unicode spaces, which come with text copied from web pages.
   private static final String SPACES = "[\\h\\s]+";
 
-  private static final Pattern ENDS = Pattern.compile("^" + SPACES + "|" + SPACES + "$");
+  private static final Pattern SURROUNDING_SPACES =
+      Pattern.compile("^" + SPACES + "|" + SPACES + "$");
 
   /// A `#` starts a comment only if it stands alone; inside a word it belongs to the password.
-  private static final Pattern REMARK = Pattern.compile("(?:^|[\\h\\s])#(?:[\\h\\s].*)?$");
+  private static final Pattern COMMENT = Pattern.compile("(?:^|[\\h\\s])#(?:[\\h\\s].*)?$");
 
   /// The authentication method.
   public enum Kind {
@@ -35,12 +36,12 @@ public record CredentialLine(Kind kind, String name, String secret, String whole
   /// @return empty for a blank line or a comment
   /// @throws IllegalArgumentException if it is malformed; the message does not contain the secret
   public static Optional<CredentialLine> parse(String line) {
-    String text = ENDS.matcher(line).replaceAll("");
+    String text = SURROUNDING_SPACES.matcher(line).replaceAll("");
     if (text.isEmpty() || text.startsWith("#")) {
       return Optional.empty();
     }
     String[] words = text.split(SPACES, 3);
-    String secret = words.length < 3 ? "" : withoutRemark(words[2]);
+    String secret = words.length < 3 ? "" : withoutComment(words[2]);
     if (secret.isEmpty()) {
       throw new IllegalArgumentException("expected KIND NAME SECRET");
     }
@@ -54,10 +55,10 @@ public record CredentialLine(Kind kind, String name, String secret, String whole
     return Optional.of(new CredentialLine(Kind.valueOf(kind), words[1], secret, words[2]));
   }
 
-  private static String withoutRemark(String rest) {
-    Matcher remark = REMARK.matcher(rest);
-    String before = remark.find() ? rest.substring(0, remark.start()) : rest;
-    return ENDS.matcher(before).replaceAll("");
+  private static String withoutComment(String rest) {
+    Matcher comment = COMMENT.matcher(rest);
+    String before = comment.find() ? rest.substring(0, comment.start()) : rest;
+    return SURROUNDING_SPACES.matcher(before).replaceAll("");
   }
 
   @Override

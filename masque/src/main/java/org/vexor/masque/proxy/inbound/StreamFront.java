@@ -46,9 +46,9 @@ public final class StreamFront implements AutoCloseable {
 
   /// As long as clients wait. In TLS 1.3 a client considers the handshake complete before the
   /// server does.
-  private static final int HANDSHAKE_MS = 10_000;
+  private static final int HANDSHAKE_TIMEOUT_MS = 10_000;
 
-  private static final Duration FIRST_REQUEST = Duration.ofMinutes(1);
+  private static final Duration FIRST_REQUEST_TIMEOUT = Duration.ofMinutes(1);
 
   /// Detects a dead host or an expired NAT mapping within two minutes.
   private static final Map<SocketOption<Integer>, Integer> KEEP_ALIVE =
@@ -99,7 +99,7 @@ public final class StreamFront implements AutoCloseable {
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_MARKS)
-            .childHandler(new Accepted())
+            .childHandler(new Acceptor())
             .bind(address)
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
@@ -113,7 +113,7 @@ public final class StreamFront implements AutoCloseable {
     return (InetSocketAddress) server.localAddress();
   }
 
-  private final class Accepted extends ChannelInitializer<SocketChannel> {
+  private final class Acceptor extends ChannelInitializer<SocketChannel> {
     @Override
     protected void initChannel(SocketChannel channel) {
       InetAddress from = channel.remoteAddress().getAddress();
@@ -128,36 +128,36 @@ public final class StreamFront implements AutoCloseable {
           .addListener(
               _ -> {
                 open.remove(channel);
-                giveBack(from);
+                release(from);
               });
       SslHandler handshake = tls.accept(channel.alloc());
-      handshake.setHandshakeTimeout(HANDSHAKE_MS, TimeUnit.MILLISECONDS);
-      channel.pipeline().addLast(handshake, new Agreed(handshake));
+      handshake.setHandshakeTimeout(HANDSHAKE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+      channel.pipeline().addLast(handshake, new HandshakeHandler(handshake));
     }
   }
 
   private boolean admit(InetAddress from) {
     synchronized (perAddress) {
-      int own = perAddress.getOrDefault(from, 0);
-      if (open.size() >= limits.connections() || own >= limits.connectionsPerAddress()) {
+      int fromAddress = perAddress.getOrDefault(from, 0);
+      if (open.size() >= limits.connections() || fromAddress >= limits.connectionsPerAddress()) {
         return false;
       }
-      perAddress.put(from, own + 1);
+      perAddress.put(from, fromAddress + 1);
       return true;
     }
   }
 
-  private void giveBack(InetAddress from) {
+  private void release(InetAddress from) {
     synchronized (perAddress) {
       var _ = perAddress.computeIfPresent(from, (_, count) -> count == 1 ? null : count - 1);
     }
   }
 
   /// Installs the negotiated protocol after the TLS handshake.
-  private final class Agreed extends ChannelInboundHandlerAdapter {
+  private final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     private final SslHandler handshake;
 
-    private Agreed(SslHandler handshake) {
+    private HandshakeHandler(SslHandler handshake) {
       this.handshake = handshake;
     }
 
@@ -190,9 +190,9 @@ public final class StreamFront implements AutoCloseable {
         channel
             .pipeline()
             .addLast(
-                new Preface(
+                new PrefaceDetector(
                     channel,
-                    FIRST_REQUEST,
+                    FIRST_REQUEST_TIMEOUT,
                     () -> http2(channel, handler),
                     () -> http1(channel, handler)));
       } else {
@@ -205,12 +205,13 @@ public final class StreamFront implements AutoCloseable {
           Http2Connection.server(
               channel, Http2Options.SERVER.withStreams(limits.streamsPerConnection()), handler);
       http2.add(connection);
-      IdleWatch.streams(connection, limits.idleTime());
+      IdleTimeouts.streams(connection, limits.idleTime());
       channel.closeFuture().addListener(_ -> http2.remove(connection));
     }
 
     private void http1(Channel channel, RequestHandler handler) {
-      Http1Connection.server(channel, IdleWatch.firstRequest(channel, FIRST_REQUEST, handler));
+      Http1Connection.server(
+          channel, IdleTimeouts.firstRequest(channel, FIRST_REQUEST_TIMEOUT, handler));
     }
   }
 

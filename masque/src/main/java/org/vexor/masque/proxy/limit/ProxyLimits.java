@@ -35,8 +35,8 @@ public record ProxyLimits(
     Duration connectTime,
     Duration silenceTime,
     Duration idleTime) {
-  private static final Duration SHORTEST_IDLE = Duration.ofMinutes(2);
-  private static final Duration SHORTEST_SILENCE = Duration.ofSeconds(1);
+  private static final Duration MIN_IDLE = Duration.ofMinutes(2);
+  private static final Duration MIN_SILENCE = Duration.ofSeconds(1);
 
   /// Sized for a home or a small company: 10,000 tunnels.
   public static final ProxyLimits DEFAULT =
@@ -57,15 +57,15 @@ public record ProxyLimits(
           Duration.ofMinutes(5));
 
   public ProxyLimits {
-    positive("tunnels", tunnels);
-    positive("tunnels_per_client", tunnelsPerClient);
-    positive("streams_per_connection", streamsPerConnection);
-    positive("connections", connections);
-    positive("connections_per_address", connectionsPerAddress);
-    positive("look_ups", lookUps);
-    positive("look_up_seconds", lookUpTime.toNanos());
-    positive("connect_seconds", connectTime.toNanos());
-    if (silenceTime.compareTo(SHORTEST_SILENCE) < 0) {
+    requirePositive("tunnels", tunnels);
+    requirePositive("tunnels_per_client", tunnelsPerClient);
+    requirePositive("streams_per_connection", streamsPerConnection);
+    requirePositive("connections", connections);
+    requirePositive("connections_per_address", connectionsPerAddress);
+    requirePositive("look_ups", lookUps);
+    requirePositive("look_up_seconds", lookUpTime.toNanos());
+    requirePositive("connect_seconds", connectTime.toNanos());
+    if (silenceTime.compareTo(MIN_SILENCE) < 0) {
       throw new IllegalArgumentException(
           "silence_seconds: "
               + silenceTime.toMillis()
@@ -74,13 +74,13 @@ public record ProxyLimits(
     if (datagramsPerSecond < 0 || bytesPerSecond < 0 || unanswered < 0 || earlyDatagrams < 0) {
       throw new IllegalArgumentException("rates and counts cannot be negative");
     }
-    if (idleTime.compareTo(SHORTEST_IDLE) < 0) {
+    if (idleTime.compareTo(MIN_IDLE) < 0) {
       throw new IllegalArgumentException(
           "idle_seconds: " + idleTime.toSeconds() + " s is below the minimum of 120 s (RFC 9298)");
     }
   }
 
-  private static void positive(String name, long value) {
+  private static void requirePositive(String name, long value) {
     if (value < 1) {
       throw new IllegalArgumentException(name + " must be positive, not " + value);
     }

@@ -20,7 +20,7 @@ import org.vexor.masque.proxy.access.Proof;
 public final class TunnelLedger {
   private static final int IPV6_NETWORK_BYTES = 8;
 
-  private final Map<String, Account> accounts = new HashMap<>();
+  private final Map<String, ClientState> clientStates = new HashMap<>();
   private final Set<Place> places = new HashSet<>();
 
   /// Buckets of clients without tunnels, oldest first, so that reconnecting does not refill them.
@@ -29,11 +29,11 @@ public final class TunnelLedger {
   private ProxyLimits limits;
   private int tunnels;
 
-  private static final class Account {
+  private static final class ClientState {
     private final Allowance allowance;
     private int tunnels;
 
-    private Account(Allowance allowance) {
+    private ClientState(Allowance allowance) {
       this.allowance = allowance;
     }
   }
@@ -70,7 +70,7 @@ public final class TunnelLedger {
   /// Applies new limits. Rate limits affect open tunnels too; quotas only new ones.
   public synchronized void limits(ProxyLimits changed) {
     limits = changed;
-    accounts
+    clientStates
         .values()
         .forEach(
             each ->
@@ -92,16 +92,16 @@ public final class TunnelLedger {
     if (tunnels >= limits.tunnels()) {
       return new Outcome.Full();
     }
-    Account account = accounts.get(client);
-    if (account == null) {
-      account = new Account(allowance(client));
-    } else if (account.tunnels >= limits.tunnelsPerClient()) {
+    ClientState state = clientStates.get(client);
+    if (state == null) {
+      state = new ClientState(allowance(client));
+    } else if (state.tunnels >= limits.tunnelsPerClient()) {
       return new Outcome.ClientFull();
     }
-    accounts.put(client, account);
-    account.tunnels++;
+    clientStates.put(client, state);
+    state.tunnels++;
     tunnels++;
-    var place = new Place(client, account, proof);
+    var place = new Place(client, state, proof);
     places.add(place);
     return new Outcome.Admitted(place);
   }
@@ -150,22 +150,22 @@ public final class TunnelLedger {
 
   /// Clients that have a tunnel.
   public synchronized int clients() {
-    return accounts.size();
+    return clientStates.size();
   }
 
   /// The permit for one tunnel. Closing it releases the quota.
   public final class Place implements AutoCloseable {
     private final String client;
-    private final Account account;
+    private final ClientState state;
     private final Optional<Proof> proof;
     private Optional<Runnable> end = Optional.empty();
     private boolean revoked;
-    private boolean given;
+    private boolean released;
     private volatile Runnable onReload = () -> {};
 
-    private Place(String client, Account account, Optional<Proof> proof) {
+    private Place(String client, ClientState state, Optional<Proof> proof) {
       this.client = client;
-      this.account = account;
+      this.state = state;
       this.proof = proof;
     }
 
@@ -196,28 +196,28 @@ public final class TunnelLedger {
     private void revoke() {
       Optional<Runnable> task;
       synchronized (TunnelLedger.this) {
-        task = revoked || given ? Optional.empty() : end;
+        task = revoked || released ? Optional.empty() : end;
         revoked = true;
       }
       task.ifPresent(Runnable::run);
     }
 
     public Allowance allowance() {
-      return account.allowance;
+      return state.allowance;
     }
 
     /// Releases the quota. Idempotent.
     @Override
     public void close() {
       synchronized (TunnelLedger.this) {
-        if (!given) {
-          given = true;
+        if (!released) {
+          released = true;
           places.remove(this);
           tunnels--;
-          account.tunnels--;
-          if (account.tunnels == 0) {
-            accounts.remove(client, account);
-            retain(client, account.allowance);
+          state.tunnels--;
+          if (state.tunnels == 0) {
+            clientStates.remove(client, state);
+            retain(client, state.allowance);
           }
         }
       }

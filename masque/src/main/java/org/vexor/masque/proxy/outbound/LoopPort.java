@@ -24,7 +24,7 @@ final class LoopPort implements PublicPort {
   private static final ByteBufAllocator ALLOCATOR = PooledByteBufAllocator.DEFAULT;
 
   private final EventLoop streamLoop;
-  private final LoopSockets there;
+  private final LoopSockets sockets;
   private final Listener listener;
   private final PacketQueue outward;
   private final PacketQueue inward;
@@ -37,31 +37,39 @@ final class LoopPort implements PublicPort {
   private boolean batchDue;
 
   private LoopPort(
-      EventLoop streamLoop, LoopSockets there, Endpoint bind, Listener listener, LongAdder drops) {
+      EventLoop streamLoop,
+      LoopSockets sockets,
+      Endpoint bind,
+      Listener listener,
+      LongAdder drops) {
     this.streamLoop = streamLoop;
-    this.there = there;
+    this.sockets = sockets;
     this.local = bind;
     this.listener = listener;
-    this.outward = new PacketQueue(there.loop(), new Outward(), drops);
+    this.outward = new PacketQueue(sockets.loop(), new Outward(), drops);
     this.inward = new PacketQueue(streamLoop, new Inward(), drops);
   }
 
   /// Opens a port. The stage completes on `streamLoop`, or fails with [PortException].
   static CompletionStage<PublicPort> open(
-      EventLoop streamLoop, LoopSockets there, Endpoint bind, Listener listener, LongAdder drops) {
+      EventLoop streamLoop,
+      LoopSockets sockets,
+      Endpoint bind,
+      Listener listener,
+      LongAdder drops) {
     var result = new CompletableFuture<PublicPort>();
-    var made = new LoopPort(streamLoop, there, bind, listener, drops);
-    there
+    var made = new LoopPort(streamLoop, sockets, bind, listener, drops);
+    sockets
         .loop()
         .execute(
             () -> {
               try {
                 PacketPort opened =
-                    there
+                    sockets
                         .engine()
                         .open(PortOptions.bind(bind), (_, datagram) -> made.received(datagram));
                 made.port = opened;
-                there.boundPorts.opened(opened.counters());
+                sockets.boundPorts.opened(opened.counters());
                 made.local = opened.localEndpoint();
                 made.toStream(() -> result.complete(made));
               } catch (PortException e) {
@@ -80,8 +88,8 @@ final class LoopPort implements PublicPort {
     }
   }
 
-  private boolean isHere() {
-    return there.loop().inEventLoop();
+  private boolean inPacketLoop() {
+    return sockets.loop().inEventLoop();
   }
 
   @Override
@@ -92,17 +100,17 @@ final class LoopPort implements PublicPort {
   /// Called on the packet loop.
   private void received(Datagram datagram) {
     int length = datagram.length();
-    ByteBuf headed = ALLOCATOR.directBuffer(PeerHeader.MAX_BYTES + length);
-    PeerHeader.write(headed, datagram.sourceHigh(), datagram.sourceLow(), datagram.sourcePort());
+    ByteBuf framed = ALLOCATOR.directBuffer(PeerHeader.MAX_BYTES + length);
+    PeerHeader.write(framed, datagram.sourceHigh(), datagram.sourceLow(), datagram.sourcePort());
     MemorySegment.copy(
         datagram.segment(),
         datagram.offset(),
-        MemorySegment.ofBuffer(headed.internalNioBuffer(headed.writerIndex(), length)),
+        MemorySegment.ofBuffer(framed.internalNioBuffer(framed.writerIndex(), length)),
         0,
         length);
-    headed.writerIndex(headed.writerIndex() + length);
+    framed.writerIndex(framed.writerIndex() + length);
     if (streamLoop.inEventLoop()) {
-      listener.received(headed);
+      listener.received(framed);
       if (!batchDue) {
         batchDue = true;
         streamLoop.execute(
@@ -112,22 +120,22 @@ final class LoopPort implements PublicPort {
             });
       }
     } else {
-      inward.add(headed);
+      inward.add(framed);
     }
-    boolean _ = headed.release();
+    boolean _ = framed.release();
   }
 
   @Override
   public void send(ByteBuf payload, Endpoint to) {
-    if (isHere()) {
+    if (inPacketLoop()) {
       transmit(payload, to.high(), to.low(), to.port());
       return;
     }
-    ByteBuf headed = ALLOCATOR.directBuffer(PeerHeader.MAX_BYTES + payload.readableBytes());
-    PeerHeader.write(headed, to.high(), to.low(), to.port());
-    headed.writeBytes(payload);
-    outward.add(headed);
-    boolean _ = headed.release();
+    ByteBuf framed = ALLOCATOR.directBuffer(PeerHeader.MAX_BYTES + payload.readableBytes());
+    PeerHeader.write(framed, to.high(), to.low(), to.port());
+    framed.writeBytes(payload);
+    outward.add(framed);
+    boolean _ = framed.release();
   }
 
   /// Called on the packet loop.
@@ -154,7 +162,7 @@ final class LoopPort implements PublicPort {
   /// From another loop this does nothing, since the queue flushes after each batch.
   @Override
   public void flush() {
-    if (isHere()) {
+    if (inPacketLoop()) {
       flushPort();
     }
   }
@@ -171,7 +179,7 @@ final class LoopPort implements PublicPort {
     if (open != null) {
       port = null;
       open.close();
-      there.boundPorts.closed(open.counters());
+      sockets.boundPorts.closed(open.counters());
     }
   }
 
@@ -179,14 +187,14 @@ final class LoopPort implements PublicPort {
   public void close() {
     outward.close();
     inward.close();
-    there.loop().execute(this::closePort);
+    sockets.loop().execute(this::closePort);
   }
 
   private final class Outward implements PacketQueue.Consumer {
     @Override
-    public void packet(ByteBuf headed) {
-      if (header.read(headed)) {
-        transmit(headed, header.high(), header.low(), header.port());
+    public void packet(ByteBuf framed) {
+      if (header.read(framed)) {
+        transmit(framed, header.high(), header.low(), header.port());
       }
     }
 
@@ -198,8 +206,8 @@ final class LoopPort implements PublicPort {
 
   private final class Inward implements PacketQueue.Consumer {
     @Override
-    public void packet(ByteBuf headed) {
-      listener.received(headed);
+    public void packet(ByteBuf framed) {
+      listener.received(framed);
     }
 
     @Override

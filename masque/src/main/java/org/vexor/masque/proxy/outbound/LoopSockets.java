@@ -65,14 +65,14 @@ public final class LoopSockets {
   }
 
   TargetSocket open(Endpoint target, TargetListener listener) {
-    return new Direct(sockets.open(target, new Ear(listener)));
+    return new SameLoopSocket(sockets.open(target, new ListenerAdapter(listener)));
   }
 
   /// Adapts a socket's events to a [TargetListener].
-  private final class Ear implements PeerHandler {
+  private final class ListenerAdapter implements PeerHandler {
     private final TargetListener listener;
 
-    private Ear(TargetListener listener) {
+    private ListenerAdapter(TargetListener listener) {
       this.listener = listener;
     }
 
@@ -92,10 +92,10 @@ public final class LoopSockets {
     }
   }
 
-  private final class Direct implements TargetSocket {
+  private final class SameLoopSocket implements TargetSocket {
     private final ConnectedSocket socket;
 
-    private Direct(ConnectedSocket socket) {
+    private SameLoopSocket(ConnectedSocket socket) {
       this.socket = socket;
     }
 

@@ -87,25 +87,25 @@ public final class TargetSockets {
   /// fails with [PortException].
   public CompletionStage<TargetSocket> open(
       EventLoop loop, Endpoint target, TargetListener listener) {
-    LoopSockets here = byLoop.get(loop);
-    if (here != null) {
+    LoopSockets local = byLoop.get(loop);
+    if (local != null) {
       try {
-        return CompletableFuture.completedFuture(here.open(target, listener));
+        return CompletableFuture.completedFuture(local.open(target, listener));
       } catch (PortException e) {
         return CompletableFuture.failedFuture(e);
       }
     }
-    LoopSockets there = all.get(Math.floorMod(next.getAndIncrement(), all.size()));
-    return HandOver.open(loop, there, target, listener, handOverDrops);
+    LoopSockets other = all.get(Math.floorMod(next.getAndIncrement(), all.size()));
+    return CrossLoopSocket.open(loop, other, target, listener, handOverDrops);
   }
 
   /// Opens a bound UDP port for a stream. The stage completes on the stream's `loop`, or fails with
   /// [PortException].
   public CompletionStage<PublicPort> openPublic(
       EventLoop loop, Endpoint bind, PublicPort.Listener listener) {
-    LoopSockets there =
+    LoopSockets other =
         on(loop).orElseGet(() -> all.get(Math.floorMod(next.getAndIncrement(), all.size())));
-    return LoopPort.open(loop, there, bind, listener, handOverDrops);
+    return LoopPort.open(loop, other, bind, listener, handOverDrops);
   }
 
   /// The number of open target sockets.

@@ -30,17 +30,16 @@ public final class TcpDialer {
   ///
   /// @param handlers creates a handler for each attempt
   public CompletionStage<Channel> dial(
-      List<Endpoint> targets, Duration patience, Supplier<ChannelHandler> handlers) {
+      List<Endpoint> targets, Duration timeout, Supplier<ChannelHandler> handlers) {
     return AddressRace.run(
         AddressRace.alternating(targets, target -> target.address() instanceof Inet4Address),
-        target -> dial(target, patience, handlers.get()),
+        target -> dial(target, timeout, handlers.get()),
         surplus -> {
           var _ = surplus.close();
         });
   }
 
-  private CompletionStage<Channel> dial(
-      Endpoint target, Duration patience, ChannelHandler handler) {
+  private CompletionStage<Channel> dial(Endpoint target, Duration timeout, ChannelHandler handler) {
     var result = new CompletableFuture<Channel>();
     new Bootstrap()
         .group(loops)
@@ -51,7 +50,7 @@ public final class TcpDialer {
         .option(ChannelOption.AUTO_CLOSE, false)
         .option(ChannelOption.TCP_NODELAY, true)
         .option(ChannelOption.SO_KEEPALIVE, true)
-        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) patience.toMillis())
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
         .handler(handler)
         .connect(target.toSocketAddress())
         .addListener(

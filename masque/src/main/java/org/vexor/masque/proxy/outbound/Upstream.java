@@ -72,21 +72,22 @@ public final class Upstream {
         RequestHead.connectUdp(
             options.template().authority(),
             options.template().path(target),
-            with(options.credentials().fields(true), via));
+            withVia(options.credentials().fields(true), via));
     client.request(
         head,
         new ResponseHandler() {
           @Override
-          public StreamListener response(RequestStream stream, ResponseHead answer) {
-            HandOver hand = HandOver.between(loop, stream.eventLoop(), listener, drops);
-            var tunnel = new Tunnel(stream, hand.ear());
-            if (!answer.isSuccess() || answer.capsuleObstacle().isPresent()) {
+          public StreamListener response(RequestStream stream, ResponseHead response) {
+            CrossLoopSocket bridge =
+                CrossLoopSocket.between(loop, stream.eventLoop(), listener, drops);
+            var tunnel = new Tunnel(stream, bridge.socketListener());
+            if (!response.isSuccess() || response.capsuleObstacle().isPresent()) {
               tunnel.flow.abort(StreamError.CANCELLED, "refused");
-              loop.execute(() -> result.completeExceptionally(new RefusedException(answer)));
+              loop.execute(() -> result.completeExceptionally(new RefusedException(response)));
               return tunnel.flow;
             }
-            hand.socket(tunnel);
-            loop.execute(() -> result.complete(hand));
+            bridge.socket(tunnel);
+            loop.execute(() -> result.complete(bridge));
             tunnel.flow.open();
             return tunnel.flow;
           }
@@ -104,20 +105,20 @@ public final class Upstream {
   /// @param via the entries of the `Via` field
   public void connect(UdpTarget target, List<String> via, ResponseHandler handler) {
     FieldLines credentials = client.options().credentials().fields(false);
-    client.request(RequestHead.connectTcp(target.toString(), with(credentials, via)), handler);
+    client.request(RequestHead.connectTcp(target.toString(), withVia(credentials, via)), handler);
   }
 
-  private static FieldLines with(FieldLines fields, List<String> via) {
+  private static FieldLines withVia(FieldLines fields, List<String> via) {
     return fields.with("via", String.join(", ", via));
   }
 
   /// Presents an upstream tunnel as a target socket. Confined to its stream's event loop.
   private static final class Tunnel implements TargetSocket, UdpFlowHandler {
     private final UdpFlow flow;
-    private final TargetListener ear;
+    private final TargetListener targetListener;
 
-    private Tunnel(RequestStream stream, TargetListener ear) {
-      this.ear = ear;
+    private Tunnel(RequestStream stream, TargetListener targetListener) {
+      this.targetListener = targetListener;
       this.flow = new UdpFlow(stream, this, new FlowCounters());
     }
 
@@ -138,18 +139,18 @@ public final class Upstream {
 
     @Override
     public void payload(ByteBuf payload) {
-      ear.received(payload);
+      targetListener.received(payload);
     }
 
     @Override
     public void payloadsRead() {
-      ear.batchRead();
+      targetListener.batchRead();
     }
 
     @Override
     public void ended(FlowEnd end) {
       if (end.kind() != FlowEnd.Kind.LOCAL) {
-        ear.failed(Errno.ECONNREFUSED);
+        targetListener.failed(Errno.ECONNREFUSED);
       }
     }
   }

@@ -12,20 +12,20 @@ import org.vexor.packet.Endpoint;
 /// failover. Thread-safe.
 public final class OwnAddresses {
   /// The cache lifetime. Listing the interfaces takes about 0.1 ms.
-  private static final long FRESH_NS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long CACHE_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final Supplier<Set<InetAddress>> source;
   private final LongSupplier clockNs;
-  private volatile Known known;
+  private volatile Snapshot snapshot;
 
-  private record Known(Set<Endpoint> addresses, long atNs) {}
+  private record Snapshot(Set<Endpoint> addresses, long atNs) {}
 
   /// @param source lists the addresses, or throws IllegalStateException
   /// @param clockNs a monotonic clock
   OwnAddresses(Supplier<Set<InetAddress>> source, LongSupplier clockNs) {
     this.source = source;
     this.clockNs = clockNs;
-    known = read();
+    snapshot = read();
   }
 
   /// Follows this host's interfaces.
@@ -40,17 +40,17 @@ public final class OwnAddresses {
     return new OwnAddresses(() -> addresses, () -> 0);
   }
 
-  private Known read() {
+  private Snapshot read() {
     var addresses = new HashSet<Endpoint>();
     source.get().forEach(each -> addresses.add(Endpoint.of(each, 0)));
-    return new Known(addresses, clockNs.getAsLong());
+    return new Snapshot(addresses, clockNs.getAsLong());
   }
 
   /// Whether an address belongs to this host, ignoring the port.
   public boolean contains(Endpoint target) {
-    if (clockNs.getAsLong() - known.atNs > FRESH_NS) {
-      known = read();
+    if (clockNs.getAsLong() - snapshot.atNs > CACHE_NS) {
+      snapshot = read();
     }
-    return known.addresses.contains(target.withPort(0));
+    return snapshot.addresses.contains(target.withPort(0));
   }
 }

@@ -36,13 +36,13 @@ enum SpecialRange {
   /// Teredo lies within the protocol assignments, but is checked by its embedded IPv4 addresses.
   private static final Network TEREDO = Network.parse("2001::/32");
 
-  private final String words;
+  private final String label;
 
   @SuppressWarnings("ImmutableEnumChecker") // an unmodifiable list
   private final List<Network> networks;
 
-  SpecialRange(String words, String... networks) {
-    this.words = words;
+  SpecialRange(String label, String... networks) {
+    this.label = label;
     this.networks = Arrays.stream(networks).map(Network::parse).toList();
   }
 
@@ -55,7 +55,7 @@ enum SpecialRange {
     for (SpecialRange range : values()) {
       for (Network network : range.networks) {
         if (network.contains(high, low)) {
-          return Optional.of(range.words);
+          return Optional.of(range.label);
         }
       }
     }

@@ -147,7 +147,7 @@ public final class Gatekeeper {
   /// @param peer the client's TLS identity
   public IpDecision judgeIp(RequestHead head, InetSocketAddress client, PeerIdentity peer) {
     AccessDecision access = settings.access().judge(head.fields(), peer);
-    Optional<Refusal> refusal = refusal(head, access).or(() -> looped(head));
+    Optional<Refusal> refusal = refusal(head, access).or(() -> loopRefusal(head));
     if (refusal.isEmpty()
         && head.isConnectUdp()
         && !settings.transports().contains(Wanted.Transport.UDP)) {
@@ -192,8 +192,8 @@ public final class Gatekeeper {
     return access instanceof AccessDecision.Granted granted ? granted.name() : "";
   }
 
-  private Optional<Refusal> looped(RequestHead head) {
-    return head.fields().values("via").stream().anyMatch(this::names)
+  private Optional<Refusal> loopRefusal(RequestHead head) {
+    return head.fields().values("via").stream().anyMatch(this::listsThisProxy)
         ? Optional.of(Refusal.of(RefusalReason.LOOP, "proxy loop detected"))
         : Optional.empty();
   }
@@ -203,7 +203,7 @@ public final class Gatekeeper {
     if (head.protocol().isPresent() && !head.isConnectUdp()) {
       return refused(RefusalReason.UNKNOWN_PROTOCOL, "this tunnel protocol is not enabled");
     }
-    Optional<Refusal> loop = looped(head);
+    Optional<Refusal> loop = loopRefusal(head);
     if (loop.isPresent()) {
       return new Decision.Refused(loop.get());
     }
@@ -234,17 +234,17 @@ public final class Gatekeeper {
   /// Why a tunnel request's content is invalid. Libraries send CONNECT with `Content-Length: 0`,
   /// which is no content (RFC 9110 §8.6).
   private static Optional<String> content(RequestHead head) {
-    boolean some =
+    boolean hasContent =
         head.isConnectTcp()
             ? head.fields().contains("transfer-encoding")
                 || head.fields().values("content-length").stream()
                     .anyMatch(length -> !length.equals("0"))
             : CONTENT_FIELDS.stream().anyMatch(head.fields()::contains);
-    return some ? Optional.of("a tunnel request must not have content") : Optional.empty();
+    return hasContent ? Optional.of("a tunnel request must not have content") : Optional.empty();
   }
 
   /// Whether a `Via` line (`protocol name, protocol name (comment)`) lists this proxy.
-  private boolean names(String via) {
+  private boolean listsThisProxy(String via) {
     for (String hop : via.split(",", -1)) {
       String[] words = hop.strip().split("\\s+", -1);
       if (words.length > 1

@@ -20,21 +20,21 @@ public record Refusal(RefusalReason reason, String details, Optional<String> rco
   /// Translates an upstream proxy's refusal. Its 407 becomes an internal error, since it does not
   /// concern the client.
   public static Refusal of(ResponseHead upstream) {
-    for (ProxyStatus said : upstream.proxyStatus()) {
-      Optional<ProxyError> error = said.error().flatMap(ProxyError::of);
+    for (ProxyStatus member : upstream.proxyStatus()) {
+      Optional<ProxyError> error = member.error().flatMap(ProxyError::of);
       for (RefusalReason reason : RefusalReason.values()) {
         boolean same = error.equals(Optional.of(reason.error()));
-        if (same && reason.status() == upstream.status() && !isAboutUs(upstream)) {
-          return new Refusal(reason, said.details().orElse(""), said.rcode());
+        if (same && reason.status() == upstream.status() && !isAuthenticationFailure(upstream)) {
+          return new Refusal(reason, member.details().orElse(""), member.rcode());
         }
       }
     }
-    return isAboutUs(upstream)
+    return isAuthenticationFailure(upstream)
         ? of(RefusalReason.INTERNAL, "authentication with the upstream proxy failed")
         : of(RefusalReason.UNROUTABLE, "the upstream proxy responded with " + upstream.status());
   }
 
-  private static boolean isAboutUs(ResponseHead upstream) {
+  private static boolean isAuthenticationFailure(ResponseHead upstream) {
     return upstream.status() == RefusalReason.CREDENTIALS_WRONG.status();
   }
 

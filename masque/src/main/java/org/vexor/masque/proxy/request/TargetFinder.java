@@ -18,12 +18,12 @@ import org.vexor.packet.Endpoint;
 /// checked addresses are the ones used, which prevents DNS rebinding. Thread-safe.
 public final class TargetFinder {
   private final HostResolver resolver;
-  private final Predicate<Endpoint> own;
+  private final Predicate<Endpoint> isListenAddress;
 
-  /// @param own whether the proxy itself listens on an address
-  public TargetFinder(HostResolver resolver, Predicate<Endpoint> own) {
+  /// @param isListenAddress whether the proxy itself listens on an address
+  public TargetFinder(HostResolver resolver, Predicate<Endpoint> isListenAddress) {
     this.resolver = resolver;
-    this.own = own;
+    this.isListenAddress = isListenAddress;
   }
 
   /// The result of a lookup.
@@ -45,7 +45,9 @@ public final class TargetFinder {
       return CompletableFuture.completedFuture(
           judge(List.of(target.address().get()), target.port(), policy));
     }
-    return resolver.resolve(target.host()).thenApply(answer -> judge(answer, target, policy));
+    return resolver
+        .resolve(target.host())
+        .thenApply(resolution -> judge(resolution, target, policy));
   }
 
   /// Checks a target that an upstream proxy connects to: an address fully, a name by its port.
@@ -63,8 +65,8 @@ public final class TargetFinder {
                     : Optional.empty());
   }
 
-  private Found judge(Resolution answer, UdpTarget target, AddressPolicy policy) {
-    return switch (answer) {
+  private Found judge(Resolution resolution, UdpTarget target, AddressPolicy policy) {
+    return switch (resolution) {
       case Resolution.Addresses found -> judge(found.addresses(), target.port(), policy);
       case Resolution.NotFound missing ->
           new Found.Refused(
@@ -91,7 +93,7 @@ public final class TargetFinder {
     if (allowed.isEmpty()) {
       return refused(RefusalReason.PROHIBITED, "the target's address is not allowed: " + denial);
     }
-    boolean _ = allowed.removeIf(own);
+    boolean _ = allowed.removeIf(isListenAddress);
     return allowed.isEmpty()
         ? refused(RefusalReason.LOOP, "the target is this proxy")
         : new Found.Addresses(allowed);

@@ -20,19 +20,19 @@ public final class SystemResolver implements HostResolver {
   private static final List<String> WITHOUT_ADDRESS =
       List.of("No address associated", "Address family for hostname");
 
-  private final Semaphore places;
-  private final Duration patience;
+  private final Semaphore permits;
+  private final Duration timeout;
 
-  /// @param patience the timeout of a lookup
-  /// @param atOnce the maximum number of concurrent lookups; more are refused
-  public SystemResolver(Duration patience, int atOnce) {
-    this.patience = patience;
-    this.places = new Semaphore(atOnce);
+  /// @param timeout the timeout of a lookup
+  /// @param maxConcurrent the maximum number of concurrent lookups; more are refused
+  public SystemResolver(Duration timeout, int maxConcurrent) {
+    this.timeout = timeout;
+    this.permits = new Semaphore(maxConcurrent);
   }
 
   @Override
   public CompletionStage<Resolution> resolve(String host) {
-    if (!places.tryAcquire()) {
+    if (!permits.tryAcquire()) {
       return CompletableFuture.completedFuture(new Resolution.Busy());
     }
     var result = new CompletableFuture<Resolution>();
@@ -45,29 +45,29 @@ public final class SystemResolver implements HostResolver {
                   try {
                     boolean _ = result.complete(lookUp(host));
                   } finally {
-                    places.release();
+                    permits.release();
                   }
                 });
     return result.completeOnTimeout(
-        new Resolution.TimedOut(), patience.toNanos(), TimeUnit.NANOSECONDS);
+        new Resolution.TimedOut(), timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   private static Resolution lookUp(String host) {
     try {
       return new Resolution.Addresses(List.of(InetAddress.getAllByName(host)));
     } catch (UnknownHostException e) {
-      return answer(String.valueOf(e.getMessage()));
+      return classify(String.valueOf(e.getMessage()));
     }
   }
 
   /// Classifies a failure.
   ///
   /// @param message of the JDK's exception, which includes the C library's
-  static Resolution answer(String message) {
+  static Resolution classify(String message) {
     if (FAILURES.stream().anyMatch(message::contains)) {
       return new Resolution.Failed(message);
     }
-    boolean known = WITHOUT_ADDRESS.stream().anyMatch(message::contains);
-    return new Resolution.NotFound(known ? "NOERROR" : "NXDOMAIN");
+    boolean exists = WITHOUT_ADDRESS.stream().anyMatch(message::contains);
+    return new Resolution.NotFound(exists ? "NOERROR" : "NXDOMAIN");
   }
 }

@@ -62,14 +62,15 @@ final class TcpTunnel implements StreamListener {
     if (desk.upstream().isPresent()) {
       desk.refusal(wanted)
           .ifPresentOrElse(
-              this::refuse, () -> desk.upstream().get().connect(wanted.target(), via, new Next()));
+              this::refuse,
+              () -> desk.upstream().get().connect(wanted.target(), via, new UpstreamResponse()));
     } else {
-      desk.find(wanted, stream.eventLoop(), this::found);
+      desk.find(wanted, stream.eventLoop(), this::onResolved);
     }
   }
 
   /// Handles the upstream proxy's response, on the upstream stream's event loop.
-  private final class Next implements ResponseHandler {
+  private final class UpstreamResponse implements ResponseHandler {
     private void onStream(Runnable task) {
       if (stream.eventLoop().inEventLoop()) {
         task.run();
@@ -79,22 +80,22 @@ final class TcpTunnel implements StreamListener {
     }
 
     @Override
-    public StreamListener response(RequestStream there, ResponseHead head) {
+    public StreamListener response(RequestStream upstreamStream, ResponseHead head) {
       if (!head.isSuccess()) {
-        there.abort(StreamError.CANCELLED);
+        upstreamStream.abort(StreamError.CANCELLED);
         onStream(() -> refuseIfOpen(Refusal.of(head)));
         return Unheard.STREAM;
       }
-      var pair = new StreamRelay(stream, there, TcpTunnel.this::over);
+      var newRelay = new StreamRelay(stream, upstreamStream, TcpTunnel.this::over);
       onStream(
           () -> {
             if (over) {
-              pair.near().closed();
+              newRelay.near().closed();
             } else {
-              granted(wanted.target().host(), pair.near());
+              granted(wanted.target().host(), newRelay.near());
             }
           });
-      return pair.far();
+      return newRelay.far();
     }
 
     @Override
@@ -114,11 +115,11 @@ final class TcpTunnel implements StreamListener {
     }
   }
 
-  private void found(TargetFinder.Found found) {
+  private void onResolved(TargetFinder.Found onResolved) {
     if (over) {
       return;
     }
-    switch (found) {
+    switch (onResolved) {
       case TargetFinder.Found.Refused refused -> refuse(refused.refusal());
       case TargetFinder.Found.Addresses addresses -> dial(addresses.endpoints());
     }
@@ -134,7 +135,7 @@ final class TcpTunnel implements StreamListener {
             .whenComplete(
                 (channel, failure) -> {
                   try {
-                    stream.eventLoop().execute(() -> dialled(channel, failure));
+                    stream.eventLoop().execute(() -> onConnected(channel, failure));
                   } catch (RejectedExecutionException _) {
                     // The stream's event loop has shut down.
                     if (channel != null) {
@@ -144,7 +145,7 @@ final class TcpTunnel implements StreamListener {
                 });
   }
 
-  private void dialled(@Nullable Channel channel, @Nullable Throwable failure) {
+  private void onConnected(@Nullable Channel channel, @Nullable Throwable failure) {
     if (channel != null && over) {
       var _ = channel.close();
     } else if (channel != null) {
@@ -172,7 +173,7 @@ final class TcpTunnel implements StreamListener {
   }
 
   private void refuse(Refusal refusal) {
-    end();
+    endPending();
     session.refuse(refusal);
     stream.setReading(true);
   }
@@ -185,12 +186,12 @@ final class TcpTunnel implements StreamListener {
     if (channel.remoteAddress() instanceof InetSocketAddress remote) {
       session.connectedTo(remote.getAddress(), remote.getPort());
     }
-    var pair = new TcpRelay(stream, channel, StreamError.CONNECT, this::over);
-    granted(next, pair);
-    pair.begin();
+    var newRelay = new TcpRelay(stream, channel, StreamError.CONNECT, this::over);
+    granted(next, newRelay);
+    newRelay.begin();
   }
 
-  private void granted(String next, StreamListener pair) {
+  private void granted(String next, StreamListener newRelay) {
     session.granted();
     stream.respond(
         new ResponseHead(
@@ -198,12 +199,12 @@ final class TcpTunnel implements StreamListener {
             FieldLines.EMPTY.with(
                 ProxyStatus.NAME, ProxyStatus.success(desk.gate().proxy(), next).format())),
         false);
-    relay = pair;
+    relay = newRelay;
     for (ByteBuf bytes : early) {
       relay.data(bytes);
     }
     relay.dataRead();
-    end();
+    endPending();
     if (finishedEarly) {
       relay.finished();
     }
@@ -219,7 +220,7 @@ final class TcpTunnel implements StreamListener {
   }
 
   /// Leaves the connecting state, and releases the early data.
-  private void end() {
+  private void endPending() {
     over = true;
     early.forEach(ByteBuf::release);
     early.clear();
@@ -255,7 +256,7 @@ final class TcpTunnel implements StreamListener {
 
   @Override
   public void aborted(long code) {
-    giveUp("ABORTED 0x" + Long.toHexString(code));
+    abandon("ABORTED 0x" + Long.toHexString(code));
     relay.aborted(code);
   }
 
@@ -270,13 +271,13 @@ final class TcpTunnel implements StreamListener {
 
   @Override
   public void closed() {
-    giveUp("closed");
+    abandon("closed");
     relay.closed();
   }
 
-  private void giveUp(String how) {
+  private void abandon(String how) {
     if (!over) {
-      end();
+      endPending();
       session.over(how, 0, 0);
     }
   }

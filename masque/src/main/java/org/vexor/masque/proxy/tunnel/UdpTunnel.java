@@ -44,8 +44,8 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
   private final Queue<ByteBuf> early = new ArrayDeque<>(0);
   private @Nullable TargetSocket socket;
   private @Nullable Future<?> idleCheck;
-  private long seen;
-  private boolean over;
+  private long datagramsAtLastCheck;
+  private boolean isClosed;
 
   UdpTunnel(FrontDesk desk, ServerStream stream, Session session, Wanted wanted, List<String> via) {
     this.wanted = wanted;
@@ -64,23 +64,23 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
   }
 
   void begin() {
-    if (over) {
+    if (isClosed) {
       return;
     }
     flow.open();
     if (desk.upstream().isPresent()) {
-      desk.refusal(wanted).ifPresentOrElse(this::refuse, () -> openAt(desk.upstream().get()));
+      desk.refusal(wanted).ifPresentOrElse(this::refuse, () -> openUpstream(desk.upstream().get()));
     } else {
-      desk.find(wanted, stream.eventLoop(), this::found);
+      desk.find(wanted, stream.eventLoop(), this::onResolved);
     }
   }
 
-  private void openAt(Upstream next) {
+  private void openUpstream(Upstream next) {
     var _ =
         next.open(stream.eventLoop(), wanted.target(), via, this)
             .whenComplete(
                 (opened, failure) -> {
-                  if (over) {
+                  if (isClosed) {
                     Optional.ofNullable(opened).ifPresent(TargetSocket::close);
                   } else if (opened != null) {
                     granted(opened, wanted.target().host());
@@ -90,11 +90,11 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
                 });
   }
 
-  private void found(TargetFinder.Found found) {
-    if (over) {
+  private void onResolved(TargetFinder.Found onResolved) {
+    if (isClosed) {
       return;
     }
-    switch (found) {
+    switch (onResolved) {
       case TargetFinder.Found.Refused refused -> refuse(refused.refusal());
       case TargetFinder.Found.Addresses addresses -> open(addresses.endpoints().iterator());
     }
@@ -108,7 +108,7 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
             .open(stream.eventLoop(), next, this)
             .whenComplete(
                 (opened, failure) -> {
-                  if (over) {
+                  if (isClosed) {
                     Optional.ofNullable(opened).ifPresent(TargetSocket::close);
                   } else if (opened != null) {
                     session.connectedTo(next.address(), next.port());
@@ -148,10 +148,10 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
       payload.release();
     }
     opened.flush();
-    watch();
+    scheduleIdleCheck();
   }
 
-  private void watch() {
+  private void scheduleIdleCheck() {
     idleCheck =
         stream
             .eventLoop()
@@ -159,16 +159,16 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
   }
 
   private void checkIdle() {
-    if (over) {
+    if (isClosed) {
       return;
     }
     long now = flow.counters().received() + flow.counters().sent();
-    if (now == seen) {
+    if (now == datagramsAtLastCheck) {
       desk.counters().addIdle();
       flow.close();
     } else {
-      seen = now;
-      watch();
+      datagramsAtLastCheck = now;
+      scheduleIdleCheck();
     }
   }
 
@@ -189,12 +189,12 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
         && counters.sent() == 0
         && counters.received() > limits.unanswered()) {
       desk.counters().addDropped(TunnelDrop.UNANSWERED, 1);
-    } else if (within(payload)) {
+    } else if (withinRate(payload)) {
       to.send(payload);
     }
   }
 
-  private boolean within(ByteBuf payload) {
+  private boolean withinRate(ByteBuf payload) {
     if (session.withinRate(payload.readableBytes())) {
       return true;
     }
@@ -211,7 +211,7 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
 
   @Override
   public void received(ByteBuf payload) {
-    if (within(payload)) {
+    if (withinRate(payload)) {
       var _ = flow.send(payload);
     }
   }
@@ -226,7 +226,7 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
     if (errno == Errno.EMSGSIZE) {
       // Too large for the path: the datagram is dropped, and the tunnel stays open (RFC 9298 §3.1).
       desk.counters().addDropped(TunnelDrop.TOO_LARGE, 1);
-    } else if (!over) {
+    } else if (!isClosed) {
       desk.counters().addTargetGone();
       flow.abort(StreamError.CONNECT, "target: errno " + errno);
     }
@@ -234,7 +234,7 @@ final class UdpTunnel implements UdpFlowHandler, TargetListener {
 
   @Override
   public void ended(FlowEnd end) {
-    over = true;
+    isClosed = true;
     if (socket != null) {
       socket.close();
       socket = null;

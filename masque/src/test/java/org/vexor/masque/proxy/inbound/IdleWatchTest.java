@@ -25,7 +25,7 @@ final class IdleWatchTest {
 
   private static EmbeddedChannel http1(String sent) {
     var channel = new EmbeddedChannel();
-    Http1Connection.server(channel, IdleWatch.firstRequest(channel, PATIENCE, SLOW));
+    Http1Connection.server(channel, IdleTimeouts.firstRequest(channel, PATIENCE, SLOW));
     boolean _ = channel.writeInbound(Unpooled.copiedBuffer(sent, StandardCharsets.US_ASCII));
     return channel;
   }
@@ -48,7 +48,7 @@ final class IdleWatchTest {
   void anHttp2ConnectionWithoutStreamsEnds() {
     var channel = new EmbeddedChannel();
     Http2Connection connection = Http2Connection.server(channel, Http2Options.SERVER, SLOW);
-    IdleWatch.streams(connection, Duration.ZERO.plusNanos(2));
+    IdleTimeouts.streams(connection, Duration.ZERO.plusNanos(2));
     pass(channel, Duration.ofMillis(1));
     assertFalse(channel.isOpen());
   }

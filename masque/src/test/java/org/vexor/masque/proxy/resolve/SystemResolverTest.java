@@ -11,12 +11,12 @@ final class SystemResolverTest {
   void aNameWithoutAnAddressIsThere() {
     assertEquals(
         new Resolution.NotFound("NOERROR"),
-        SystemResolver.answer("text.test: No address associated with hostname"));
+        SystemResolver.classify("text.test: No address associated with hostname"));
     assertEquals(
         new Resolution.NotFound("NXDOMAIN"),
-        SystemResolver.answer("none.test: Name or service not known"));
+        SystemResolver.classify("none.test: Name or service not known"));
     assertInstanceOf(
         Resolution.Failed.class,
-        SystemResolver.answer("any.test: Temporary failure in name resolution"));
+        SystemResolver.classify("any.test: Temporary failure in name resolution"));
   }
 }

@@ -9,22 +9,22 @@ import org.vexor.masque.client.UdpTunnel;
 import org.vexor.masque.uri.UdpTarget;
 
 /// Sends a tunnel's datagrams back to the local sender. Runs on the client's event loop.
-class ProgramAnswers implements TunnelListener {
+class LocalReplies implements TunnelListener {
   private final Channel port;
-  private final InetSocketAddress program;
+  private final InetSocketAddress sender;
   private final UdpTarget target;
   private final FrontCounters counters;
   private final FrontListener listener;
 
   /// @param port the channel that replies are sent from
-  ProgramAnswers(
+  LocalReplies(
       Channel port,
-      InetSocketAddress program,
+      InetSocketAddress sender,
       UdpTarget target,
       FrontCounters counters,
       FrontListener listener) {
     this.port = port;
-    this.program = program;
+    this.sender = sender;
     this.target = target;
     this.counters = counters;
     this.listener = listener;
@@ -32,7 +32,7 @@ class ProgramAnswers implements TunnelListener {
 
   @Override
   public void payload(UdpTunnel tunnel, ByteBuf payload) {
-    LocalPort.send(port, LocalPort.copy(port, payload), program, counters);
+    LocalPort.send(port, LocalPort.copy(port, payload), sender, counters);
   }
 
   @Override

@@ -8,32 +8,32 @@ import io.netty.channel.socket.ChannelInputShutdownReadComplete;
 
 /// Tracks the frame boundaries of a request stream, to detect a truncated last frame. Netty accepts
 /// one, so a partial transfer would look complete; RFC 9114 §7.1 makes it a connection error.
-final class FrameEnds extends ChannelInboundHandlerAdapter {
+final class TruncationDetector extends ChannelInboundHandlerAdapter {
   private static final int PREFIX_SHIFT = 6;
   private static final int FIRST_BITS = 0x3f;
 
   private final Http3Connection connection;
 
   /// The remaining bytes of the current varint: a frame's type, then its length.
-  private int numberLeft;
+  private int varintBytesLeft;
 
   private boolean typeRead;
   private long number;
   private long payloadLeft;
 
-  FrameEnds(Http3Connection connection) {
+  TruncationDetector(Http3Connection connection) {
     this.connection = connection;
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     if (message instanceof ByteBuf bytes) {
-      follow(bytes);
+      scan(bytes);
     }
     context.fireChannelRead(message);
   }
 
-  private void follow(ByteBuf bytes) {
+  private void scan(ByteBuf bytes) {
     int at = bytes.readerIndex();
     int end = bytes.writerIndex();
     while (at < end) {
@@ -49,21 +49,21 @@ final class FrameEnds extends ChannelInboundHandlerAdapter {
   }
 
   private void number(byte next) {
-    if (numberLeft == 0) {
-      numberLeft = 1 << (Byte.toUnsignedInt(next) >>> PREFIX_SHIFT);
+    if (varintBytesLeft == 0) {
+      varintBytesLeft = 1 << (Byte.toUnsignedInt(next) >>> PREFIX_SHIFT);
       number = next & FIRST_BITS;
     } else {
       number = number << Byte.SIZE | Byte.toUnsignedInt(next);
     }
-    numberLeft--;
-    if (numberLeft == 0) {
+    varintBytesLeft--;
+    if (varintBytesLeft == 0) {
       payloadLeft = typeRead ? number : 0;
       typeRead = !typeRead;
     }
   }
 
   private boolean isBetweenFrames() {
-    return payloadLeft == 0 && numberLeft == 0 && !typeRead;
+    return payloadLeft == 0 && varintBytesLeft == 0 && !typeRead;
   }
 
   @Override

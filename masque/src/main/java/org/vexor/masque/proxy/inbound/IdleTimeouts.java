@@ -9,14 +9,14 @@ import org.vexor.masque.http2.Http2Connection;
 
 /// Idle timeouts for TCP connections without tunnels, which count against the connection limit.
 /// Connections with tunnels rely on TCP keepalive.
-final class IdleWatch {
-  private IdleWatch() {}
+final class IdleTimeouts {
+  private IdleTimeouts() {}
 
   /// Closes an HTTP/1.1 connection unless a request arrives in time.
   ///
   /// @return a handler that cancels the timeout and delegates to `handler`
-  static RequestHandler firstRequest(Channel channel, Duration patience, RequestHandler handler) {
-    Future<?> end = end(channel, patience);
+  static RequestHandler firstRequest(Channel channel, Duration timeout, RequestHandler handler) {
+    Future<?> end = end(channel, timeout);
     return (stream, head) -> {
       boolean _ = end.cancel(false);
       return handler.request(stream, head);
@@ -24,7 +24,7 @@ final class IdleWatch {
   }
 
   /// Closes a channel after a timeout, unless the returned future is cancelled.
-  static Future<?> end(Channel channel, Duration patience) {
+  static Future<?> end(Channel channel, Duration timeout) {
     Future<?> end =
         channel
             .eventLoop()
@@ -32,29 +32,29 @@ final class IdleWatch {
                 () -> {
                   var _ = channel.close();
                 },
-                patience.toNanos(),
+                timeout.toNanos(),
                 TimeUnit.NANOSECONDS);
     channel.closeFuture().addListener(_ -> end.cancel(false));
     return end;
   }
 
   /// Closes an HTTP/2 connection that has no streams and receives nothing for too long.
-  static void streams(Http2Connection connection, Duration patience) {
+  static void streams(Http2Connection connection, Duration timeout) {
     Channel channel = connection.channel();
-    Future<?> looks =
+    Future<?> checks =
         channel
             .eventLoop()
             .scheduleWithFixedDelay(
                 () -> {
                   long silentNs = System.nanoTime() - connection.lastReceivedNs();
-                  if (connection.openStreams() == 0 && silentNs >= patience.toNanos()) {
+                  if (connection.openStreams() == 0 && silentNs >= timeout.toNanos()) {
                     connection.refuseFurtherRequests();
                     connection.close();
                   }
                 },
-                patience.toNanos(),
-                patience.toNanos() / 2,
+                timeout.toNanos(),
+                timeout.toNanos() / 2,
                 TimeUnit.NANOSECONDS);
-    channel.closeFuture().addListener(_ -> looks.cancel(false));
+    channel.closeFuture().addListener(_ -> checks.cancel(false));
   }
 }

@@ -31,31 +31,31 @@ import org.vexor.packet.Endpoint;
 ///
 /// Netty does not report the original destination of IPv6 datagrams, so a dedicated thread polls
 /// the socket. The datagrams are read on the event loop.
-final class ForeignDatagrams implements AutoCloseable {
+final class TransparentUdp implements AutoCloseable {
   /// The maximum size of a datagram.
-  private static final int MOST_BYTES = 1 << 16;
+  private static final int MAX_DATAGRAM_BYTES = 1 << 16;
 
   private static final int BATCH = 16;
 
   private final UdpSocket socket;
-  private final Endpoint own;
+  private final Endpoint localAddress;
   private final EventLoop loop;
   private final MasqueClient client;
   private final FrontCounters counters;
   private final FrontListener listener;
-  private final TunnelTable<Pair> tunnels;
+  private final TunnelTable<Flow> tunnels;
   private final Arena arena = Arena.ofShared();
-  private final ReceiveBatch batch = new ReceiveBatch(arena, BATCH, MOST_BYTES);
-  private final EventFd end = new EventFd();
+  private final ReceiveBatch batch = new ReceiveBatch(arena, BATCH, MAX_DATAGRAM_BYTES);
+  private final EventFd wakeup = new EventFd();
   private final Thread reader;
   private final Optional<RawReplies> replies;
   private volatile boolean closed;
 
-  private record Pair(InetSocketAddress program, InetSocketAddress target) {}
+  private record Flow(InetSocketAddress sender, InetSocketAddress target) {}
 
   /// @param address a loopback address
   /// @throws org.vexor.linux.KernelException without CAP_NET_ADMIN, or if it cannot be bound
-  ForeignDatagrams(
+  TransparentUdp(
       Endpoint address,
       EventLoop loop,
       MasqueClient client,
@@ -68,7 +68,7 @@ final class ForeignDatagrams implements AutoCloseable {
       socket.set(SocketOption.IP_TRANSPARENT, 1);
       socket.set(ipv4 ? SocketOption.IP_RECVORIGDSTADDR : SocketOption.IPV6_RECVORIGDSTADDR, 1);
       socket.bind(address.high(), address.low(), 0);
-      own = new Endpoint(address.high(), address.low(), socket.localPort());
+      localAddress = new Endpoint(address.high(), address.low(), socket.localPort());
     } catch (RuntimeException e) {
       socket.close();
       throw e;
@@ -79,17 +79,17 @@ final class ForeignDatagrams implements AutoCloseable {
     this.listener = listener;
     tunnels = new TunnelTable<>(loop, limits, counters);
     replies = RawReplies.open(socket.family(), counters, listener);
-    reader = Thread.ofPlatform().daemon().name("transparent-" + own).start(this::read);
+    reader = Thread.ofPlatform().daemon().name("transparent-" + localAddress).start(this::read);
   }
 
   Endpoint address() {
-    return own;
+    return localAddress;
   }
 
   private void read() {
     try (var ready = new PollSet(2)) {
       int _ = ready.add(socket.descriptor(), PollSet.POLLIN);
-      int _ = ready.add(end.file(), PollSet.POLLIN);
+      int _ = ready.add(wakeup.file(), PollSet.POLLIN);
       while (!closed) {
         if (ready.await(-1) > 0 && !closed) {
           // One batch at a time, so that overload is queued and dropped in the kernel.
@@ -106,54 +106,54 @@ final class ForeignDatagrams implements AutoCloseable {
     for (int i = 0; i < count; i++) {
       Optional<InetSocketAddress> target = batch.originalTarget(i);
       if (target.isEmpty()
-          || Endpoint.of(target.get()).equals(own)
+          || Endpoint.of(target.get()).equals(localAddress)
           || target.get().getPort() == 0) {
-        counters.strangers.increment(); // addressed to this port itself
+        counters.unexpectedSenders.increment(); // addressed to this port itself
       } else {
-        send(i, new Pair(program(i), target.get()));
+        send(i, new Flow(sender(i), target.get()));
       }
     }
   }
 
-  private InetSocketAddress program(int i) {
+  private InetSocketAddress sender(int i) {
     return new Endpoint(batch.sourceHigh(i), batch.sourceLow(i), batch.sourcePort(i))
         .toSocketAddress();
   }
 
-  private void send(int i, Pair pair) {
+  private void send(int i, Flow flow) {
     int length = batch.length(i);
     ByteBuf payload =
         PooledByteBufAllocator.DEFAULT
             .directBuffer(Math.max(1, length))
             .writeBytes(batch.payload().asSlice(batch.offset(i), length).asByteBuffer());
-    tunnels.send(pair, () -> open(pair), payload);
+    tunnels.send(flow, () -> open(flow), payload);
   }
 
-  private UdpTunnel open(Pair pair) {
-    UdpTarget target = UdpTarget.of(pair.target().getAddress(), pair.target().getPort());
+  private UdpTunnel open(Flow flow) {
+    UdpTarget target = UdpTarget.of(flow.target().getAddress(), flow.target().getPort());
     if (replies.isPresent()) {
       return client.open(
           target,
-          replies.get().listener(target, Endpoint.of(pair.target()), Endpoint.of(pair.program())));
+          replies.get().listener(target, Endpoint.of(flow.target()), Endpoint.of(flow.sender())));
     }
-    Channel answers =
+    Channel replySocket =
         new Bootstrap()
             .group(loop)
             .channel(EpollDatagramChannel.class)
             .option(EpollChannelOption.IP_TRANSPARENT, true)
             .option(ChannelOption.SO_REUSEADDR, true)
             .option(ChannelOption.AUTO_READ, false)
-            .option(ChannelOption.WRITE_BUFFER_WATER_MARK, LocalPort.WAITING)
+            .option(ChannelOption.WRITE_BUFFER_WATER_MARK, LocalPort.WRITE_BUFFER)
             .handler(new ChannelInboundHandlerAdapter())
-            .bind(pair.target())
+            .bind(flow.target())
             .channel();
-    return client.open(target, new Answers(answers, pair.program(), target));
+    return client.open(target, new SocketReplies(replySocket, flow.sender(), target));
   }
 
   @Override
   public void close() {
     closed = true;
-    end.signal();
+    wakeup.signal();
     try {
       reader.join();
     } catch (InterruptedException e) {
@@ -162,16 +162,16 @@ final class ForeignDatagrams implements AutoCloseable {
     var _ = loop.submit(tunnels::close).awaitUninterruptibly();
     socket.close();
     replies.ifPresent(RawReplies::close);
-    end.close();
+    wakeup.close();
     arena.close();
   }
 
   /// Closes the reply socket with its tunnel.
-  private final class Answers extends ProgramAnswers {
+  private final class SocketReplies extends LocalReplies {
     private final Channel port;
 
-    private Answers(Channel port, InetSocketAddress program, UdpTarget target) {
-      super(port, program, target, counters, listener);
+    private SocketReplies(Channel port, InetSocketAddress sender, UdpTarget target) {
+      super(port, sender, target, counters, listener);
       this.port = port;
     }
 

@@ -14,17 +14,17 @@ import org.vexor.masque.http1.Http1Connection;
 import org.vexor.masque.relay.TcpRelay;
 
 /// Serves an HTTP CONNECT request (RFC 9110 §9.3.6) on the SOCKS port.
-final class HttpConnection extends FrontConnection {
+final class HttpConnectHandler extends FrontConnection {
   private boolean asked;
 
-  private HttpConnection(SocksServices services) {
+  private HttpConnectHandler(SocksServices services) {
     super(services);
   }
 
   static void begin(ChannelPipeline pipeline, SocksServices services) {
     pipeline
         .addLast(DECODER, new HttpRequestDecoder(Http1Connection.decoderConfig()))
-        .addLast(new HttpConnection(services));
+        .addLast(new HttpConnectHandler(services));
   }
 
   @Override
@@ -38,7 +38,7 @@ final class HttpConnection extends FrontConnection {
   }
 
   private void request(ChannelHandlerContext context, HttpRequest request) {
-    asked(context);
+    onRequestComplete(context);
     // Bytes after the head leave the decoder unparsed.
     context.pipeline().remove(DECODER);
     String target = request.uri();
@@ -76,7 +76,7 @@ final class HttpConnection extends FrontConnection {
         status.equals(HttpResponseStatus.PROXY_AUTHENTICATION_REQUIRED)
             ? "Proxy-Authenticate: " + HttpRequests.CHALLENGE + "\r\n"
             : "";
-    end(
+    respondAndClose(
         context,
         text(
             "HTTP/1.1 "

@@ -8,12 +8,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /// Selects the protocol from a connection's first bytes: SOCKS, HTTP CONNECT or HTTP forwarding.
-final class FirstByte extends ByteToMessageDecoder {
+final class ProtocolDetector extends ByteToMessageDecoder {
   private static final String CONNECT = "CONNECT ";
 
   private final SocksServices services;
 
-  FirstByte(SocksServices services) {
+  ProtocolDetector(SocksServices services) {
     this.services = services;
   }
 
@@ -31,7 +31,7 @@ final class FirstByte extends ByteToMessageDecoder {
       String start =
           bytes.toString(bytes.readerIndex(), CONNECT.length(), StandardCharsets.US_ASCII);
       if (start.equals(CONNECT)) {
-        HttpConnection.begin(pipeline, services);
+        HttpConnectHandler.begin(pipeline, services);
       } else {
         HttpForwarding.begin(context.channel(), services);
       }

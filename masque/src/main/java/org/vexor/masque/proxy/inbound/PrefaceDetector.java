@@ -11,32 +11,32 @@ import java.util.List;
 
 /// Detects by the connection preface (RFC 9113 §3.4) whether a client that negotiated HTTP/2 really
 /// uses it. Go's net/http offers `h2` to a proxy, and then sends an HTTP/1.1 CONNECT.
-final class Preface extends ByteToMessageDecoder {
-  private static final String BEGINNING = "PRI";
+final class PrefaceDetector extends ByteToMessageDecoder {
+  private static final String PREFACE_START = "PRI";
 
-  private final Future<?> end;
+  private final Future<?> deadline;
   private final Runnable http2;
   private final Runnable http1;
 
   /// Runs `http2` or `http1` on the event loop, to install the handlers that then receive all
   /// bytes.
   ///
-  /// @param patience the timeout for the first bytes
-  Preface(Channel channel, Duration patience, Runnable http2, Runnable http1) {
+  /// @param timeout the timeout for the first bytes
+  PrefaceDetector(Channel channel, Duration timeout, Runnable http2, Runnable http1) {
     this.http2 = http2;
     this.http1 = http1;
-    end = IdleWatch.end(channel, patience);
+    deadline = IdleTimeouts.end(channel, timeout);
   }
 
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> out) {
-    if (bytes.readableBytes() < BEGINNING.length()) {
+    if (bytes.readableBytes() < PREFACE_START.length()) {
       return;
     }
-    boolean _ = end.cancel(false);
-    String said =
-        bytes.toString(bytes.readerIndex(), BEGINNING.length(), StandardCharsets.ISO_8859_1);
-    (said.equals(BEGINNING) ? http2 : http1).run();
+    boolean _ = deadline.cancel(false);
+    String start =
+        bytes.toString(bytes.readerIndex(), PREFACE_START.length(), StandardCharsets.ISO_8859_1);
+    (start.equals(PREFACE_START) ? http2 : http1).run();
     context.pipeline().remove(this);
   }
 }

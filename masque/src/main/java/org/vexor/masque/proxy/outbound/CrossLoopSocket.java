@@ -13,23 +13,23 @@ import org.vexor.packet.PortException;
 
 /// A target socket on another event loop than its stream. Payloads are copied and passed as tasks,
 /// with a bound in each direction.
-final class HandOver implements TargetSocket {
+final class CrossLoopSocket implements TargetSocket {
   /// Per direction; more than one TCP window delivers at once.
-  private static final int MOST = 512;
+  private static final int MAX_PENDING = 512;
 
   private final EventLoop streamLoop;
   private final EventLoop socketLoop;
   private final TargetListener listener;
   private final LongAdder drops;
-  private final AtomicInteger outward = new AtomicInteger();
-  private final AtomicInteger inward = new AtomicInteger();
+  private final AtomicInteger pendingOut = new AtomicInteger();
+  private final AtomicInteger pendingIn = new AtomicInteger();
 
   /// Confined to the socket's loop.
   private @Nullable TargetSocket socket;
 
   private volatile boolean closed;
 
-  private HandOver(
+  private CrossLoopSocket(
       EventLoop streamLoop, EventLoop socketLoop, TargetListener listener, LongAdder drops) {
     this.streamLoop = streamLoop;
     this.socketLoop = socketLoop;
@@ -39,36 +39,36 @@ final class HandOver implements TargetSocket {
 
   static CompletionStage<TargetSocket> open(
       EventLoop streamLoop,
-      LoopSockets there,
+      LoopSockets sockets,
       Endpoint target,
       TargetListener listener,
       LongAdder drops) {
     var result = new CompletableFuture<TargetSocket>();
-    var hand = new HandOver(streamLoop, there.loop(), listener, drops);
-    there
+    var bridge = new CrossLoopSocket(streamLoop, sockets.loop(), listener, drops);
+    sockets
         .loop()
         .execute(
             () -> {
               try {
-                hand.socket = there.open(target, hand.new Ear());
-                hand.toStream(() -> result.complete(hand));
+                bridge.socket = sockets.open(target, bridge.new SocketListener());
+                bridge.toStream(() -> result.complete(bridge));
               } catch (PortException e) {
-                hand.toStream(() -> result.completeExceptionally(e));
+                bridge.toStream(() -> result.completeExceptionally(e));
               }
             });
     return result;
   }
 
-  /// A bridge without a socket yet. The caller creates one with [#ear] as its listener, and passes
-  /// it to [#socket].
-  static HandOver between(
+  /// A bridge without a socket yet. The caller creates one with [#socketListener] as its listener,
+  /// and passes it to [#socket].
+  static CrossLoopSocket between(
       EventLoop streamLoop, EventLoop socketLoop, TargetListener listener, LongAdder drops) {
-    return new HandOver(streamLoop, socketLoop, listener, drops);
+    return new CrossLoopSocket(streamLoop, socketLoop, listener, drops);
   }
 
   /// The listener for the socket, called on the socket's loop.
-  TargetListener ear() {
-    return new Ear();
+  TargetListener socketListener() {
+    return new SocketListener();
   }
 
   /// Call it on the socket's loop.
@@ -94,15 +94,15 @@ final class HandOver implements TargetSocket {
 
   @Override
   public void send(ByteBuf payload) {
-    if (closed || outward.incrementAndGet() > MOST) {
-      int _ = closed ? 0 : outward.decrementAndGet();
+    if (closed || pendingOut.incrementAndGet() > MAX_PENDING) {
+      int _ = closed ? 0 : pendingOut.decrementAndGet();
       drops.increment();
       return;
     }
     ByteBuf copy = payload.alloc().directBuffer(payload.readableBytes()).writeBytes(payload);
     socketLoop.execute(
         () -> {
-          int _ = outward.decrementAndGet();
+          int _ = pendingOut.decrementAndGet();
           if (socket != null) {
             socket.send(copy);
           }
@@ -127,18 +127,18 @@ final class HandOver implements TargetSocket {
   }
 
   /// Runs on the socket's loop.
-  private final class Ear implements TargetListener {
+  private final class SocketListener implements TargetListener {
     @Override
     public void received(ByteBuf payload) {
-      if (inward.incrementAndGet() > MOST) {
-        int _ = inward.decrementAndGet();
+      if (pendingIn.incrementAndGet() > MAX_PENDING) {
+        int _ = pendingIn.decrementAndGet();
         drops.increment();
         return;
       }
       ByteBuf copy = payload.alloc().directBuffer(payload.readableBytes()).writeBytes(payload);
       toStream(
           () -> {
-            int _ = inward.decrementAndGet();
+            int _ = pendingIn.decrementAndGet();
             if (!closed) {
               listener.received(copy);
             }

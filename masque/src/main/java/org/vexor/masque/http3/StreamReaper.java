@@ -7,14 +7,14 @@ import org.vexor.quic.QuicConnection;
 
 /// Closes the channels of finished streams once QUIC has collected them. Netty does not always
 /// notice, and would keep them for the life of the connection. Confined to its event loop.
-final class DoneStreams {
+final class StreamReaper {
   /// More than one per new stream, so that the queue shrinks.
-  private static final int LOOKS = 3;
+  private static final int CHECKS_PER_STREAM = 3;
 
   private final QuicConnection quic;
   private final Queue<QuicStreamChannel> waiting = new ArrayDeque<>();
 
-  DoneStreams(QuicConnection quic) {
+  StreamReaper(QuicConnection quic) {
     this.quic = quic;
   }
 
@@ -26,8 +26,8 @@ final class DoneStreams {
   }
 
   /// Checks a few queued streams; called for each new stream.
-  void look() {
-    for (int left = Math.min(LOOKS, waiting.size()); left > 0; left--) {
+  void reap() {
+    for (int left = Math.min(CHECKS_PER_STREAM, waiting.size()); left > 0; left--) {
       add(waiting.remove());
     }
   }

@@ -22,7 +22,7 @@ import org.vexor.masque.uri.UdpTarget;
 
 /// Holds an intercepted TCP connection until the proxy responds to its CONNECT, and resets it if
 /// the proxy refuses. Confined to the connection's event loop.
-final class ForeignConnect extends ChannelInboundHandlerAdapter {
+final class TransparentConnection extends ChannelInboundHandlerAdapter {
   private final Channel connection;
   private final UdpTarget target;
   private final FrontCounters counters;
@@ -32,10 +32,10 @@ final class ForeignConnect extends ChannelInboundHandlerAdapter {
   private final Deque<ByteBuf> early = new ArrayDeque<>();
 
   private boolean inputDone;
-  private boolean begun;
+  private boolean relaying;
 
   /// @param connection with auto-read disabled and half-closure allowed
-  ForeignConnect(
+  TransparentConnection(
       Channel connection, UdpTarget target, FrontCounters counters, FrontListener listener) {
     this.connection = connection;
     this.target = target;
@@ -44,13 +44,13 @@ final class ForeignConnect extends ChannelInboundHandlerAdapter {
   }
 
   /// The handler for the proxy's response.
-  ResponseHandler answer() {
-    return new Answer();
+  ResponseHandler responseHandler() {
+    return new ProxyResponse();
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
-    if (begun) {
+    if (relaying) {
       context.fireChannelRead(message);
     } else {
       early.add((ByteBuf) message);
@@ -60,14 +60,14 @@ final class ForeignConnect extends ChannelInboundHandlerAdapter {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     inputDone |= event instanceof ChannelInputShutdownEvent;
-    if (begun) {
+    if (relaying) {
       context.fireUserEventTriggered(event);
     }
   }
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    if (begun) {
+    if (relaying) {
       context.fireExceptionCaught(cause);
     } else {
       var _ = context.close(); // there is no relay to notify yet
@@ -81,7 +81,7 @@ final class ForeignConnect extends ChannelInboundHandlerAdapter {
   }
 
   private void begin(TcpRelay relay) {
-    begun = true;
+    relaying = true;
     relay.begin();
     ChannelHandlerContext context = connection.pipeline().context(this);
     if (context == null) {
@@ -113,7 +113,7 @@ final class ForeignConnect extends ChannelInboundHandlerAdapter {
   }
 
   /// Runs on the stream's event loop.
-  private final class Answer implements ResponseHandler {
+  private final class ProxyResponse implements ResponseHandler {
     @Override
     public StreamListener response(RequestStream stream, ResponseHead head) {
       if (head.isSuccess() && connection.isActive()) {
@@ -127,7 +127,7 @@ final class ForeignConnect extends ChannelInboundHandlerAdapter {
       if (!head.isSuccess()) {
         listener.state(target, new TunnelState.Refused(head.status(), head.proxyStatus()));
       }
-      onConnection(ForeignConnect.this::refuse);
+      onConnection(TransparentConnection.this::refuse);
       return Unheard.STREAM;
     }
 
@@ -136,7 +136,7 @@ final class ForeignConnect extends ChannelInboundHandlerAdapter {
       if (failure.kind() != RequestFailure.Kind.CONNECTION) {
         listener.state(target, new TunnelState.Lost(failure.toString()));
       }
-      onConnection(ForeignConnect.this::refuse);
+      onConnection(TransparentConnection.this::refuse);
     }
   }
 }

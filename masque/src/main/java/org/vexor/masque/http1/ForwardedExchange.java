@@ -19,7 +19,7 @@ import org.vexor.masque.http.StreamListener;
 
 /// The request body and the response of a forwarded HTTP request, after which the connection
 /// closes. Unlike a tunnel, it keeps the HTTP codec.
-final class PageExchange {
+final class ForwardedExchange {
   /// No Content and Not Modified.
   private static final Set<Integer> WITHOUT_BODY = Set.of(204, 304);
 
@@ -28,11 +28,11 @@ final class PageExchange {
 
   private final Http1Stream stream;
   private final HttpVersion version;
-  private boolean read;
+  private boolean requestRead;
   private boolean responded;
   private Optional<ChannelFuture> end = Optional.empty();
 
-  PageExchange(Http1Stream stream, HttpVersion version) {
+  ForwardedExchange(Http1Stream stream, HttpVersion version) {
     this.stream = stream;
     this.version = version;
   }
@@ -40,35 +40,36 @@ final class PageExchange {
   /// Handles a part of the request body. Anything after the request, such as a pipelined one, is
   /// ignored.
   void received(Object message) {
-    if (read || !(message instanceof HttpContent part)) {
+    if (requestRead || !(message instanceof HttpContent part)) {
       return;
     }
     Optional<StreamListener> listener = stream.listener();
     if (part.decoderResult().isFailure()) {
       listener.ifPresent(each -> each.aborted(StreamError.MESSAGE.http3()));
-      readAll();
+      onRequestRead();
       return;
     }
     listener.ifPresent(each -> each.data(part.content()));
     if (part instanceof LastHttpContent) {
       listener.ifPresent(StreamListener::finished);
-      readAll();
+      onRequestRead();
     }
   }
 
   /// Called when the client half-closes, which aborts an incomplete request.
   void finished() {
-    if (!read) {
+    if (!requestRead) {
       stream.listener().ifPresent(each -> each.aborted(StreamError.MESSAGE.http3()));
-      readAll();
+      onRequestRead();
     }
   }
 
   void interim(ResponseHead head) {
     if (version.equals(HttpVersion.HTTP_1_1)) {
-      var answer = new DefaultFullHttpResponse(version, HttpResponseStatus.valueOf(head.status()));
-      head.fields().lines().forEach(line -> answer.headers().add(line.getKey(), line.getValue()));
-      var _ = stream.channel().writeAndFlush(answer);
+      var response =
+          new DefaultFullHttpResponse(version, HttpResponseStatus.valueOf(head.status()));
+      head.fields().lines().forEach(line -> response.headers().add(line.getKey(), line.getValue()));
+      var _ = stream.channel().writeAndFlush(response);
     }
   }
 
@@ -101,7 +102,7 @@ final class PageExchange {
   /// Closes the connection once `sent` has completed and the request has been read.
   void closeAfter(ChannelFuture sent) {
     end = Optional.of(sent);
-    if (read) {
+    if (requestRead) {
       sent.addListener(ChannelFutureListener.CLOSE);
     } else {
       Channel channel = stream.channel();
@@ -118,8 +119,8 @@ final class PageExchange {
     }
   }
 
-  private void readAll() {
-    read = true;
+  private void onRequestRead() {
+    requestRead = true;
     end.ifPresent(sent -> sent.addListener(ChannelFutureListener.CLOSE));
   }
 }

@@ -14,14 +14,14 @@ import org.vexor.masque.http.FieldLines;
 import org.vexor.masque.http.ResponseHead;
 
 /// Decodes an origin server's HTTP/1.1 response. Not thread-safe.
-final class OriginAnswer implements AutoCloseable {
+final class OriginResponse implements AutoCloseable {
   private static final int FIRST_FINAL = 200;
   private static final int SWITCHING_PROTOCOLS = 101;
 
   /// Generous, for many cookies and long security policies.
-  private static final int HEAD_BYTES = 64 << 10;
+  private static final int MAX_HEAD_BYTES = 64 << 10;
 
-  private static final int PIECE_BYTES = 64 << 10;
+  private static final int MAX_CHUNK_BYTES = 64 << 10;
 
   private final Reader reader;
   private final EmbeddedChannel decoder;
@@ -47,15 +47,15 @@ final class OriginAnswer implements AutoCloseable {
   }
 
   /// @param toHead whether the request was HEAD, whose response never has a body
-  OriginAnswer(boolean toHead, Reader reader) {
+  OriginResponse(boolean toHead, Reader reader) {
     this.reader = reader;
     decoder =
         new EmbeddedChannel(
             new HttpResponseDecoder(
                 new HttpDecoderConfig()
-                    .setMaxInitialLineLength(HEAD_BYTES)
-                    .setMaxHeaderSize(HEAD_BYTES)
-                    .setMaxChunkSize(PIECE_BYTES)) {
+                    .setMaxInitialLineLength(MAX_HEAD_BYTES)
+                    .setMaxHeaderSize(MAX_HEAD_BYTES)
+                    .setMaxChunkSize(MAX_CHUNK_BYTES)) {
               @Override
               protected boolean isContentAlwaysEmpty(HttpMessage message) {
                 return toHead || super.isContentAlwaysEmpty(message);
@@ -70,27 +70,27 @@ final class OriginAnswer implements AutoCloseable {
       return;
     }
     boolean _ = decoder.writeInbound(bytes);
-    take();
+    drain();
   }
 
   /// Signals that the origin has closed its direction.
   void end() {
     if (!over) {
       boolean _ = decoder.finish();
-      take();
+      drain();
     }
     if (!over) {
       over(false);
     }
   }
 
-  private void take() {
+  private void drain() {
     Object next = decoder.readInbound();
     while (next != null) {
       try {
         // After a 101 the decoder emits raw bytes, which are ignored.
         if (!over && next instanceof HttpObject part) {
-          took(part);
+          handle(part);
         }
       } finally {
         ReferenceCountUtil.release(next);
@@ -99,7 +99,7 @@ final class OriginAnswer implements AutoCloseable {
     }
   }
 
-  private void took(HttpObject next) {
+  private void handle(HttpObject next) {
     if (next.decoderResult().isFailure()) {
       over(false);
       return;
@@ -131,9 +131,9 @@ final class OriginAnswer implements AutoCloseable {
     }
   }
 
-  private void over(boolean whole) {
+  private void over(boolean isComplete) {
     over = true;
-    if (whole) {
+    if (isComplete) {
       reader.complete();
     } else {
       reader.broken();
