@@ -106,3 +106,33 @@ tests:
     promql_expr_test:
       - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
       - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorNothingFinal", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
+  - interval: 30s
+    input_series:
+      - { series: 'vexor_final_gaps_total', values: 0x20 1x40 }
+    promql_expr_test:
+      - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
+      - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorChainGap", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
+  - interval: 30s
+    input_series:
+      - { series: 'vexor_component_streams_gaps', values: 0x20 1x40 }
+    promql_expr_test:
+      - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
+      - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorStreamGap", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
+  - interval: 30s
+    input_series:
+      - { series: 'vexor_component_nats_lost_slots', values: 0x20 1x40 }
+    promql_expr_test:
+      - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
+      - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorNatsLostSlots", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
+  - interval: 30s
+    input_series:
+      - { series: 'vexor_component_nats_gaps', values: 0x20 1x40 }
+    promql_expr_test:
+      - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
+      - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorNatsLostSlots", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }
+  - interval: 30s
+    input_series:
+      - { series: 'vexor_component_streams_unknown_formats', values: 0x20 1x40 }
+    promql_expr_test:
+      - { eval_time: 9m, expr: ALERTS, exp_samples: [] }
+      - { eval_time: 20m, expr: 'count(ALERTS{alertname="VexorUnknownFormat", alertstate="firing"})', exp_samples: [{ labels: '{}', value: 1 }] }

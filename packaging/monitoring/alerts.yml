@@ -68,6 +68,26 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Publishing to NATS fails"
+      - alert: VexorChainGap
+        expr: increase(vexor_final_gaps_total[15m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "Finalized blocks are missing; the log names the slots"
+      - alert: VexorStreamGap
+        expr: increase(vexor_component_streams_gaps[15m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "The streams could not deliver a block; the log names the slot and the reason"
+      - alert: VexorNatsLostSlots
+        expr: increase(vexor_component_nats_lost_slots[15m]) > 0 or increase(vexor_component_nats_gaps[15m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "Slots are missing from the NATS stream"
+      - alert: VexorUnknownFormat
+        expr: increase(vexor_component_streams_unknown_formats[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "Blocks have a format that this release cannot read; upgrade Vexor"
       - alert: VexorProxyDown
         expr: vexor_component_state{component=~"MASQUE|MASQUE client", state!="ready"} == 1
         for: 2m

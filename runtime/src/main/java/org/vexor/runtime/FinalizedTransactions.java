@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,12 +13,12 @@ import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.supervisor.Worker;
+import org.vexor.solana.Hash;
 import org.vexor.solana.entry.BlockComponent;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.transaction.TransactionView;
-import org.vexor.turbine.block.Deshredder;
-import org.vexor.turbine.shred.ShredRefusal;
-import org.vexor.turbine.shred.ShredView;
+import org.vexor.turbine.entries.EntryListener;
+import org.vexor.turbine.entries.StoredEntries;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 
@@ -32,8 +30,6 @@ public final class FinalizedTransactions implements Service {
 
   private final ObjLongConsumer<TransactionView> transactions;
   private final Consumer<ChainEntry.Gap> gaps;
-  private final ShredView view = new ShredView();
-  private final Deshredder deshredder = new Deshredder();
   private final EntryBatchReader reader = new EntryBatchReader();
   private final AtomicLong nextSlot = new AtomicLong(-1);
   private volatile long finalizedSlot = -1;
@@ -82,10 +78,7 @@ public final class FinalizedTransactions implements Service {
     if (entry instanceof ChainEntry.Gap gap) {
       gaps.accept(gap);
     } else {
-      batches(ledger, slot)
-          .ifPresentOrElse(
-              all -> all.forEach(batch -> deliver(batch, slot)),
-              () -> gaps.accept(new ChainEntry.Gap(slot, slot, ChainEntry.Reason.NOT_STORED)));
+      deliverBlock(ledger, slot);
     }
     nextSlot.set(slot + 1);
     return 1;
@@ -100,38 +93,48 @@ public final class FinalizedTransactions implements Service {
     }
   }
 
-  /// The entry batches that count; empty unless the whole block is stored.
-  private Optional<List<byte[]>> batches(StoreContent ledger, long slot) {
-    Map<Integer, byte[]> shreds = new HashMap<>();
+  private void deliverBlock(StoreContent ledger, long slot) {
+    var block = new Batches();
+    boolean isStored;
     try {
-      for (byte[] shred : ledger.standing(slot)) {
-        if (view.parse(shred, 0, shred.length) == ShredRefusal.NONE && view.isData()) {
-          shreds.put(view.index(), shred);
-        }
-      }
+      isStored = StoredEntries.read(ledger, slot, block);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read slot " + slot + " from the ledger", e);
     }
-    List<byte[]> batches = new ArrayList<>();
-    deshredder.clear();
-    for (byte[] shred = shreds.get(0); shred != null; shred = shreds.get(view.index() + 1)) {
-      var _ = view.parse(shred, 0, shred.length);
-      boolean _ = deshredder.add(shred, 0);
-      if (view.isDataComplete()) {
-        byte[] batch = Arrays.copyOf(deshredder.bytes(), deshredder.length());
-        deshredder.clear();
-        var _ = reader.wrap(batch, 0, batch.length);
-        if (!reader.isBlockMarker()) {
-          batches.add(batch);
-        } else if (BlockComponent.readMarker(batch, 0, batch.length)
-            instanceof BlockComponent.UpdateParent) {
-          batches.clear();
-        }
-      }
-      if (view.isLastInSlot()) {
-        return Optional.of(batches);
-      }
+    if (!isStored) {
+      gaps.accept(new ChainEntry.Gap(slot, slot, ChainEntry.Reason.NOT_STORED));
+    } else if (block.isUnreadable) {
+      gaps.accept(new ChainEntry.Gap(slot, slot, ChainEntry.Reason.UNREADABLE));
+    } else {
+      block.batches.forEach(batch -> deliver(batch, slot));
     }
-    return Optional.empty();
+  }
+
+  /// Collects the batches of a stored block that are not void.
+  private static final class Batches implements EntryListener {
+    final List<byte[]> batches = new ArrayList<>();
+    boolean isUnreadable;
+
+    @Override
+    public void entries(long slot, int firstIndex, int lastIndex, byte[] bytes, int length) {
+      batches.add(Arrays.copyOf(bytes, length));
+    }
+
+    @Override
+    public void marker(long slot, int firstIndex, int lastIndex, BlockComponent component) {
+      isUnreadable |= component instanceof BlockComponent.Refused;
+    }
+
+    @Override
+    public void voided(long slot, int beforeIndex) {
+      batches.clear();
+      isUnreadable = false;
+    }
+
+    @Override
+    public void finished(long slot, Optional<Hash> blockId) {}
+
+    @Override
+    public void abandoned(long slot) {}
   }
 }

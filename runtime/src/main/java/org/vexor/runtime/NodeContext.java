@@ -126,7 +126,8 @@ public final class NodeContext {
     return new EpochStakes(config.stakes, epochs());
   }
 
-  RankSource ranks() {
+  /// The validator sets that certificates are verified against.
+  public RankSource ranks() {
     return RankSource.of(config.rankMap, epochs());
   }
 

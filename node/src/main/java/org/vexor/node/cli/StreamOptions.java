@@ -11,6 +11,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.runtime.NodeConfig;
+import org.vexor.serve.stream.StreamBuffers;
 import org.vexor.serve.stream.StreamConfig;
 import org.vexor.serve.stream.StreamService;
 import org.vexor.serve.stream.access.AccessControl;
@@ -57,6 +58,11 @@ final class StreamOptions implements Validated {
           "Add a placeholder meta with loaded addresses to Yellowstone transactions, for"
               + " Carbon, Vixen and solana-streamer. Failed transactions then look successful")
   private boolean meta;
+
+  @Option(
+      names = "--no-grpc-compression",
+      description = "Never compress gRPC responses; compression takes up to one core")
+  private boolean noCompression;
 
   @Option(
       names = "--grpc-max-request",
@@ -149,9 +155,36 @@ final class StreamOptions implements Validated {
       names = "--nats-creds",
       paramLabel = "FILE",
       converter = InputFile.class,
-      description =
-          "NATS credentials file (.creds) with a user JWT and an NKey seed (default:" + " none)")
+      description = "NATS credentials file: a .creds file, or a user's NKey seed (default: none)")
   private @Nullable Path natsCredentials;
+
+  @Option(
+      names = "--nats-cert",
+      paramLabel = "FILE",
+      converter = InputFile.class,
+      description = "PEM client certificate chain for mutual TLS with NATS (default: none)")
+  private @Nullable Path natsCertificate;
+
+  @Option(
+      names = "--nats-key",
+      paramLabel = "FILE",
+      converter = InputFile.class,
+      description = "PEM private key of --nats-cert (default: in the certificate file)")
+  private @Nullable Path natsKey;
+
+  @Option(
+      names = "--nats-domain",
+      paramLabel = "NAME",
+      description = "JetStream domain of the NATS stream (default: that of the server)")
+  private @Nullable String natsDomain;
+
+  @Option(
+      names = "--nats-max-size",
+      paramLabel = "MIB",
+      description =
+          "Maximum size of the NATS stream in MiB if the node creates it; the oldest messages"
+              + " are removed first (default: no limit)")
+  private @Nullable Integer natsMaxMib;
 
   @Option(
       names = "--nats-replicas",
@@ -176,6 +209,10 @@ final class StreamOptions implements Validated {
     require(
         grpc != null || sse != null || tokens == null, "--stream-tokens requires --grpc or --sse");
     require(nats != null || natsCredentials == null, "--nats-creds requires --nats");
+    require(
+        nats != null || (natsCertificate == null && natsDomain == null && natsMaxMib == null),
+        "--nats-cert, --nats-domain and --nats-max-size require --nats");
+    require(natsKey == null || natsCertificate != null, "--nats-key requires --nats-cert");
     if (grpc == null && nats == null && sse == null) {
       return;
     }
@@ -191,12 +228,14 @@ final class StreamOptions implements Validated {
     node.service(
         new StreamService(
             new StreamConfig(
-                address("--grpc", grpc).map(at -> new GrpcConfig(at, tls, requestBytes, meta)),
+                address("--grpc", grpc)
+                    .map(at -> new GrpcConfig(at, tls, requestBytes, meta, !noCompression)),
                 address("--sse", sse).map(at -> new SseConfig(at, origins)),
                 nats == null ? Optional.empty() : Optional.of(natsConfig(nats)),
                 Optional.ofNullable(tokens),
                 limits,
-                lookupTables.maxBytes())));
+                lookupTables.maxBytes(),
+                nats == null ? StreamBuffers.DEFAULT : StreamBuffers.WITH_NATS)));
   }
 
   private static Optional<InetSocketAddress> address(String option, @Nullable String text)
@@ -212,6 +251,9 @@ final class StreamOptions implements Validated {
     require(
         natsStream.matches("[A-Za-z0-9_-]{1,64}"),
         "--nats-stream '" + natsStream + "': use 1 to 64 letters, digits, '-' and '_'");
+    require(
+        natsDomain == null || natsDomain.matches("[A-Za-z0-9_-]{1,64}"),
+        "--nats-domain '" + natsDomain + "': use 1 to 64 letters, digits, '-' and '_'");
     String invalid = "--nats: expected a URL such as nats://USER:PASSWORD@HOST:4222";
     List<URI> servers = new ArrayList<>();
     for (String url : urls.split(",", -1)) {
@@ -226,8 +268,13 @@ final class StreamOptions implements Validated {
         servers,
         natsStream,
         Optional.ofNullable(natsCredentials),
+        Optional.ofNullable(natsCertificate)
+            .map(file -> new NatsConfig.Certificate(file, natsKey == null ? file : natsKey)),
+        Optional.ofNullable(natsDomain),
         within("--nats-replicas", natsReplicas, MAX_REPLICAS),
-        NatsConfig.DEFAULT_BUFFER_BYTES);
+        natsMaxMib == null
+            ? Optional.empty()
+            : Optional.of((long) within("--nats-max-size", natsMaxMib, Integer.MAX_VALUE) << 20));
   }
 
   private static int within(String option, int value, int max) throws UserException {
@@ -253,12 +300,18 @@ final class StreamOptions implements Validated {
     } catch (IOException e) {
       throw new UserException(String.valueOf(e.getMessage()), e);
     }
+    validate("--grpc-cert", certificate, key);
+    validate("--nats-cert", natsCertificate, natsKey);
+  }
+
+  private static void validate(String option, @Nullable Path certificate, @Nullable Path key)
+      throws UserException {
     try {
       if (certificate != null) {
         var _ = TlsIdentity.fromPem(certificate, key == null ? certificate : key);
       }
     } catch (IllegalArgumentException | UncheckedIOException e) {
-      throw new UserException("--grpc-cert: " + e.getMessage(), e);
+      throw new UserException(option + ": " + e.getMessage(), e);
     }
   }
 }

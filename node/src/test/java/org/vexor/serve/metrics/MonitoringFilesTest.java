@@ -25,6 +25,7 @@ import org.vexor.masque.proxy.request.Wanted.Transport;
 final class MonitoringFilesTest {
   private static final Path DIRECTORY = Path.of("..", "packaging", "monitoring");
   private static final Pattern OURS = Pattern.compile("\\b(?:vexor|process|jvm)_[a-z_]+");
+  private static final Pattern FIGURE = Pattern.compile("figures.put\\(\"([a-z_]+)\"");
   private static final Pattern LITERAL = Pattern.compile("\"((?:vexor|process|jvm)_[a-z_]+)\"");
 
   private static Set<String> names(Pattern pattern, String text) {
@@ -57,6 +58,10 @@ final class MonitoringFilesTest {
         .map(each -> "vexor_proxy_tunnels_" + each.name().toLowerCase(Locale.ROOT))
         .forEach(queried::remove);
     queried.remove("vexor_component_finality_behind_slots"); // a figure of FinalityRow
+    for (String figure : names(FIGURE, sources())) {
+      Stream.of("streams", "nats")
+          .forEach(row -> queried.remove("vexor_component_" + row + "_" + figure));
+    }
     assertEquals(Set.of(), queried);
   }
 

@@ -12,7 +12,7 @@ import org.vexor.serve.version.BuildInfo;
 /// Exports every status row, with the declarations of the [MetricCatalog].
 public final class ComponentMetrics {
   /// Rows named `KIND NAME` share their metrics, and have a label `KIND`.
-  private static final List<String> LABELLED = List.of("source", "output");
+  private static final List<String> LABELLED = List.of("source", "output", "token");
 
   private static final Pattern SEPARATORS = Pattern.compile("[^a-z0-9]+");
 

@@ -2,67 +2,115 @@ package org.vexor.serve.stream;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.ServerServiceDefinition;
-import java.util.Optional;
+import io.grpc.Status;
+import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.ConcurrentHashMap;
 import org.vexor.proto.ShredstreamProto;
 import org.vexor.proto.ShredstreamProxyGrpc;
+import org.vexor.serve.stream.access.Disconnect;
 import org.vexor.serve.stream.grpc.Encoded;
 import org.vexor.serve.stream.grpc.Outbox;
 import org.vexor.serve.stream.grpc.StreamingCalls;
 import org.vexor.serve.stream.grpc.Subscription;
-import org.vexor.solana.Hash;
-import org.vexor.turbine.entries.EntryListener;
+import org.vexor.serve.stream.history.Feed;
+import org.vexor.serve.stream.history.History;
+import org.vexor.serve.stream.history.Output;
+import org.vexor.serve.stream.history.StreamEvent;
 
 /// ShredStream's `SubscribeEntries`: every batch, earliest first. The protocol has no message for
-/// retractions, gaps or the end of a slot.
-final class ShredstreamFeed implements EntryListener {
-  private final Set<Outbox> subscribers = new CopyOnWriteArraySet<>();
+/// retractions or the end of a slot, and a gap ends the call.
+final class ShredstreamFeed implements Output<ShredstreamFeed.Call> {
+  private final History history;
+  private final Feed<Call> feed;
+  private final Set<Call> calls = ConcurrentHashMap.newKeySet();
 
-  ServerServiceDefinition bind(StreamingCalls calls) {
-    return calls.bind(
+  ShredstreamFeed(History history) {
+    this.history = history;
+    feed = history.feed(this);
+  }
+
+  ServerServiceDefinition bind(StreamingCalls streaming) {
+    return streaming.bind(
         ShredstreamProxyGrpc.bindService(new ShredstreamProxyGrpc.AsyncService() {}),
         ShredstreamProxyGrpc.getSubscribeEntriesMethod(),
-        (outbox, _) -> open(outbox));
+        (outbox, _) -> new Call(outbox));
   }
 
-  private Subscription<ShredstreamProto.SubscribeEntriesRequest> open(Outbox outbox) {
-    return new Subscription<>() {
-      @Override
-      public Runnable request(ShredstreamProto.SubscribeEntriesRequest request) {
-        return () -> subscribers.add(outbox);
-      }
+  final class Call implements Subscription<ShredstreamProto.SubscribeEntriesRequest> {
+    private final Outbox outbox;
+    private long joinedSlot;
 
-      @Override
-      public Runnable closed() {
-        return () -> subscribers.remove(outbox);
-      }
-    };
-  }
+    private Call(Outbox outbox) {
+      this.outbox = outbox;
+      outbox.onRoom(feed::wake);
+    }
 
-  @Override
-  public void entries(long slot, int firstIndex, int lastIndex, byte[] bytes, int length) {
-    if (!subscribers.isEmpty()) {
-      var message =
-          Encoded.of(
-              ShredstreamProto.Entry.newBuilder()
-                  .setSlot(slot)
-                  .setEntries(UnsafeByteOperations.unsafeWrap(bytes, 0, length))
-                  .build());
-      subscribers.forEach(outbox -> outbox.send(message));
+    @Override
+    public Runnable request(ShredstreamProto.SubscribeEntriesRequest request) {
+      return () -> {
+        if (calls.add(this)) {
+          joinedSlot = history.live().newestSlot();
+          feed.start(this);
+        }
+      };
+    }
+
+    @Override
+    public Runnable closed() {
+      return () -> {
+        calls.remove(this);
+        feed.stop(this);
+      };
+    }
+
+    @Override
+    public long lagSlots() {
+      return feed.lagSlots(this);
     }
   }
 
   @Override
-  public void voided(long slot, int beforeIndex) {}
+  public boolean isOrdered() {
+    return false;
+  }
 
   @Override
-  public void finished(long slot, Optional<Hash> blockId) {}
+  public boolean hasRoom(Call call) {
+    return call.outbox.hasRoom();
+  }
 
   @Override
-  public void abandoned(long slot) {}
+  public void deliver(List<Call> audience, StreamEvent event) {
+    if (event instanceof StreamEvent.Batch batch) {
+      var message =
+          Encoded.of(
+              ShredstreamProto.Entry.newBuilder()
+                  .setSlot(batch.slot())
+                  .setEntries(UnsafeByteOperations.unsafeWrap(batch.bytes()))
+                  .build());
+      audience.forEach(call -> call.outbox.send(message));
+    } else if (event instanceof StreamEvent.Gap(var gap, boolean _)) {
+      for (Call call : audience) {
+        if (gap.lastSlot() >= call.joinedSlot) {
+          call.outbox.end(Disconnect.GAP, Status.UNAVAILABLE.withDescription(gap.describe()));
+        }
+      }
+    }
+  }
+
+  @Override
+  public boolean overrun(Call call) {
+    call.outbox.overrun();
+    return true;
+  }
+
+  @Override
+  public void failed(Call call, String reason) {
+    call.outbox.end(Disconnect.UNAVAILABLE, Status.UNAVAILABLE.withDescription(reason));
+  }
 
   int subscribers() {
-    return subscribers.size();
+    return calls.size();
   }
 }

@@ -1,13 +1,11 @@
 package org.vexor.serve.stream;
 
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.vexor.serve.stream.access.StreamLimits;
 import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.nats.NatsConfig;
 import org.vexor.serve.stream.sse.SseConfig;
-import org.vexor.serve.stream.table.KnownTables;
 
 /// The outputs of a node.
 ///
@@ -19,15 +17,5 @@ public record StreamConfig(
     Optional<NatsConfig> nats,
     Optional<Path> tokens,
     StreamLimits limits,
-    long lookupTableBytes) {
-  /// Plaintext gRPC with the defaults.
-  public static StreamConfig ofGrpc(InetSocketAddress address) {
-    return new StreamConfig(
-        Optional.of(GrpcConfig.of(address)),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        StreamLimits.DEFAULT,
-        (long) KnownTables.DEFAULT_MIB << 20);
-  }
-}
+    long lookupTableBytes,
+    StreamBuffers buffers) {}

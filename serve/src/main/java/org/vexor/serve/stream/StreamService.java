@@ -8,10 +8,12 @@ import java.util.stream.Stream;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.NodeContext;
 import org.vexor.runtime.Service;
+import org.vexor.runtime.finality.RankSource;
 import org.vexor.runtime.ledger.Ledger;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.supervisor.NodeFailure;
+import org.vexor.serve.stream.geyser.FinalitySource;
 import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.table.KnownTables;
 import org.vexor.solana.rpc.ClusterRpc;
@@ -29,10 +31,7 @@ public final class StreamService implements Service {
   public void prepare(NodeContext node) throws ConfigException {
     Streams opened = open(node);
     streams = Optional.of(opened);
-    node.subscribe().shreds(opened.sink());
-    node.subscribe().blocks(opened.blocks());
-    node.subscribe().chain(opened::finalized);
-    node.subscribe().backPressure(opened::isCongested);
+    opened.outputs.subscribe(node.subscribe());
     node.supervisor().watch("streams", opened::execute);
     node.supervisor().everySecond(() -> opened.setReady(node.obstacle().isEmpty()));
     String scheme = config.grpc().flatMap(GrpcConfig::tls).isPresent() ? "https" : "http";
@@ -56,23 +55,30 @@ public final class StreamService implements Service {
   }
 
   private Streams open(NodeContext node) throws ConfigException {
-    Optional<ClusterRpc> rpc = node.rpcClient().map(ClusterRpc::new);
-    var tables =
-        new KnownTables(
-            rpc.map(client -> client::addressTables), config.lookupTableBytes(), System::nanoTime);
-    var inputs =
-        new Streams.Inputs(
-            node.ledger().map(Ledger::content),
-            rpc,
-            tables,
-            node.shredVersion(),
-            node.config().verifiesFinality(),
-            e -> node.supervisor().fail(new NodeFailure("streams failed: " + e, e)));
     try {
-      return new Streams(config, inputs);
+      return new Streams(
+          config,
+          inputs(node, config.lookupTableBytes()),
+          node.shredVersion(),
+          e -> node.supervisor().fail(new NodeFailure("streams failed: " + e, e)));
     } catch (IOException e) {
       throw new ConfigException(String.valueOf(e.getMessage()), e);
     }
+  }
+
+  static Outputs.Inputs inputs(NodeContext node, long lookupTableBytes) {
+    Optional<ClusterRpc> rpc = node.rpcClient().map(ClusterRpc::new);
+    RankSource ranks = node.ranks();
+    return new Outputs.Inputs(
+        node.ledger().map(Ledger::content),
+        rpc,
+        new KnownTables(
+            rpc.map(client -> client::addressTablesAt),
+            lookupTableBytes,
+            node.environment()::nanoTime),
+        new FinalitySource(
+            node.config().verifiesFinality(),
+            slot -> ranks.failure().filter(_ -> ranks.apply(slot).isEmpty())));
   }
 
   /// The bound gRPC address, once the node has started.

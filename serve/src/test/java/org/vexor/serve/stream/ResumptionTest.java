@@ -16,9 +16,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -27,13 +26,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.vexor.proto.CommitmentLevel;
 import org.vexor.proto.GeyserGrpc;
-import org.vexor.proto.SubscribeRequest;
+import org.vexor.proto.ShredstreamProto;
+import org.vexor.proto.ShredstreamProxyGrpc;
 import org.vexor.proto.SubscribeRequestFilterTransactions;
 import org.vexor.proto.SubscribeRequestPing;
 import org.vexor.proto.SubscribeUpdate;
 import org.vexor.turbine.store.ChainEntry;
 
-/// Commitments, `from_slot`, `Last-Event-ID`, gaps and slow subscribers.
+/// Commitments, `from_slot`, `Last-Event-ID` and gaps.
 final class ResumptionTest {
   private static final ChainEntry.Gap GAP =
       new ChainEntry.Gap(11, 14, ChainEntry.Reason.UNAVAILABLE);
@@ -143,6 +143,12 @@ final class ResumptionTest {
       var resumed = rig.subscribe(all().setFromSlot(10));
       var deshred = rig.deshred();
       var events = rig.events("").body();
+      var withoutSlots = rig.subscribe(all().clearSlots());
+      var entries =
+          rig.call(
+              rig.client,
+              ShredstreamProxyGrpc.getSubscribeEntriesMethod(),
+              ShredstreamProto.SubscribeEntriesRequest.getDefaultInstance());
       rig.advance(TestBlock.of(10, 9));
       resumed.until(status(10, SLOT_FINALIZED));
       rig.finalized(GAP);
@@ -153,6 +159,8 @@ final class ResumptionTest {
           GAP.describe(),
           deshred.until(each -> each.getSlot().hasDeadError()).getLast().getSlot().getDeadError());
       resumed.assertEnds(Status.Code.OUT_OF_RANGE, GAP.describe());
+      withoutSlots.assertEnds(Status.Code.UNAVAILABLE, GAP.describe());
+      entries.assertEnds(Status.Code.UNAVAILABLE, GAP.describe());
       assertTrue(events.anyMatch("event: gap"::equals));
     }
   }
@@ -193,40 +201,36 @@ final class ResumptionTest {
     }
   }
 
-  /// Long filter names make 9,000 small transactions 40 MB, far more than the queue and the window.
   @Test
-  void aStalledClientIsCutOffLiveButGetsAllFinalizedBlocksBeforeAGap() throws Exception {
-    var request = SubscribeRequest.newBuilder();
-    for (int i = 0; i < 32; i++) {
-      request.putTransactions(
-          "x".repeat(120) + i, SubscribeRequestFilterTransactions.getDefaultInstance());
-    }
-    var resume = new CompletableFuture<Void>();
-    var count = new AtomicInteger();
+  void aPingThatRepeatsTheRequestKeepsThePosition() throws Exception {
+    store(TestBlock.of(10, 9));
     try (var rig = new StreamRig(directory)) {
-      var live =
-          rig.client.subscribe(
-              GeyserGrpc.getSubscribeMethod(), request.build(), _ -> resume.join());
-      var finalized =
-          rig.client.subscribe(
-              GeyserGrpc.getSubscribeMethod(),
-              request.setCommitment(CommitmentLevel.FINALIZED).build(),
-              update -> count.addAndGet(update.hasTransaction() ? 1 : 0));
-      await(() -> rig.figure("subscribers") == 2);
-      for (int slot = 2; slot <= 10; slot++) {
-        rig.advance(
-            TestBlock.of(
-                slot,
-                slot - 1,
-                List.of(),
-                List.of(Collections.nCopies(1_000, TestBlock.transfers(1).getFirst().getFirst()))));
-      }
-      rig.finalized(GAP);
-      await(() -> rig.figure("slow_disconnects") == 1);
-      resume.complete(null);
-      assertEquals(Status.Code.RESOURCE_EXHAUSTED, live.join().getCode());
-      assertEquals(Status.Code.OUT_OF_RANGE, finalized.join().getCode());
-      assertEquals(9_000, count.get());
+      var call = GeyserGrpc.newBlockingV2Stub(rig.client.channel()).subscribe();
+      var request = all().setFromSlot(10).setCommitment(CommitmentLevel.FINALIZED);
+      call.write(request.build());
+      while (!status(10, SLOT_FINALIZED).test(call.read())) {}
+      call.write(request.setPing(SubscribeRequestPing.getDefaultInstance()).build());
+      while (!call.read().hasPong()) {}
+      rig.advance(TestBlock.of(11, 10));
+      List<SubscribeUpdate> updates = new ArrayList<>();
+      do {
+        updates.add(call.read());
+      } while (!status(11, SLOT_FINALIZED).test(updates.getLast()));
+      assertEquals("11/0 11/1 F11", trace(updates));
+    }
+  }
+
+  @Test
+  void withoutAValidatorSetFinalizedEndsAfterTheStoredBlocks() throws Exception {
+    store(TestBlock.of(10, 9));
+    try (var rig = new StreamRig(directory)) {
+      rig.finalityFailure = Optional.of("no rank map method");
+      var processed = rig.subscribe(all());
+      rig.receive(TestBlock.of(11, 10).shreds());
+      var call = rig.subscribe(all().setFromSlot(10).setCommitment(CommitmentLevel.FINALIZED));
+      call.assertEnds(Status.Code.FAILED_PRECONDITION, "no rank map method");
+      assertEquals("10/0 10/1 F10", trace(call.updates()));
+      assertEquals("11/0 11/1", trace(processed.until(status(11, SLOT_PROCESSED))));
     }
   }
 

@@ -38,9 +38,12 @@ import org.vexor.proto.SubscribeRequestFilterTransactions;
 import org.vexor.proto.SubscribeUpdate;
 import org.vexor.proto.SubscribeUpdateDeshred;
 import org.vexor.runtime.ledger.Ledger;
+import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.serve.stream.access.StreamLimits;
+import org.vexor.serve.stream.geyser.FinalitySource;
 import org.vexor.serve.stream.grpc.GrpcClient;
 import org.vexor.serve.stream.grpc.GrpcConfig;
+import org.vexor.serve.stream.nats.NatsConfig;
 import org.vexor.serve.stream.sse.SseConfig;
 import org.vexor.serve.stream.table.KnownTables;
 import org.vexor.solana.rpc.ClusterRpc;
@@ -62,6 +65,8 @@ final class StreamRig implements AutoCloseable {
   final Streams streams;
   final BlockAssembler assembler;
   final GrpcClient client;
+  volatile Optional<String> finalityFailure = Optional.empty();
+  boolean ignoresCongestion;
   private final ShredSink sink;
   private final HttpClient http = HttpClient.newHttpClient();
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
@@ -96,27 +101,52 @@ final class StreamRig implements AutoCloseable {
       KnownTables tables,
       Optional<ClusterRpc> rpc)
       throws IOException {
+    this(
+        directory,
+        config(grpc, tokens, Optional.empty(), StreamBuffers.DEFAULT.logBytes()),
+        true,
+        tables,
+        rpc);
+  }
+
+  StreamRig(Path directory, StreamConfig config, boolean usesLedger) throws IOException {
+    this(directory, config, usesLedger, new KnownTables(), Optional.empty());
+  }
+
+  static StreamConfig config(
+      GrpcConfig grpc, Optional<Path> tokens, Optional<NatsConfig> nats, long bufferBytes) {
+    return new StreamConfig(
+        Optional.of(grpc),
+        Optional.of(new SseConfig(ANY_PORT, List.of("https://app.example"))),
+        nats,
+        tokens,
+        StreamLimits.DEFAULT,
+        0,
+        StreamBuffers.DEFAULT.withLogBytes(bufferBytes));
+  }
+
+  private StreamRig(
+      Path directory,
+      StreamConfig config,
+      boolean usesLedger,
+      KnownTables tables,
+      Optional<ClusterRpc> rpc)
+      throws IOException {
     ledger = new Ledger(directory, 256 << 20);
     streams =
         new Streams(
-            new StreamConfig(
-                Optional.of(grpc),
-                Optional.of(new SseConfig(ANY_PORT, List.of("https://app.example"))),
-                Optional.empty(),
-                tokens,
-                StreamLimits.DEFAULT,
-                0),
-            new Streams.Inputs(
-                Optional.of(ledger.content()),
+            config,
+            new Outputs.Inputs(
+                Optional.of(ledger.content()).filter(_ -> usesLedger),
                 rpc,
                 tables,
-                TestBlock.SHRED_VERSION,
-                true,
-                failures::add));
-    sink = streams.sink().and(ledger.sink());
+                new FinalitySource(true, _ -> finalityFailure)),
+            TestBlock.SHRED_VERSION,
+            failures::add);
+    sink = streams.outputs.sink().and(ledger.sink());
     assembler =
         new BlockAssembler(
-            AssemblerOptions.live(BlockChecks.NONE), () -> 0, streams.blocks(), sink);
+            AssemblerOptions.live(BlockChecks.NONE), () -> 0, streams.outputs.blocks(), sink);
     client = new GrpcClient(address());
   }
 
@@ -129,7 +159,7 @@ final class StreamRig implements AutoCloseable {
     var hasher = new MerkleHasher();
     byte[] root = new byte[32];
     for (byte[] shred : shreds) {
-      await(() -> !streams.isCongested() && !ledger.isCongested());
+      await(() -> (ignoresCongestion || !streams.outputs.isCongested()) && !ledger.isCongested());
       view.parse(shred, 0, shred.length);
       hasher.root(view, root, 0);
       if (assembler.offer(view, root, 0) == ShredFate.KEPT) {
@@ -140,7 +170,7 @@ final class StreamRig implements AutoCloseable {
 
   void finalized(ChainEntry entry) {
     ledger.finalized(entry);
-    streams.finalized(entry);
+    streams.outputs.finalized(entry);
   }
 
   /// Receives and finalizes a block.
@@ -198,7 +228,18 @@ final class StreamRig implements AutoCloseable {
   }
 
   long figure(String name) {
-    return streams.status().getFirst().figures().getOrDefault(name, -1).longValue();
+    return figure("streams", name);
+  }
+
+  long figure(String component, String name) {
+    return row(component).figures().getOrDefault(name, -1).longValue();
+  }
+
+  ComponentStatus row(String component) {
+    return streams.status().stream()
+        .filter(row -> row.component().equals(component))
+        .findFirst()
+        .orElseThrow();
   }
 
   static Predicate<SubscribeUpdate> status(long slot, SlotStatus status) {

@@ -20,8 +20,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +38,7 @@ import org.vexor.proto.SubscribeUpdateEntry;
 import org.vexor.serve.stream.grpc.GrpcConfig;
 import org.vexor.serve.stream.table.KnownTables;
 import org.vexor.solana.Base58;
+import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.transaction.AddressTable;
 import org.vexor.testkit.Fixtures;
 import org.vexor.turbine.capture.Capture;
@@ -265,7 +265,7 @@ final class StreamsTest {
             directory,
             GrpcConfig.of(StreamRig.ANY_PORT),
             Optional.empty(),
-            new KnownTables(_ -> response.join()),
+            new KnownTables((_, _) -> new ClusterRpc.Tables(10, response.join())),
             Optional.empty())) {
       var unfiltered = rig.subscribe(all());
       var excluding =
@@ -299,21 +299,18 @@ final class StreamsTest {
   }
 
   @Test
-  void aTableThatDoesNotExistIsCounted() throws Exception {
-    var clock = new AtomicLong();
+  void aTableIsMissingOnlyIfTheRpcNodeHasReachedTheSlot() throws Exception {
+    List<Long> minSlots = new CopyOnWriteArrayList<>();
     var tables =
         new KnownTables(
-            Optional.of(
-                _ -> {
-                  clock.addAndGet(TimeUnit.SECONDS.toNanos(3));
-                  return List.of();
-                }),
-            1 << 20,
-            clock::get);
+            (_, minSlot) -> {
+              minSlots.add(minSlot);
+              return new ClusterRpc.Tables(Math.max(9, minSlot), List.of());
+            });
     try (var rig =
         new StreamRig(
             directory,
-            new GrpcConfig(StreamRig.ANY_PORT, Optional.empty(), 1 << 20, true),
+            new GrpcConfig(StreamRig.ANY_PORT, Optional.empty(), 1 << 20, true, true),
             Optional.empty(),
             tables,
             Optional.empty())) {
@@ -329,6 +326,7 @@ final class StreamsTest {
                           new AddressTable(TestBlock.key(1), List.of(TestBlock.key(2))))))));
       assertEquals("10/0 F10", trace(call.until(status(10, SLOT_FINALIZED))));
       assertEquals(1, rig.figure("unresolved_transactions"));
+      assertEquals(List.of(0L, 10L), minSlots.subList(0, 2));
     }
   }
 }

@@ -3,6 +3,7 @@ package org.vexor.serve.stream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.vexor.solana.Hash;
@@ -83,6 +84,16 @@ public record TestBlock(ChainEntry.Block link, List<byte[]> shreds, List<String>
             .flatMap(List::stream)
             .map(each -> each.signatures().getFirst().toString())
             .toList());
+  }
+
+  /// A block whose batches have many copies of one transfer.
+  static TestBlock large(long slot, int batches, int transactions) {
+    Transaction transfer = transfers(slot).getFirst().getFirst();
+    return of(
+        slot,
+        slot - 1,
+        List.of(),
+        Collections.nCopies(batches, Collections.nCopies(transactions, transfer)));
   }
 
   static List<List<Transaction>> transfers(long... amounts) {

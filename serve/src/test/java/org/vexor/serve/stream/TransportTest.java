@@ -28,6 +28,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,7 +82,7 @@ final class TransportTest {
               bot,
               subscribe,
               all().putEntry("e", SubscribeRequestFilterEntry.getDefaultInstance()).build())
-          .assertEnds(Status.Code.RESOURCE_EXHAUSTED, "filters: this token's limit is 3");
+          .assertEnds(Status.Code.INVALID_ARGUMENT, "filters: this token's limit is 3");
       rig.call(
               bot,
               subscribe,
@@ -92,7 +93,7 @@ final class TransportTest {
                           .addAccountInclude(Pubkey.ZERO.toString())
                           .build())
                   .build())
-          .assertEnds(Status.Code.RESOURCE_EXHAUSTED, "too many accounts");
+          .assertEnds(Status.Code.INVALID_ARGUMENT, "too many accounts");
       var events = rig.events("?token=" + TOKEN, "Origin", "https://app.example");
       assertEquals(
           List.of("https://app.example"),
@@ -108,6 +109,8 @@ final class TransportTest {
       Files.writeString(tokens, "");
       call.assertEnds(Status.Code.UNAUTHENTICATED, "revoked");
       await(() -> rig.figure("subscribers") == 0);
+      assertEquals(2, rig.figure("token bot", "disconnects_refused"));
+      assertEquals(2, rig.figure("token bot", "disconnects_revoked"));
     }
   }
 
@@ -132,7 +135,7 @@ final class TransportTest {
     try (var rig =
         new StreamRig(
             directory,
-            new GrpcConfig(StreamRig.ANY_PORT, Optional.of(tls), 1 << 20, false),
+            new GrpcConfig(StreamRig.ANY_PORT, Optional.of(tls), 1 << 20, false, true),
             Optional.empty(),
             new KnownTables(),
             Optional.empty())) {
@@ -201,7 +204,7 @@ final class TransportTest {
     try (var rig = new StreamRig(directory)) {
       rig.subscribe(
               all().putEntry("x".repeat(5 << 20), SubscribeRequestFilterEntry.getDefaultInstance()))
-          .assertEnds(Status.Code.RESOURCE_EXHAUSTED, "4194304");
+          .assertEnds(Status.Code.INVALID_ARGUMENT, "4194304");
       var garbage =
           UnknownFieldSet.Field.newBuilder()
               .addLengthDelimited(ByteString.copyFrom(new byte[] {-1}))
@@ -245,6 +248,18 @@ final class TransportTest {
               .isBlockhashValid(
                   IsBlockhashValidRequest.newBuilder().setBlockhash(Hash.ZERO.toString()).build())
               .getValid());
+      var blockhashes =
+          IntStream.range(0, 64)
+              .mapToObj(
+                  i ->
+                      rig.client.subscribe(
+                          GeyserGrpc.getIsBlockhashValidMethod(),
+                          IsBlockhashValidRequest.newBuilder()
+                              .setBlockhash(TestBlock.key(i % 32).toString())
+                              .build(),
+                          _ -> {}))
+              .toList();
+      blockhashes.forEach(end -> assertEquals(Status.Code.OK, end.join().getCode()));
     }
   }
 }

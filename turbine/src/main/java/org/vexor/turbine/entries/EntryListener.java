@@ -5,48 +5,49 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.entry.BlockComponent;
 import org.vexor.turbine.store.ChainEntry;
 
-/// Hears of entries while their slot is still coming in, on the thread of the [EntryStream].
+/// Receives entries while their slot is still arriving, on the thread of the [EntryStream].
 ///
-/// Of a slot of which entries were told, [#finished] or [#abandoned] is the last word, unless
-/// [#replaced] follows, or the finalized chain skips a finished slot: that is then [#abandoned].
+/// A slot ends with [#finished] or [#abandoned]. After that it can still be [#replaced], or be
+/// [#abandoned] because the finalized chain skips it.
 public interface EntryListener {
   /// The first data shred of a block arrived; also that of a block that replaces another.
   default void started(long slot, long parentSlot) {}
 
   /// A batch that holds no entries: a block marker, or bytes that cannot be parsed. An
-  /// `UpdateParent` is followed by [#voided].
+  /// `UpdateParent` is followed by [#voided]. A block with a `Refused` batch ends as a [#gap].
   default void marker(long slot, int firstIndex, int lastIndex, BlockComponent component) {}
 
-  /// A batch of entries, each batch once. Batches that are whole come at once, so a later one may
-  /// come before an earlier one, which the indexes tell.
+  /// A batch of entries. Each is delivered once, as soon as it is complete, so batches may be out
+  /// of order.
   ///
-  /// @param firstIndex the first data shred of the batch
-  /// @param lastIndex the last one
-  /// @param bytes from its start a u64 count and the entries, as
-  ///   [org.vexor.solana.entry.EntryBatchReader] walks them; lent until this returns
-  /// @param length how many bytes that are, without padding
+  /// @param firstIndex the index of the batch's first data shred
+  /// @param lastIndex the index of its last data shred
+  /// @param bytes a u64 count and the entries, as [org.vexor.solana.entry.EntryBatchReader] reads
+  ///   them; valid until this method returns
+  /// @param length the number of bytes, without padding
   void entries(long slot, int firstIndex, int lastIndex, byte[] bytes, int length);
 
-  /// The leader gave the block another parent: what was told of data shreds before `beforeIndex` is
-  /// void, and no more of it comes. Its transactions may come again behind that.
+  /// The leader switched to another parent: the batches before data shred `beforeIndex` are void,
+  /// and no more of them follow. Later batches may repeat their transactions.
   void voided(long slot, int beforeIndex);
 
-  /// All entries were told, and those that are not void are the block.
+  /// All batches were delivered. Those that are not void make up the block.
   ///
-  /// @param blockId the block's name in votes and certificates, if it has one
+  /// @param blockId the id in votes and certificates, if the block has one
   void finished(long slot, Optional<Hash> blockId);
 
-  /// Nothing more comes, and there may be no such block: what was told of the slot is void.
+  /// The slot's batches are void, and no more follow.
   void abandoned(long slot);
 
-  /// A block is final, as who follows the votes says; mostly after [#finished].
+  /// A block is finalized, normally after [#finished].
   default void finalized(long slot, Hash blockId) {}
 
-  /// Finalized blocks of these slots are missing from the stream. In order with [#finalized].
+  /// Blocks of these slots are missing from the stream. A gap of the finalized chain is in order
+  /// with [#finalized]; a block that the stream itself loses is reported at once.
   default void gap(ChainEntry.Gap gap) {}
 
-  /// Validators agreed on another block than came: what was told of the slot is void. The entries
-  /// of that block come next, all of them, and then its end.
+  /// Validators chose another block for the slot, so its batches are void. All batches of that
+  /// block follow.
   default void replaced(long slot, Hash blockId) {
     abandoned(slot);
   }

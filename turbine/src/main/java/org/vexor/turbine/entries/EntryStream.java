@@ -2,8 +2,11 @@ package org.vexor.turbine.entries;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +16,7 @@ import org.vexor.packet.frame.ByteRing;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.block.BlockListener;
+import org.vexor.turbine.block.BlockListener.AbandonReason;
 import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shred.ShredFilter;
@@ -21,77 +25,102 @@ import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.store.ChainEntry;
 
-/// Tells a listener of entries as soon as their batch is whole.
+/// Passes each batch of entries to a listener as soon as its shreds are complete.
 ///
-/// As [ShredSink] it takes received and rebuilt shreds, as [BlockListener] what became of their
-/// blocks, both on the one thread that verifies: it copies into a ring, and locks and waits for
-/// nothing. The rest happens on the thread of the listener, which is asked to [#doWork] when a
-/// batch may be whole. When that falls so far behind that the ring is full, shreds are dropped and
-/// counted; their slots end as abandoned.
+/// The verifying thread supplies shreds ([ShredSink]) and the outcome of their blocks
+/// ([BlockListener]). It only copies them into a ring buffer, and never blocks. The listener's
+/// thread does the rest in [#doWork]. If that falls behind and the ring is full, shreds are dropped
+/// and counted. Their block is then completed from the [Store], or reported as a gap.
 public final class EntryStream implements ShredSink, BlockListener {
-  /// A second of mainnet.
+  /// Supplies the blocks of which the stream dropped shreds.
+  @FunctionalInterface
+  public interface Store {
+    /// Reads a block as [StoredEntries#shreds] does, without blocking. The stream pauses until the
+    /// result is there, which must be an empty list after a failure.
+    CompletableFuture<List<byte[]>> block(long slot);
+  }
+
+  /// Two seconds of mainnet.
   private static final int RING_BYTES = 8 << 20;
 
-  private static final int MOST_AT_ONCE = 256;
+  /// Shreds leave an eighth of the ring to the small records that report drops and ends of slots.
+  private static final int MAX_SHREDS = RING_BYTES / ShredLayout.MAX_SHRED_BYTES * 7 / 8;
+
+  private static final int CONGESTED_SHREDS = MAX_SHREDS / 4;
+  private static final int MAX_BATCH = 256;
   private static final int MAX_FINALS = 65_536;
+  private static final int DROP_TABLE_SIZE = 1_024;
 
-  /// A quarter of the ring, in shreds.
-  private static final int CONGESTED = RING_BYTES / ShredLayout.MAX_SHRED_BYTES / 4;
-
-  /// Behind the last but one data shred of a set the thread stays awake, as waking up takes longer
-  /// than all the rest: for two shreds of mainnet.
-  private static final long AWAKE_NS = TimeUnit.MICROSECONDS.toNanos(400);
+  /// How long the thread spins for the last data shred of an FEC set, since a wake-up takes longer
+  /// than processing the batch. The interval of two shreds on mainnet.
+  private static final long SPIN_NS = TimeUnit.MICROSECONDS.toNanos(400);
 
   private static final int SHRED = 1;
   private static final int FINISHED = 2;
   private static final int ABANDONED = 3;
   private static final int REPLACED = 4;
+  private static final int DROPPED = 5;
+  private static final int LOST = 6;
 
-  // In the ring: what it is, then a shred; or a slot, its last index, whether an id follows, the
-  // id.
+  // A record is its type followed by a shred, or by a slot, an argument and an optional block id.
   private static final int CONTENT = Long.BYTES;
-  private static final int LAST_INDEX = CONTENT + Long.BYTES;
-  private static final int HAS_ID = LAST_INDEX + Integer.BYTES;
+  private static final int ARGUMENT = CONTENT + Long.BYTES;
+  private static final int HAS_ID = ARGUMENT + Long.BYTES;
   private static final int ID = HAS_ID + 1;
-  private static final int END_BYTES = ID + Hash.LENGTH;
+  private static final int CONTROL_BYTES = ID + Hash.LENGTH;
+
+  /// An event of the finalized chain, which is due once `after` records have been consumed.
+  private record Notice(long after, Runnable action) {}
 
   private final ByteRing ring = new ByteRing(RING_BYTES);
   private final MemorySegment memory = ring.memory();
-  private final BlockingQueue<Runnable> finals = new LinkedBlockingQueue<>(MAX_FINALS);
+  private final BlockingQueue<Notice> finals = new LinkedBlockingQueue<>(MAX_FINALS);
   private final AtomicLong produced = new AtomicLong();
   private final AtomicLong consumed = new AtomicLong();
   private final AtomicLong dropped = new AtomicLong();
   private final EntryListener listener;
   private final Executor thread;
-  private final AtomicBoolean isCalled = new AtomicBoolean();
+  private final AtomicBoolean isScheduled = new AtomicBoolean();
   private final Runnable work = this::workOnce;
   private final ByteRing.Reader take = this::take;
 
-  // Of the thread that verifies.
-  private final ShredView arriving = new ShredView();
+  /// Shreds arrive in order, and only the last one of an FEC set is missing.
+  private final AtomicBoolean isOneLeft = new AtomicBoolean();
 
+  // Verifying thread.
+  private final ShredView arriving = new ShredView();
   private final ArrivalMasks arrivals = new ArrivalMasks();
 
+  /// Direct-mapped set of the slots that have a `DROPPED` record.
+  private final long[] slotsWithDrops = new long[DROP_TABLE_SIZE];
+
+  /// The slots whose control records did not fit; empty if `lastLost` is negative.
+  private long firstLost = Long.MAX_VALUE;
+
+  private long lastLost = -1;
+
+  // Listener's thread.
   private final byte[] shred = new byte[ShredLayout.MAX_SHRED_BYTES];
   private final ShredView view = new ShredView();
   private final StreamedSlots slots;
 
-  /// Shreds arrive in order, and only the last one of a FEC set is missing.
-  private final AtomicBoolean isOneLeft = new AtomicBoolean();
-
-  /// For whoever calls [#doWork] by himself.
-  ///
-  /// @param listener called by [#doWork] alone
+  /// Creates a stream whose owner polls [#doWork].
   public EntryStream(EntryListener listener) {
     this(listener, work -> {});
   }
 
-  /// @param listener called by [#doWork] alone
-  /// @param thread gets that as a task whenever there may be something to tell
+  /// @param thread runs [#doWork] whenever there may be work
   public EntryStream(EntryListener listener, Executor thread) {
+    this(listener, thread, Optional.empty());
+  }
+
+  /// @param thread runs [#doWork] whenever there may be work
+  /// @param store empty to report every block with dropped shreds as a gap
+  public EntryStream(EntryListener listener, Executor thread, Optional<Store> store) {
     this.listener = listener;
     this.thread = thread;
-    slots = new StreamedSlots(listener);
+    slots = new StreamedSlots(listener, store, this::schedule);
+    Arrays.fill(slotsWithDrops, -1);
   }
 
   @Override
@@ -99,29 +128,46 @@ public final class EntryStream implements ShredSink, BlockListener {
     if (arriving.parse(bytes, offset, length) != ShredRefusal.NONE || !arriving.isData()) {
       return;
     }
-    int at = claim(SHRED, CONTENT + length);
-    if (at != ByteRing.FULL) {
-      MemorySegment.copy(bytes, offset, memory, ValueLayout.JAVA_BYTE, at + CONTENT, length);
-      ring.commit(at, CONTENT + length);
-      ArrivalMasks.Outcome outcome = arrivals.add(arriving);
-      isOneLeft.setRelease(outcome == ArrivalMasks.Outcome.ONE_LEFT);
-      if (outcome != ArrivalMasks.Outcome.NOTHING) {
-        call();
-      }
+    int at =
+        backlog() < MAX_SHREDS && reportLost() ? claim(SHRED, CONTENT + length) : ByteRing.FULL;
+    if (at == ByteRing.FULL) {
+      drop(arriving.slot(), arriving.parentSlot());
+      return;
+    }
+    MemorySegment.copy(bytes, offset, memory, ValueLayout.JAVA_BYTE, at + CONTENT, length);
+    ring.commit(at, CONTENT + length);
+    ArrivalMasks.Outcome outcome = arrivals.add(arriving);
+    isOneLeft.setRelease(outcome == ArrivalMasks.Outcome.ONE_LEFT);
+    if (outcome != ArrivalMasks.Outcome.NOTHING || isCongested()) {
+      schedule();
     }
   }
 
-  private void call() {
-    if (isCalled.compareAndSet(false, true)) {
+  private long backlog() {
+    return produced.getAcquire() - consumed.getAcquire();
+  }
+
+  private void drop(long slot, long parentSlot) {
+    dropped.setRelease(dropped.getPlain() + 1);
+    if (slotsWithDrops[dropIndex(slot)] != slot) {
+      slotsWithDrops[dropIndex(slot)] = slot;
+      control(DROPPED, slot, parentSlot, Optional.empty());
+    }
+  }
+
+  private static int dropIndex(long slot) {
+    return (int) slot & (DROP_TABLE_SIZE - 1);
+  }
+
+  private void schedule() {
+    if (isScheduled.compareAndSet(false, true)) {
       thread.execute(work);
     }
   }
 
   private int claim(int type, int length) {
     int at = ring.claim(length);
-    if (at == ByteRing.FULL) {
-      dropped.setRelease(dropped.getPlain() + 1);
-    } else {
+    if (at != ByteRing.FULL) {
       memory.set(ValueLayout.JAVA_LONG, at, type);
       produced.setRelease(produced.getPlain() + 1);
     }
@@ -130,84 +176,113 @@ public final class EntryStream implements ShredSink, BlockListener {
 
   @Override
   public void finished(BlockSummary block) {
-    end(FINISHED, block.slot(), block.batches().getLast().lastIndex(), block.blockId());
+    control(FINISHED, block.slot(), block.batches().getLast().lastIndex(), block.blockId());
   }
 
   @Override
   public void abandoned(BlockSummary partial, AbandonReason reason) {
-    end(ABANDONED, partial.slot(), 0, Optional.empty());
+    control(ABANDONED, partial.slot(), 0, Optional.empty());
   }
 
   @Override
   public void replaced(BlockRef by) {
-    end(REPLACED, by.slot(), 0, Optional.of(by.id()));
+    slotsWithDrops[dropIndex(by.slot())] = -1;
+    control(REPLACED, by.slot(), 0, Optional.of(by.id()));
   }
 
-  private void end(int type, long slot, int lastIndex, Optional<Hash> blockId) {
-    int at = claim(type, END_BYTES);
-    if (at != ByteRing.FULL) {
-      memory.set(ValueLayout.JAVA_LONG, at + CONTENT, slot);
-      memory.set(ValueLayout.JAVA_INT, at + LAST_INDEX, lastIndex);
-      memory.set(ValueLayout.JAVA_BYTE, at + HAS_ID, (byte) (blockId.isPresent() ? 1 : 0));
-      blockId.ifPresent(
-          id ->
-              MemorySegment.copy(
-                  id.bytes(), 0, memory, ValueLayout.JAVA_BYTE, at + ID, Hash.LENGTH));
-      ring.commit(at, END_BYTES);
-      call();
+  private void control(int type, long slot, long argument, Optional<Hash> blockId) {
+    if (!reportLost() || !write(type, slot, argument, blockId)) {
+      dropped.setRelease(dropped.getPlain() + 1);
+      firstLost = Math.min(firstLost, slot);
+      lastLost = Math.max(lastLost, slot);
     }
+  }
+
+  /// Returns false while an earlier loss is unreported; no later record may precede it.
+  private boolean reportLost() {
+    if (lastLost >= 0 && write(LOST, firstLost, lastLost, Optional.empty())) {
+      firstLost = Long.MAX_VALUE;
+      lastLost = -1;
+    }
+    return lastLost < 0;
+  }
+
+  private boolean write(int type, long slot, long argument, Optional<Hash> blockId) {
+    int at = claim(type, CONTROL_BYTES);
+    if (at == ByteRing.FULL) {
+      return false;
+    }
+    memory.set(ValueLayout.JAVA_LONG, at + CONTENT, slot);
+    memory.set(ValueLayout.JAVA_LONG, at + ARGUMENT, argument);
+    memory.set(ValueLayout.JAVA_BYTE, at + HAS_ID, (byte) (blockId.isPresent() ? 1 : 0));
+    blockId.ifPresent(
+        id ->
+            MemorySegment.copy(id.bytes(), 0, memory, ValueLayout.JAVA_BYTE, at + ID, Hash.LENGTH));
+    ring.commit(at, CONTROL_BYTES);
+    schedule();
+    return true;
   }
 
   private void workOnce() {
-    isCalled.set(false); // whoever calls from now on has put something behind what is read here
+    isScheduled.set(false); // first, so that a record written from now on schedules another run
     int done = doWork();
-    if (done < MOST_AT_ONCE && isOneLeft.getAndSet(false)) {
+    if (done < MAX_BATCH && isOneLeft.getAndSet(false)) {
       done = awaitWork();
     }
-    if (done >= MOST_AT_ONCE) {
-      call(); // after what else the thread has to do
+    if (done >= MAX_BATCH) {
+      schedule(); // after the thread's other tasks
     }
   }
 
   private int awaitWork() {
     long beganNs = System.nanoTime();
     int done = 0;
-    while (done == 0 && System.nanoTime() - beganNs < AWAKE_NS) {
+    while (done == 0 && System.nanoTime() - beganNs < SPIN_NS) {
       Thread.onSpinWait();
       done = doWork();
     }
     return done;
   }
 
-  /// Tells the listener of what came, some of it at a time.
+  /// Processes a bounded number of records, and calls the listener.
   ///
-  /// @return how much that was; 0 when nothing is left
+  /// @return their number; 0 if there are none, or while a block is read from the [Store]
   public int doWork() {
-    int due = finals.size(); // before the ring is read: their contents are in it by now
-    int work = ring.read(take, MOST_AT_ONCE);
-    consumed.setRelease(consumed.getPlain() + work);
-    for (; due > 0 && work < MOST_AT_ONCE; due--, work++) {
-      finals.remove().run();
+    int done = 0;
+    while (!slots.isWaiting() && done < MAX_BATCH) {
+      Notice notice = finals.peek();
+      if (notice != null && notice.after() <= consumed.getPlain()) {
+        finals.remove().action().run();
+      } else if (ring.read(take, 1) > 0) {
+        consumed.setRelease(consumed.getPlain() + 1);
+      } else {
+        break;
+      }
+      done++;
     }
-    return work;
+    return done;
   }
 
-  /// Has the listener told that a block is final. Any thread; with too many at once some are not.
+  /// Reports a finalized block, without the checks of [#follow]. It is dropped if 65,536 are
+  /// queued. Thread-safe.
   public void finalized(BlockRef block) {
-    boolean _ = finals.offer(() -> listener.finalized(block.slot(), block.id()));
-    call();
+    notice(() -> listener.finalized(block.slot(), block.id()));
   }
 
   /// Reports the next entry of the finalized chain, after its contents. Slots that it skips are
-  /// abandoned, and whatever this stream dropped is reported as a gap. Thread-safe.
+  /// abandoned, and a block that cannot be delivered is reported as a gap. Thread-safe.
   public void follow(ChainEntry entry) {
-    boolean _ = finals.offer(() -> slots.finalized(entry)); // a missing entry becomes a gap
-    call();
+    notice(() -> slots.finalized(entry)); // a dropped entry becomes a gap
+  }
+
+  private void notice(Runnable action) {
+    boolean _ = finals.offer(new Notice(produced.getAcquire(), action));
+    schedule();
   }
 
   /// Whether the listener is falling behind, so that optional work should wait. Thread-safe.
   public boolean isCongested() {
-    return produced.getAcquire() - consumed.getAcquire() > CONGESTED;
+    return backlog() > CONGESTED_SHREDS;
   }
 
   private void take(int at, int length) {
@@ -217,16 +292,17 @@ public final class EntryStream implements ShredSink, BlockListener {
       MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, at + CONTENT, shred, 0, bytes);
       if (view.parse(shred, 0, bytes) == ShredRefusal.NONE
           && view.index() < ShredFilter.DEFAULT_INDEX_LIMIT) {
-
         slots.add(view);
       }
       return;
     }
     long number = memory.get(ValueLayout.JAVA_LONG, at + CONTENT);
+    long argument = memory.get(ValueLayout.JAVA_LONG, at + ARGUMENT);
     switch (type) {
-      case FINISHED ->
-          slots.finish(number, memory.get(ValueLayout.JAVA_INT, at + LAST_INDEX), blockId(at));
+      case FINISHED -> slots.finish(number, (int) argument, blockId(at));
       case REPLACED -> slots.replace(number, blockId(at).orElseThrow());
+      case DROPPED -> slots.dropped(number, argument);
+      case LOST -> slots.lost(number, argument);
       default -> slots.abandon(number);
     }
   }
@@ -240,14 +316,13 @@ public final class EntryStream implements ShredSink, BlockListener {
     return Optional.of(Hash.of(id));
   }
 
-  /// Tells what is left, and that no more comes of slots that are not whole. The thread of
-  /// [#doWork].
+  /// Processes the remaining records, and abandons incomplete slots. Call on the listener's thread.
   public void close() {
     while (doWork() > 0) {}
     slots.abandonAll();
   }
 
-  /// Shreds and ends of slots that were lost to the listener, because it was too slow. Any thread.
+  /// Shreds and ends of slots that did not fit into the ring. Thread-safe.
   public long dropped() {
     return dropped.getAcquire();
   }

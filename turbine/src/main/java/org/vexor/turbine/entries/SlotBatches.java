@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Hash;
 import org.vexor.solana.entry.BlockComponent;
 import org.vexor.solana.entry.BlockComponent.UpdateParent;
@@ -12,149 +13,176 @@ import org.vexor.solana.entry.EntryRefusal;
 import org.vexor.turbine.block.Deshredder;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredView;
+import org.vexor.turbine.store.ChainEntry;
 
-/// The data shreds of one slot, until the batch of each is whole. One owner.
+/// Holds the data shreds of one slot until their batch is complete. Not thread-safe.
 final class SlotBatches {
+  /// The listener's last event of the slot.
+  sealed interface Outcome {
+    /// The listener has the whole block. Its id is zero if it has none.
+    record Delivered(Hash blockId) implements Outcome {}
+
+    record Abandoned() implements Outcome {}
+
+    /// Reported as a gap.
+    record Lost() implements Outcome {}
+  }
+
   private static final int UNKNOWN = -1;
-  private static final int MOST_SPARE = 256;
+  private static final int MAX_SPARE = 256;
+
+  /// Whether shreds were dropped on their way here.
+  boolean hasDrops;
 
   private final long slot;
   private final EntryListener listener;
 
-  /// Room for shreds that was used before: memory that the processor still has at hand.
+  /// Recently used shred buffers, which are likely still in the CPU cache.
   private final ArrayDeque<byte[]> spare;
 
-  /// Of batches that are not told yet; by index.
+  /// Shreds of incomplete batches, by index.
   private byte[][] shreds = new byte[64][];
 
-  private final BitSet here = new BitSet();
+  private final BitSet received = new BitSet();
 
   /// Indexes that end a batch.
   private final BitSet ends = new BitSet();
 
   private int heldBytes;
-  private int told;
+  private int emittedShreds;
   private int voidBefore;
+  private int lastUnreadable = UNKNOWN;
   private int lastIndex = UNKNOWN;
   private Optional<Hash> blockId = Optional.empty();
-  private boolean isClosed;
-  private boolean isFinished;
+  private @Nullable Outcome outcome;
 
-  /// @param spare of all slots of one thread
+  /// @param spare shared by all slots of a thread
   SlotBatches(long slot, EntryListener listener, ArrayDeque<byte[]> spare) {
     this.slot = slot;
     this.listener = listener;
     this.spare = spare;
   }
 
-  /// Takes a shred, and tells of each batch that is whole with it.
+  /// Adds a shred, and emits the batches that it completes.
   void add(ShredView shred, Deshredder deshredder, EntryBatchReader reader) {
     int index = shred.index();
-    if (isClosed || here.get(index)) {
+    if (outcome != null || received.get(index)) {
       return;
     }
     if (index >= shreds.length) {
       shreds = Arrays.copyOf(shreds, Math.max(index + 1, 2 * shreds.length));
     }
-    byte[] room = spare.isEmpty() ? new byte[ShredLayout.MAX_SHRED_BYTES] : spare.pop();
-    System.arraycopy(shred.bytes(), shred.base(), room, 0, shred.length());
-    shreds[index] = room;
-    heldBytes += room.length;
-    here.set(index);
+    byte[] buffer = spare.isEmpty() ? new byte[ShredLayout.MAX_SHRED_BYTES] : spare.pop();
+    System.arraycopy(shred.bytes(), shred.base(), buffer, 0, shred.length());
+    shreds[index] = buffer;
+    heldBytes += buffer.length;
+    received.set(index);
     if (shred.isDataComplete()) {
       ends.set(index);
     }
-    tellIfWhole(index, deshredder, reader);
-    if (shred.isDataComplete() && here.get(index + 1)) {
-      tellIfWhole(index + 1, deshredder, reader); // where it begins was not known before
+    emitIfComplete(index, deshredder, reader);
+    if (shred.isDataComplete() && received.get(index + 1)) {
+      emitIfComplete(index + 1, deshredder, reader); // the next batch's start is known only now
     }
-    closeIfAllTold();
+    closeIfComplete();
   }
 
-  private void tellIfWhole(int index, Deshredder deshredder, EntryBatchReader reader) {
+  private void emitIfComplete(int index, Deshredder deshredder, EntryBatchReader reader) {
     int first = index == 0 ? 0 : ends.previousSetBit(index - 1) + 1;
     int last = ends.nextSetBit(index);
-    if (last < 0 || here.nextClearBit(first) <= last || shreds[last] == null) {
+    if (last < 0 || received.nextClearBit(first) <= last || shreds[last] == null) {
       return;
     }
     deshredder.clear();
     for (int at = first; at <= last; at++) {
       heldBytes -= shreds[at].length;
       boolean _ = deshredder.add(shreds[at], 0);
-      if (spare.size() < MOST_SPARE) {
+      if (spare.size() < MAX_SPARE) {
         spare.push(shreds[at]);
       }
       shreds[at] = null;
     }
-    told += last - first + 1;
+    emittedShreds += last - first + 1;
     if (first >= voidBefore) {
-      tell(first, last, deshredder.bytes(), deshredder.length(), reader);
+      emit(first, last, deshredder.bytes(), deshredder.length(), reader);
     }
   }
 
-  private void tell(int first, int last, byte[] bytes, int length, EntryBatchReader reader) {
+  private void emit(int first, int last, byte[] bytes, int length, EntryBatchReader reader) {
     EntryRefusal _ = reader.wrap(bytes, 0, length);
     if (reader.isBlockMarker()) {
-      BlockComponent marker = BlockComponent.readMarker(bytes, 0, length);
-      listener.marker(slot, first, last, marker);
-      if (marker instanceof UpdateParent) {
-        voidBefore = first;
-        listener.voided(slot, first);
-      }
+      marker(first, last, BlockComponent.readMarker(bytes, 0, length));
       return;
     }
     while (reader.nextEntry()) {}
     if (reader.refusal() == EntryRefusal.NONE) {
       listener.entries(slot, first, last, bytes, reader.consumedBytes());
     } else {
-      listener.marker(slot, first, last, new BlockComponent.Refused(reader.refusal()));
+      marker(first, last, new BlockComponent.Refused(reader.refusal()));
     }
   }
 
-  /// The block is whole; its last shred may still be on its way to here.
+  private void marker(int first, int last, BlockComponent marker) {
+    listener.marker(slot, first, last, marker);
+    if (marker instanceof UpdateParent) {
+      voidBefore = first;
+      listener.voided(slot, first);
+    } else if (marker instanceof BlockComponent.Refused) {
+      lastUnreadable = Math.max(lastUnreadable, first);
+    }
+  }
+
+  /// The assembler has the complete block. Its last shred may follow this call.
   void finished(int last, Optional<Hash> id) {
     lastIndex = last;
     blockId = id;
-    closeIfAllTold();
+    closeIfComplete();
   }
 
-  private void closeIfAllTold() {
-    if (!isClosed && lastIndex != UNKNOWN && told > lastIndex) {
-      close();
-      isFinished = true;
+  boolean isEndKnown() {
+    return lastIndex != UNKNOWN;
+  }
+
+  private void closeIfComplete() {
+    if (outcome != null || !isEndKnown() || emittedShreds <= lastIndex) {
+      return;
+    }
+    if (lastUnreadable >= voidBefore) {
+      lose(ChainEntry.Reason.UNREADABLE);
+    } else {
+      close(new Outcome.Delivered(blockId.orElse(Hash.ZERO)));
       listener.finished(slot, blockId);
     }
   }
 
-  /// Nothing more is told of the slot.
   void abandon() {
-    if (!isClosed) {
-      close();
-      listener.abandoned(slot);
-    }
+    close(new Outcome.Abandoned());
+    listener.abandoned(slot);
   }
 
-  /// Another block takes the place of this one.
+  /// Retracts the slot, and reports it as a gap.
+  void lose(ChainEntry.Reason reason) {
+    close(new Outcome.Lost());
+    listener.abandoned(slot);
+    listener.gap(new ChainEntry.Gap(slot, slot, reason));
+  }
+
   void replace(Hash by) {
-    if (told > 0) {
+    if (emittedShreds > 0) {
       listener.replaced(slot, by);
     }
-    close();
+    close(new Outcome.Abandoned());
   }
 
-  private void close() {
-    isClosed = true;
+  private void close(Outcome result) {
+    outcome = result;
     shreds = new byte[0][];
     heldBytes = 0;
   }
 
-  boolean isClosed() {
-    return isClosed;
-  }
-
-  /// The id of the block, zero if it has none, once the listener has all of it.
-  Optional<Hash> delivered() {
-    return isFinished ? Optional.of(blockId.orElse(Hash.ZERO)) : Optional.empty();
+  /// Null while the slot is open.
+  @Nullable Outcome outcome() {
+    return outcome;
   }
 
   int heldBytes() {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.vexor.solana.Hash;
@@ -26,6 +27,25 @@ public final class StoredEntries {
   ///   blocks
   public static boolean read(StoreContent store, long slot, EntryListener listener)
       throws IOException {
+    List<byte[]> shreds = shreds(store, slot);
+    if (shreds.isEmpty()) {
+      return false;
+    }
+    var view = new ShredView();
+    var _ = view.parse(shreds.getLast(), 0, shreds.getLast().length);
+    listener.started(slot, view.parentSlot());
+    var batches = new SlotBatches(slot, listener, new ArrayDeque<>());
+    var deshredder = new Deshredder();
+    var reader = new EntryBatchReader();
+    for (byte[] shred : shreds) {
+      var _ = view.parse(shred, 0, shred.length);
+      batches.add(view, deshredder, reader);
+    }
+    return true;
+  }
+
+  /// The data shreds of a block, in order; empty if some are missing or belong to different blocks.
+  public static List<byte[]> shreds(StoreContent store, long slot) throws IOException {
     var view = new ShredView();
     NavigableMap<Integer, byte[]> shreds = new TreeMap<>();
     for (byte[] shred : store.standing(slot)) {
@@ -35,20 +55,11 @@ public final class StoredEntries {
         shreds.put(view.index(), shred);
       }
     }
-    if (shreds.isEmpty()
-        || shreds.lastKey() != shreds.size() - 1
-        || !isOneBlock(shreds.values(), view)) {
-      return false;
-    }
-    listener.started(slot, view.parentSlot());
-    var batches = new SlotBatches(slot, listener, new ArrayDeque<>());
-    var deshredder = new Deshredder();
-    var reader = new EntryBatchReader();
-    for (byte[] shred : shreds.values()) {
-      var _ = view.parse(shred, 0, shred.length);
-      batches.add(view, deshredder, reader);
-    }
-    return true;
+    return shreds.isEmpty()
+            || shreds.lastKey() != shreds.size() - 1
+            || !isOneBlock(shreds.values(), view)
+        ? List.of()
+        : List.copyOf(shreds.values());
   }
 
   /// The shreds of a FEC set share a signature, and each set names the root of the one before.

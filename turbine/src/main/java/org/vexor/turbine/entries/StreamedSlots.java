@@ -2,11 +2,14 @@ package org.vexor.turbine.entries;
 
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.solana.entry.EntryBatchReader;
@@ -17,10 +20,10 @@ import org.vexor.turbine.store.ChainEntry;
 /// The slots of an [EntryStream]: those still open, and what the listener received of the others.
 /// Not thread-safe.
 final class StreamedSlots {
-  /// Twice what a live assembler holds: reached only when the ends of slots were dropped.
+  /// Twice what a live assembler holds.
   private static final int MAX_OPEN = 256;
 
-  /// Of shreds whose batch is incomplete.
+  /// Limit for the shreds of incomplete batches.
   private static final long MAX_HELD_BYTES = 64L << 20;
 
   /// Closed slots are remembered this far behind finality, and up to a total.
@@ -28,43 +31,104 @@ final class StreamedSlots {
 
   private static final int MAX_CLOSED = 1 << 18;
 
+  /// A block that is being read from the ledger, and what to do with its shreds.
+  private record Refill(CompletableFuture<List<byte[]>> shreds, Consumer<List<byte[]>> action) {}
+
   private final EntryListener listener;
+  private final Optional<EntryStream.Store> store;
+  private final Runnable onRefilled;
   private final Deshredder deshredder = new Deshredder();
   private final EntryBatchReader reader = new EntryBatchReader();
   private final ArrayDeque<byte[]> spare = new ArrayDeque<>();
   private final LinkedHashMap<Long, SlotBatches> open = new LinkedHashMap<>();
-
-  /// The id of the block that the listener received whole, or empty if the slot was abandoned.
-  private final NavigableMap<Long, Optional<Hash>> closed = new TreeMap<>();
-
+  private final NavigableMap<Long, SlotBatches.Outcome> closed = new TreeMap<>();
+  private @Nullable Refill refill;
   private long heldBytes;
   private long nextSlot = -1;
 
-  StreamedSlots(EntryListener listener) {
+  /// @param onRefilled runs on any thread when [#isWaiting] may have become false
+  StreamedSlots(EntryListener listener, Optional<EntryStream.Store> store, Runnable onRefilled) {
     this.listener = listener;
+    this.store = store;
+    this.onRefilled = onRefilled;
   }
 
   void add(ShredView shred) {
     Long number = shred.slot();
-    SlotBatches slot = open.get(number);
+    SlotBatches slot = open(number, shred.parentSlot());
     if (slot == null) {
-      if (closed.containsKey(number)) {
-        return;
-      }
-      slot = new SlotBatches(number, listener, spare);
-      open.put(number, slot);
-      listener.started(number, shred.parentSlot());
+      return;
     }
     heldBytes -= slot.heldBytes();
     slot.add(shred, deshredder, reader);
     settle(number, slot);
     while (open.size() > MAX_OPEN || heldBytes > MAX_HELD_BYTES) {
-      abandon(open.firstEntry().getKey());
+      update(open.firstEntry().getKey(), oldest -> oldest.lose(ChainEntry.Reason.OVERLOADED));
+    }
+  }
+
+  /// Returns null if the slot is closed.
+  private @Nullable SlotBatches open(Long number, long parentSlot) {
+    SlotBatches slot = open.get(number);
+    if (slot == null && !closed.containsKey(number)) {
+      slot = new SlotBatches(number, listener, spare);
+      open.put(number, slot);
+      listener.started(number, parentSlot);
+    }
+    return slot;
+  }
+
+  /// Shreds of the slot did not fit into the ring.
+  void dropped(long number, long parentSlot) {
+    SlotBatches slot = open(number, parentSlot);
+    if (slot != null && store.isEmpty()) {
+      update(number, each -> each.lose(ChainEntry.Reason.OVERLOADED));
+    } else if (slot != null) {
+      slot.hasDrops = true;
+      refillIfDue(number);
     }
   }
 
   void finish(long number, int lastIndex, Optional<Hash> blockId) {
     update(number, slot -> slot.finished(lastIndex, blockId));
+    refillIfDue(number);
+  }
+
+  private void refillIfDue(long number) {
+    SlotBatches slot = open.get(number);
+    if (slot != null && slot.hasDrops && slot.isEndKnown()) {
+      read(
+          number,
+          shreds -> {
+            addAll(shreds);
+            update(number, incomplete -> incomplete.lose(ChainEntry.Reason.OVERLOADED));
+          });
+    }
+  }
+
+  private void read(long number, Consumer<List<byte[]>> action) {
+    CompletableFuture<List<byte[]>> shreds = store.orElseThrow().block(number);
+    refill = new Refill(shreds, action);
+    var _ = shreds.whenComplete((_, _) -> onRefilled.run());
+  }
+
+  private void addAll(List<byte[]> shreds) {
+    var view = new ShredView();
+    for (byte[] shred : shreds) {
+      var _ = view.parse(shred, 0, shred.length);
+      add(view);
+    }
+  }
+
+  /// Applies a finished read of the ledger, and returns whether one is still running. No other
+  /// method may be called meanwhile, so that the block or its gap precedes all later data.
+  boolean isWaiting() {
+    Refill current = refill;
+    if (current != null && current.shreds().isDone()) {
+      refill = null;
+      current.action().accept(current.shreds().join());
+    }
+    return refill != null;
   }
 
   void abandon(long number) {
@@ -90,22 +154,25 @@ final class StreamedSlots {
 
   private void settle(long number, SlotBatches slot) {
     heldBytes += slot.heldBytes();
-    if (slot.isClosed()) {
+    SlotBatches.Outcome outcome = slot.outcome();
+    if (outcome != null) {
       open.remove(number);
-      closed.put(number, slot.delivered());
+      closed.put(number, outcome);
       if (closed.size() > MAX_CLOSED) {
         closed.pollFirstEntry();
       }
     }
   }
 
-  /// Reports the next entry of the chain; a block that the listener did not receive whole is a gap.
+  /// Reports the next entry of the chain. A block that the listener has not received is read from
+  /// the store, or is a gap.
   void finalized(ChainEntry entry) {
     if (nextSlot >= 0 && nextSlot < entry.firstSlot()) {
       lost(nextSlot, entry.firstSlot() - 1);
     }
     long last = entry.lastSlot();
     nextSlot = last + 1;
+    closed.headMap(last - RETAINED_SLOTS).clear();
     switch (entry) {
       case ChainEntry.Gap gap -> listener.gap(gap);
       case ChainEntry.Block(BlockRef block, long parent) -> {
@@ -114,26 +181,53 @@ final class StreamedSlots {
             skipped++) {
           retract(skipped);
         }
-        if (Optional.of(block.id()).equals(closed.get(last))) {
-          listener.finalized(last, block.id());
+        if (isDelivered(block) || isReported(last) || store.isEmpty()) {
+          conclude(block);
         } else {
-          retract(last);
-          lost(last, last);
+          read(last, shreds -> deliverStored(block, shreds));
         }
       }
     }
-    closed.headMap(last - RETAINED_SLOTS).clear();
+  }
+
+  private void deliverStored(BlockRef block, List<byte[]> shreds) {
+    if (!shreds.isEmpty()) {
+      replace(block.slot(), block.id());
+      addAll(shreds);
+      finish(block.slot(), shreds.size() - 1, Optional.of(block.id()));
+    }
+    conclude(block);
+  }
+
+  private void conclude(BlockRef block) {
+    if (isDelivered(block)) {
+      listener.finalized(block.slot(), block.id());
+    } else if (!isReported(block.slot())) {
+      retract(block.slot());
+      lost(block.slot(), block.slot());
+    }
+  }
+
+  private boolean isDelivered(BlockRef block) {
+    return closed.get(block.slot()) instanceof SlotBatches.Outcome.Delivered(Hash id)
+        && id.equals(block.id());
+  }
+
+  private boolean isReported(long number) {
+    return closed.get(number) instanceof SlotBatches.Outcome.Lost;
   }
 
   private void retract(long number) {
-    if (closed.getOrDefault(number, Optional.empty()).isPresent()) {
+    if (closed.get(number) instanceof SlotBatches.Outcome.Delivered) {
       listener.abandoned(number);
     }
     abandon(number);
-    closed.put(number, Optional.empty());
+    closed.put(number, new SlotBatches.Outcome.Abandoned());
   }
 
-  private void lost(long first, long last) {
+  /// Reports slots about which nothing reached this thread, not even their end.
+  void lost(long first, long last) {
+    new TreeSet<>(open.keySet()).subSet(first, true, last, true).forEach(this::abandon);
     listener.gap(new ChainEntry.Gap(first, last, ChainEntry.Reason.OVERLOADED));
   }
 

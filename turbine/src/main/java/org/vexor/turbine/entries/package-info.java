@@ -1,12 +1,12 @@
-/// Entries in mid-slot: each batch as soon as its shreds are here, long before its block is whole.
+/// Emits each batch of entries as soon as its shreds are complete, before the block is.
 ///
 /// ```
-/// receiver's thread                             a thread of its own
+/// verifying thread                          listener's thread
 /// shreds, blocks ─▶ EntryStream ─▶ ring ─▶ SlotBatches ─▶ EntryListener
 /// ```
 ///
-/// The receiver copies into the ring and goes on; whoever is slow behind it loses entries, and the
-/// receiver nothing. Memory is bounded in slots and in bytes.
+/// A slow listener never delays reception. Shreds that do not fit into the ring are read from the
+/// ledger later, or reported as a gap. Memory is bounded in slots and in bytes.
 ///
 /// Entry type: [EntryStream].
 @NullMarked

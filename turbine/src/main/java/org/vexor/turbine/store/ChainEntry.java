@@ -44,7 +44,9 @@ public sealed interface ChainEntry {
     /// The ledger could not record the blocks.
     NOT_STORED("the blocks are not in the ledger"),
     /// A stream dropped entries of the blocks.
-    OVERLOADED("the stream could not keep up");
+    OVERLOADED("the stream could not keep up"),
+    /// A stream cannot parse a batch of the block.
+    UNREADABLE("a batch is invalid or has an unknown format; upgrade Vexor");
 
     private final String description;
 

@@ -3,28 +3,53 @@ package org.vexor.serve.stream.access;
 import io.grpc.Status;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToIntFunction;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.vexor.base.text.UserFile;
 import org.vexor.runtime.io.FileFailure;
+import org.vexor.runtime.status.ComponentStatus;
 
 /// Authenticates clients and accounts for their subscriptions. Thread-safe.
 public final class AccessControl {
   /// An authenticated client. Tokens with the same name share their usage.
   public record Client(String name, String tokenDigest, StreamLimits limits) {}
 
+  /// The subscriptions of the node or of one token name.
   private static final class Usage {
-    int subscribers;
+    final Set<Permit> permits = new HashSet<>();
+    final long[] disconnects = new long[Disconnect.values().length];
     long accounts;
+
+    void report(Map<String, Number> figures) {
+      figures.put("subscribers", permits.size());
+      figures.put("filter_accounts", accounts);
+      figures.put("lag_slots", permits.stream().mapToLong(each -> each.lagSlots).max().orElse(0));
+      figures.put("queued_bytes", permits.stream().mapToLong(each -> each.queuedBytes).sum());
+      for (Disconnect reason : Disconnect.values()) {
+        figures.put(reason.figure(), disconnects(reason));
+      }
+    }
+
+    @SuppressWarnings("EnumOrdinal") // an index that is never stored
+    long disconnects(Disconnect reason) {
+      return disconnects[reason.ordinal()];
+    }
   }
 
   private final Optional<Path> file;
   private final StreamLimits limits;
   private final Usage total = new Usage();
-  private final Map<String, Usage> byName = new HashMap<>();
+  private final Map<String, Usage> byName = new TreeMap<>();
   private final AtomicLong unauthenticated = new AtomicLong();
   private final AtomicLong refused = new AtomicLong();
   private volatile Map<String, Client> clients = Map.of();
@@ -72,17 +97,24 @@ public final class AccessControl {
     Usage usage = byName.computeIfAbsent(client.name(), _ -> new Usage());
     check(
         "subscribers",
-        total.subscribers + 1L,
-        usage.subscribers + 1L,
+        total.permits.size() + 1L,
+        usage.permits.size() + 1L,
         client,
-        StreamLimits::subscribers);
-    total.subscribers++;
-    usage.subscribers++;
-    return new Permit(client, usage);
+        StreamLimits::subscribers,
+        Status.RESOURCE_EXHAUSTED);
+    var permit = new Permit(client, usage);
+    total.permits.add(permit);
+    usage.permits.add(permit);
+    return permit;
   }
 
   private void check(
-      String what, long ofNode, long ofClient, Client client, ToIntFunction<StreamLimits> limit) {
+      String what,
+      long ofNode,
+      long ofClient,
+      Client client,
+      ToIntFunction<StreamLimits> limit,
+      Status status) {
     String exceeded;
     if (ofNode > limit.applyAsInt(limits)) {
       exceeded =
@@ -93,16 +125,39 @@ public final class AccessControl {
       return;
     }
     refused.incrementAndGet();
-    throw Status.RESOURCE_EXHAUSTED
-        .withDescription("too many " + what + ": " + exceeded)
-        .asRuntimeException();
+    throw status.withDescription("too many " + what + ": " + exceeded).asRuntimeException();
   }
 
   /// Adds the counters to a status row.
   public synchronized void report(Map<String, Number> figures) {
-    figures.put("filter_accounts", total.accounts);
+    total.report(figures);
+    figures.put(
+        "slow_disconnects",
+        Stream.of(Disconnect.LAGGED, Disconnect.STALLED, Disconnect.MEMORY)
+            .mapToLong(total::disconnects)
+            .sum());
     figures.put("authentication_failures", unauthenticated.get());
     figures.put("limit_refusals", refused.get());
+  }
+
+  /// A status row for each token name that has subscribed.
+  public synchronized List<ComponentStatus> status() {
+    List<ComponentStatus> rows = new ArrayList<>();
+    byName.forEach(
+        (name, usage) -> {
+          Map<String, Number> figures = new LinkedHashMap<>();
+          usage.report(figures);
+          String summary =
+              "%s subscribers, lag %s slots, %d disconnected"
+                  .formatted(
+                      figures.get("subscribers"),
+                      figures.get("lag_slots"),
+                      LongStream.of(usage.disconnects).sum());
+          rows.add(
+              new ComponentStatus(
+                  "token " + name, ComponentStatus.State.READY, "", summary, "", figures));
+        });
+    return file.isPresent() ? rows : List.of();
   }
 
   /// One subscription's share of the limits.
@@ -110,6 +165,8 @@ public final class AccessControl {
     private final Client client;
     private final Usage usage;
     private int accounts;
+    private volatile long lagSlots;
+    private volatile long queuedBytes;
 
     private Permit(Client client, Usage usage) {
       this.client = client;
@@ -118,17 +175,24 @@ public final class AccessControl {
 
     /// Accounts for a request in place of the previous one.
     ///
-    /// @throws StatusRuntimeException `RESOURCE_EXHAUSTED` at a limit
+    /// @throws StatusRuntimeException `INVALID_ARGUMENT` if the request alone exceeds a limit,
+    ///   which clients do not retry; `RESOURCE_EXHAUSTED` if it does with the other subscriptions
     public void resize(int filters, int newAccounts) {
       synchronized (AccessControl.this) {
+        if (!usage.permits.contains(this)) {
+          throw Status.CANCELLED.withDescription("the call has ended").asRuntimeException();
+        }
         int added = newAccounts - accounts;
-        check("filters", filters, filters, client, StreamLimits::filters);
+        Status invalid = Status.INVALID_ARGUMENT;
+        check("filters", filters, filters, client, StreamLimits::filters, invalid);
+        check("accounts", newAccounts, newAccounts, client, StreamLimits::accounts, invalid);
         check(
             "accounts",
             total.accounts + added,
             usage.accounts + added,
             client,
-            StreamLimits::accounts);
+            StreamLimits::accounts,
+            Status.RESOURCE_EXHAUSTED);
         total.accounts += added;
         usage.accounts += added;
         accounts = newAccounts;
@@ -140,13 +204,29 @@ public final class AccessControl {
       return file.isPresent() && !clients.containsKey(client.tokenDigest());
     }
 
-    /// Returns the share. Call once.
+    /// Sets the subscription's current values for the metrics.
+    public void sample(long lagSlots, long queuedBytes) {
+      this.lagSlots = lagSlots;
+      this.queuedBytes = queuedBytes;
+    }
+
+    /// Counts that the node ended the subscription.
+    @SuppressWarnings("EnumOrdinal") // an index that is never stored
+    public void disconnected(Disconnect reason) {
+      synchronized (AccessControl.this) {
+        total.disconnects[reason.ordinal()]++;
+        usage.disconnects[reason.ordinal()]++;
+      }
+    }
+
+    /// Returns the share. Further calls have no effect.
     public void release() {
       synchronized (AccessControl.this) {
-        total.accounts -= accounts;
-        usage.accounts -= accounts;
-        total.subscribers--;
-        usage.subscribers--;
+        if (usage.permits.remove(this)) {
+          total.permits.remove(this);
+          total.accounts -= accounts;
+          usage.accounts -= accounts;
+        }
       }
     }
   }

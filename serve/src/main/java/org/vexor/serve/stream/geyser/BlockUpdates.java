@@ -6,30 +6,26 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.vexor.proto.SlotStatus;
 import org.vexor.proto.SubscribeUpdate;
 import org.vexor.proto.SubscribeUpdateEntry;
 import org.vexor.proto.SubscribeUpdateEntryUpdateParent;
 import org.vexor.proto.SubscribeUpdateSlot;
-import org.vexor.serve.stream.history.LiveBlocks;
-import org.vexor.serve.stream.history.StreamBlock;
+import org.vexor.serve.stream.grpc.Encoded;
+import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.solana.Hash;
 import org.vexor.solana.entry.BlockComponent.Footer;
-import org.vexor.solana.entry.BlockComponent.UpdateParent;
 import org.vexor.solana.entry.EntryBatchReader;
 
-/// Sends the updates of `Subscribe`, the same way for live and replayed blocks.
+/// Renders events as the updates of `Subscribe`.
 final class BlockUpdates {
   private static final int MAX_BLOCKHASHES = 1_024;
 
-  private final LiveBlocks live;
   private final TransactionRouter router;
   private final EntryBatchReader reader = new EntryBatchReader();
   private final LinkedHashMap<Long, Hash> blockhashes = new LinkedHashMap<>();
 
-  BlockUpdates(LiveBlocks live, TransactionRouter router) {
-    this.live = live;
+  BlockUpdates(TransactionRouter router) {
     this.router = router;
   }
 
@@ -37,32 +33,29 @@ final class BlockUpdates {
     return SubscribeUpdate.newBuilder().setCreatedAt(Updates.now());
   }
 
-  void started(List<Subscriber> audience, StreamBlock block) {
-    var status = SlotStatus.SLOT_FIRST_SHRED_RECEIVED;
-    send(audience, status, () -> update().setSlot(Updates.slot(block.slot(), status)));
-    createdBank(audience, block);
+  void render(List<Subscriber> audience, StreamEvent event) {
+    switch (event) {
+      case StreamEvent.Started(long slot, long bankId, long parent) -> {
+        var status = SlotStatus.SLOT_FIRST_SHRED_RECEIVED;
+        send(audience, status, () -> update().setSlot(Updates.slot(slot, status)));
+        createdBank(audience, slot, bankId, parent);
+      }
+      case StreamEvent.Batch batch -> batch(audience, batch);
+      case StreamEvent.ParentUpdated update -> parentUpdated(audience, update);
+      case StreamEvent.Completed block -> completed(audience, block);
+      case StreamEvent.Finalized block -> finalized(audience, block);
+      case StreamEvent.Dead dead -> dead(audience, dead.slot(), dead.bankId(), dead.reason());
+      case StreamEvent.Gap _, StreamEvent.Evicted _ -> {}
+    }
   }
 
-  private void createdBank(List<Subscriber> audience, StreamBlock block) {
+  private static void createdBank(List<Subscriber> audience, long slot, long bankId, long parent) {
     var status = SlotStatus.SLOT_CREATED_BANK;
-    send(
-        audience,
-        status,
-        () -> update().setSlot(ofBank(block.slot(), status).setParent(block.parent())));
+    send(audience, status, () -> update().setSlot(ofBank(slot, bankId, parent, status)));
   }
 
-  void batch(
-      List<Subscriber> audience, StreamBlock block, StreamBlock.Batch batch, boolean mayDefer) {
-    var position =
-        new Position(
-            block.slot(), live.bankId(block.slot()), batch.firstShred(), batch.lastShred());
-    router.route(
-        audience,
-        position,
-        batch.firstTransaction(),
-        batch.bytes(),
-        batch.bytes().length,
-        mayDefer);
+  private void batch(List<Subscriber> audience, StreamEvent.Batch batch) {
+    router.route(audience, batch);
     List<Subscriber> readers = select(audience, Filters.Topic.ENTRY);
     int index = batch.firstEntry();
     int transactions = batch.firstTransaction();
@@ -70,8 +63,8 @@ final class BlockUpdates {
     while (!readers.isEmpty() && reader.nextEntry()) {
       var entry =
           SubscribeUpdateEntry.newBuilder()
-              .setSlot(block.slot())
-              .setBankId(position.bankId())
+              .setSlot(batch.slot())
+              .setBankId(batch.bankId())
               .setIndex(index++)
               .setNumHashes(reader.numHashes())
               .setHash(ByteString.copyFrom(batch.bytes(), reader.hashOffset(), Hash.LENGTH))
@@ -82,22 +75,22 @@ final class BlockUpdates {
     }
   }
 
-  void parentUpdated(
-      List<Subscriber> audience, StreamBlock block, UpdateParent parent, long clearedBankId) {
-    dead(audience, block.slot(), clearedBankId, Updates.parentUpdated(block.voidBefore()));
+  private void parentUpdated(List<Subscriber> audience, StreamEvent.ParentUpdated event) {
+    long slot = event.slot();
+    dead(audience, slot, event.clearedBankId(), Updates.parentUpdated(event.firstShred()));
     var message =
         SubscribeUpdateEntryUpdateParent.newBuilder()
-            .setSlot(block.slot())
-            .setClearedBankId(clearedBankId)
-            .setParentSlot(parent.parentSlot())
-            .setParentBlockId(Updates.bytes(parent.parentBlockId()));
+            .setSlot(slot)
+            .setClearedBankId(event.clearedBankId())
+            .setParentSlot(event.marker().parentSlot())
+            .setParentBlockId(Updates.bytes(event.marker().parentBlockId()));
     send(audience, Filters.Topic.UPDATE_PARENT, () -> update().setEntryUpdateParent(message));
-    createdBank(audience, block);
+    createdBank(audience, slot, event.bankId(), event.parent());
   }
 
-  void completed(List<Subscriber> audience, StreamBlock block) {
+  private void completed(List<Subscriber> audience, StreamEvent.Completed block) {
     long slot = block.slot();
-    long bankId = live.bankId(slot);
+    long bankId = block.bankId();
     blockhashes.putLast(slot, block.blockhash());
     if (blockhashes.size() > MAX_BLOCKHASHES) {
       blockhashes.pollFirstEntry();
@@ -122,25 +115,24 @@ final class BlockUpdates {
         () ->
             update()
                 .setBlockMeta(
-                    Updates.meta(block, bankId)
+                    Updates.meta(block)
                         .setParentBlockhash(
                             Objects.toString(blockhashes.get(block.parent()), ""))));
     seal(audience, Updates.slot(slot, SlotStatus.SLOT_COMPLETED).setParent(block.parent()));
     if (block.isValid()) {
-      seal(audience, ofBank(slot, SlotStatus.SLOT_PROCESSED).setParent(block.parent()));
+      seal(audience, ofBank(slot, bankId, block.parent(), SlotStatus.SLOT_PROCESSED));
     }
   }
 
   /// Alpenglow reaches both commitments in one step.
-  void finalized(List<Subscriber> audience, long slot, @Nullable StreamBlock block) {
+  private static void finalized(List<Subscriber> audience, StreamEvent.Finalized block) {
     for (SlotStatus status : List.of(SlotStatus.SLOT_CONFIRMED, SlotStatus.SLOT_FINALIZED)) {
-      seal(
-          audience,
-          block == null ? ofBank(slot, status) : ofBank(slot, status).setParent(block.parent()));
+      seal(audience, ofBank(block.slot(), block.bankId(), block.parent(), status));
     }
   }
 
-  void dead(List<Subscriber> audience, long slot, long bankId, String reason) {
+  private void dead(List<Subscriber> audience, long slot, long bankId, String reason) {
+    router.retract(audience, slot, Integer.MAX_VALUE);
     var status = SlotStatus.SLOT_DEAD;
     send(
         audience,
@@ -148,8 +140,11 @@ final class BlockUpdates {
         () -> update().setSlot(Updates.slot(slot, status).setBankId(bankId).setDeadError(reason)));
   }
 
-  private SubscribeUpdateSlot.Builder ofBank(long slot, SlotStatus status) {
-    return Updates.slot(slot, status).setBankId(live.bankId(slot));
+  /// @param parent negative if it is unknown
+  private static SubscribeUpdateSlot.Builder ofBank(
+      long slot, long bankId, long parent, SlotStatus status) {
+    SubscribeUpdateSlot.Builder update = Updates.slot(slot, status).setBankId(bankId);
+    return parent < 0 ? update : update.setParent(parent);
   }
 
   private static List<Subscriber> select(List<Subscriber> audience, Enum<?> topic) {
@@ -166,7 +161,7 @@ final class BlockUpdates {
       List<Subscriber> audience, Enum<?> topic, Supplier<SubscribeUpdate.Builder> update) {
     List<Subscriber> readers = select(audience, topic);
     if (!readers.isEmpty()) {
-      byte[] body = update.get().build().toByteArray();
+      Encoded.Body body = Updates.body(update.get());
       readers.forEach(reader -> reader.send(topic, body));
     }
   }
@@ -183,7 +178,7 @@ final class BlockUpdates {
       Supplier<SubscribeUpdate.Builder> update) {
     List<Subscriber> readers = select(audience, topic);
     if (!readers.isEmpty()) {
-      byte[] body = update.get().build().toByteArray();
+      Encoded.Body body = Updates.body(update.get());
       readers.forEach(reader -> reader.afterTransactions(slot, () -> reader.send(topic, body)));
     }
   }

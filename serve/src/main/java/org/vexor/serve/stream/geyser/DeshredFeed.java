@@ -1,8 +1,6 @@
 package org.vexor.serve.stream.geyser;
 
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.vexor.proto.SlotStatus;
 import org.vexor.proto.SubscribeDeshredRequest;
 import org.vexor.proto.SubscribeUpdateDeshred;
@@ -11,35 +9,24 @@ import org.vexor.proto.SubscribeUpdatePing;
 import org.vexor.proto.SubscribeUpdatePong;
 import org.vexor.proto.SubscribeUpdateSlot;
 import org.vexor.serve.stream.access.AccessControl;
-import org.vexor.serve.stream.filter.FilterIndex;
 import org.vexor.serve.stream.grpc.Encoded;
 import org.vexor.serve.stream.grpc.Outbox;
 import org.vexor.serve.stream.grpc.Subscription;
-import org.vexor.serve.stream.history.LiveBlocks;
-import org.vexor.serve.stream.table.KnownTables;
-import org.vexor.solana.Hash;
-import org.vexor.solana.entry.BlockComponent;
-import org.vexor.solana.entry.BlockComponent.UpdateParent;
-import org.vexor.turbine.entries.EntryListener;
-import org.vexor.turbine.store.ChainEntry;
+import org.vexor.serve.stream.history.History;
+import org.vexor.serve.stream.history.StreamEvent;
 
 /// `SubscribeDeshred`: each batch as soon as it is complete, even before an earlier one.
-final class DeshredFeed implements EntryListener {
-  final TransactionRouter router;
-  final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
-  private final FilterIndex<Subscriber.Route> index = new FilterIndex<>();
-
-  DeshredFeed(KnownTables tables) {
+final class DeshredFeed extends SubscriberFeed {
+  DeshredFeed(History history) {
     var writer = new TransactionWriter();
-    router =
-        new TransactionRouter(
-            index,
-            tables,
-            (position, _, view, accounts) -> writer.deshred(position, view, accounts),
-            TransactionRouter.LoadedAddresses.IF_KNOWN);
+    super(
+        history,
+        (position, _, view, accounts) -> writer.deshred(position, view, accounts),
+        TransactionRouter.LoadedAddresses.IF_KNOWN);
   }
 
   Subscription<SubscribeDeshredRequest> open(Outbox outbox, AccessControl.Permit permit) {
+    outbox.onRoom(feed::wake);
     return new Call(outbox, permit);
   }
 
@@ -57,8 +44,8 @@ final class DeshredFeed implements EntryListener {
       Runnable install = prepare(next);
       return () -> {
         install.run();
-        if (!subscribers.contains(this)) {
-          subscribers.add(this);
+        if (subscribers.add(this)) {
+          startLive(this);
         }
         pong(request);
       };
@@ -85,12 +72,13 @@ final class DeshredFeed implements EntryListener {
     }
 
     @Override
+    public long lagSlots() {
+      return feed.lagSlots(this);
+    }
+
+    @Override
     public Runnable closed() {
-      unindex(0);
-      return () -> {
-        reset();
-        subscribers.remove(this);
-      };
+      return remove(this);
     }
   }
 
@@ -99,73 +87,57 @@ final class DeshredFeed implements EntryListener {
   }
 
   @Override
-  public void started(long slot, long parentSlot) {
-    send(Updates.slot(slot, SlotStatus.SLOT_FIRST_SHRED_RECEIVED));
+  public boolean isOrdered() {
+    return false;
   }
 
   @Override
-  public void entries(long slot, int firstIndex, int lastIndex, byte[] bytes, int length) {
-    router.route(subscribers, new Position(slot, 0, firstIndex, lastIndex), 0, bytes, length, true);
+  Encoded.Body slotUpdate(SubscribeUpdateSlot.Builder status) {
+    return Updates.body(update().setSlot(status));
   }
 
   @Override
-  public void marker(long slot, int firstIndex, int lastIndex, BlockComponent component) {
-    if (component instanceof UpdateParent(long parentSlot, Hash parentId)) {
-      var message =
-          SubscribeUpdateDeshredUpdateParent.newBuilder()
-              .setSlot(slot)
-              .setUpdateParentFecSetIndex(firstIndex)
-              .setParentSlot(parentSlot)
-              .setParentBlockId(Updates.bytes(parentId));
-      byte[] body = update().setDeshredUpdateParent(message).build().toByteArray();
-      subscribers.forEach(subscriber -> subscriber.send(Filters.Topic.UPDATE_PARENT, body));
+  void render(List<Subscriber> audience, StreamEvent event) {
+    long slot = event.slot();
+    switch (event) {
+      case StreamEvent.Started _ ->
+          send(audience, Updates.slot(slot, SlotStatus.SLOT_FIRST_SHRED_RECEIVED));
+      case StreamEvent.Batch batch -> router.route(audience, batch);
+      case StreamEvent.ParentUpdated update -> parentUpdated(audience, update);
+      case StreamEvent.Completed _ -> seal(audience, slot, SlotStatus.SLOT_COMPLETED);
+      case StreamEvent.Finalized _ -> seal(audience, slot, SlotStatus.SLOT_FINALIZED);
+      case StreamEvent.Dead dead -> dead(audience, slot, Integer.MAX_VALUE, dead.reason());
+      case StreamEvent.Gap _, StreamEvent.Evicted _ -> {}
     }
   }
 
-  @Override
-  public void voided(long slot, int beforeIndex) {
-    dead(slot, beforeIndex, Updates.parentUpdated(beforeIndex));
+  private void parentUpdated(List<Subscriber> audience, StreamEvent.ParentUpdated event) {
+    var message =
+        SubscribeUpdateDeshredUpdateParent.newBuilder()
+            .setSlot(event.slot())
+            .setUpdateParentFecSetIndex(event.firstShred())
+            .setParentSlot(event.marker().parentSlot())
+            .setParentBlockId(Updates.bytes(event.marker().parentBlockId()));
+    Encoded.Body body = Updates.body(update().setDeshredUpdateParent(message));
+    audience.forEach(subscriber -> subscriber.send(Filters.Topic.UPDATE_PARENT, body));
+    dead(audience, event.slot(), event.firstShred(), Updates.parentUpdated(event.firstShred()));
   }
 
-  @Override
-  public void finished(long slot, Optional<Hash> blockId) {
-    seal(slot, Updates.slot(slot, SlotStatus.SLOT_COMPLETED));
+  private void dead(List<Subscriber> audience, long slot, int beforeShred, String reason) {
+    router.retract(audience, slot, beforeShred);
+    send(audience, Updates.slot(slot, SlotStatus.SLOT_DEAD).setDeadError(reason));
   }
 
-  @Override
-  public void abandoned(long slot) {
-    dead(slot, Integer.MAX_VALUE, LiveBlocks.ABANDONED);
+  private void send(List<Subscriber> audience, SubscribeUpdateSlot.Builder status) {
+    Encoded.Body body = slotUpdate(status);
+    audience.forEach(subscriber -> subscriber.send(status.getStatus(), body));
   }
 
-  @Override
-  public void replaced(long slot, Hash blockId) {
-    dead(slot, Integer.MAX_VALUE, LiveBlocks.REPLACED + blockId);
-  }
-
-  @Override
-  public void finalized(long slot, Hash blockId) {
-    seal(slot, Updates.slot(slot, SlotStatus.SLOT_FINALIZED));
-  }
-
-  @Override
-  public void gap(ChainEntry.Gap gap) {
-    seal(-1, Updates.slot(gap.lastSlot(), SlotStatus.SLOT_DEAD).setDeadError(gap.describe()));
-  }
-
-  private void dead(long slot, int beforeShred, String reason) {
-    router.retract(subscribers, slot, beforeShred);
-    send(Updates.slot(slot, SlotStatus.SLOT_DEAD).setDeadError(reason));
-  }
-
-  private void send(SubscribeUpdateSlot.Builder status) {
-    byte[] body = update().setSlot(status).build().toByteArray();
-    subscribers.forEach(subscriber -> subscriber.send(status.getStatus(), body));
-  }
-
-  private void seal(long slot, SubscribeUpdateSlot.Builder status) {
-    byte[] body = update().setSlot(status).build().toByteArray();
-    subscribers.forEach(
-        subscriber ->
-            subscriber.afterTransactions(slot, () -> subscriber.send(status.getStatus(), body)));
+  /// Sends a status that must follow the block's transactions.
+  private void seal(List<Subscriber> audience, long slot, SlotStatus status) {
+    Encoded.Body body = slotUpdate(Updates.slot(slot, status));
+    for (Subscriber subscriber : audience) {
+      subscriber.afterTransactions(slot, () -> subscriber.send(status, body));
+    }
   }
 }

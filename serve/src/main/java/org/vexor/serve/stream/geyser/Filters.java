@@ -48,6 +48,7 @@ final class Filters {
   final Map<String, TransactionFilter> transactions = new LinkedHashMap<>();
   private final Map<Enum<?>, byte[]> names = new HashMap<>();
   private int count;
+  private boolean reportsGaps;
 
   private Filters() {}
 
@@ -143,6 +144,7 @@ final class Filters {
   /// @param commitment `UNRECOGNIZED` if the call has none
   private void slots(Map<String, SubscribeRequestFilterSlots> filters, CommitmentLevel commitment) {
     checkUnindexed("slots", filters);
+    reportsGaps = filters.keySet().stream().anyMatch(name -> !name.equals(RECONNECT_FILTER));
     for (SlotStatus status : SlotStatus.values()) {
       select(status, filters, filter -> accepts(filter, status, commitment));
     }
@@ -224,6 +226,11 @@ final class Filters {
   /// does.
   byte @Nullable [] names(Enum<?> topic) {
     return names.get(topic);
+  }
+
+  /// Whether the client's application sees `SLOT_DEAD`.
+  boolean reportsGaps() {
+    return reportsGaps;
   }
 
   int count() {

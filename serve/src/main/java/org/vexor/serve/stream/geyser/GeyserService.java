@@ -7,19 +7,19 @@ import org.vexor.proto.GeyserGrpc;
 import org.vexor.serve.stream.grpc.StreamingCalls;
 import org.vexor.serve.stream.history.History;
 import org.vexor.solana.rpc.ClusterRpc;
-import org.vexor.turbine.entries.EntryListener;
 
-/// Assembles the service.
+/// Yellowstone's `geyser.Geyser` service.
 public final class GeyserService {
   private final GeyserFeed geyser;
   private final DeshredFeed deshred;
   private final UnaryCalls unary;
 
   /// @param withMeta whether transactions of `Subscribe` carry a placeholder `meta`
-  public GeyserService(History history, Optional<ClusterRpc> rpc, boolean withMeta) {
-    geyser = new GeyserFeed(history, withMeta);
-    deshred = new DeshredFeed(history.tables());
-    unary = new UnaryCalls(history, rpc);
+  public GeyserService(
+      History history, FinalitySource finality, Optional<ClusterRpc> rpc, boolean withMeta) {
+    deshred = new DeshredFeed(history); // first, as the more latency-sensitive
+    geyser = new GeyserFeed(history, finality, withMeta);
+    unary = new UnaryCalls(history, finality.isConfigured(), rpc);
   }
 
   public ServerServiceDefinition bind(StreamingCalls calls) {
@@ -27,15 +27,10 @@ public final class GeyserService {
     return calls.bind(service, GeyserGrpc.getSubscribeDeshredMethod(), deshred::open);
   }
 
-  /// The input of `SubscribeDeshred`.
-  public EntryListener listener() {
-    return deshred;
-  }
-
-  /// Call every [Replays#TICK_MS] on the stream thread.
+  /// Call every [Feed#TICK_MS] on the stream thread.
   public void tick() {
     geyser.tick();
-    deshred.router.tick();
+    deshred.tick();
   }
 
   /// The number of subscriptions. Thread-safe.

@@ -1,6 +1,4 @@
 package org.vexor.serve.stream.geyser;
 
-/// Where a batch lies.
-///
-/// @param bankId 0 in `SubscribeDeshred`
+/// The block and the shreds of a batch.
 record Position(long slot, long bankId, int firstShred, int lastShred) {}

@@ -1,11 +1,13 @@
 package org.vexor.serve.stream.geyser;
 
+import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import org.vexor.serve.stream.access.AccessControl;
+import org.vexor.serve.stream.access.Disconnect;
 import org.vexor.serve.stream.filter.FilterIndex;
 import org.vexor.serve.stream.filter.TransactionFilter;
 import org.vexor.serve.stream.grpc.Encoded;
@@ -48,11 +50,16 @@ class Subscriber {
   /// The number of filters that name accounts.
   long accountFilters;
 
-  /// Live events are delivered from this slot on.
-  long liveFrom = Long.MAX_VALUE;
+  /// The newest slot when live delivery began. Earlier gaps do not end the call.
+  long joinedSlot;
 
   /// Whether the call promises a stream without gaps.
-  boolean isResumed;
+  boolean isGapless;
+
+  boolean isFinalizedOnly;
+
+  /// Whether a gap waits for the deferred transactions.
+  boolean isPaused;
 
   /// Scratch space of the [TransactionRouter].
   final List<Route> matches = new ArrayList<>();
@@ -94,11 +101,11 @@ class Subscriber {
     }
   }
 
-  /// Sends an update now, if a filter selects its topic.
-  final void send(Enum<?> topic, byte[] body) {
+  /// Adds an update to the outbox, if a filter selects its topic.
+  final void send(Enum<?> topic, Encoded.Body body) {
     byte[] names = filters.names(topic);
     if (names != null) {
-      outbox.send(new Encoded(names, body));
+      outbox.add(new Encoded(names, body));
     }
   }
 
@@ -121,9 +128,15 @@ class Subscriber {
     held.removeIf(each -> each.slot() == slot);
   }
 
-  /// Stops live events, including the deferred ones.
+  /// Ends the call with a status that clients retry.
+  final void fail(String reason) {
+    reset();
+    outbox.end(Disconnect.UNAVAILABLE, Status.UNAVAILABLE.withDescription(reason));
+  }
+
+  /// Drops the deferred transactions and the updates that wait for them.
   final void reset() {
-    liveFrom = Long.MAX_VALUE;
+    isPaused = false;
     deferred.clear();
     held.clear();
   }

@@ -9,14 +9,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.vexor.serve.stream.filter.FilterIndex;
 import org.vexor.serve.stream.grpc.Encoded;
-import org.vexor.serve.stream.history.Replays;
+import org.vexor.serve.stream.history.Feed;
+import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.serve.stream.table.KnownTables;
 import org.vexor.serve.stream.table.TransactionAccounts;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.transaction.TransactionView;
 
 /// Sends transactions to the subscribers whose filters match, serializing each once. A transaction
-/// with an unknown lookup table is deferred for those whose result may depend on the table.
+/// with an unknown lookup table is deferred for those whose result may depend on the table. If the
+/// table does not arrive in time, their calls end.
 final class TransactionRouter {
   /// What the updates need of lookup tables, apart from filtering.
   enum LoadedAddresses {
@@ -39,10 +41,10 @@ final class TransactionRouter {
       List<Subscriber> audience,
       long deadline) {}
 
-  private static final int TIMEOUT_TICKS = 30_000 / Replays.TICK_MS;
-  private static final int RETRY_TICKS = 500 / Replays.TICK_MS;
+  private static final int TIMEOUT_TICKS = KnownTables.TIMEOUT_SECONDS * 1_000 / Feed.TICK_MS;
+  private static final int RETRY_TICKS = 500 / Feed.TICK_MS;
 
-  /// 20 MB of version 0 transactions.
+  /// 20 MB of version 0 transactions. At this limit, subscribers wait at their position.
   private static final int MAX_DEFERRED = 16_384;
 
   final AtomicLong deferredCount = new AtomicLong();
@@ -80,29 +82,23 @@ final class TransactionRouter {
         || (loaded == LoadedAddresses.AWAITED && !subscriber.filters.transactions.isEmpty());
   }
 
-  /// Routes a batch.
-  ///
-  /// @param mayDefer false if the caller has already waited for the tables
-  void route(
-      List<Subscriber> audience,
-      Position position,
-      int firstIndex,
-      byte[] bytes,
-      int length,
-      boolean mayDefer) {
-    if (audience.isEmpty()) {
-      return;
-    }
+  boolean isFull() {
+    return deferred.size() >= MAX_DEFERRED;
+  }
+
+  void route(List<Subscriber> audience, StreamEvent.Batch batch) {
+    var position =
+        new Position(batch.slot(), batch.bankId(), batch.firstShred(), batch.lastShred());
     address(audience);
     boolean resolves =
         loaded == LoadedAddresses.IF_KNOWN || audience.stream().anyMatch(this::needsTables);
-    int at = firstIndex;
-    var _ = reader.wrap(bytes, 0, length);
+    int at = batch.firstTransaction();
+    var _ = reader.wrap(batch.bytes(), 0, batch.bytes().length);
     while (reader.nextEntry()) {
       while (reader.nextTransaction()) {
         match(reader.transaction(), resolves);
         if (!accounts.isComplete()) {
-          if (mayDefer && deferred.size() < MAX_DEFERRED && tables.isPending(view, false)) {
+          if (tables.isPending(view, position.slot())) {
             defer(audience, position, at);
           } else {
             unresolvedCount.incrementAndGet();
@@ -151,11 +147,11 @@ final class TransactionRouter {
     if (matched.isEmpty()) {
       return;
     }
-    byte[] body = format.write(position, at, view, accounts);
+    var body = new Encoded.Body(format.write(position, at, view, accounts));
     for (int i = 0; i < matched.size(); i++) {
       Subscriber subscriber = matched.get(i);
       if (!subscriber.matches.isEmpty()) {
-        subscriber.outbox.send(new Encoded(names(subscriber.matches), body));
+        subscriber.outbox.add(new Encoded(names(subscriber.matches), body));
         subscriber.matches.clear();
       }
     }
@@ -198,7 +194,7 @@ final class TransactionRouter {
         && (loaded != LoadedAddresses.AWAITED || subscriber.matches.isEmpty());
   }
 
-  /// Sends the deferred transactions that are resolved or have timed out.
+  /// Sends the deferred transactions that are resolved, and ends the calls of those that timed out.
   void tick() {
     long current = tables.revision();
     if (++ticks % RETRY_TICKS == 0 || current != revision) {
@@ -208,11 +204,19 @@ final class TransactionRouter {
   }
 
   private boolean retry(Deferred late) {
-    var _ = lateView.parse(late.bytes(), 0, late.bytes().length);
-    if (ticks < late.deadline() && tables.isPending(lateView, false)) {
-      return false;
+    late.audience().removeIf(subscriber -> !subscriber.deferred.contains(late.sequence()));
+    if (late.audience().isEmpty()) {
+      return true;
     }
-    late.audience().removeIf(subscriber -> !subscriber.deferred.remove(late.sequence()));
+    var _ = lateView.parse(late.bytes(), 0, late.bytes().length);
+    if (tables.isPending(lateView, late.position().slot())) {
+      boolean isExpired = ticks >= late.deadline();
+      if (isExpired) {
+        late.audience().forEach(each -> each.fail(KnownTables.timeout(late.position().slot())));
+      }
+      return isExpired;
+    }
+    late.audience().forEach(subscriber -> subscriber.deferred.remove(late.sequence()));
     address(late.audience());
     match(lateView, true);
     unresolvedCount.addAndGet(accounts.isComplete() ? 0 : 1);
@@ -220,21 +224,18 @@ final class TransactionRouter {
     for (Subscriber subscriber : late.audience()) {
       subscriber.isAddressed = false;
       subscriber.release();
+      subscriber.outbox.flush();
     }
     return true;
   }
 
   /// Drops what is deferred or held of a slot's void part.
   void retract(List<Subscriber> audience, long slot, int beforeShred) {
-    deferred.removeIf(
-        late -> {
-          boolean isVoid =
-              late.position().slot() == slot && late.position().firstShred() < beforeShred;
-          if (isVoid) {
-            late.audience().forEach(subscriber -> subscriber.deferred.remove(late.sequence()));
-          }
-          return isVoid;
-        });
+    for (Deferred late : deferred) {
+      if (late.position().slot() == slot && late.position().firstShred() < beforeShred) {
+        audience.forEach(subscriber -> subscriber.deferred.remove(late.sequence()));
+      }
+    }
     for (Subscriber subscriber : audience) {
       subscriber.dropHeld(slot);
       subscriber.release();

@@ -1,10 +1,19 @@
 package org.vexor.serve.stream.geyser;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.util.concurrent.UncheckedExecutionException;
+import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.vexor.proto.CommitmentLevel;
 import org.vexor.proto.GetBlockHeightRequest;
@@ -30,16 +39,30 @@ import org.vexor.solana.rpc.RpcException;
 /// The unary methods. They run on virtual threads and may block.
 final class UnaryCalls extends GeyserGrpc.GeyserImplBase {
   private static final int MAX_RPC_CALLS = 8;
+  private static final int QUEUE_TIMEOUT_SECONDS = 5;
+  private static final int MAX_CACHED = 1_024;
+
+  /// One slot, in case the node receives no shreds.
+  private static final Duration MAX_AGE = Duration.ofMillis(400);
+
+  /// A request, and the newest slot when it was made.
+  private record Key(Message request, long slot) {}
 
   private interface Query<T> {
     T run(ClusterRpc rpc, String commitment) throws RpcException;
   }
 
   private final History history;
+  private final boolean hasFinality;
   private final Optional<ClusterRpc> rpc;
-  private final Semaphore rpcCalls = new Semaphore(MAX_RPC_CALLS);
+  private final Semaphore rpcCalls = new Semaphore(MAX_RPC_CALLS, true);
 
-  UnaryCalls(History history, Optional<ClusterRpc> rpc) {
+  /// Equal requests within a slot share one RPC call.
+  private final Cache<Key, Message> responses =
+      CacheBuilder.newBuilder().maximumSize(MAX_CACHED).expireAfterWrite(MAX_AGE).build();
+
+  UnaryCalls(History history, boolean hasFinality, Optional<ClusterRpc> rpc) {
+    this.hasFinality = hasFinality;
     this.history = history;
     this.rpc = rpc;
   }
@@ -66,7 +89,7 @@ final class UnaryCalls extends GeyserGrpc.GeyserImplBase {
             : history.finalizedSlot();
     if (slot >= 0) {
       respond(out, GetSlotResponse.newBuilder().setSlot(slot).build());
-    } else if (history.hasFinality()) {
+    } else if (hasFinality) {
       fail(out, Status.UNAVAILABLE, "no block is finalized yet");
     } else {
       fail(out, Status.UNIMPLEMENTED, "finality requires a node with --rpc or --rank-map");
@@ -85,6 +108,7 @@ final class UnaryCalls extends GeyserGrpc.GeyserImplBase {
   public void getLatestBlockhash(
       GetLatestBlockhashRequest request, StreamObserver<GetLatestBlockhashResponse> out) {
     forward(
+        request,
         out,
         request.getCommitment(),
         (node, commitment) -> {
@@ -101,6 +125,7 @@ final class UnaryCalls extends GeyserGrpc.GeyserImplBase {
   public void getBlockHeight(
       GetBlockHeightRequest request, StreamObserver<GetBlockHeightResponse> out) {
     forward(
+        request,
         out,
         request.getCommitment(),
         (node, commitment) ->
@@ -113,6 +138,7 @@ final class UnaryCalls extends GeyserGrpc.GeyserImplBase {
   public void isBlockhashValid(
       IsBlockhashValidRequest request, StreamObserver<IsBlockhashValidResponse> out) {
     forward(
+        request,
         out,
         request.getCommitment(),
         (node, commitment) -> {
@@ -125,23 +151,39 @@ final class UnaryCalls extends GeyserGrpc.GeyserImplBase {
         });
   }
 
-  private <T> void forward(StreamObserver<T> out, CommitmentLevel commitment, Query<T> query) {
+  private <T extends Message> void forward(
+      Message request, StreamObserver<T> out, CommitmentLevel commitment, Query<T> query) {
     if (rpc.isEmpty()) {
       fail(out, Status.UNIMPLEMENTED, "this method requires a node with --rpc");
     } else if (commitment == CommitmentLevel.UNRECOGNIZED) {
       fail(out, Status.INVALID_ARGUMENT, "unknown commitment");
-    } else if (!rpcCalls.tryAcquire()) {
-      fail(out, Status.RESOURCE_EXHAUSTED, "too many concurrent RPC requests; retry later");
     } else {
       try {
-        respond(out, query.run(rpc.get(), commitment.name().toLowerCase(Locale.ROOT)));
-      } catch (RpcException e) {
-        fail(out, Status.UNAVAILABLE, e.getMessage());
-      } catch (IllegalArgumentException e) {
-        fail(out, Status.INVALID_ARGUMENT, e.getMessage());
-      } finally {
-        rpcCalls.release();
+        @SuppressWarnings("unchecked") // the request's type determines the response's
+        T response =
+            (T) responses.get(new Key(request, history.newestSlot()), () -> run(query, commitment));
+        respond(out, response);
+      } catch (ExecutionException | UncheckedExecutionException e) {
+        Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+        fail(
+            out,
+            cause instanceof IllegalArgumentException
+                ? Status.INVALID_ARGUMENT
+                : Status.UNAVAILABLE,
+            cause.getMessage());
       }
+    }
+  }
+
+  private <T> T run(Query<T> query, CommitmentLevel commitment)
+      throws RpcException, InterruptedException, TimeoutException {
+    if (!rpcCalls.tryAcquire(QUEUE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+      throw new TimeoutException("too many concurrent RPC requests; retry later");
+    }
+    try {
+      return query.run(rpc.orElseThrow(), commitment.name().toLowerCase(Locale.ROOT));
+    } finally {
+      rpcCalls.release();
     }
   }
 

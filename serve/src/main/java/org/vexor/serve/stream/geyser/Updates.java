@@ -1,6 +1,7 @@
 package org.vexor.serve.stream.geyser;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import com.google.protobuf.Timestamp;
 import java.time.Instant;
 import java.util.Collection;
@@ -12,7 +13,8 @@ import org.vexor.proto.SubscribeUpdate;
 import org.vexor.proto.SubscribeUpdateBlockFooter;
 import org.vexor.proto.SubscribeUpdateBlockMeta;
 import org.vexor.proto.SubscribeUpdateSlot;
-import org.vexor.serve.stream.history.StreamBlock;
+import org.vexor.serve.stream.grpc.Encoded;
+import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.solana.Hash;
 import org.vexor.solana.entry.BlockComponent.Footer;
 import org.vexor.solana.entry.BlsAggregate;
@@ -38,15 +40,19 @@ final class Updates {
     return SubscribeUpdate.newBuilder().addAllFilters(names).build().toByteArray();
   }
 
+  static Encoded.Body body(MessageLite.Builder update) {
+    return new Encoded.Body(update.build().toByteArray());
+  }
+
   static SubscribeUpdateSlot.Builder slot(long slot, SlotStatus status) {
     return SubscribeUpdateSlot.newBuilder().setSlot(slot).setStatus(status);
   }
 
-  static SubscribeUpdateBlockMeta.Builder meta(StreamBlock block, long bankId) {
+  static SubscribeUpdateBlockMeta.Builder meta(StreamEvent.Completed block) {
     var meta =
         SubscribeUpdateBlockMeta.newBuilder()
             .setSlot(block.slot())
-            .setBankId(bankId)
+            .setBankId(block.bankId())
             .setBlockhash(block.blockhash().toString())
             .setParentSlot(block.parent())
             .setExecutedTransactionCount(block.transactions())

@@ -6,13 +6,20 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 import org.vexor.serve.stream.access.AccessControl;
 
 /// Authenticates a call and selects the compression of its responses.
-record CallSetup(AccessControl access) implements ServerInterceptor {
+public record CallSetup(AccessControl access, boolean compression) implements ServerInterceptor {
   static final Context.Key<AccessControl.Client> CLIENT = Context.key("client");
+  static final Context.Key<Optional<String>> RESPONSE_ENCODING = Context.key("encoding");
+
+  /// Resets the call's HTTP/2 stream.
+  static final Context.Key<Runnable> RESET = Context.keyWithDefault("reset", () -> {});
+
   private static final Metadata.Key<String> TOKEN = header("x-token");
   private static final Metadata.Key<String> ENCODING = header("grpc-encoding");
   private static final Metadata.Key<String> ACCEPT_ENCODING = header("grpc-accept-encoding");
@@ -29,14 +36,37 @@ record CallSetup(AccessControl access) implements ServerInterceptor {
     if (client.isEmpty()) {
       return refuse(call, Status.UNAUTHENTICATED.withDescription("missing or invalid x-token"));
     }
-    // Most libraries advertise gzip unasked, and it costs far more CPU than the message itself.
-    if ("gzip".equals(headers.get(ENCODING))) {
-      call.setCompression("gzip");
-    } else if (String.valueOf(headers.get(ACCEPT_ENCODING)).contains(ZstdCodec.NAME)) {
-      call.setCompression(ZstdCodec.NAME);
-    }
+    Optional<String> encoding = encoding(headers).filter(_ -> compression);
+    encoding.ifPresent(call::setCompression);
     return Contexts.interceptCall(
-        Context.current().withValue(CLIENT, client.get()), call, headers, next);
+        Context.current().withValues(CLIENT, client.get(), RESPONSE_ENCODING, encoding),
+        call,
+        headers,
+        next);
+  }
+
+  /// Most libraries advertise gzip by default, and it costs far more CPU than the message itself.
+  private static Optional<String> encoding(Metadata headers) {
+    if ("gzip".equals(headers.get(ENCODING))) {
+      return Optional.of("gzip");
+    }
+    return Optional.of(ZstdCodec.NAME)
+        .filter(String.valueOf(headers.get(ACCEPT_ENCODING))::contains);
+  }
+
+  /// Provides [#RESET]. grpc-java resets a stream only when a parent of its context times out.
+  static final class Resets extends ServerStreamTracer.Factory {
+    @Override
+    public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+      return new ServerStreamTracer() {
+        @Override
+        public Context filterContext(Context context) {
+          Context.CancellableContext parent = context.withCancellation();
+          return parent.withValue(
+              RESET, () -> parent.cancel(new TimeoutException("the final status was not read")));
+        }
+      };
+    }
   }
 
   static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Status status) {

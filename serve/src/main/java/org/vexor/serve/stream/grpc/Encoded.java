@@ -1,86 +1,61 @@
 package org.vexor.serve.stream.grpc;
 
 import com.google.protobuf.MessageLite;
-import io.grpc.Drainable;
-import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
-import java.io.IOException;
+import java.io.ByteArrayInputStream;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /// A serialized protobuf message in two parts, so that subscribers share the body and differ only
-/// in their filter names. Immutable.
-public final class Encoded {
+/// in their filter names.
+///
+/// @param head never modified
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record Encoded(byte[] head, Body body) {
   private static final byte[] EMPTY = {};
 
   static final MethodDescriptor.Marshaller<Encoded> MARSHALLER =
       new MethodDescriptor.Marshaller<>() {
         @Override
         public InputStream stream(Encoded message) {
-          return message.new Bytes();
+          return new ByteArrayInputStream(message.toByteArray());
         }
 
         @Override
         public Encoded parse(InputStream in) {
-          try {
-            return new Encoded(EMPTY, in.readAllBytes());
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
+          throw new UnsupportedOperationException("responses are only written");
         }
       };
 
-  private final byte[] head;
-  private final byte[] body;
+  /// The shared part.
+  public static final class Body {
+    final byte[] bytes;
 
-  /// The arrays are not copied.
-  public Encoded(byte[] head, byte[] body) {
-    this.head = head;
-    this.body = body;
+    /// The queues that hold it. Its memory counts once towards the [QueueBudget].
+    final AtomicInteger references = new AtomicInteger();
+
+    /// The latest compressed form; confined to the compression thread.
+    MessageCompressor.@Nullable Result compressed;
+
+    /// The array is not copied.
+    public Body(byte[] bytes) {
+      this.bytes = bytes;
+    }
   }
 
   public static Encoded of(MessageLite message) {
-    return new Encoded(EMPTY, message.toByteArray());
+    return new Encoded(EMPTY, new Body(message.toByteArray()));
+  }
+
+  public byte[] toByteArray() {
+    byte[] bytes = Arrays.copyOf(head, length());
+    System.arraycopy(body.bytes, 0, bytes, head.length, body.bytes.length);
+    return bytes;
   }
 
   int length() {
-    return head.length + body.length;
-  }
-
-  private final class Bytes extends InputStream implements KnownLength, Drainable {
-    private int position;
-
-    @Override
-    public int available() {
-      return length() - position;
-    }
-
-    @Override
-    public int drainTo(OutputStream out) throws IOException {
-      if (position > 0) {
-        return (int) transferTo(out);
-      }
-      out.write(head);
-      out.write(body);
-      position = length();
-      return position;
-    }
-
-    @Override
-    public int read() {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-    }
-
-    @Override
-    public int read(byte[] target, int offset, int length) {
-      byte[] part = position < head.length ? head : body;
-      int from = position < head.length ? position : position - head.length;
-      int count = Math.min(length, part.length - from);
-      System.arraycopy(part, from, target, offset, count);
-      position += count;
-      return count == 0 && length > 0 ? -1 : count;
-    }
+    return head.length + body.bytes.length;
   }
 }

@@ -8,8 +8,13 @@ import java.util.Optional;
 ///
 /// @param maxRequestBytes after decompression
 /// @param meta whether transactions of `Subscribe` carry a placeholder `meta`
+/// @param compression whether responses are compressed for clients that request it
 public record GrpcConfig(
-    InetSocketAddress address, Optional<Tls> tls, int maxRequestBytes, boolean meta) {
+    InetSocketAddress address,
+    Optional<Tls> tls,
+    int maxRequestBytes,
+    boolean meta,
+    boolean compression) {
   public static final int DEFAULT_REQUEST_MIB = 4;
 
   /// PEM files.
@@ -17,6 +22,6 @@ public record GrpcConfig(
 
   /// A plaintext port with the defaults.
   public static GrpcConfig of(InetSocketAddress address) {
-    return new GrpcConfig(address, Optional.empty(), DEFAULT_REQUEST_MIB << 20, false);
+    return new GrpcConfig(address, Optional.empty(), DEFAULT_REQUEST_MIB << 20, false, true);
   }
 }

@@ -1,5 +1,6 @@
 package org.vexor.serve.stream.grpc;
 
+import io.grpc.BindableService;
 import io.grpc.Codec;
 import io.grpc.CompressorRegistry;
 import io.grpc.DecompressorRegistry;
@@ -32,7 +33,7 @@ import org.vexor.quic.tls.TlsIdentity;
 import org.vexor.runtime.io.FileFailure;
 import org.vexor.serve.stream.access.AccessControl;
 
-/// The gRPC port. I/O runs on the given event loop, handlers on virtual threads. Thread-safe.
+/// The gRPC port. I/O runs on the given event loops, handlers on virtual threads. Thread-safe.
 public final class GrpcServer implements AutoCloseable {
   private static final int MAX_CALLS_PER_CONNECTION = 256;
   private static final int KEEPALIVE_SECONDS = 30;
@@ -71,6 +72,7 @@ public final class GrpcServer implements AutoCloseable {
             .channelFactory(connections::newListener)
             .withChildOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
             .executor(task -> handlers.newThread(task).start())
+            .addStreamTracerFactory(new CallSetup.Resets())
             .compressorRegistry(compressors())
             .decompressorRegistry(
                 DecompressorRegistry.getDefaultInstance().with(new ZstdCodec(), true))
@@ -83,12 +85,13 @@ public final class GrpcServer implements AutoCloseable {
             .permitKeepAliveWithoutCalls(true)
             .maxConnectionIdle(IDLE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
             .addService(health.getHealthService());
-    var setup = new CallSetup(access);
+    var setup = new CallSetup(access, config.compression());
     for (ServerServiceDefinition service : services) {
       builder.addService(ServerInterceptors.intercept(service, setup));
       serviceNames.add(service.getServiceDescriptor().getName());
     }
     builder.addService(ServerInterceptors.intercept(ProtoReflectionServiceV1.newInstance(), setup));
+    builder.addService(ServerInterceptors.intercept(reflectionV1alpha(), setup));
     setReady(false);
     try {
       server = builder.build().start();
@@ -101,6 +104,11 @@ public final class GrpcServer implements AutoCloseable {
           e);
     }
     address = new InetSocketAddress(config.address().getAddress(), server.getPort());
+  }
+
+  @SuppressWarnings("deprecation") // Python's grpcio-reflection has no other version
+  private static BindableService reflectionV1alpha() {
+    return io.grpc.protobuf.services.ProtoReflectionService.newInstance();
   }
 
   static CompressorRegistry compressors() {

@@ -23,7 +23,7 @@ record LazyRequests<R>(MethodDescriptor.Marshaller<R> parser, int maxBytes)
       byte[] bytes = in.readNBytes(maxBytes + 1);
       if (bytes.length > maxBytes) {
         return refusal(
-            Status.RESOURCE_EXHAUSTED,
+            Status.INVALID_ARGUMENT,
             "the request exceeds " + maxBytes + " bytes (--grpc-max-request)");
       }
       R request = parser.parse(new ByteArrayInputStream(bytes));

@@ -3,103 +3,223 @@ package org.vexor.serve.stream.grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.vexor.serve.stream.access.AccessControl;
+import org.vexor.serve.stream.access.Disconnect;
 
-/// The outgoing side of a subscription: a bounded queue in front of gRPC's flow control. Confined
-/// to the stream thread; never blocks.
+/// The outgoing side of a subscription: a short queue in front of gRPC's flow control.
+///
+/// The stream thread adds messages, and never blocks. They are passed to the transport by the
+/// thread that flushes or finds the transport ready, or by the [Compression] thread; by one thread
+/// at a time. Confined to the stream thread unless noted.
 public final class Outbox {
-  /// About five seconds of mainnet.
-  private static final int MAX_QUEUED_BYTES = 16 << 20;
-
-  /// Heap bytes per queued message besides its contents.
-  private static final int OVERHEAD_BYTES = 64;
-
+  private static final int CHUNK_BYTES = 64 << 10;
   private static final int STALL_TIMEOUT_SECONDS = 120;
 
-  private final ServerCall<?, Encoded> call;
-  private final AtomicLong slowCalls;
-  private final ArrayDeque<Encoded> queue = new ArrayDeque<>();
-  private long queuedBytes;
-  private int stalledSeconds;
-  private @Nullable Status ending;
-  private boolean isClosed;
+  /// What the outboxes of a server share.
+  ///
+  /// @param afterFlush enforces the budget
+  record Shared(QueueBudget budget, Compression compression, Runnable afterFlush) {}
 
-  Outbox(ServerCall<?, Encoded> call, AtomicLong slowCalls) {
+  private record Chunk(List<Encoded> messages, int bytes) {}
+
+  private final ServerCall<?, Encoded> call;
+  private final Optional<String> encoding;
+  private final AccessControl.Permit permit;
+  private final Shared shared;
+  private final Queue<Chunk> queue = new ConcurrentLinkedQueue<>();
+  private final AtomicLong queuedBytes = new AtomicLong();
+  private final AtomicBoolean isWriting = new AtomicBoolean();
+  private final AtomicBoolean isAwaited = new AtomicBoolean();
+  private final AtomicInteger stalledSeconds = new AtomicInteger();
+  private volatile Runnable onRoom = () -> {};
+  private volatile @Nullable Status ending;
+  private volatile boolean isClosed;
+  private List<Encoded> unflushed = new ArrayList<>();
+  private int unflushedBytes;
+
+  /// @param encoding empty without compression
+  Outbox(
+      ServerCall<?, Encoded> call,
+      Optional<String> encoding,
+      AccessControl.Permit permit,
+      Shared shared) {
     this.call = call;
-    this.slowCalls = slowCalls;
+    this.encoding = encoding;
+    this.permit = permit;
+    this.shared = shared;
   }
 
-  /// Sends or queues a message. An overflow ends the call.
+  /// Sets what runs, on any thread, when there is room after [#hasRoom] returned false.
+  public void onRoom(Runnable callback) {
+    onRoom = callback;
+  }
+
+  /// Adds a message, which is sent at the next [#flush].
+  public void add(Encoded message) {
+    if (!isEnded()) {
+      unflushed.add(message);
+      unflushedBytes += message.length();
+      if (unflushedBytes >= CHUNK_BYTES) {
+        flush();
+      }
+    }
+  }
+
+  /// Sends a message at once.
   public void send(Encoded message) {
-    if (isEnded()) {
+    add(message);
+    flush();
+  }
+
+  public void flush() {
+    if (unflushed.isEmpty()) {
       return;
     }
-    if (hasRoom()) {
-      call.sendMessage(message);
-      return;
-    }
-    queue.add(message);
-    queuedBytes += message.length() + OVERHEAD_BYTES;
-    if (queuedBytes > MAX_QUEUED_BYTES) {
-      fellBehind("more than " + (MAX_QUEUED_BYTES >> 20) + " MiB queued");
-    }
+    shared.budget().add(unflushed);
+    queuedBytes.addAndGet(unflushedBytes);
+    queue.add(new Chunk(unflushed, unflushedBytes));
+    unflushed = new ArrayList<>();
+    unflushedBytes = 0;
+    drain();
+    shared.afterFlush().run();
   }
 
   /// Whether a sender that can wait should send now.
   public boolean hasRoom() {
-    return queue.isEmpty() && call.isReady();
+    if (!isEnded() && !isBelowWindow()) {
+      isAwaited.set(true);
+    }
+    return !isEnded() && isBelowWindow();
   }
 
-  /// Whether further messages are discarded.
+  private boolean isBelowWindow() {
+    return shared.budget().hasRoom(queuedBytes.get());
+  }
+
+  /// Whether further messages are discarded. Thread-safe.
   public boolean isEnded() {
     return isClosed || ending != null;
   }
 
   /// Ends the call after the queued messages.
-  public void end(Status status) {
+  public void end(Disconnect reason, Status status) {
+    flush();
     if (!isEnded()) {
+      permit.disconnected(reason);
       ending = status;
       drain();
     }
   }
 
-  void drain() {
-    while (!queue.isEmpty() && call.isReady()) {
-      Encoded next = queue.remove();
-      queuedBytes -= next.length() + OVERHEAD_BYTES;
-      stalledSeconds = 0;
-      call.sendMessage(next);
+  /// Ends the call without the queued messages, and frees its place under the limits at once.
+  void abort(Disconnect reason, Status status) {
+    if (!isEnded()) {
+      permit.disconnected(reason);
     }
-    if (ending != null && queue.isEmpty()) {
-      abort(ending);
-    }
+    unflushed.clear();
+    ending = status;
+    permit.release();
+    discard();
+    drain();
   }
 
-  void everySecond() {
-    if (!queue.isEmpty() && ++stalledSeconds > STALL_TIMEOUT_SECONDS) {
-      fellBehind("nothing read for " + STALL_TIMEOUT_SECONDS + " s");
-    }
+  /// Ends a call whose next events are no longer available.
+  public void overrun() {
+    fellBehind(Disconnect.LAGGED, "the next updates are no longer buffered");
   }
 
-  private void fellBehind(String how) {
-    slowCalls.incrementAndGet();
+  /// Ends a call whose client does not keep up.
+  void fellBehind(Disconnect reason, String how) {
     abort(
+        reason,
         Status.RESOURCE_EXHAUSTED.withDescription(
             "fell behind: " + how + "; read faster or narrow the filters"));
   }
 
-  /// Ends the call without the queued messages.
-  void abort(Status status) {
-    if (!isClosed) {
-      closed();
-      call.close(status, new Metadata());
+  /// Passes queued messages to the transport while it is ready. Thread-safe.
+  void drain() {
+    while (isWritable() && isWriting.compareAndSet(false, true)) {
+      if (encoding.isPresent()) {
+        shared.compression().execute(encoding.get(), this::writeAndContinue);
+        return;
+      }
+      write(Optional.empty());
     }
   }
 
+  private boolean isWritable() {
+    return !isClosed && (queue.isEmpty() ? ending != null : call.isReady());
+  }
+
+  private void writeAndContinue(Optional<MessageCompressor> compressor) {
+    write(compressor);
+    drain();
+  }
+
+  /// Writes one chunk, or the final status.
+  private void write(Optional<MessageCompressor> compressor) {
+    try {
+      Status status = ending; // before the queue: no chunk is added once it is set
+      Chunk chunk = poll();
+      if (chunk != null && !isClosed) {
+        BatchWriter.send(call, chunk.messages(), compressor);
+      } else if (status != null && !isClosed) {
+        isClosed = true;
+        call.close(status, new Metadata());
+        permit.release();
+      }
+    } finally {
+      isWriting.set(false);
+    }
+    stalledSeconds.set(0);
+    if (isAwaited.get() && isBelowWindow() && isAwaited.getAndSet(false)) {
+      onRoom.run();
+    }
+  }
+
+  /// Takes the next chunk. A writer must get none from the middle of a queue that is discarded.
+  private synchronized @Nullable Chunk poll() {
+    Chunk chunk = queue.poll();
+    if (chunk != null) {
+      queuedBytes.addAndGet(-chunk.bytes());
+      shared.budget().remove(chunk.messages());
+    }
+    return chunk;
+  }
+
+  private synchronized void discard() {
+    while (poll() != null) {}
+  }
+
+  void everySecond() {
+    if (!queue.isEmpty() && stalledSeconds.incrementAndGet() > STALL_TIMEOUT_SECONDS) {
+      fellBehind(Disconnect.STALLED, "nothing read for " + STALL_TIMEOUT_SECONDS + " s");
+    }
+  }
+
+  /// Thread-safe.
+  long queuedBytes() {
+    return queuedBytes.get();
+  }
+
+  /// Whether the final status was passed to the transport. Thread-safe.
+  boolean isClosed() {
+    return isClosed;
+  }
+
+  /// The transport has ended the call.
   void closed() {
     isClosed = true;
-    queue.clear();
+    unflushed.clear();
+    discard();
   }
 }

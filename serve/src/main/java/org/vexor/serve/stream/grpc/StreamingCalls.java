@@ -9,33 +9,49 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.vexor.serve.stream.access.AccessControl;
+import org.vexor.serve.stream.access.Disconnect;
 
 /// Connects gRPC's streaming calls to their [Subscription]s and the stream thread. Thread-safe.
-public final class StreamingCalls {
+public final class StreamingCalls implements AutoCloseable {
   private static final int PING_SECONDS = 10;
   private static final int APPLY_TIMEOUT_SECONDS = 60;
 
   /// What a call may buffer in the transport before its [Outbox] queues.
-  private static final int TRANSPORT_BYTES = 256 << 10;
+  private static final int TRANSPORT_BYTES = 128 << 10;
+
+  /// How long an ended call's status may wait behind data that the client does not read.
+  private static final int LINGER_SECONDS = 30;
+
+  /// Such calls hold memory but no place under the subscriber limit. Further ones are reset at
+  /// once.
+  private static final int MAX_LINGERING = 256;
 
   private final Executor thread;
   private final AccessControl access;
   private final int maxRequestBytes;
-  private final AtomicLong slowCalls = new AtomicLong();
+  private final Outbox.Shared shared;
   private final Set<Call<?>> calls = ConcurrentHashMap.newKeySet();
 
   /// @param thread the stream thread
-  public StreamingCalls(Executor thread, AccessControl access, int maxRequestBytes) {
+  /// @param callBytes a call has no room while this much is queued
+  /// @param totalBytes the memory budget of all queues
+  public StreamingCalls(
+      Executor thread, AccessControl access, int maxRequestBytes, long callBytes, long totalBytes) {
+    shared =
+        new Outbox.Shared(
+            new QueueBudget(callBytes, totalBytes), new Compression(), this::enforceBudget);
     this.maxRequestBytes = maxRequestBytes;
     this.thread = thread;
     this.access = access;
@@ -77,26 +93,56 @@ public final class StreamingCalls {
     call.setOnReadyThreshold(TRANSPORT_BYTES);
     call.sendHeaders(new Metadata()); // clients wait for them before their first request
     call.request(1);
-    var outbox = new Outbox(call, slowCalls);
+    var outbox = new Outbox(call, CallSetup.RESPONSE_ENCODING.get(), permit, shared);
     var listener = new Call<>(call, outbox, permit, factory.apply(outbox, permit));
     calls.add(listener);
     return listener;
   }
 
-  /// Sends pings and ends stalled or revoked calls. Call on the stream thread.
+  /// Ends the calls with the longest queues until the others fit.
+  private void enforceBudget() {
+    while (shared.budget().isExceeded()) {
+      Optional<Outbox> longest =
+          calls.stream()
+              .map(call -> call.outbox)
+              .filter(outbox -> outbox.queuedBytes() > 0)
+              .max(Comparator.comparingLong(Outbox::queuedBytes));
+      if (longest.isEmpty()) {
+        return;
+      }
+      longest.get().fellBehind(Disconnect.MEMORY, "the longest queue when memory ran short");
+    }
+  }
+
+  /// Sends pings, and ends stalled or revoked calls. Call on the stream thread.
   public void everySecond() {
-    calls.forEach(Call::everySecond);
+    int lingering = 0;
+    for (Call<?> call : calls) {
+      if (!call.outbox.isClosed()) {
+        call.everySecond();
+      } else if (++call.lingeredSeconds > LINGER_SECONDS || ++lingering > MAX_LINGERING) {
+        call.reset.run();
+      }
+    }
   }
 
   /// Ends all calls with a status that clients retry. Call on the stream thread.
   public void shutdown() {
-    calls.forEach(
-        call -> call.outbox.end(Status.UNAVAILABLE.withDescription("the node is shutting down")));
+    for (Call<?> call : calls) {
+      call.outbox.end(
+          Disconnect.SHUTDOWN, Status.UNAVAILABLE.withDescription("the node is shutting down"));
+    }
   }
 
-  /// Calls that were ended because their client read too slowly.
-  public long slowCalls() {
-    return slowCalls.get();
+  /// Adds the counters to a status row.
+  public void report(Map<String, Number> figures) {
+    figures.put("queue_memory_bytes", shared.budget().bytes());
+    figures.put("compression_skipped", shared.compression().skipped());
+  }
+
+  @Override
+  public void close() {
+    shared.compression().close();
   }
 
   private final class Call<R> extends ServerCall.Listener<Supplier<R>> {
@@ -104,7 +150,9 @@ public final class StreamingCalls {
     private final Outbox outbox;
     private final AccessControl.Permit permit;
     private final Subscription<R> subscription;
+    private final Runnable reset = CallSetup.RESET.get();
     private int seconds;
+    private int lingeredSeconds;
 
     Call(
         ServerCall<?, Encoded> call,
@@ -119,6 +167,9 @@ public final class StreamingCalls {
 
     @Override
     public void onMessage(Supplier<R> request) {
+      if (outbox.isEnded()) {
+        return;
+      }
       try {
         CompletableFuture.runAsync(subscription.request(request.get()), thread)
             .orTimeout(APPLY_TIMEOUT_SECONDS, TimeUnit.SECONDS)
@@ -126,17 +177,13 @@ public final class StreamingCalls {
         subscription.applied();
         call.request(1);
       } catch (StatusRuntimeException e) {
-        thread.execute(() -> outbox.end(e.getStatus()));
+        thread.execute(() -> outbox.end(Disconnect.REFUSED, e.getStatus()));
       }
     }
 
     @Override
     public void onReady() {
-      thread.execute(
-          () -> {
-            outbox.drain();
-            subscription.ready();
-          });
+      outbox.drain();
     }
 
     @Override
@@ -146,16 +193,22 @@ public final class StreamingCalls {
 
     @Override
     public void onComplete() {
-      calls.remove(this);
-      thread.execute(outbox::closed);
-      thread.execute(subscription.closed());
+      Runnable remove = subscription.closed();
+      thread.execute(
+          () -> {
+            outbox.closed();
+            calls.remove(this);
+            remove.run();
+          });
       permit.release();
     }
 
     void everySecond() {
       outbox.everySecond();
+      permit.sample(subscription.lagSlots(), outbox.queuedBytes());
       if (permit.isRevoked()) {
-        outbox.abort(Status.UNAUTHENTICATED.withDescription("the token was revoked"));
+        outbox.abort(
+            Disconnect.REVOKED, Status.UNAUTHENTICATED.withDescription("the token was revoked"));
       } else if (++seconds % PING_SECONDS == 0) {
         subscription.ping();
       }

@@ -14,11 +14,11 @@ public interface Subscription<R> {
   /// The task of the last request has run. Called on the worker thread.
   default void applied() {}
 
-  /// The call has ended.
+  /// The call has ended. Called once, on a worker thread.
   Runnable closed();
 
-  /// The client can take more messages. Called on the stream thread.
-  default void ready() {}
+  /// How many slots the subscriber is behind. Called on the stream thread.
+  long lagSlots();
 
   /// A keepalive update is due. Called on the stream thread.
   default void ping() {}

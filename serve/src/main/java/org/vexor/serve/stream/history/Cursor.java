@@ -10,13 +10,14 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.store.ChainEntry;
 
-/// One subscriber's position. It follows the ledger's finalized chain. Unless it is restricted to
-/// that, it then follows parent links through the unfinalized blocks until it reaches the live
-/// ones.
+/// Selects the blocks that one consumer replays. It follows the ledger's finalized chain. Unless it
+/// is restricted to that, it then follows parent links through the unfinalized blocks until it
+/// reaches the live ones.
 final class Cursor<S> {
   /// What to do next.
   sealed interface Step {
-    record Deliver(StreamBlock block, boolean isFinalized) implements Step {}
+    /// A complete block, with its id if it is finalized.
+    record Deliver(StreamBlock block, Optional<Hash> finalizedId) implements Step {}
 
     /// Blocks are absent; `mayArrive` if they can still be received.
     record Missing(ChainEntry.Gap gap, boolean mayArrive) implements Step {}
@@ -29,7 +30,7 @@ final class Cursor<S> {
   private static final Step WAIT = new Step.Wait();
   private static final int MAX_UNFINALIZED = 16_384;
 
-  final S subscriber;
+  final Position<S> position;
   final boolean isFinalizedOnly;
   private final LiveBlocks live;
   private final StoredBlocks stored;
@@ -57,8 +58,12 @@ final class Cursor<S> {
   private StoredBlocks.@Nullable Load load;
 
   Cursor(
-      S subscriber, long firstSlot, boolean isFinalizedOnly, LiveBlocks live, StoredBlocks stored) {
-    this.subscriber = subscriber;
+      Position<S> position,
+      long firstSlot,
+      boolean isFinalizedOnly,
+      LiveBlocks live,
+      StoredBlocks stored) {
+    this.position = position;
     this.isFinalizedOnly = isFinalizedOnly;
     this.live = live;
     this.stored = stored;
@@ -107,7 +112,14 @@ final class Cursor<S> {
     }
     return block == null
         ? notStored(name.slot(), name.slot(), false)
-        : new Step.Deliver(block, true);
+        : deliver(block, Optional.of(name.id()));
+  }
+
+  private static Step deliver(StreamBlock block, Optional<Hash> finalizedId) {
+    return block.isUnreadable()
+        ? new Step.Missing(
+            new ChainEntry.Gap(block.slot(), block.slot(), ChainEntry.Reason.UNREADABLE), false)
+        : new Step.Deliver(block, finalizedId);
   }
 
   /// @param chainSlot where the finalized chain begins, if that is ahead
@@ -128,7 +140,7 @@ final class Cursor<S> {
         block = result.join().orElse(null);
       }
       if (block != null && hasParent(block)) {
-        return new Step.Deliver(block, false);
+        return deliver(block, Optional.empty());
       }
       if (block != null) {
         rewind(block.parent());
@@ -173,10 +185,9 @@ final class Cursor<S> {
   /// Whether live events continue exactly where the replay ends. Until then, new blocks are
   /// delivered when they are complete.
   private boolean isAtSeam() {
-    long last = delivered.isEmpty() ? nextSlot - 1 : delivered.lastKey();
     boolean mayBeRepairedAgain =
         nextSlot <= stored.lastSlotAtStart() && stored.ledger().finality().last().isPresent();
-    return live.complete().containsKey(last)
+    return live.complete().containsKey(lastSlot())
         && nextSlot > live.finalizedSlot()
         && !mayBeRepairedAgain
         && live.open().tailMap(nextSlot).values().stream()
@@ -184,6 +195,11 @@ final class Cursor<S> {
                 block ->
                     !delivered.containsKey(block.slot())
                         && (hasParent(block) || live.open().containsKey(block.parent())));
+  }
+
+  /// The highest slot that was delivered or settled.
+  long lastSlot() {
+    return delivered.isEmpty() ? nextSlot - 1 : delivered.lastKey();
   }
 
   /// Searches again from a slot whose contents changed.

@@ -1,5 +1,6 @@
 package org.vexor.serve.stream.history;
 
+import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -8,34 +9,44 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.vexor.solana.Hash;
 import org.vexor.solana.entry.BlockComponent;
 import org.vexor.solana.entry.BlockComponent.UpdateParent;
 import org.vexor.turbine.entries.EntryListener;
 import org.vexor.turbine.store.ChainEntry;
 
-/// The blocks that are arriving, and the last few complete ones.
+/// Turns entries into [StreamEvent]s, and holds the blocks that are arriving and the last few
+/// complete ones.
 public final class LiveBlocks implements EntryListener {
   public static final String ABANDONED = "abandoned: the block is incomplete, invalid or skipped";
   public static final String REPLACED = "validators agreed on another block, which comes next: ";
 
-  /// About three seconds of mainnet, so that a block is usually still here when it is finalized.
-  private static final long MAX_BYTES = 8 << 20;
-
   private static final int MAX_SLOTS = 1_024;
   private static final int GENERATION_BITS = 8;
 
-  private final List<BlockEvents> listeners = new ArrayList<>();
+  private static final System.Logger LOG = System.getLogger(LiveBlocks.class.getName());
+
+  /// Slots between two warnings about unknown block markers; about an hour.
+  private static final int WARNING_SLOTS = 10_000;
+
+  private final Consumer<StreamEvent> log;
+  private final long maxBytes;
+  private final AtomicLong unknownFormats = new AtomicLong();
   private final NavigableMap<Long, StreamBlock> open = new TreeMap<>();
   private final NavigableMap<Long, StreamBlock> complete = new TreeMap<>();
   private final NavigableMap<Long, Integer> generations = new TreeMap<>();
   private final NavigableSet<Long> invalid = new java.util.concurrent.ConcurrentSkipListSet<>();
   private long completeBytes;
+  private long nextWarningSlot;
   private volatile long newestSlot = -1;
   private volatile long finalizedSlot = -1;
 
-  public void subscribe(BlockEvents listener) {
-    listeners.add(listener);
+  /// @param maxBytes of complete blocks, which should still be here when they are finalized
+  LiveBlocks(Consumer<StreamEvent> log, long maxBytes) {
+    this.maxBytes = maxBytes;
+    this.log = log;
   }
 
   /// Notes a wrong proof of history, before the block is finished. Thread-safe.
@@ -53,15 +64,18 @@ public final class LiveBlocks implements EntryListener {
     if (slot > newestSlot) {
       newestSlot = slot;
     }
-    listeners.forEach(listener -> listener.started(block));
+    log.accept(new StreamEvent.Started(slot, bankId(slot), parentSlot));
   }
 
   @Override
   public void entries(long slot, int firstIndex, int lastIndex, byte[] bytes, int length) {
     StreamBlock block = Objects.requireNonNull(open.get(slot));
     int released = block.batches().size();
-    block.add(firstIndex, lastIndex, Arrays.copyOf(bytes, length));
-    release(block, released);
+    StreamBlock.Batch batch = block.add(firstIndex, lastIndex, Arrays.copyOf(bytes, length));
+    if (block.batches().size() == released) {
+      log.accept(event(block, batch, true));
+    }
+    release(block, released, firstIndex);
   }
 
   @Override
@@ -69,19 +83,79 @@ public final class LiveBlocks implements EntryListener {
     StreamBlock block = Objects.requireNonNull(open.get(slot));
     int released = block.batches().size();
     block.add(firstIndex, lastIndex, component);
-    if (component instanceof UpdateParent update) {
-      long cleared = bankId(slot);
-      nextGeneration(slot);
-      listeners.forEach(listener -> listener.parentUpdated(block, update, cleared));
-      released = 0;
+    switch (component) {
+      case UpdateParent update -> {
+        long cleared = bankId(slot);
+        nextGeneration(slot);
+        log.accept(
+            new StreamEvent.ParentUpdated(
+                slot, cleared, bankId(slot), block.parent(), firstIndex, update));
+        released = 0;
+      }
+      case BlockComponent.Refused _ -> unknownFormats.incrementAndGet();
+      case BlockComponent.Unknown unknown -> unknownMarker(slot, unknown);
+      default -> {}
     }
-    release(block, released);
+    release(block, released, firstIndex);
   }
 
-  private void release(StreamBlock block, int from) {
-    for (StreamBlock.Batch batch : block.batches().subList(from, block.batches().size())) {
-      listeners.forEach(listener -> listener.batch(block, batch));
+  private void unknownMarker(long slot, BlockComponent.Unknown marker) {
+    unknownFormats.incrementAndGet();
+    if (slot >= nextWarningSlot) {
+      nextWarningSlot = slot + WARNING_SLOTS;
+      LOG.log(
+          Level.WARNING,
+          "streams: slot %d has a block marker (kind %d) of an unknown format; upgrade Vexor"
+              .formatted(slot, marker.kind()));
     }
+  }
+
+  /// Emits the batches that have just received their position.
+  private void release(StreamBlock block, int from, int arrivedShred) {
+    for (StreamBlock.Batch batch : block.batches().subList(from, block.batches().size())) {
+      log.accept(event(block, batch, batch.firstShred() == arrivedShred));
+    }
+  }
+
+  private StreamEvent event(StreamBlock block, StreamBlock.Batch batch, boolean isArrival) {
+    return new StreamEvent.Batch(
+        block.slot(),
+        bankId(block.slot()),
+        batch.firstShred(),
+        batch.lastShred(),
+        isArrival,
+        batch.firstEntry(),
+        batch.firstTransaction(),
+        batch.bytes());
+  }
+
+  private StreamEvent completed(StreamBlock block) {
+    long slot = block.slot();
+    return new StreamEvent.Completed(
+        slot,
+        bankId(slot),
+        block.parent(),
+        block.id(),
+        block.blockhash(),
+        block.batches().size(),
+        block.entries(),
+        block.transactions(),
+        block.voidBefore(),
+        block.footer(),
+        block.isValid(),
+        open.isEmpty() ? slot + 1 : Math.min(slot + 1, open.firstKey()));
+  }
+
+  /// The events that replay a complete block, or what has arrived of an open one.
+  List<StreamEvent> events(StreamBlock block) {
+    List<StreamEvent> events = new ArrayList<>();
+    events.add(new StreamEvent.Started(block.slot(), bankId(block.slot()), block.parent()));
+    block.batches().forEach(batch -> events.add(event(block, batch, true)));
+    block.earlyBatches().forEach(batch -> events.add(event(block, batch, true)));
+    if (block.isComplete()) {
+      events.add(completed(block));
+    }
+    return events;
   }
 
   @Override
@@ -94,10 +168,10 @@ public final class LiveBlocks implements EntryListener {
     block.complete(blockId, !invalid.remove(slot));
     complete.put(slot, block);
     completeBytes += block.bytes();
-    while (complete.size() > 1 && (completeBytes > MAX_BYTES || complete.size() > MAX_SLOTS)) {
+    while (complete.size() > 1 && (completeBytes > maxBytes || complete.size() > MAX_SLOTS)) {
       remove(complete.firstKey());
     }
-    listeners.forEach(listener -> listener.completed(block));
+    log.accept(completed(block));
   }
 
   private void remove(long slot) {
@@ -108,18 +182,18 @@ public final class LiveBlocks implements EntryListener {
 
   @Override
   public void abandoned(long slot) {
-    dead(slot, ABANDONED);
+    dead(slot, ABANDONED, Optional.empty());
   }
 
   @Override
   public void replaced(long slot, Hash blockId) {
-    dead(slot, REPLACED + blockId);
+    dead(slot, REPLACED + blockId, Optional.of(blockId));
     nextGeneration(slot);
   }
 
-  private void dead(long slot, String reason) {
+  private void dead(long slot, String reason, Optional<Hash> replacement) {
     remove(slot);
-    listeners.forEach(listener -> listener.dead(slot, reason));
+    log.accept(new StreamEvent.Dead(slot, bankId(slot), reason, replacement));
   }
 
   private void nextGeneration(long slot) {
@@ -132,28 +206,49 @@ public final class LiveBlocks implements EntryListener {
   @Override
   public void finalized(long slot, Hash blockId) {
     finalizedSlot = slot;
-    listeners.forEach(listener -> listener.finalized(slot));
+    long parent = find(slot).map(StreamBlock::parent).orElse(-1L);
+    log.accept(new StreamEvent.Finalized(slot, bankId(slot), parent, blockId));
   }
 
   @Override
   public void gap(ChainEntry.Gap gap) {
-    finalizedSlot = gap.lastSlot();
-    listeners.forEach(listener -> listener.gap(gap));
+    boolean isOfChain =
+        gap.reason() != ChainEntry.Reason.OVERLOADED
+            && gap.reason() != ChainEntry.Reason.UNREADABLE;
+    if (isOfChain) {
+      finalizedSlot = gap.lastSlot();
+    }
+    log.accept(new StreamEvent.Gap(gap, isOfChain));
   }
 
   /// Distinguishes the blocks of a slot within this process.
-  public long bankId(long slot) {
+  long bankId(long slot) {
     return (slot << GENERATION_BITS) + generations.getOrDefault(slot, 0);
   }
 
   /// The blocks that are arriving, by slot. Do not modify.
-  public NavigableMap<Long, StreamBlock> open() {
+  NavigableMap<Long, StreamBlock> open() {
     return open;
   }
 
   /// Recent complete blocks, by slot. Do not modify.
-  public NavigableMap<Long, StreamBlock> complete() {
+  NavigableMap<Long, StreamBlock> complete() {
     return complete;
+  }
+
+  /// The block of a slot, if it is arriving or was completed recently.
+  Optional<StreamBlock> find(long slot) {
+    return Optional.ofNullable(open.getOrDefault(slot, complete.get(slot)));
+  }
+
+  /// The events of a block that is complete and still in memory; empty otherwise.
+  public List<StreamEvent> events(long slot, Hash blockId) {
+    return find(slot).filter(block -> block.hasId(blockId)).map(this::events).orElse(List.of());
+  }
+
+  /// Batches and block markers that could not be parsed. Thread-safe.
+  public long unknownFormats() {
+    return unknownFormats.get();
   }
 
   /// The highest slot received in this run; negative before the first. Thread-safe.

@@ -2,6 +2,7 @@ package org.vexor.serve.stream.history;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -9,23 +10,30 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.vexor.turbine.entries.EntryStream;
+import org.vexor.turbine.entries.StoredEntries;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.store.StoreContent;
 
 /// Reads blocks from the ledger off the stream thread, once for subscribers at the same position.
-public final class StoredBlocks implements AutoCloseable {
+public final class StoredBlocks implements EntryStream.Store {
   /// A slot's contents at one time: the number of shreds changes with every write.
   record Version(long slot, int shreds, int resets) {}
 
   record Load(Version version, CompletableFuture<Optional<StreamBlock>> result) {}
 
-  private static final int MAX_LOADS = 8;
+  private record Refill(long slot, CompletableFuture<List<byte[]>> shreds) {}
+
+  /// How long the ledger may take to store a block that has arrived.
+  static final int LAG_TICKS = 2_000 / Feed.TICK_MS;
+
+  private static final System.Logger LOG = System.getLogger(StoredBlocks.class.getName());
+  private static final int MAX_LOADS = 16;
   private static final int MAX_INCOMPLETE = 4_096;
 
   private final StoreContent ledger;
@@ -37,12 +45,21 @@ public final class StoredBlocks implements AutoCloseable {
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final AtomicLong reads = new AtomicLong();
 
-  /// A cursor has at most one load and one scan in the queue.
-  private final ExecutorService reader =
-      Executors.newSingleThreadExecutor(
-          Thread.ofPlatform().name("vexor-replay").daemon().factory());
+  private final Executor reader;
+  private final Executor refiller;
 
-  public StoredBlocks(StoreContent ledger) {
+  /// A refill whose block was not stored yet.
+  private volatile @Nullable Refill retry;
+
+  /// Failed attempts since the last successful refill. A ledger that lacks many blocks thus delays
+  /// the stream only once.
+  private final AtomicInteger refillAttempts = new AtomicInteger();
+
+  /// @param reader reads blocks for consumers, each of which has at most two tasks queued
+  /// @param refiller reads blocks for the live stream, which must not wait behind those tasks
+  public StoredBlocks(StoreContent ledger, Executor reader, Executor refiller) {
+    this.reader = reader;
+    this.refiller = refiller;
     this.ledger = ledger;
     lastSlotAtStart = ledger.lastSlot().orElse(-1);
     appended();
@@ -107,6 +124,40 @@ public final class StoredBlocks implements AutoCloseable {
     }
   }
 
+  @Override
+  public CompletableFuture<List<byte[]>> block(long slot) {
+    var refill = new Refill(slot, new CompletableFuture<>());
+    refiller.execute(() -> attempt(refill));
+    return refill.shreds();
+  }
+
+  private void attempt(Refill refill) {
+    List<byte[]> shreds = List.of();
+    try {
+      reads.incrementAndGet();
+      shreds = StoredEntries.shreds(ledger, refill.slot());
+    } catch (IOException | RuntimeException e) {
+      LOG.log(Level.WARNING, "cannot read slot %d from the ledger: %s".formatted(refill.slot(), e));
+      refillAttempts.set(LAG_TICKS);
+    }
+    if (!shreds.isEmpty()) {
+      refillAttempts.set(0);
+    } else if (refillAttempts.get() < LAG_TICKS) {
+      refillAttempts.incrementAndGet();
+      retry = refill;
+      return;
+    }
+    refill.shreds().complete(shreds);
+  }
+
+  void tick() {
+    Refill refill = retry;
+    if (refill != null) {
+      retry = null;
+      refiller.execute(() -> attempt(refill));
+    }
+  }
+
   /// Visits the blocks of a range on the reading thread.
   CompletableFuture<Void> scan(long first, long last, Consumer<StreamBlock> visitor) {
     return CompletableFuture.runAsync(
@@ -131,10 +182,5 @@ public final class StoredBlocks implements AutoCloseable {
   /// Blocks read from disk. Thread-safe.
   public long reads() {
     return reads.get();
-  }
-
-  @Override
-  public void close() {
-    reader.shutdownNow();
   }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.vexor.solana.Hash;
 import org.vexor.solana.entry.BlockComponent;
 import org.vexor.solana.entry.BlockComponent.Footer;
@@ -18,13 +19,12 @@ import org.vexor.turbine.store.StoreContent;
 
 /// The batches of one block, numbered as soon as their predecessors are present. Effectively
 /// immutable once complete.
-public final class StreamBlock {
+final class StreamBlock {
   /// A batch of entries.
   ///
   /// @param firstEntry the position of its first entry in the block; likewise `firstTransaction`
   @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-  public record Batch(
-      int firstShred, int lastShred, byte[] bytes, int firstEntry, int firstTransaction) {}
+  record Batch(int firstShred, int lastShred, byte[] bytes, int firstEntry, int firstTransaction) {}
 
   private static final byte[] MARKER = {};
 
@@ -34,6 +34,7 @@ public final class StreamBlock {
   private long parent;
   private int nextShred;
   private int voidBefore;
+  private int lastUnreadable = -1;
   private int entries;
   private int transactions;
   private long bytes;
@@ -49,7 +50,7 @@ public final class StreamBlock {
   }
 
   /// Reads a block from the ledger; empty unless it is complete. Thread-safe.
-  public static Optional<StreamBlock> read(StoreContent ledger, long slot) throws IOException {
+  static Optional<StreamBlock> read(StoreContent ledger, long slot) throws IOException {
     var block = new StreamBlock(slot, 0);
     block.isComplete =
         StoredEntries.read(
@@ -63,7 +64,7 @@ public final class StreamBlock {
 
               @Override
               public void entries(long number, int first, int last, byte[] bytes, int length) {
-                block.add(first, last, Arrays.copyOf(bytes, length));
+                var _ = block.add(first, last, Arrays.copyOf(bytes, length));
               }
 
               @Override
@@ -94,26 +95,33 @@ public final class StreamBlock {
         transactions = 0;
         setParent(update.parentSlot());
       }
+      case BlockComponent.Refused _ -> {
+        lastUnreadable = Math.max(lastUnreadable, first);
+        return; // later batches cannot be numbered
+      }
       case BlockComponent.Header header -> setParent(header.parentSlot());
       case Footer found -> footer = Optional.of(found);
       default -> {}
     }
-    add(first, last, MARKER);
+    var _ = add(first, last, MARKER);
   }
 
   private void setParent(long named) {
     parent = named >= 0 && named < slot ? named : parent;
   }
 
-  void add(int first, int last, byte[] contents) {
+  /// Returns the batch without its position.
+  Batch add(int first, int last, byte[] contents) {
     bytes += contents.length;
-    early.put(first, new Batch(first, last, contents, -1, -1));
+    var added = new Batch(first, last, contents, -1, -1);
+    early.put(first, added);
     for (Batch next = early.remove(nextShred); next != null; next = early.remove(nextShred)) {
       nextShred = next.lastShred() + 1;
       if (next.bytes().length > 0) {
         append(next);
       }
     }
+    return added;
   }
 
   private void append(Batch batch) {
@@ -140,56 +148,74 @@ public final class StreamBlock {
     return id.equals(Optional.of(blockId));
   }
 
+  Optional<Hash> id() {
+    return id;
+  }
+
+  /// Whether a batch that is not void could not be parsed.
+  boolean isUnreadable() {
+    return lastUnreadable >= voidBefore;
+  }
+
+  /// The contents of an evicted batch, if this block has it.
+  Optional<byte[]> contents(StreamEvent.Evicted evicted) {
+    return Stream.concat(ordered.stream(), early.values().stream())
+        .filter(batch -> batch.firstShred() == evicted.header().firstShred())
+        .map(Batch::bytes)
+        .filter(contents -> evicted.header().with(contents).checksum() == evicted.checksum())
+        .findFirst();
+  }
+
   long bytes() {
     return bytes;
   }
 
-  public long slot() {
+  long slot() {
     return slot;
   }
 
-  public long parent() {
+  long parent() {
     return parent;
   }
 
   /// The batches up to the first missing one.
-  public List<Batch> batches() {
+  List<Batch> batches() {
     return ordered;
   }
 
   /// The batches after a missing one, which have no position yet.
-  public List<Batch> earlyBatches() {
+  List<Batch> earlyBatches() {
     return early.values().stream().filter(batch -> batch.bytes().length > 0).toList();
   }
 
   /// The first shred of the `UpdateParent` marker; 0 without one.
-  public int voidBefore() {
+  int voidBefore() {
     return voidBefore;
   }
 
-  public int entries() {
+  int entries() {
     return entries;
   }
 
-  public int transactions() {
+  int transactions() {
     return transactions;
   }
 
   /// The hash of the last entry.
-  public Hash blockhash() {
+  Hash blockhash() {
     return blockhash;
   }
 
-  public Optional<Footer> footer() {
+  Optional<Footer> footer() {
     return footer;
   }
 
-  public boolean isComplete() {
+  boolean isComplete() {
     return isComplete;
   }
 
   /// False if the proof of history was checked and is wrong.
-  public boolean isValid() {
+  boolean isValid() {
     return isValid;
   }
 }

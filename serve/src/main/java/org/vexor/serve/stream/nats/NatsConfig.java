@@ -10,12 +10,20 @@ import java.util.stream.Collectors;
 ///
 /// @param servers of one cluster; the URLs may contain secrets
 /// @param stream the stream's name and subject prefix
-/// @param credentials a `.creds` file
-/// @param replicas of a stream that the node creates
-/// @param bufferBytes of batches that wait for the server
+/// @param credentials a `.creds` file, or an NKey seed
+/// @param certificate for mutual TLS
+/// @param domain the JetStream domain
+/// @param replicas of a stream that the node creates; likewise `maxBytes`
 public record NatsConfig(
-    List<URI> servers, String stream, Optional<Path> credentials, int replicas, long bufferBytes) {
-  public static final long DEFAULT_BUFFER_BYTES = 64L << 20;
+    List<URI> servers,
+    String stream,
+    Optional<Path> credentials,
+    Optional<Certificate> certificate,
+    Optional<String> domain,
+    int replicas,
+    Optional<Long> maxBytes) {
+  /// PEM files.
+  public record Certificate(Path chain, Path key) {}
 
   public NatsConfig {
     servers = List.copyOf(servers);

@@ -1,5 +1,6 @@
 package org.vexor.serve.stream.nats;
 
+import io.grpc.util.AdvancedTlsX509KeyManager;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.Options;
@@ -7,20 +8,27 @@ import io.nats.client.impl.NatsServerPool;
 import io.nats.client.impl.SocketDataPortWithWriteTimeout;
 import io.nats.client.support.NatsUri;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.security.GeneralSecurityException;
 import java.security.NoSuchAlgorithmException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.net.Connector;
 import org.vexor.base.net.HttpProxy;
 import org.vexor.base.net.LoopbackRelay;
 import org.vexor.base.net.Target;
+import org.vexor.quic.tls.TlsIdentity;
+import org.vexor.runtime.io.FileFailure;
 
 /// Connects a NATS client over the [Connector]'s route, with TLS host name verification. The client
 /// neither verifies names nor accepts a connected socket. Thread-safe.
@@ -28,14 +36,19 @@ final class NatsConnector {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final List<NatsUri> servers = new ArrayList<>();
+  private final Optional<NatsConfig.Certificate> certificate;
 
   /// Creates the options of one attempt, without servers.
   interface OptionsFactory {
     Options.Builder create() throws IOException;
   }
 
-  /// @throws IOException if a URL is invalid
-  NatsConnector(List<URI> urls) throws IOException {
+  /// @throws IOException if a URL or the certificate is invalid
+  NatsConnector(List<URI> urls, Optional<NatsConfig.Certificate> certificate) throws IOException {
+    this.certificate = certificate;
+    if (certificate.isPresent()) {
+      var _ = mutualTls(certificate.get());
+    }
     try {
       for (URI url : urls) {
         servers.add(new NatsUri(url));
@@ -65,7 +78,9 @@ final class NatsConnector {
   private Connection connect(NatsUri server, TargetPool pool, Options.Builder options)
       throws IOException, InterruptedException {
     options.connectionTimeout(TIMEOUT).serverPool(pool).dataPortType(VerifyingPort.class.getName());
-    if (!pool.isUnverified && servers.stream().anyMatch(NatsUri::isSecure)) {
+    if (certificate.isPresent()) {
+      options.sslContext(mutualTls(certificate.get()));
+    } else if (!pool.isUnverified && servers.stream().anyMatch(NatsUri::isSecure)) {
       try {
         options.secure(); // one TLS URL makes TLS mandatory for all servers
       } catch (NoSuchAlgorithmException e) {
@@ -81,6 +96,23 @@ final class NatsConnector {
       String login = url.getRawUserInfo() == null ? "" : url.getRawUserInfo() + "@";
       String local = url.getScheme() + "://" + login + relay.authority() + url.getRawPath();
       return Nats.connect(options.server(local).build());
+    }
+  }
+
+  /// Reads the files for each connection, since certificates are renewed.
+  private static SSLContext mutualTls(NatsConfig.Certificate files) throws IOException {
+    try {
+      TlsIdentity identity = TlsIdentity.fromPem(files.chain(), files.key());
+      var keys = new AdvancedTlsX509KeyManager();
+      keys.updateIdentityCredentials(
+          identity.certificates().toArray(X509Certificate[]::new), identity.privateKey());
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(new KeyManager[] {keys}, null, null);
+      return context;
+    } catch (IllegalArgumentException | UncheckedIOException e) {
+      throw new IOException("--nats-cert: " + FileFailure.explain(e), e);
+    } catch (GeneralSecurityException e) {
+      throw new IOException("TLS is not available in this JDK", e);
     }
   }
 

@@ -3,21 +3,26 @@ package org.vexor.serve.stream.nats;
 import com.google.common.io.BaseEncoding;
 import io.nats.client.AuthHandler;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.vexor.base.text.UserFile;
 import org.vexor.runtime.io.FileFailure;
+import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.Keypair;
 
-/// A `.creds` file: a user JWT and an NKey seed. The client's own reader needs Bouncy Castle.
+/// A `.creds` file with a user JWT and an NKey seed, or the seed alone. The client's own reader
+/// needs Bouncy Castle.
 public final class NatsCredentials implements AuthHandler {
   private static final Pattern JWT = Pattern.compile("BEGIN NATS USER JWT-+\\s+([\\w.=-]+)");
-  private static final Pattern SEED =
-      Pattern.compile("BEGIN USER NKEY SEED-+\\s+(SU[A-Z2-7]{56})\\b");
+  private static final Pattern SEED = Pattern.compile("(?m)^\\s*(SU[A-Z2-7]{56})\\s*$");
   private static final int SEED_PREFIX_BYTES = 2;
+  private static final byte USER_PREFIX = (byte) (20 << 3);
+  private static final int CRC16_POLYNOMIAL = 0x1021;
 
   private final String jwt;
   private final Keypair key;
@@ -33,13 +38,13 @@ public final class NatsCredentials implements AuthHandler {
     }
     Matcher token = JWT.matcher(text);
     Matcher seed = SEED.matcher(text);
-    if (!token.find() || !seed.find()) {
+    if (!seed.find()) {
       throw new IOException(
           "--nats-creds "
               + file
-              + ": expected a user JWT and an NKey seed, as from 'nsc generate creds'");
+              + ": expected a user's NKey seed, alone or with a JWT as from 'nsc generate creds'");
     }
-    jwt = token.group(1);
+    jwt = token.find() ? token.group(1) : "";
     byte[] decoded = BaseEncoding.base32().omitPadding().decode(seed.group(1));
     key =
         Keypair.fromSeed(
@@ -52,10 +57,29 @@ public final class NatsCredentials implements AuthHandler {
     return new Ed25519Signer(key).sign(nonce).bytes();
   }
 
-  /// The JWT names the key.
+  /// The public NKey: a prefix, the key and a CRC-16 in base32. Empty if a JWT names the key.
   @Override
   public char[] getID() {
-    return new char[0];
+    if (!jwt.isEmpty()) {
+      return new char[0];
+    }
+    ByteBuffer id =
+        ByteBuffer.allocate(1 + Pubkey.LENGTH + Short.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    id.put(USER_PREFIX).put(key.publicKey().bytes());
+    id.putShort(crc16(Arrays.copyOf(id.array(), id.position())));
+    return BaseEncoding.base32().omitPadding().encode(id.array()).toCharArray();
+  }
+
+  /// CRC-16/XMODEM.
+  private static short crc16(byte[] bytes) {
+    int crc = 0;
+    for (byte each : bytes) {
+      crc ^= (each & 0xff) << Byte.SIZE;
+      for (int bit = 0; bit < Byte.SIZE; bit++) {
+        crc = (crc & 0x8000) == 0 ? crc << 1 : crc << 1 ^ CRC16_POLYNOMIAL;
+      }
+    }
+    return (short) crc;
   }
 
   @Override

@@ -1,34 +1,37 @@
 package org.vexor.serve.stream.nats;
 
-import java.util.Optional;
-import org.vexor.solana.Hash;
+import java.util.List;
+import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.turbine.store.ChainEntry;
 
-/// Something to publish.
+/// What the stream thread passes to the publisher.
 sealed interface NatsEvent {
-  long slot();
+  /// A live event other than finality.
+  record Live(StreamEvent event) implements NatsEvent {}
 
-  /// `replacement` is the id of the block, if it replaces another of the slot.
-  @SuppressWarnings("ArrayRecordComponent") // never modified or compared
-  record Batch(long slot, int first, int last, byte[] bytes, Optional<Hash> replacement)
+  /// A finalized block.
+  ///
+  /// @param contents the block's batches and its end; empty if they are no longer in memory
+  /// @param isStored whether it comes from the ledger's chain
+  record Final(StreamEvent.Finalized block, List<StreamEvent> contents, boolean isStored)
       implements NatsEvent {}
 
-  record Voided(long slot, int beforeShred, Optional<Hash> replacement) implements NatsEvent {}
+  /// A gap in the finalized chain.
+  record ChainGap(ChainEntry.Gap gap, boolean isStored) implements NatsEvent {}
 
-  /// `needsRefill` means that some of the slot's batches were dropped.
-  record Complete(long slot, Optional<Hash> id, Optional<Hash> replacement, boolean needsRefill)
-      implements NatsEvent {}
+  /// The cluster restarted at a lower slot.
+  record Reset() implements NatsEvent {}
 
-  record Abandoned(long slot, Optional<Hash> replacement) implements NatsEvent {}
+  /// The bytes of batches that the event holds.
+  default long bytes() {
+    return switch (this) {
+      case Live(StreamEvent event) -> bytes(event);
+      case Final block -> block.contents().stream().mapToLong(NatsEvent::bytes).sum();
+      default -> 0;
+    };
+  }
 
-  record Replaced(long slot, Hash id) implements NatsEvent {}
-
-  record Finalized(long slot, Hash id) implements NatsEvent {}
-
-  record Gap(ChainEntry.Gap gap) implements NatsEvent {
-    @Override
-    public long slot() {
-      return gap.lastSlot();
-    }
+  private static long bytes(StreamEvent event) {
+    return event instanceof StreamEvent.Batch batch ? batch.bytes().length : 0;
   }
 }

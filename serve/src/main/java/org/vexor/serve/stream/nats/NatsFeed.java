@@ -7,93 +7,186 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
-import org.vexor.turbine.entries.EntryListener;
-import org.vexor.turbine.store.StoreContent;
+import org.vexor.serve.stream.history.Feed;
+import org.vexor.serve.stream.history.History;
+import org.vexor.serve.stream.history.StreamEvent;
 
-/// The NATS output, with its own thread; the stream thread never waits for it. Thread-safe.
+/// The NATS output, with its own thread; the stream thread never waits for it. Thread-safe, except
+/// where noted.
 public final class NatsFeed implements ComponentSource, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(NatsFeed.class.getName());
   private static final int POLL_MS = 100;
+  private static final Duration RETRY_DELAY = Duration.ofMillis(500);
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(3);
 
-  private final NatsConfig config;
-  private final NatsQueue queue;
-  private final NatsSession session;
-  private final NatsPublisher publisher;
-  private final Thread thread;
-  private volatile boolean isClosed;
+  /// How long the status stays degraded after a slot was lost.
+  private static final int DEGRADED_TICKS = 60_000 / Feed.TICK_MS;
 
-  /// Starts to connect, and retries until it is closed.
-  ///
-  /// @param ledger supplies the blocks that the buffer could not hold
-  /// @param onFailure receives an unexpected exception, which stops the output
-  /// @throws IOException if a URL or the credentials file is invalid
-  public NatsFeed(NatsConfig config, Optional<StoreContent> ledger, Consumer<Throwable> onFailure)
-      throws IOException {
+  private final NatsConfig config;
+  private final Broker broker;
+  private final NatsQueue queue;
+  private final NatsPublisher publisher;
+  private final Optional<CheckpointFile> file;
+  private final Thread thread = Thread.ofPlatform().name("nats").daemon().unstarted(this::run);
+  private volatile Optional<IOException> failure =
+      Optional.of(new IOException("not connected yet"));
+  private volatile boolean isClosed;
+  private volatile long lagSlots;
+  private final AtomicInteger degradedTicks = new AtomicInteger();
+
+  // Stream thread.
+  private long seenLosses;
+
+  // Publishing thread.
+  private boolean isConnected;
+  private boolean hasWarned;
+
+  /// The event that is being published.
+  private @Nullable NatsEvent current;
+
+  /// Call before the first live event.
+  public NatsFeed(NatsConfig config, Broker broker, History history, Executor streamThread) {
     this.config = config;
-    queue = new NatsQueue(config.bufferBytes());
-    session = new NatsSession(config);
-    publisher = new NatsPublisher(session, config.stream(), ledger);
-    thread =
-        Thread.ofPlatform()
-            .name("nats")
-            .daemon()
-            .uncaughtExceptionHandler((_, e) -> onFailure.accept(e))
-            .start(this::run);
+    this.broker = broker;
+    queue = new NatsQueue(history, streamThread);
+    file =
+        history
+            .stored()
+            .map(blocks -> new CheckpointFile(blocks.ledger().folder(), config.stream()));
+    long finalized = history.finalizedSlot();
+    long saved = file.map(CheckpointFile::load).orElse(OptionalLong.empty()).orElse(finalized);
+    publisher =
+        new NatsPublisher(
+            broker,
+            config.stream(),
+            history.stored().map(_ -> queue::rewind),
+            finalized,
+            Math.min(saved, finalized));
   }
 
-  /// The input, for one thread.
-  public EntryListener listener() {
-    return queue;
+  /// Starts a thread that calls [#publish] until the feed is closed.
+  ///
+  /// @param onFailure receives an unexpected exception, which stops the output
+  public void start(Consumer<Throwable> onFailure) {
+    thread.setUncaughtExceptionHandler((_, e) -> onFailure.accept(e));
+    thread.start();
   }
 
   private void run() {
     try {
       try {
-        publisher.catchUp();
-        while (!isClosed || queue.size() > 0) {
-          for (NatsEvent event = queue.poll(POLL_MS); event != null; event = queue.poll(0)) {
-            publisher.publish(event);
+        while (!isClosed || current != null || queue.size() > 0) {
+          if (!publish(POLL_MS)) {
+            Thread.sleep(RETRY_DELAY);
           }
-          publisher.flush();
         }
       } finally {
-        session.disconnect();
+        broker.disconnect();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
+  /// Publishes the queued events, on a new connection if the last call failed. The client's own
+  /// reconnection has been seen to lose acknowledgements. For one thread.
+  ///
+  /// @param timeoutMs to wait for the first event
+  /// @return false after a failure
+  public boolean publish(long timeoutMs) throws InterruptedException {
+    try {
+      if (!isConnected) {
+        broker.connect();
+        publisher.connected();
+        isConnected = true;
+      }
+      NatsEvent event = current == null ? queue.poll(timeoutMs) : current;
+      for (; event != null; event = queue.poll(0)) {
+        current = event;
+        publisher.publish(event);
+        current = null;
+        if (!(event instanceof NatsEvent.Live(StreamEvent.Batch _))) {
+          succeeded();
+        }
+      }
+      publisher.writer.flush();
+      succeeded();
+      return true;
+    } catch (IOException e) {
+      failure = Optional.of(e);
+      if (!hasWarned) {
+        LOG.log(Level.WARNING, "NATS %s: %s; retrying".formatted(config, e.getMessage()));
+        hasWarned = true;
+      }
+      isConnected = false;
+      broker.disconnect();
+      return false;
+    }
+  }
+
+  private void succeeded() {
+    failure = Optional.empty();
+    hasWarned = false;
+  }
+
+  /// Call every [Feed#TICK_MS] on the stream thread.
+  public void tick() {
+    queue.tick();
+    lagSlots = queue.lagSlots();
+    long losses = publisher.lostSlots.get();
+    degradedTicks.set(losses == seenLosses ? Math.max(0, degradedTicks.get() - 1) : DEGRADED_TICKS);
+    seenLosses = losses;
+  }
+
+  /// Saves the position for the next run, if there is a ledger.
+  public void saveCheckpoint() throws IOException {
+    if (file.isPresent()) {
+      file.get().save(publisher.writer.checkpoint);
+    }
+  }
+
   @Override
   public List<ComponentStatus> status() {
+    NatsWriter writer = publisher.writer;
     Map<String, Number> figures = new LinkedHashMap<>();
-    figures.put("published", session.published.get());
-    figures.put("known", session.duplicates.get());
+    figures.put("published", writer.published.get());
+    figures.put("known", writer.duplicates.get());
     figures.put("waiting", queue.size());
-    figures.put("dropped", queue.dropped() + publisher.oversized.get());
+    figures.put("lag_slots", lagSlots);
+    figures.put("dropped", writer.refused.get());
     figures.put("refilled_slots", publisher.refilled.get());
     figures.put("lost_slots", publisher.lostSlots.get());
-    String failure = session.failure();
+    figures.put("gaps", publisher.gaps.get());
+    figures.put("server_rollbacks", publisher.rollbacks.get());
+    Optional<IOException> error = failure;
+    Optional<String> problem =
+        error
+            .map(e -> String.valueOf(e.getMessage()))
+            .or(queue::failure)
+            .or(() -> Optional.of("slots were lost").filter(_ -> degradedTicks.get() > 0));
     return List.of(
         new ComponentStatus(
             "nats",
-            failure.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
-            failure.isEmpty()
-                ? "stream " + config.stream() + " on " + config
-                : config + ": " + failure,
+            problem.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
+            problem
+                .map(why -> config + ": " + why)
+                .orElse("stream " + config.stream() + " on " + config),
             "%,d messages published, %,d duplicates, %,d queued, %,d slots lost"
                 .formatted(
-                    session.published.get(),
-                    session.duplicates.get(),
+                    writer.published.get(),
+                    writer.duplicates.get(),
                     queue.size(),
                     publisher.lostSlots.get()),
-            failure.isEmpty()
+            problem.isEmpty()
                 ? ""
-                : "check that the NATS server runs with JetStream (-js) and accepts the credentials",
+                : error.map(NatsSession::advice).orElse("the log gives the reason"),
             figures));
   }
 
@@ -102,7 +195,7 @@ public final class NatsFeed implements ComponentSource, AutoCloseable {
   public void close() {
     isClosed = true;
     try {
-      if (!thread.join(DRAIN_TIMEOUT)) {
+      if (thread.isAlive() && !thread.join(DRAIN_TIMEOUT)) {
         LOG.log(Level.WARNING, "NATS: exiting with " + queue.size() + " messages still queued");
       }
     } catch (InterruptedException e) {

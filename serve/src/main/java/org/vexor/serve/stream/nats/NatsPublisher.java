@@ -1,234 +1,320 @@
 package org.vexor.serve.stream.nats;
 
-import io.nats.client.Message;
-import io.nats.client.impl.Headers;
-import io.nats.client.impl.NatsMessage;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.NavigableSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.zip.CRC32C;
-import org.vexor.runtime.io.FileFailure;
-import org.vexor.serve.stream.history.StreamBlock;
+import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+import org.vexor.serve.stream.history.StreamEvent;
 import org.vexor.solana.Hash;
-import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.store.ChainEntry;
-import org.vexor.turbine.store.StoreContent;
 
-/// Turns events into messages. A slot is `complete` or `final` only after the server has
-/// acknowledged all its batches. Message ids depend only on the contents, so that the server drops
-/// what another node or an earlier attempt has published. Only the counters are thread-safe.
+/// Decides what to publish for each event. A slot is `complete` only when the server has
+/// acknowledged all its batches, and `final` only when a consumer is left with exactly that block.
+/// An event that failed with an exception can be published again. Only the counters are
+/// thread-safe.
 final class NatsPublisher {
   private static final System.Logger LOG = System.getLogger(NatsPublisher.class.getName());
 
-  /// The slot up to which the finalized chain is in the stream.
-  private static final String CHECKPOINT = "Vexor-Finalized";
-
-  private static final int WINDOW = 128;
-  private static final int HEADER_BYTES = 512;
-  private static final int MAX_LOST = 1 << 16;
-
-  /// The ledger is written a little after the stream sees a block.
-  private static final Duration LEDGER_LAG = Duration.ofSeconds(1);
-
   final AtomicLong refilled = new AtomicLong();
   final AtomicLong lostSlots = new AtomicLong();
-  final AtomicLong oversized = new AtomicLong();
+  final AtomicLong gaps = new AtomicLong();
+  final AtomicLong rollbacks = new AtomicLong();
+  final NatsWriter writer;
 
-  private final NatsSession session;
+  private final Broker broker;
   private final String prefix;
-  private final Optional<StoreContent> ledger;
+  private final Optional<LongConsumer> rewind;
   private final long finalizedAtStart;
-  private final ArrayDeque<Message> window = new ArrayDeque<>();
-  private final NavigableSet<Long> lost = new TreeSet<>();
-  private long checkpoint = -1;
+  private final StreamContents contents;
+
+  /// What the server lost and the ledger's chain cannot restore.
+  private Optional<ChainEntry.Gap> unreported = Optional.empty();
+
+  private boolean hasSettled;
   private boolean isLosing;
 
-  NatsPublisher(NatsSession session, String prefix, Optional<StoreContent> ledger) {
-    this.session = session;
+  /// @param rewind restarts the ledger's chain at a slot; empty without a ledger
+  /// @param finalizedAtStart the end of that chain; negative if there is none
+  /// @param checkpoint of the previous run, as saved locally
+  NatsPublisher(
+      Broker broker,
+      String prefix,
+      Optional<LongConsumer> rewind,
+      long finalizedAtStart,
+      long checkpoint) {
+    this.broker = broker;
     this.prefix = prefix;
-    this.ledger = ledger;
-    finalizedAtStart =
-        ledger.flatMap(store -> store.finality().last()).map(ChainEntry::lastSlot).orElse(-1L);
+    this.rewind = rewind;
+    this.finalizedAtStart = finalizedAtStart;
+    writer = new NatsWriter(broker, prefix, checkpoint);
+    contents = writer.contents;
   }
 
-  /// Publishes the finalized blocks that an earlier run stored but did not publish.
-  void catchUp() throws InterruptedException {
-    long _ = session.maxMessageBytes(); // connects
-    if (finalizedAtStart < 0) {
-      return;
+  /// Finds out where the stream stands. Call after every connection.
+  void connected() throws IOException, InterruptedException {
+    writer.acks.verify(broker).ifPresent(this::rolledBack);
+    if (rewind.isPresent() && writer.acks.highest() == 0) {
+      // Nothing of this run is in the stream, so only the stream knows what it has of earlier ones.
+      long limit = hasSettled ? writer.checkpoint : finalizedAtStart;
+      broker
+          .lastHeader(prefix + ".slots", NatsWriter.CHECKPOINT)
+          .filter(text -> text.matches("[0-9]{1,18}"))
+          .ifPresent(text -> writer.checkpoint = Math.min(Long.parseLong(text), limit));
+      restartChain();
     }
-    checkpoint =
-        session
-            .lastHeader(prefix + ".slots", CHECKPOINT)
-            .filter(text -> text.matches("[0-9]{1,18}"))
-            .map(Long::parseLong)
-            .filter(slot -> slot < finalizedAtStart)
-            .orElse(finalizedAtStart);
-    while (checkpoint < finalizedAtStart) {
-      ChainEntry entry = ledger.orElseThrow().finality().from(checkpoint + 1).orElse(null);
-      if (entry == null) {
-        return;
-      }
-      if (entry.firstSlot() > checkpoint + 1) {
-        gap(
-            new ChainEntry.Gap(
-                checkpoint + 1, entry.firstSlot() - 1, ChainEntry.Reason.NOT_STORED));
-      }
-      switch (entry) {
-        case ChainEntry.Gap gap -> gap(gap);
-        case ChainEntry.Block(BlockRef block, long _) -> {
-          publish(
-              new NatsEvent.Complete(
-                  block.slot(), Optional.of(block.id()), Optional.empty(), true));
-          publish(new NatsEvent.Finalized(block.slot(), block.id()));
+    if (unreported.isPresent()) {
+      gap(unreported.get(), false);
+      unreported = Optional.empty();
+    }
+  }
+
+  private void restartChain() {
+    rewind.orElseThrow().accept(writer.checkpoint < 0 ? -1 : writer.checkpoint + 1);
+  }
+
+  private void rolledBack(AckHistory.Loss loss) {
+    rollbacks.incrementAndGet();
+    contents.clear();
+    boolean canRefill = rewind.isPresent() && hasSettled;
+    LOG.log(
+        Level.WARNING,
+        "NATS: the server lost acknowledged messages of slots %d to %d; %s"
+            .formatted(
+                loss.firstSlot(),
+                loss.lastSlot(),
+                canRefill ? "publishing them again from the ledger" : "publishing a gap"));
+    if (canRefill) {
+      writer.checkpoint = loss.checkpoint();
+      restartChain();
+    } else {
+      lostSlots.addAndGet(loss.lastSlot() - loss.firstSlot() + 1);
+      long first =
+          Math.min(
+              loss.firstSlot(), unreported.map(ChainEntry.Gap::firstSlot).orElse(Long.MAX_VALUE));
+      long last = Math.max(loss.lastSlot(), unreported.map(ChainEntry.Gap::lastSlot).orElse(-1L));
+      unreported = Optional.of(new ChainEntry.Gap(first, last, ChainEntry.Reason.NOT_STORED));
+    }
+  }
+
+  void publish(NatsEvent event) throws IOException, InterruptedException {
+    switch (event) {
+      case NatsEvent.Live(StreamEvent live) -> {
+        if (!hasSettled || live.slot() > writer.checkpoint) {
+          live(live);
         }
       }
+      case NatsEvent.Final last -> {
+        if (isNext(last.block().parent() + 1, last.block().slot(), last.isStored())) {
+          finalized(last);
+        }
+      }
+      case NatsEvent.ChainGap(ChainEntry.Gap gap, boolean isStored) -> {
+        if (isNext(gap.firstSlot(), gap.lastSlot(), isStored)) {
+          gap(gap, true);
+        }
+      }
+      case NatsEvent.Reset _ -> {
+        writer.checkpoint = -1;
+        writer.acks.clear();
+        contents.clear();
+      }
     }
   }
 
-  void publish(NatsEvent event) throws InterruptedException {
+  /// Whether an entry continues the published chain. Both the live events and the ledger supply
+  /// each entry, and the first that fits is published.
+  private boolean isNext(long firstSlot, long lastSlot, boolean isStored) {
+    if (rewind.isEmpty()) {
+      return true;
+    }
+    if (writer.checkpoint < 0 && isStored) {
+      writer.checkpoint = Math.max(-1, firstSlot - 1);
+      return true;
+    }
+    return lastSlot > writer.checkpoint
+        && firstSlot <= writer.checkpoint + 1
+        && (firstSlot > 0 || isStored);
+  }
+
+  private void live(StreamEvent event) throws IOException, InterruptedException {
+    long number = event.slot();
+    StreamContents.Slot slot = contents.slot(number);
     switch (event) {
-      case NatsEvent.Batch batch -> batch(batch);
-      case NatsEvent.Voided(long slot, int before, var replacement) ->
-          status(slot, "voided", ",\"before_shred\":" + before, replacement);
-      case NatsEvent.Complete complete -> complete(complete);
-      case NatsEvent.Abandoned(long slot, var replacement) ->
-          status(slot, "abandoned", "", replacement);
-      case NatsEvent.Replaced(long slot, Hash id) -> {
-        lost.remove(slot);
-        status(slot, "replaced", blockId(id), Optional.empty());
+      case StreamEvent.Batch batch -> writer.batch(batch, slot.replacement);
+      case StreamEvent.ParentUpdated update ->
+          voided(number, update.firstShred(), slot.replacement);
+      case StreamEvent.Completed end -> {
+        writer.flush();
+        if (ownBatches(slot, end).size() == end.batches()) {
+          writer.status(
+              number,
+              "complete",
+              end.id().map(NatsPublisher::blockId).orElse(""),
+              slot.replacement);
+          slot.end = Optional.of(end);
+          isLosing = false;
+        } else {
+          writer.status(number, "abandoned", "", slot.replacement);
+          if (rewind.isEmpty() || !hasSettled) { // otherwise it is tried again when it is finalized
+            lose(number, slot);
+          }
+        }
       }
-      case NatsEvent.Finalized(long slot, Hash _) when lost.contains(slot) ->
-          gap(new ChainEntry.Gap(slot, slot, ChainEntry.Reason.OVERLOADED));
-      case NatsEvent.Finalized(long slot, Hash id) -> {
-        checkpoint = slot;
-        lost.headSet(slot).clear();
-        status(slot, "final", blockId(id), Optional.empty());
+      case StreamEvent.Dead dead -> {
+        if (dead.replacement().isPresent()) {
+          writer.status(number, "replaced", blockId(dead.replacement().get()), Optional.empty());
+          slot.replacement = dead.replacement();
+        } else {
+          writer.status(number, "abandoned", "", slot.replacement);
+        }
+        slot.own.clear();
+        slot.end = Optional.empty();
       }
-      case NatsEvent.Gap(var gap) -> gap(gap);
+      case StreamEvent.Gap(var gap, boolean _) -> {
+        gap(gap, false);
+        lostSlots.addAndGet(gap.lastSlot() - gap.firstSlot() + 1);
+      }
+      case StreamEvent.Started _, StreamEvent.Finalized _, StreamEvent.Evicted _ -> {}
     }
   }
 
-  private void batch(NatsEvent.Batch batch) throws InterruptedException {
-    if (batch.bytes().length + HEADER_BYTES > session.maxMessageBytes()) {
-      oversized.incrementAndGet();
-      lose(batch.slot(), "a batch exceeds the server's max_payload");
-      return;
-    }
-    var crc = new CRC32C();
-    crc.update(batch.bytes());
-    var headers =
-        new Headers()
-            .put("Vexor-Slot", Long.toString(batch.slot()))
-            .put("Vexor-Shreds", batch.first() + "-" + batch.last());
-    batch.replacement().ifPresent(id -> headers.put("Vexor-Block", id.toString()));
-    add(
-        "entries",
-        "%d:%d:%08x".formatted(batch.slot(), batch.first(), crc.getValue()),
-        batch.replacement(),
-        headers,
-        batch.bytes());
+  /// The ids of this node's stored batches that are not void.
+  private static Set<String> ownBatches(StreamContents.Slot slot, StreamEvent.Completed end) {
+    return slot.own.entrySet().stream()
+        .filter(batch -> batch.getValue() >= end.voidBefore())
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
   }
 
-  private void complete(NatsEvent.Complete event) throws InterruptedException {
-    if (event.needsRefill()) {
-      try {
-        refill(event.slot(), event.replacement());
-      } catch (IOException e) {
-        lose(event.slot(), "cannot read the ledger: " + FileFailure.why(e));
+  private void finalized(NatsEvent.Final event) throws IOException, InterruptedException {
+    long number = event.block().slot();
+    Hash id = event.block().id();
+    writer.flush();
+    long lastSequence = broker.lastSequence();
+    if (lastSequence < writer.acks.highest()) {
+      throw new IOException("the stream's sequence numbers went back");
+    }
+    contents.scan(broker, lastSequence);
+    StreamContents.Slot slot = contents.slot(number);
+    boolean hasContents = !event.contents().isEmpty();
+    boolean isPublished = hasContents ? fill(slot, id, event.contents()) : isIntact(slot, id);
+    if (!isPublished && !hasContents && rewind.isPresent()) {
+      return; // the ledger's chain brings the block
+    }
+    for (var skipped : List.copyOf(contents.upTo(number - 1).entrySet())) {
+      if (skipped.getKey() > event.block().parent()
+          && event.block().parent() >= 0
+          && !skipped.getValue().own.isEmpty()) {
+        writer.status(skipped.getKey(), "abandoned", "", skipped.getValue().replacement);
       }
     }
-    isLosing = lost.contains(event.slot());
-    status(
-        event.slot(),
-        isLosing ? "abandoned" : "complete",
-        isLosing ? "" : event.id().map(NatsPublisher::blockId).orElse(""),
-        event.replacement());
+    if (isPublished) {
+      writer.settle(number, "final", blockId(id));
+      hasSettled = true;
+      isLosing = false;
+      contents.upTo(number).clear();
+    } else {
+      lose(number, slot);
+      gap(new ChainEntry.Gap(number, number, ChainEntry.Reason.OVERLOADED), true);
+    }
   }
 
-  private void refill(long slot, Optional<Hash> replacement)
+  /// Whether the live events have left a consumer with exactly this block.
+  private static boolean isIntact(StreamContents.Slot slot, Hash id) {
+    StreamEvent.Completed end =
+        slot.end.filter(block -> block.id().equals(Optional.of(id))).orElse(null);
+    return end != null
+        && (slot.replacement.isPresent() || !isContested(slot, ownBatches(slot, end), end));
+  }
+
+  /// Whether the stream has a part of another block of the slot.
+  private static boolean isContested(
+      StreamContents.Slot slot, Set<String> ids, StreamEvent.Completed end) {
+    return slot.isReplaced
+        || slot.batches.entrySet().stream()
+            .anyMatch(
+                batch -> batch.getValue() >= end.voidBefore() && !ids.contains(batch.getKey()));
+  }
+
+  /// Publishes what the stream lacks of a block, and returns whether it has all of it then.
+  private boolean fill(StreamContents.Slot slot, Hash id, List<StreamEvent> events)
       throws IOException, InterruptedException {
-    if (ledger.isEmpty()) {
-      lose(slot, "the buffer overflowed; use --ledger to publish such slots later");
-      return;
+    var end = (StreamEvent.Completed) events.getLast();
+    List<StreamEvent.Batch> batches =
+        events.stream()
+            .filter(StreamEvent.Batch.class::isInstance)
+            .map(StreamEvent.Batch.class::cast)
+            .toList();
+    Optional<Hash> replacement =
+        Optional.of(id).filter(_ -> isContested(slot, ids(batches, Optional.empty()), end));
+    Set<String> ids = ids(batches, replacement);
+    if (slot.end.isPresent()
+        && slot.end.get().id().equals(Optional.of(id))
+        && slot.replacement.equals(replacement)) {
+      return true;
     }
-    Optional<StreamBlock> block = StreamBlock.read(ledger.get(), slot);
-    if (block.isEmpty() && !isLosing) {
-      Thread.sleep(LEDGER_LAG);
-      block = StreamBlock.read(ledger.get(), slot);
+    if (replacement.isPresent()) {
+      writer.status(end.slot(), "replaced", blockId(id), Optional.empty());
     }
-    if (block.isEmpty()) {
-      lose(slot, "the block is not in the ledger; check --ledger-size");
-      return;
+    if (end.voidBefore() > 0) {
+      voided(end.slot(), end.voidBefore(), replacement);
     }
-    if (block.get().voidBefore() > 0) {
-      publish(new NatsEvent.Voided(slot, block.get().voidBefore(), replacement));
+    for (StreamEvent.Batch batch : batches) {
+      if (!slot.batches.containsKey(NatsWriter.id(batch, replacement))) {
+        writer.batch(batch, replacement);
+      }
     }
-    for (StreamBlock.Batch batch : block.get().batches()) {
-      batch(
-          new NatsEvent.Batch(
-              slot, batch.firstShred(), batch.lastShred(), batch.bytes(), replacement));
+    writer.flush();
+    if (!slot.batches.keySet().containsAll(ids)) {
+      return false;
     }
+    writer.status(end.slot(), "complete", blockId(id), replacement);
     refilled.incrementAndGet();
+    return true;
   }
 
-  private void lose(long slot, String why) {
+  private static Set<String> ids(List<StreamEvent.Batch> batches, Optional<Hash> replacement) {
+    return batches.stream()
+        .map(batch -> NatsWriter.id(batch, replacement))
+        .collect(Collectors.toSet());
+  }
+
+  private void voided(long slot, int beforeShred, Optional<Hash> replacement)
+      throws IOException, InterruptedException {
+    writer.status(slot, "voided", ",\"before_shred\":" + beforeShred, replacement);
+  }
+
+  private void lose(long number, StreamContents.Slot slot) {
     if (!isLosing) {
-      LOG.log(Level.WARNING, "NATS: losing slots from " + slot + " on: " + why);
+      String why = writer.refusal.isEmpty() ? "batches are missing; use --ledger" : writer.refusal;
+      LOG.log(Level.WARNING, "NATS: cannot publish slot " + number + ": " + why);
       isLosing = true;
     }
-    lostSlots.addAndGet(lost.add(slot) ? 1 : 0);
-    if (lost.size() > MAX_LOST) {
-      lost.pollFirst();
-    }
+    lostSlots.addAndGet(slot.isLost ? 0 : 1);
+    slot.isLost = true;
   }
 
-  private void gap(ChainEntry.Gap gap) throws InterruptedException {
-    checkpoint = gap.lastSlot();
-    status(
-        gap.lastSlot(),
-        "gap",
+  /// @param isSettled whether the gap is the next entry of the chain
+  private void gap(ChainEntry.Gap gap, boolean isSettled) throws IOException, InterruptedException {
+    String fields =
         ",\"first_slot\":%d,\"last_slot\":%d,\"reason\":\"%s\""
-            .formatted(gap.firstSlot(), gap.lastSlot(), gap.reason().label()),
-        Optional.empty());
+            .formatted(gap.firstSlot(), gap.lastSlot(), gap.reason().label());
+    if (isSettled) {
+      writer.settle(gap.lastSlot(), "gap", fields);
+      hasSettled = true;
+      contents.upTo(gap.lastSlot()).clear();
+    } else {
+      writer.status(gap.lastSlot(), "gap", fields, Optional.empty());
+    }
+    gaps.incrementAndGet();
   }
 
   private static String blockId(Hash id) {
     return ",\"block_id\":\"" + id + '"';
-  }
-
-  private void status(long slot, String status, String fields, Optional<Hash> replacement)
-      throws InterruptedException {
-    flush();
-    String json = "{\"slot\":%d,\"status\":\"%s\"%s}".formatted(slot, status, fields);
-    var headers = new Headers();
-    if (checkpoint >= 0) {
-      headers.put(CHECKPOINT, Long.toString(checkpoint));
-    }
-    add("slots", json, replacement, headers, json.getBytes(StandardCharsets.US_ASCII));
-  }
-
-  private void add(
-      String subject, String id, Optional<Hash> replacement, Headers headers, byte[] data)
-      throws InterruptedException {
-    headers.put("Nats-Msg-Id", id + replacement.map(block -> ":" + block).orElse(""));
-    window.add(
-        NatsMessage.builder().subject(prefix + '.' + subject).headers(headers).data(data).build());
-    if (window.size() >= WINDOW) {
-      flush();
-    }
-  }
-
-  /// Waits until everything so far is acknowledged.
-  void flush() throws InterruptedException {
-    if (!window.isEmpty()) {
-      session.publish(window);
-    }
   }
 }

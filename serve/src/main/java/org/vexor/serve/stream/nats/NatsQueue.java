@@ -1,124 +1,187 @@
 package org.vexor.serve.stream.nats;
 
-import java.util.Arrays;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Map;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.BlockingQueue;
+import java.util.OptionalLong;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import org.vexor.solana.Hash;
-import org.vexor.turbine.entries.EntryListener;
-import org.vexor.turbine.store.ChainEntry;
+import org.vexor.serve.stream.history.Feed;
+import org.vexor.serve.stream.history.History;
+import org.vexor.serve.stream.history.Output;
+import org.vexor.serve.stream.history.StreamEvent;
 
-/// Events that wait for the server. A full buffer drops batches and marks their slot; statuses are
-/// kept for hours, and then merged into a gap. One producer, one consumer.
-final class NatsQueue implements EntryListener {
-  private static final int MAX_EVENTS = 1 << 17;
+/// The consumers behind the NATS output, and their short queue to the publisher's thread. While it
+/// is full, they wait at their position. Confined to the stream thread, except where noted.
+final class NatsQueue implements Output<NatsQueue.Lane> {
+  enum Lane {
+    /// Batches and statuses, earliest first.
+    LIVE,
+    /// The ledger's finalized chain, which supplies whatever the stream lacks.
+    CHAIN
+  }
 
-  private final long maxBytes;
-  private final BlockingQueue<NatsEvent> events = new LinkedBlockingQueue<>(MAX_EVENTS);
+  private static final System.Logger LOG = System.getLogger(NatsQueue.class.getName());
+  private static final long MAX_BYTES = 4 << 20;
+  private static final int MAX_EVENTS = 4_096;
+  private static final int RETRY_TICKS = 5_000 / Feed.TICK_MS;
+
+  private final History history;
+  private final Executor streamThread;
+  private final Feed<Lane> feed;
+  private final LinkedBlockingQueue<NatsEvent> events = new LinkedBlockingQueue<>();
   private final AtomicLong bytes = new AtomicLong();
-  private final AtomicLong dropped = new AtomicLong();
+  private final AtomicBoolean isAwaited = new AtomicBoolean();
 
-  // Of open slots.
-  private final Map<Long, Hash> replacements = new HashMap<>();
-  private final Set<Long> damaged = new HashSet<>();
+  /// The events of the chain's current block.
+  private final List<StreamEvent> block = new ArrayList<>();
 
-  private long firstDropped = Long.MAX_VALUE;
-  private long lastDropped = -1;
+  private long nextChainSlot;
+  private int retryTicks;
+  private volatile Optional<String> failure = Optional.empty();
 
-  NatsQueue(long maxBytes) {
-    this.maxBytes = maxBytes;
+  /// Call before the first live event.
+  NatsQueue(History history, Executor streamThread) {
+    this.history = history;
+    this.streamThread = streamThread;
+    feed = history.feed(this);
+    feed.start(Lane.LIVE);
+  }
+
+  /// Restarts the chain at a slot, or at its start if that is negative. Thread-safe.
+  void rewind(long slot) {
+    streamThread.execute(() -> startChain(slot));
+  }
+
+  private void startChain(long slot) {
+    block.clear();
+    nextChainSlot = slot;
+    retryTicks = 0;
+    feed.start(Lane.CHAIN, OptionalLong.of(slot), true);
+  }
+
+  void tick() {
+    if (retryTicks > 0 && --retryTicks == 0) {
+      startChain(nextChainSlot);
+    }
   }
 
   @Override
-  public void entries(long slot, int firstIndex, int lastIndex, byte[] batch, int length) {
-    if (bytes.get() + length <= maxBytes && events.size() < MAX_EVENTS / 2) {
-      bytes.addAndGet(length);
-      offer(
-          new NatsEvent.Batch(
-              slot, firstIndex, lastIndex, Arrays.copyOf(batch, length), replacement(slot)));
+  public boolean isOrdered() {
+    return false;
+  }
+
+  @Override
+  public boolean hasRoom(Lane lane) {
+    if (isFull()) {
+      isAwaited.set(true);
+    }
+    return !isFull();
+  }
+
+  private boolean isFull() {
+    return bytes.get() >= MAX_BYTES || events.size() >= MAX_EVENTS;
+  }
+
+  @Override
+  public void deliver(List<Lane> lanes, StreamEvent event) {
+    for (Lane lane : lanes) {
+      if (lane == Lane.LIVE) {
+        live(event);
+      } else {
+        chain(event);
+      }
+    }
+  }
+
+  private void live(StreamEvent event) {
+    switch (event) {
+      case StreamEvent.Started _ -> {}
+      case StreamEvent.Finalized last ->
+          add(new NatsEvent.Final(last, history.live().events(last.slot(), last.id()), false));
+      case StreamEvent.Gap(var gap, boolean isInOrder) when isInOrder ->
+          add(new NatsEvent.ChainGap(gap, false));
+      default -> add(new NatsEvent.Live(event));
+    }
+  }
+
+  private void chain(StreamEvent event) {
+    switch (event) {
+      case StreamEvent.Finalized last ->
+          settle(last, new NatsEvent.Final(last, List.copyOf(block), true));
+      case StreamEvent.Gap(var gap, boolean isInOrder) when isInOrder ->
+          settle(event, new NatsEvent.ChainGap(gap, true));
+      case StreamEvent.Gap _ -> failed(Lane.CHAIN, "slot " + event.slot() + " left the ledger");
+      default -> block.add(event);
+    }
+  }
+
+  private void settle(StreamEvent last, NatsEvent event) {
+    block.clear();
+    nextChainSlot = last.slot() + 1;
+    failure = Optional.empty();
+    add(event);
+  }
+
+  private void add(NatsEvent event) {
+    bytes.addAndGet(event.bytes());
+    events.add(event);
+  }
+
+  @Override
+  public boolean overrun(Lane lane) {
+    return false;
+  }
+
+  @Override
+  public void failed(Lane lane, String reason) {
+    if (failure.isEmpty()) {
+      LOG.log(Level.WARNING, "NATS: " + reason + "; retrying");
+    }
+    feed.stop(lane);
+    if (lane == Lane.CHAIN) {
+      failure = Optional.of(reason);
+      retryTicks = RETRY_TICKS;
     } else {
-      dropped.incrementAndGet();
-      damaged.add(slot);
+      feed.start(lane); // incomplete slots are abandoned, and filled in when they are finalized
     }
   }
 
   @Override
-  public void voided(long slot, int beforeIndex) {
-    offer(new NatsEvent.Voided(slot, beforeIndex, replacement(slot)));
+  public void chainReset(Lane lane) {
+    add(new NatsEvent.Reset());
+    startChain(-1);
   }
 
-  @Override
-  public void finished(long slot, Optional<Hash> blockId) {
-    offer(new NatsEvent.Complete(slot, blockId, replacement(slot), damaged.remove(slot)));
-    replacements.remove(slot);
+  /// How many slots the live events are behind.
+  long lagSlots() {
+    return feed.lagSlots(Lane.LIVE);
   }
 
-  @Override
-  public void abandoned(long slot) {
-    offer(new NatsEvent.Abandoned(slot, replacement(slot)));
-    damaged.remove(slot);
-    replacements.remove(slot);
-  }
-
-  @Override
-  public void replaced(long slot, Hash blockId) {
-    offer(new NatsEvent.Replaced(slot, blockId));
-    damaged.remove(slot);
-    replacements.put(slot, blockId);
-  }
-
-  @Override
-  public void finalized(long slot, Hash blockId) {
-    offer(new NatsEvent.Finalized(slot, blockId));
-  }
-
-  @Override
-  public void gap(ChainEntry.Gap gap) {
-    offer(new NatsEvent.Gap(gap));
-  }
-
-  private Optional<Hash> replacement(long slot) {
-    return Optional.ofNullable(replacements.get(slot));
-  }
-
-  private void offer(NatsEvent event) {
-    if (lastDropped >= 0
-        && events.offer(
-            new NatsEvent.Gap(
-                new ChainEntry.Gap(firstDropped, lastDropped, ChainEntry.Reason.OVERLOADED)))) {
-      firstDropped = Long.MAX_VALUE;
-      lastDropped = -1;
-    }
-    if (!events.offer(event)) {
-      dropped.incrementAndGet();
-      firstDropped =
-          Math.min(
-              firstDropped,
-              event instanceof NatsEvent.Gap(var gap) ? gap.firstSlot() : event.slot());
-      lastDropped = Math.max(lastDropped, event.slot());
-    }
-  }
-
+  /// Takes the next event; null after the timeout. Thread-safe.
   @Nullable NatsEvent poll(long timeoutMs) throws InterruptedException {
     NatsEvent event = events.poll(timeoutMs, TimeUnit.MILLISECONDS);
-    if (event instanceof NatsEvent.Batch batch) {
-      bytes.addAndGet(-batch.bytes().length);
+    if (event != null) {
+      bytes.addAndGet(-event.bytes());
+      if (!isFull() && isAwaited.getAndSet(false)) {
+        feed.wake();
+      }
     }
     return event;
   }
 
+  /// Thread-safe.
   int size() {
     return events.size();
   }
 
-  long dropped() {
-    return dropped.get();
+  /// Why the ledger's chain cannot be read. Thread-safe.
+  Optional<String> failure() {
+    return failure;
   }
 }

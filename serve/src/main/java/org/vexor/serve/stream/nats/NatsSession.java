@@ -1,181 +1,280 @@
 package org.vexor.serve.stream.nats;
 
+import com.google.common.base.Throwables;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
 import io.nats.client.JetStream;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
-import io.nats.client.Message;
+import io.nats.client.JetStreamOptions;
 import io.nats.client.Options;
+import io.nats.client.api.MessageInfo;
 import io.nats.client.api.PublishAck;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
+import io.nats.client.impl.Headers;
+import io.nats.client.impl.NatsMessage;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.vexor.solana.transaction.Message;
 
-/// Retries each operation, on a new connection, until it succeeds or the thread is interrupted. The
-/// client's own reconnection has been seen to lose acknowledgements. Only the counters are
-/// thread-safe.
-final class NatsSession {
+/// A [Broker] on a NATS server. Not thread-safe.
+public final class NatsSession implements Broker {
   private static final System.Logger LOG = System.getLogger(NatsSession.class.getName());
   private static final Duration MAX_AGE = Duration.ofHours(1);
   private static final Duration ACK_TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+  private static final Duration IN_PROCESS_DELAY = Duration.ofMillis(10);
+  private static final String MESSAGE_ID = "Nats-Msg-Id";
+  private static final int HEADER_BYTES = 512;
   private static final int NOT_FOUND = 404;
 
-  private interface Operation<T> {
-    T run(Connection connection)
-        throws IOException,
-            JetStreamApiException,
-            ExecutionException,
-            TimeoutException,
-            InterruptedException;
-  }
+  // From nats-server's errors.json.
+  private static final int INSUFFICIENT_RESOURCES = 10023;
+  private static final int STORAGE_EXCEEDED = 10047;
+  private static final int MESSAGE_TOO_LARGE = 10054;
+  private static final int STORE_FAILED = 10077;
+  private static final int MAX_BYTES_REQUIRED = 10113;
+  private static final int DUPLICATE_IN_PROCESS = 10158;
 
-  final AtomicLong published = new AtomicLong();
-  final AtomicLong duplicates = new AtomicLong();
+  private static final String PERMISSIONS_VIOLATION = "Permissions Violation";
+
   private final NatsConfig config;
   private final NatsConnector connector;
+  private final JetStreamOptions jetStream;
   private @Nullable Connection connection;
-  private long maxMessageBytes;
-  private boolean hasWarned;
-  private volatile String failure = "not connected yet";
 
-  NatsSession(NatsConfig config) throws IOException {
+  /// The last error that the server sent on this connection. A request that it concerns times out.
+  private volatile String serverError = "";
+
+  private boolean canRead;
+  private boolean hasCheckedSettings;
+
+  /// @throws IOException if a URL or a file is invalid
+  public NatsSession(NatsConfig config) throws IOException {
     this.config = config;
-    connector = new NatsConnector(config.servers());
+    connector = new NatsConnector(config.servers(), config.certificate());
+    var options = JetStreamOptions.builder().requestTimeout(ACK_TIMEOUT);
+    config.domain().ifPresent(options::domain);
+    jetStream = options.build();
     var _ = options();
   }
 
-  /// Reads the credentials anew, since they expire.
+  /// Reads the credentials again for each connection, since they expire.
   private Options.Builder options() throws IOException {
-    var builder =
-        Options.builder()
-            .connectionName("vexor")
-            .noReconnect()
-            .errorListener(new ErrorListener() {});
+    var listener =
+        new ErrorListener() {
+          @Override
+          public void errorOccurred(Connection from, String error) {
+            serverError = error;
+          }
+        };
+    var builder = Options.builder().connectionName("vexor").noReconnect().errorListener(listener);
     if (config.credentials().isPresent()) {
       builder.authHandler(new NatsCredentials(config.credentials().get()));
     }
     return builder;
   }
 
-  /// Returns when every message is acknowledged, with the queue empty.
-  void publish(ArrayDeque<Message> messages) throws InterruptedException {
-    var _ =
-        retry(
-            open -> {
-              JetStream stream = open.jetStream();
-              for (CompletableFuture<PublishAck> ack :
-                  messages.stream().map(stream::publishAsync).toList()) {
-                (ack.get(ACK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).isDuplicate()
-                        ? duplicates
-                        : published)
-                    .incrementAndGet();
-                messages.remove();
-              }
-              return messages;
-            });
-  }
-
-  /// A header of the subject's last message.
-  Optional<String> lastHeader(String subject, String name) throws InterruptedException {
-    return retry(
-        open -> {
-          try {
-            return Optional.ofNullable(
-                    open.jetStreamManagement()
-                        .getLastMessage(config.stream(), subject)
-                        .getHeaders())
-                .map(headers -> headers.getFirst(name));
-          } catch (JetStreamApiException e) {
-            if (e.getErrorCode() != NOT_FOUND) {
-              throw e;
-            }
-          } catch (IOException e) {
-            // The stream was just found, so this is how a missing permission looks.
-            LOG.log(
-                Level.WARNING,
-                "NATS: cannot read the stream's last message, so blocks missed before this"
-                    + " start are not published; permit $JS.API.STREAM.MSG.GET: "
-                    + e.getMessage());
-          }
-          return Optional.empty();
-        });
-  }
-
-  /// The largest message that the server and the stream accept.
-  long maxMessageBytes() throws InterruptedException {
-    return retry(_ -> maxMessageBytes);
-  }
-
-  private <T> T retry(Operation<T> operation) throws InterruptedException {
-    while (true) {
-      try {
-        if (connection == null) {
-          connection = connector.connect(this::options);
-          openStream(connection);
-        }
-        T result = operation.run(connection);
-        failure = "";
-        hasWarned = false;
-        return result;
-      } catch (IOException
-          | JetStreamApiException
-          | ExecutionException
-          | TimeoutException
-          | RuntimeException e) {
-        failure =
-            e instanceof TimeoutException
-                ? "timeout waiting for an acknowledgement"
-                : String.valueOf(e.getMessage()).replaceAll("://\\S*@", "://");
-        if (!hasWarned) {
-          LOG.log(Level.WARNING, "NATS " + config + ": " + failure + "; retrying");
-          hasWarned = true;
-        }
-        disconnect();
-        Thread.sleep(RETRY_DELAY);
-      }
+  @Override
+  public void connect() throws IOException, InterruptedException {
+    serverError = "";
+    canRead = true;
+    try {
+      connection = connector.connect(this::options);
+      openStream();
+    } catch (IOException | JetStreamApiException | RuntimeException e) {
+      throw failure(e);
     }
   }
 
-  private void openStream(Connection open) throws IOException, JetStreamApiException {
-    JetStreamManagement management = open.jetStreamManagement();
-    long limit = -1;
+  private JetStreamManagement management() throws IOException {
+    return Objects.requireNonNull(connection).jetStreamManagement(jetStream);
+  }
+
+  private void openStream() throws IOException, JetStreamApiException {
     try {
-      limit = management.getStreamInfo(config.stream()).getConfiguration().getMaximumMessageSize();
+      checkSettings(management().getStreamInfo(config.stream()).getConfiguration());
     } catch (JetStreamApiException e) {
       if (e.getErrorCode() != NOT_FOUND) {
         throw e;
       }
-      management.addStream(
-          StreamConfiguration.builder()
-              .name(config.stream())
-              .subjects(config.stream() + ".>")
-              .storageType(StorageType.File)
-              .replicas(config.replicas())
-              .maxAge(MAX_AGE)
-              .duplicateWindow(MAX_AGE)
-              .build());
+      management()
+          .addStream(
+              StreamConfiguration.builder()
+                  .name(config.stream())
+                  .subjects(config.stream() + ".>")
+                  .storageType(StorageType.File)
+                  .replicas(config.replicas())
+                  .maxBytes(config.maxBytes().orElse(-1L))
+                  .maxAge(MAX_AGE)
+                  .duplicateWindow(MAX_AGE)
+                  .build());
     }
-    maxMessageBytes = limit > 0 ? Math.min(limit, open.getMaxPayload()) : open.getMaxPayload();
   }
 
-  /// Why nothing can be published; empty otherwise.
-  String failure() {
-    return failure;
+  private void checkSettings(StreamConfiguration stream) {
+    Duration age = stream.getMaxAge();
+    Duration needed = age.isZero() || age.compareTo(MAX_AGE) > 0 ? MAX_AGE : age;
+    Duration window = Objects.requireNonNullElse(stream.getDuplicateWindow(), Duration.ZERO);
+    if (!hasCheckedSettings && window.compareTo(needed) < 0) {
+      LOG.log(
+          Level.WARNING,
+          ("NATS: stream %s has a duplicate window of %d s, so consumers may see batches twice"
+                  + " after an outage; raise it to %d s")
+              .formatted(config.stream(), window.toSeconds(), needed.toSeconds()));
+    }
+    hasCheckedSettings = true;
   }
 
-  void disconnect() throws InterruptedException {
+  @Override
+  public List<Ack> publish(List<Message> messages) throws IOException, InterruptedException {
+    try {
+      Connection open = Objects.requireNonNull(connection);
+      JetStream stream = open.jetStream(jetStream);
+      List<Optional<CompletableFuture<PublishAck>>> sent = new ArrayList<>();
+      for (Message message : messages) {
+        boolean fits = message.data().length + HEADER_BYTES <= open.getMaxPayload();
+        sent.add(fits ? Optional.of(send(stream, message)) : Optional.empty());
+      }
+      List<Ack> acks = new ArrayList<>();
+      for (int i = 0; i < messages.size(); i++) {
+        acks.add(
+            sent.get(i).isPresent()
+                ? await(stream, messages.get(i), sent.get(i).get())
+                : new Ack.Refused("a batch exceeds the server's max_payload"));
+      }
+      return acks;
+    } catch (IOException | ExecutionException | TimeoutException | RuntimeException e) {
+      throw failure(e);
+    }
+  }
+
+  private static CompletableFuture<PublishAck> send(JetStream stream, Message message) {
+    var headers = new Headers().put(MESSAGE_ID, message.id());
+    message.headers().forEach((name, value) -> headers.put(name, value));
+    return stream.publishAsync(
+        NatsMessage.builder()
+            .subject(message.subject())
+            .headers(headers)
+            .data(message.data())
+            .build());
+  }
+
+  /// A replicated stream refuses a message while it commits another node's copy; it is sent again.
+  private static Ack await(JetStream stream, Message message, CompletableFuture<PublishAck> first)
+      throws ExecutionException, TimeoutException, InterruptedException {
+    long deadlineNs = System.nanoTime() + ACK_TIMEOUT.toNanos();
+    for (CompletableFuture<PublishAck> answer = first; ; answer = send(stream, message)) {
+      try {
+        PublishAck ack = answer.get(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
+        return new Ack.Stored(ack.getSeqno(), ack.isDuplicate());
+      } catch (ExecutionException e) {
+        if (apiCode(e) == MESSAGE_TOO_LARGE) {
+          return new Ack.Refused("a batch exceeds the stream's max_msg_size");
+        }
+        if (apiCode(e) != DUPLICATE_IN_PROCESS || System.nanoTime() - deadlineNs > 0) {
+          throw e;
+        }
+        Thread.sleep(IN_PROCESS_DELAY);
+      }
+    }
+  }
+
+  @Override
+  public long lastSequence() throws IOException {
+    try {
+      return management().getStreamInfo(config.stream()).getStreamState().getLastSequence();
+    } catch (IOException | JetStreamApiException | RuntimeException e) {
+      throw failure(e);
+    }
+  }
+
+  @Override
+  public Optional<String> idAt(long sequence) throws IOException {
+    return header(() -> management().getMessage(config.stream(), sequence), MESSAGE_ID);
+  }
+
+  @Override
+  public Optional<String> lastHeader(String subject, String name) throws IOException {
+    return header(() -> management().getLastMessage(config.stream(), subject), name);
+  }
+
+  private interface Read {
+    MessageInfo get() throws IOException, JetStreamApiException;
+  }
+
+  private Optional<String> header(Read read, String name) throws IOException {
+    try {
+      return canRead
+          ? Optional.ofNullable(read.get().getHeaders()).map(headers -> headers.getFirst(name))
+          : Optional.empty();
+    } catch (JetStreamApiException e) {
+      if (e.getErrorCode() != NOT_FOUND) {
+        throw failure(e);
+      }
+    } catch (IOException | RuntimeException e) {
+      if (!serverError.contains(PERMISSIONS_VIOLATION)) {
+        throw failure(e);
+      }
+      LOG.log(
+          Level.WARNING,
+          "NATS: cannot read the stream, so another node's losing blocks go unnoticed: "
+              + serverError);
+      serverError = "";
+      canRead = false;
+    }
+    return Optional.empty();
+  }
+
+  /// An exception with the server's own reason, and without the password of a URL.
+  private IOException failure(Exception e) {
+    String reason =
+        e instanceof TimeoutException
+            ? "timeout waiting for an acknowledgement"
+            : apiError(e).map(Throwable::getMessage).orElse(String.valueOf(e.getMessage()));
+    String error = serverError;
+    if (!error.isEmpty() && !reason.contains(error)) {
+      reason = error + " (" + reason + ")";
+    }
+    return new IOException(reason.replaceAll("://\\S*@", "://"), apiError(e).orElse(null));
+  }
+
+  private static Optional<JetStreamApiException> apiError(Throwable e) {
+    return Throwables.getCausalChain(e).stream()
+        .filter(JetStreamApiException.class::isInstance)
+        .map(JetStreamApiException.class::cast)
+        .findFirst();
+  }
+
+  private static int apiCode(Throwable e) {
+    return apiError(e).map(JetStreamApiException::getApiErrorCode).orElse(0);
+  }
+
+  /// What the operator can do about a failure.
+  static String advice(IOException e) {
+    if (String.valueOf(e.getMessage()).contains(PERMISSIONS_VIOLATION)) {
+      return "grant the NATS user the permissions listed in docs/streams.md";
+    }
+    return switch (apiCode(e)) {
+      case INSUFFICIENT_RESOURCES, STORAGE_EXCEEDED, STORE_FAILED ->
+          "give JetStream more storage, or lower the stream's size (--nats-max-size for a new one)";
+      case MAX_BYTES_REQUIRED -> "the account requires a size limit: set --nats-max-size";
+      default -> "check that the NATS server runs with JetStream (-js) and accepts the credentials";
+    };
+  }
+
+  @Override
+  public void disconnect() throws InterruptedException {
     Connection open = connection;
     connection = null;
     if (open != null) {

@@ -21,13 +21,20 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.vexor.serve.stream.access.AccessControl;
+import org.vexor.serve.stream.access.Disconnect;
 
-/// One HTTP connection: authenticates its request and then carries events.
-final class SseConnection extends SimpleChannelInboundHandler<HttpRequest> {
-  private static final int MAX_QUEUED_BYTES = 16 << 20;
+/// One HTTP connection: authenticates its request and then carries events. Confined to its event
+/// loop, except where noted.
+public final class SseConnection extends SimpleChannelInboundHandler<HttpRequest> {
+  /// Events that are on their way from the stream thread.
+  private static final int MAX_IN_FLIGHT = 32;
+
+  private static final int STALL_TIMEOUT_SECONDS = 120;
   private static final int REQUEST_TIMEOUT_SECONDS = 10;
   private static final int PING_SECONDS = 10;
   private static final String BEARER = "Bearer ";
@@ -35,11 +42,10 @@ final class SseConnection extends SimpleChannelInboundHandler<HttpRequest> {
   private final Channel channel;
   private final SseFeed feed;
   private final AccessControl access;
-  private AccessControl.@Nullable Permit permit;
+  private final AtomicInteger inFlight = new AtomicInteger();
+  private volatile AccessControl.@Nullable Permit permit;
   private int seconds;
-
-  /// Live events are delivered from this slot on.
-  long liveFrom = Long.MAX_VALUE;
+  private int stalledSeconds;
 
   SseConnection(Channel channel, SseFeed feed, AccessControl access) {
     this.channel = channel;
@@ -122,26 +128,55 @@ final class SseConnection extends SimpleChannelInboundHandler<HttpRequest> {
   static void send(List<SseConnection> audience, String text) {
     ByteBuf bytes = ByteBufUtil.writeAscii(ByteBufAllocator.DEFAULT, text);
     for (SseConnection each : audience) {
-      if (each.channel.isActive() && each.channel.bytesBeforeWritable() > MAX_QUEUED_BYTES) {
-        each.feed.slowReaders.incrementAndGet();
-        each.close();
-      } else {
-        var _ = each.channel.writeAndFlush(new DefaultHttpContent(bytes.retainedDuplicate()));
-      }
+      var _ = each.channel.writeAndFlush(new DefaultHttpContent(bytes.retainedDuplicate()));
     }
     bytes.release();
   }
 
+  /// Thread-safe.
   boolean hasRoom() {
-    return channel.isWritable();
+    return inFlight.get() < MAX_IN_FLIGHT && channel.isWritable();
+  }
+
+  /// Accounts for an event until [#sent]. Thread-safe.
+  void reserve() {
+    inFlight.incrementAndGet();
+  }
+
+  void sent() {
+    if (inFlight.getAndDecrement() == MAX_IN_FLIGHT) {
+      feed.wake();
+    }
+  }
+
+  /// Updates the token's metrics. Thread-safe.
+  void sample(long lagSlots) {
+    Objects.requireNonNull(permit)
+        .sample(lagSlots, channel.isActive() ? channel.bytesBeforeWritable() : 0);
   }
 
   void everySecond() {
     seconds++;
-    if (permit == null ? seconds > REQUEST_TIMEOUT_SECONDS : permit.isRevoked()) {
-      close();
-    } else if (permit != null && seconds % PING_SECONDS == 0) {
+    AccessControl.Permit current = permit;
+    if (current == null) {
+      if (seconds > REQUEST_TIMEOUT_SECONDS) {
+        close();
+      }
+    } else if (current.isRevoked()) {
+      end(Disconnect.REVOKED, "the token was revoked");
+    } else if (!channel.isWritable() && ++stalledSeconds > STALL_TIMEOUT_SECONDS) {
+      end(Disconnect.STALLED, "nothing read for " + STALL_TIMEOUT_SECONDS + " s");
+    } else if (seconds % PING_SECONDS == 0) {
       send(List.of(this), ": ping\n\n");
+    }
+  }
+
+  /// Sends the reason as a comment, and closes. The client resumes from its last event id.
+  void end(Disconnect reason, String text) {
+    if (channel.isActive()) {
+      Objects.requireNonNull(permit).disconnected(reason);
+      send(List.of(this), ": " + text + "\n\n");
+      close();
     }
   }
 
@@ -151,13 +186,15 @@ final class SseConnection extends SimpleChannelInboundHandler<HttpRequest> {
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
+    stalledSeconds = 0;
     feed.wake();
   }
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    if (permit != null) {
-      permit.release();
+    AccessControl.Permit current = permit;
+    if (current != null) {
+      current.release();
       feed.leave(this);
     }
   }

@@ -15,30 +15,21 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.vexor.packet.Endpoint;
-import org.vexor.serve.stream.access.AccessControl;
-import org.vexor.serve.stream.history.History;
-import org.vexor.turbine.entries.EntryListener;
 
 /// The server-sent events port. It closes with its event loop.
 public final class SseServer {
-  private final SseFeed feed;
   private final Set<SseConnection> connections = ConcurrentHashMap.newKeySet();
   private final AtomicLong refused = new AtomicLong();
   private final InetSocketAddress address;
 
   /// Binds the port.
   ///
-  /// @param loop the stream thread
-  public SseServer(
-      SseConfig config,
-      EventLoopGroup loop,
-      History history,
-      AccessControl access,
-      int maxConnections)
+  /// @param loop the single thread of the port
+  public SseServer(SseConfig config, EventLoopGroup loop, SseFeed feed, int maxConnections)
       throws IOException {
-    feed = new SseFeed(history);
     CorsConfig cors =
         (config.origins().contains("*")
                 ? CorsConfigBuilder.forAnyOrigin()
@@ -50,7 +41,7 @@ public final class SseServer {
         new ChannelInitializer<>() {
           @Override
           protected void initChannel(Channel channel) {
-            var connection = new SseConnection(channel, feed, access);
+            var connection = feed.connection(channel);
             if (connections.size() >= maxConnections) {
               refused.incrementAndGet();
               connection.close();
@@ -75,36 +66,14 @@ public final class SseServer {
           bound.cause());
     }
     address = (InetSocketAddress) bound.channel().localAddress();
+    var _ =
+        loop.scheduleWithFixedDelay(
+            () -> connections.forEach(SseConnection::everySecond), 1, 1, TimeUnit.SECONDS);
   }
 
   /// The bound address.
   public InetSocketAddress address() {
     return address;
-  }
-
-  /// The input, on the stream thread.
-  public EntryListener listener() {
-    return feed;
-  }
-
-  /// Call every [Replays#TICK_MS] on the stream thread.
-  public void tick() {
-    feed.tick();
-  }
-
-  /// Call on the stream thread.
-  public void everySecond() {
-    connections.forEach(SseConnection::everySecond);
-  }
-
-  /// The number of readers. Thread-safe.
-  public int subscribers() {
-    return feed.readers.size();
-  }
-
-  /// Readers that were disconnected for reading too slowly. Thread-safe.
-  public long slowReaders() {
-    return feed.slowReaders.get();
   }
 
   /// Connections closed at the connection limit. Thread-safe.

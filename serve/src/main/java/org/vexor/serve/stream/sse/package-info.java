@@ -1,5 +1,4 @@
-/// Server-sent events at `/entries`. The port runs on the stream thread, whose replays need each
-/// connection's flow control.
+/// Server-sent events at `/entries`. The port has its own thread, which also renders the JSON.
 @NullMarked
 package org.vexor.serve.stream.sse;
 

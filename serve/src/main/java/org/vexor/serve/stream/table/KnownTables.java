@@ -1,12 +1,12 @@
 package org.vexor.serve.stream.table;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -21,10 +21,12 @@ import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.entry.EntryBatchReader;
+import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.transaction.AddressTable;
 import org.vexor.solana.transaction.LookupCursor;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.turbine.entries.EntryListener;
+import org.vexor.turbine.store.ChainEntry;
 
 /// Resolves the accounts that transactions load from address lookup tables. With an RPC node, a
 /// table is fetched after its first use; without, only tables created in received blocks are known.
@@ -33,59 +35,49 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
   /// The default cache size: 8,000 full tables, or 30,000 of 64 addresses.
   public static final int DEFAULT_MIB = 64;
 
+  /// How long a transaction or a block waits for its tables before the call ends.
+  public static final int TIMEOUT_SECONDS = 60;
+
   private static final int MAX_ADDRESSES = 256;
-  private static final int MAX_PENDING = 16_384;
 
-  /// The limit of `getMultipleAccounts`.
-  private static final int MAX_BATCH = 100;
+  /// After a request that was not full: 25 calls in 10 s, of the 40 that public endpoints allow.
+  private static final Duration PAUSE = Duration.ofMillis(400);
 
-  private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(2);
+  /// Shorter failures are normal, since the RPC node is often a few slots behind the shreds.
+  private static final long DEGRADED_AFTER_NS = TimeUnit.SECONDS.toNanos(5);
 
-  /// 25 calls in 10 s; the public endpoints allow 40 per method.
-  private static final long PAUSE_MS = 400;
-
-  /// Allows for an RPC node that is a few seconds behind the shreds.
-  private static final int MAX_MISSES = 4;
-
-  private static final long MISS_EXPIRY_NS = TimeUnit.MINUTES.toNanos(1);
   private static final byte[] EMPTY = {};
 
+  private final Optional<Source> source;
   private final TableCache tables;
+  private final TableRequests requests;
   private final LongSupplier clockNs;
 
-  /// When tables were last requested, oldest first; entries expire after [#RETRY_NS].
-  private final Map<Pubkey, Long> requestedNs = new LinkedHashMap<>();
-
-  private final LinkedHashSet<Pubkey> pending = new LinkedHashSet<>();
-  private final Map<Pubkey, Misses> misses = new HashMap<>();
-
-  /// Without an RPC node: tables of an earlier run. They may have been extended while the node was
-  /// down, so the positions of further addresses are unknown.
-  private final Set<Pubkey> restored = new HashSet<>();
+  /// Without an RPC node: tables that may have been extended in blocks that this node missed. The
+  /// positions of further addresses are unknown.
+  private final Set<Pubkey> frozen = new HashSet<>();
 
   private final LookupCursor lookup = new LookupCursor();
   private long revision;
   private long resolved;
   private long unresolved;
   private long fetchFailures;
-  private long fetchesDropped;
   private Optional<String> failure = Optional.empty();
+  private long failingSinceNs;
+
   private final EntryBatchReader reader = new EntryBatchReader();
 
-  /// Of slots that are still coming in, by the first shred of their batch.
+  /// Of open slots, by the first shred of their batch.
   private final Map<Long, NavigableMap<Integer, List<TableChange>>> changes = new HashMap<>();
 
-  private final Optional<Thread> asker;
+  private final Thread fetcher =
+      Thread.ofPlatform().name("address-tables").daemon().unstarted(this::fetchUntilClosed);
 
-  /// Knows tables on chain.
+  /// Fetches tables, as [ClusterRpc#addressTablesAt] does.
   @FunctionalInterface
   public interface Source {
-    /// Those of so many that there are, 100 at most.
-    List<AddressTable> tables(List<Pubkey> keys) throws IOException;
+    ClusterRpc.Tables tables(List<Pubkey> keys, long minContextSlot) throws IOException;
   }
-
-  /// Consecutive responses that added nothing to a table, and the time of the last.
-  private record Misses(int count, long timeNs) {}
 
   /// Learns from blocks alone, with the default cache size.
   public KnownTables() {
@@ -97,74 +89,88 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
     this(Optional.of(source), (long) DEFAULT_MIB << 20, System::nanoTime);
   }
 
-  /// @param source called on a dedicated thread; empty to learn from blocks alone
+  /// @param source empty to learn from blocks alone
   /// @param maxBytes the cache size
   /// @param clockNs monotonic nanoseconds
   public KnownTables(Optional<Source> source, long maxBytes, LongSupplier clockNs) {
-    this.tables = new TableCache(maxBytes);
+    this.source = source;
     this.clockNs = clockNs;
-    asker =
-        source.map(
-            rpc -> Thread.ofPlatform().name("address-tables").daemon().unstarted(() -> fetch(rpc)));
-    asker.ifPresent(Thread::start);
+    requests = new TableRequests(clockNs);
+    tables = new TableCache(maxBytes, requests::forget);
   }
 
-  private void fetch(Source source) {
+  /// The error of a call whose tables did not arrive in time.
+  public static String timeout(long slot) {
+    return "timeout fetching the lookup tables of slot %d: the RPC node is down or behind"
+        .formatted(slot);
+  }
+
+  /// Starts a thread that calls [#fetch].
+  public void start() {
+    if (source.isPresent()) {
+      fetcher.start();
+    }
+  }
+
+  private void fetchUntilClosed() {
     try {
       while (true) {
-        List<Pubkey> keys = nextBatch();
-        try {
-          fetched(keys, source.tables(keys));
-        } catch (IOException | RuntimeException e) {
-          failed(keys, e);
-        }
-        Thread.sleep(PAUSE_MS);
+        awaitRequest();
+        Thread.sleep(fetch());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private synchronized List<Pubkey> nextBatch() throws InterruptedException {
-    while (pending.isEmpty()) {
+  private synchronized void awaitRequest() throws InterruptedException {
+    while (requests.queued() == 0) {
       wait();
     }
-    long nowNs = clockNs.getAsLong();
-    requestedNs.values().removeIf(thenNs -> nowNs - thenNs >= RETRY_NS);
-    List<Pubkey> keys = new ArrayList<>();
-    while (keys.size() < MAX_BATCH && !pending.isEmpty()) {
-      keys.add(pending.removeFirst());
-      requestedNs.put(keys.getLast(), nowNs);
-    }
-    return keys;
   }
 
-  private synchronized void fetched(List<Pubkey> keys, List<AddressTable> found) {
+  /// Sends one request if tables are wanted, and blocks until its response.
+  ///
+  /// @return the pause before the next request
+  public Duration fetch() {
+    TableRequests.Request request = nextRequest().orElse(null);
+    if (request == null) {
+      return Duration.ZERO;
+    }
+    try {
+      fetched(request, source.orElseThrow().tables(request.keys(), request.minContextSlot()));
+      return request.keys().size() == TableRequests.MAX_KEYS ? Duration.ZERO : PAUSE;
+    } catch (IOException | RuntimeException e) {
+      failed(request, e);
+      return PAUSE;
+    }
+  }
+
+  private synchronized Optional<TableRequests.Request> nextRequest() {
+    return requests.next();
+  }
+
+  private synchronized void fetched(TableRequests.Request request, ClusterRpc.Tables response) {
     revision++;
-    long nowNs = clockNs.getAsLong();
-    misses.values().removeIf(old -> nowNs - old.timeNs() > MISS_EXPIRY_NS);
-    keys.forEach(
-        key ->
-            misses.merge(
-                key, new Misses(1, nowNs), (old, _) -> new Misses(old.count() + 1, nowNs)));
     failure = Optional.empty();
-    for (AddressTable table : found) {
+    requests.answered(request, response.slot());
+    for (AddressTable table : response.tables()) {
       byte[] addresses = append(EMPTY, table.addresses());
       byte[] known = tables.get(table.key());
       // A prefix of what is known comes from an RPC node that lags.
       if (known == null || Arrays.mismatch(known, addresses) != addresses.length) {
         tables.put(table.key(), addresses);
-        if (!Arrays.equals(known, addresses)) {
-          misses.remove(table.key());
-        }
       }
     }
   }
 
-  private synchronized void failed(List<Pubkey> keys, Exception e) {
+  private synchronized void failed(TableRequests.Request request, Exception e) {
     fetchFailures++;
+    if (failure.isEmpty()) {
+      failingSinceNs = clockNs.getAsLong();
+    }
     failure = Optional.of(String.valueOf(e.getMessage()));
-    keys.forEach(this::enqueue);
+    requests.failed(request);
   }
 
   private static byte[] append(byte[] table, List<Pubkey> added) {
@@ -185,16 +191,18 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
     figures.put("evictions", tables.evictions());
     figures.put("resolved", resolved);
     figures.put("unresolved", unresolved);
-    figures.put("fetches_pending", pending.size());
-    figures.put("fetches_dropped", fetchesDropped);
+    figures.put("fetches_pending", requests.queued());
+    figures.put("fetches_dropped", requests.dropped());
     figures.put("fetch_failures", fetchFailures);
+    Optional<String> problem =
+        failure.filter(_ -> clockNs.getAsLong() - failingSinceNs >= DEGRADED_AFTER_NS);
     return List.of(
         new ComponentStatus(
             "Lookup tables",
-            failure.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
-            failure.orElse("%,d cached, %,d evicted".formatted(tables.size(), tables.evictions())),
+            problem.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
+            problem.orElse("%,d cached, %,d evicted".formatted(tables.size(), tables.evictions())),
             "%,d lookups resolved, %,d unresolved".formatted(resolved, unresolved),
-            failure.isEmpty() ? "" : "check the RPC node (--rpc)",
+            problem.isEmpty() ? "" : "check the RPC node (--rpc)",
             figures));
   }
 
@@ -231,21 +239,18 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
         accounts.add(table, at, 1);
       } else {
         accounts.isComplete = false;
-        want(key);
+        want(key, 0);
       }
     }
   }
 
-  /// Requests the unknown tables of a transaction, and returns whether waiting may resolve one.
-  ///
-  /// @param isOld whether the RPC node has surely processed the block, so that one response decides
-  public boolean isPending(TransactionView transaction, boolean isOld) {
-    return asker.isPresent()
-        && transaction.lookupCount() > 0
-        && request(transaction, isOld ? 1 : MAX_MISSES);
+  /// Requests the unknown tables of a transaction, and returns whether waiting may resolve one. A
+  /// table counts as missing only if an RPC node that has reached the slot lacks it.
+  public boolean isPending(TransactionView transaction, long slot) {
+    return source.isPresent() && transaction.lookupCount() > 0 && request(transaction, slot);
   }
 
-  private synchronized boolean request(TransactionView transaction, int maxMisses) {
+  private synchronized boolean request(TransactionView transaction, long slot) {
     boolean isPending = false;
     byte[] bytes = transaction.bytes();
     for (var each = lookup.wrap(transaction); each.next(); ) {
@@ -254,14 +259,10 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
           Math.max(
               highest(bytes, each.writableOffset(), each.writableCount()),
               highest(bytes, each.readonlyOffset(), each.readonlyCount()));
-      if (highest * Pubkey.LENGTH >= Objects.requireNonNullElse(tables.get(key), EMPTY).length) {
-        Misses known = misses.get(key);
-        if (known == null
-            || known.count() < maxMisses
-            || clockNs.getAsLong() - known.timeNs() > MISS_EXPIRY_NS) {
-          isPending = true;
-          want(key);
-        }
+      if (highest * Pubkey.LENGTH >= Objects.requireNonNullElse(tables.get(key), EMPTY).length
+          && !requests.isAnswered(key, slot)) {
+        isPending = true;
+        want(key, slot);
       }
     }
     return isPending;
@@ -286,22 +287,14 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
 
   synchronized void restore(Pubkey key, byte[] addresses) {
     tables.put(key, addresses);
-    if (asker.isEmpty()) {
-      restored.add(key);
+    if (source.isEmpty()) {
+      frozen.add(key);
     }
   }
 
-  private void want(Pubkey key) {
-    Long thenNs = requestedNs.get(key);
-    if (asker.isPresent() && (thenNs == null || clockNs.getAsLong() - thenNs >= RETRY_NS)) {
-      enqueue(key);
-    }
-  }
-
-  private synchronized void enqueue(Pubkey key) {
-    if (pending.size() >= MAX_PENDING && !pending.contains(key)) {
-      fetchesDropped++;
-    } else if (pending.add(key)) {
+  private synchronized void want(Pubkey key, long slot) {
+    if (source.isPresent()) {
+      requests.want(key, slot);
       notifyAll();
     }
   }
@@ -325,17 +318,16 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
   private synchronized void change(TableChange change) {
     byte[] known = tables.get(change.table());
     revision++;
-    misses.remove(change.table());
-    if (asker.isPresent()) {
-      requestedNs.remove(change.table());
-      if (known != null && change.kind() == TableChange.Kind.LONGER) {
-        enqueue(change.table());
+    if (source.isPresent()) {
+      requests.invalidate(change.table());
+      if (known != null && change.kind() == TableChange.Kind.EXTENDED) {
+        want(change.table(), 0);
       }
-    } else if (change.kind() == TableChange.Kind.GONE) {
+    } else if (change.kind() == TableChange.Kind.CLOSED) {
       tables.remove(change.table());
-    } else if (change.kind() == TableChange.Kind.MADE) {
+    } else if (change.kind() == TableChange.Kind.CREATED) {
       tables.put(change.table(), known == null ? EMPTY : known);
-    } else if (known != null && !restored.contains(change.table())) {
+    } else if (known != null && !frozen.contains(change.table())) {
       tables.put(change.table(), append(known, change.added()));
     }
   }
@@ -358,9 +350,17 @@ public final class KnownTables implements EntryListener, ComponentSource, AutoCl
     changes.remove(slot);
   }
 
-  /// Asks no more.
+  @Override
+  public synchronized void gap(ChainEntry.Gap gap) {
+    if (source.isEmpty()) {
+      frozen.clear();
+      frozen.addAll(tables.snapshot().keySet());
+    }
+  }
+
+  /// Stops fetching.
   @Override
   public void close() {
-    asker.ifPresent(Thread::interrupt);
+    fetcher.interrupt();
   }
 }

@@ -2,6 +2,7 @@ package org.vexor.serve.stream.table;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.vexor.solana.Pubkey;
 
@@ -13,10 +14,12 @@ final class TableCache {
 
   private final Map<Pubkey, byte[]> tables = new LinkedHashMap<>(16, 0.75f, true);
   private final long maxBytes;
+  private final Consumer<Pubkey> onEviction;
   private long bytes;
   private long evictions;
 
-  TableCache(long maxBytes) {
+  TableCache(long maxBytes, Consumer<Pubkey> onEviction) {
+    this.onEviction = onEviction;
     this.maxBytes = maxBytes;
   }
 
@@ -29,7 +32,9 @@ final class TableCache {
     tables.put(key, addresses);
     bytes += addresses.length + OVERHEAD_BYTES;
     while (bytes > maxBytes) {
-      remove(tables.keySet().iterator().next());
+      Pubkey oldest = tables.keySet().iterator().next();
+      remove(oldest);
+      onEviction.accept(oldest);
       evictions++;
     }
   }

@@ -9,16 +9,15 @@ import org.vexor.solana.transaction.InstructionCursor;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.solana.transaction.WellKnownPrograms;
 
-/// What a transaction is to do to an address table. Layout: solana address-lookup-table-interface,
-/// instruction.rs; the table is the first account of each.
+/// An instruction that changes an address lookup table. Layout: solana
+/// address-lookup-table-interface, instruction.rs; the table is the first account of each.
 ///
-/// @param added behind those that are there
+/// @param added the addresses that it appends
 record TableChange(Pubkey table, Kind kind, List<Pubkey> added) {
-  /// What becomes of the table.
   enum Kind {
-    MADE,
-    LONGER,
-    GONE
+    CREATED,
+    EXTENDED,
+    CLOSED
   }
 
   private static final int CREATE = 0;
@@ -29,8 +28,8 @@ record TableChange(Pubkey table, Kind kind, List<Pubkey> added) {
   /// All changes of a transaction, in order.
   static List<TableChange> of(TransactionView transaction) {
     byte[] bytes = transaction.bytes();
-    if (!isForTables(transaction)) {
-      return List.of(); // as nearly all
+    if (!usesTableProgram(transaction)) {
+      return List.of(); // the common case
     }
     List<TableChange> changes = new ArrayList<>();
     var instruction = new InstructionCursor().wrap(transaction);
@@ -53,7 +52,7 @@ record TableChange(Pubkey table, Kind kind, List<Pubkey> added) {
     return changes;
   }
 
-  private static boolean isForTables(TransactionView transaction) {
+  private static boolean usesTableProgram(TransactionView transaction) {
     for (int i = 0; i < transaction.accountCount(); i++) {
       if (WellKnownPrograms.ADDRESS_LOOKUP_TABLE.matches(
           transaction.bytes(), transaction.accountOffset(i))) {
@@ -65,8 +64,8 @@ record TableChange(Pubkey table, Kind kind, List<Pubkey> added) {
 
   private static void add(List<TableChange> changes, Pubkey table, ByteBuffer data) {
     switch (data.getInt(0)) {
-      case CREATE -> changes.add(new TableChange(table, Kind.MADE, List.of()));
-      case CLOSE -> changes.add(new TableChange(table, Kind.GONE, List.of()));
+      case CREATE -> changes.add(new TableChange(table, Kind.CREATED, List.of()));
+      case CLOSE -> changes.add(new TableChange(table, Kind.CLOSED, List.of()));
       case EXTEND -> {
         List<Pubkey> added = new ArrayList<>();
         for (int at = KEYS_AT; at + Pubkey.LENGTH <= data.limit(); at += Pubkey.LENGTH) {
@@ -74,9 +73,9 @@ record TableChange(Pubkey table, Kind kind, List<Pubkey> added) {
           data.get(at, key);
           added.add(Pubkey.of(key));
         }
-        changes.add(new TableChange(table, Kind.LONGER, added));
+        changes.add(new TableChange(table, Kind.EXTENDED, added));
       }
-      default -> {} // frozen or deactivated, it has the same addresses
+      default -> {} // freezing and deactivating keep the addresses
     }
   }
 }

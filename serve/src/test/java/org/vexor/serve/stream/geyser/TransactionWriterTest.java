@@ -24,6 +24,7 @@ import org.vexor.serve.stream.table.TransactionAccounts;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
+import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.transaction.AddressLookup;
 import org.vexor.solana.transaction.AddressTable;
 import org.vexor.solana.transaction.CompiledInstruction;
@@ -50,7 +51,7 @@ final class TransactionWriterTest {
 
   @Test
   void everyFieldOfTheSchemaIsWritten() throws Exception {
-    try (var tables = new KnownTables(_ -> List.of(TABLE))) {
+    try (var tables = new KnownTables((_, _) -> new ClusterRpc.Tables(0, List.of(TABLE)))) {
       var legacy =
           write(tables, TransactionView.LEGACY, List.of(), TransactionConfig.NONE)
               .getTransaction()
@@ -106,8 +107,8 @@ final class TransactionWriterTest {
             .toByteArray();
     var view = new TransactionView();
     assertEquals(TransactionRefusal.NONE, view.parse(bytes, 0, bytes.length));
-    while (tables.isPending(view, false)) {
-      Thread.sleep(1);
+    while (tables.isPending(view, 0)) {
+      tables.fetch();
     }
     var accounts = new TransactionAccounts();
     tables.resolve(view, accounts);

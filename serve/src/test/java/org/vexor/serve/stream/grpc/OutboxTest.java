@@ -2,82 +2,149 @@ package org.vexor.serve.stream.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.Codec;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
+import org.vexor.serve.stream.access.AccessControl;
+import org.vexor.serve.stream.access.Disconnect;
+import org.vexor.serve.stream.access.StreamLimits;
 
-/// Queueing and compression of outgoing messages.
+/// Queueing, the memory budget and the end of a call.
 final class OutboxTest {
+  private final QueueBudget budget = new QueueBudget(1 << 20, 1 << 20);
+  private final List<Object> sent = new ArrayList<>();
+  private boolean isReady;
+
+  private Outbox outbox(AccessControl access) {
+    return new Outbox(
+        new ServerCall<Encoded, Encoded>() {
+          @Override
+          public void request(int count) {}
+
+          @Override
+          public void sendHeaders(Metadata headers) {}
+
+          @Override
+          public void sendMessage(Encoded message) {
+            sent.add(message);
+          }
+
+          @Override
+          public void close(Status status, Metadata trailers) {
+            sent.add(status.getCode());
+          }
+
+          @Override
+          public boolean isReady() {
+            return isReady;
+          }
+
+          @Override
+          public boolean isCancelled() {
+            return false;
+          }
+
+          @Override
+          public MethodDescriptor<Encoded, Encoded> getMethodDescriptor() {
+            throw new UnsupportedOperationException();
+          }
+        },
+        Optional.empty(),
+        access.admit(access.authenticate(Optional.empty()).orElseThrow()),
+        new Outbox.Shared(budget, new Compression(), () -> {}));
+  }
+
+  private static AccessControl access(int subscribers) throws IOException {
+    return new AccessControl(Optional.empty(), new StreamLimits(subscribers, 1, 1));
+  }
+
+  private static Encoded message(int bytes) {
+    return new Encoded(new byte[1], new Encoded.Body(new byte[bytes]));
+  }
+
   @Test
-  void theStatusFollowsTheQueuedMessages() {
-    List<Object> sent = new ArrayList<>();
-    var isReady = new AtomicBoolean();
-    var outbox =
-        new Outbox(
-            new ServerCall<Encoded, Encoded>() {
-              @Override
-              public void request(int count) {}
-
-              @Override
-              public void sendHeaders(Metadata headers) {}
-
-              @Override
-              public void sendMessage(Encoded message) {
-                sent.add(message);
-              }
-
-              @Override
-              public void close(Status status, Metadata trailers) {
-                sent.add(status);
-              }
-
-              @Override
-              public boolean isReady() {
-                return isReady.get();
-              }
-
-              @Override
-              public boolean isCancelled() {
-                return false;
-              }
-
-              @Override
-              public MethodDescriptor<Encoded, Encoded> getMethodDescriptor() {
-                throw new UnsupportedOperationException();
-              }
-            },
-            new AtomicLong());
-    var message = new Encoded(new byte[1], new byte[1]);
-    outbox.send(message);
-    outbox.end(Status.OUT_OF_RANGE);
+  void theStatusFollowsTheQueuedMessages() throws IOException {
+    Outbox outbox = outbox(access(1));
+    Encoded message = message(1);
+    outbox.add(message);
+    outbox.end(Disconnect.GAP, Status.OUT_OF_RANGE);
     outbox.send(message);
     assertEquals(List.of(), sent);
-    isReady.set(true);
+    isReady = true;
     outbox.drain();
-    assertEquals(List.of(message, Status.OUT_OF_RANGE), sent);
+    assertEquals(List.of(message, Status.Code.OUT_OF_RANGE), sent);
+    assertEquals(0, budget.bytes());
+  }
+
+  @Test
+  void aSharedBodyCountsOnceAndATightBudgetStopsQueueing() throws IOException {
+    AccessControl access = access(2);
+    List<Outbox> outboxes = List.of(outbox(access), outbox(access));
+    Encoded shared = message(400 << 10);
+    outboxes.forEach(outbox -> outbox.send(shared));
+    assertTrue(outboxes.getFirst().hasRoom());
+    outboxes.getLast().send(message(400 << 10));
+    assertFalse(outboxes.getFirst().hasRoom());
+    var wakeUps = new AtomicInteger();
+    outboxes.getFirst().onRoom(wakeUps::incrementAndGet);
+    isReady = true;
+    outboxes.getFirst().drain();
+    assertEquals(1, wakeUps.get());
+    assertTrue(outboxes.getFirst().hasRoom());
+  }
+
+  @Test
+  void aStalledCallFreesItsPlaceAndItsMemory() throws IOException {
+    AccessControl access = access(1);
+    Outbox outbox = outbox(access);
+    outbox.send(message(1));
+    for (int second = 0; second <= 120; second++) {
+      assertThrows(StatusRuntimeException.class, () -> outbox(access));
+      outbox.everySecond();
+    }
+    assertEquals(List.of(Status.Code.RESOURCE_EXHAUSTED), sent);
+    assertEquals(0, budget.bytes());
+    assertTrue(outbox(access).hasRoom());
+  }
+
+  @Test
+  void theInternalsOfGrpcJavaAreWhereTheyWere() {
+    assertTrue(BatchWriter.isAvailable());
   }
 
   @Property(tries = 100)
-  void zstdRoundTrips(@ForAll byte[] head, @ForAll byte[] body) throws IOException {
-    var wire = new ByteArrayOutputStream();
-    try (var out = new ZstdCodec().compress(wire)) {
-      Encoded.MARSHALLER.stream(new Encoded(head, body)).transferTo(out);
+  void compressedMessagesRoundTrip(@ForAll byte[] head, @ForAll byte[] body) throws IOException {
+    var shared = new Encoded.Body(body);
+    try (var gzip = new MessageCompressor.Gzip();
+        var zstd = new MessageCompressor.Zstd()) {
+      for (byte[] names : List.of(head, head.clone(), new byte[] {1})) {
+        check(new Codec.Gzip(), gzip, new Encoded(names, shared));
+      }
+      check(new ZstdCodec(), zstd, new Encoded(head, shared));
     }
-    try (var in = new ZstdCodec().decompress(new ByteArrayInputStream(wire.toByteArray()))) {
-      assertArrayEquals(head, in.readNBytes(head.length));
-      assertArrayEquals(body, in.readAllBytes());
+  }
+
+  private static void check(Codec codec, MessageCompressor compressor, Encoded message)
+      throws IOException {
+    try (var in = codec.decompress(new ByteArrayInputStream(compressor.compress(message)))) {
+      assertArrayEquals(message.head(), in.readNBytes(message.head().length));
+      assertArrayEquals(message.body().bytes, in.readAllBytes());
     }
   }
 }

@@ -17,13 +17,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.entry.EntryBatches;
 import org.vexor.solana.entry.EntryChain;
+import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.transaction.AccountMeta;
 import org.vexor.solana.transaction.AddressTable;
 import org.vexor.solana.transaction.Instruction;
@@ -35,8 +38,9 @@ import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionSigner;
 import org.vexor.solana.transaction.TransactionView;
 import org.vexor.solana.transaction.WellKnownPrograms;
+import org.vexor.turbine.store.ChainEntry;
 
-/// Accounts that a transaction names by a table.
+/// Resolving, fetching and caching address lookup tables.
 final class KnownTablesTest {
   private static final Keypair PAYER = Keypair.fromSeed(new byte[32]);
   private static final Pubkey TABLE = key(1);
@@ -54,7 +58,7 @@ final class KnownTablesTest {
         message.lookUpIn(CONTENT).buildV0(Hash.ZERO), List.of(TransactionSigner.of(PAYER)));
   }
 
-  /// Sends to an account that stands in the table alone.
+  /// A transfer to an account that is loaded from the table.
   private static TransactionView transfer() {
     byte[] bytes =
         sign(new MessageBuilder(PAYER.publicKey())
@@ -78,7 +82,7 @@ final class KnownTablesTest {
         Octets.of(data.array()));
   }
 
-  private static void tell(KnownTables tables, long slot, int first, Instruction... changes) {
+  private static void deliver(KnownTables tables, long slot, int first, Instruction... changes) {
     var message = new MessageBuilder(PAYER.publicKey());
     for (Instruction change : changes) {
       message.add(change);
@@ -90,34 +94,35 @@ final class KnownTablesTest {
   }
 
   @Test
-  void tablesThatWereMadeInFinishedBlocksAreKnown() {
+  void learnsTablesCreatedInCompleteBlocks() {
     var tables = new KnownTables();
     assertFalse(resolves(tables));
-    tell(tables, 5, 0, change(0), change(2, key(9)));
+    deliver(tables, 5, 0, change(0), change(2, key(9)));
     tables.voided(5, 32);
-    tell(tables, 5, 32, change(0), change(2, key(2)), change(2, TO));
+    deliver(tables, 5, 32, change(0), change(2, key(2)), change(2, TO));
     assertFalse(resolves(tables));
     tables.finished(5, Optional.empty());
     assertTrue(resolves(tables));
 
-    tell(tables, 6, 0, change(4));
+    deliver(tables, 6, 0, change(4));
     tables.abandoned(6);
     assertTrue(resolves(tables));
-    tell(tables, 7, 0, change(4));
+    deliver(tables, 7, 0, change(4));
     tables.finished(7, Optional.empty());
     assertFalse(resolves(tables));
   }
 
   @Test
-  void othersAreAskedForWhenTheyAreUsed() throws Exception {
+  void fetchesTablesAtTheirFirstUse() throws Exception {
     try (var tables =
-        new KnownTables(keys -> keys.equals(List.of(TABLE)) ? List.of(CONTENT) : List.of())) {
-      long lastNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
-      while (!resolves(tables)) {
-        assertTrue(System.nanoTime() < lastNs);
-        Thread.sleep(1);
-      }
-      tell(tables, 5, 0, change(2, key(9)), change(4));
+        new KnownTables(
+            (keys, _) ->
+                new ClusterRpc.Tables(
+                    0, keys.equals(List.of(TABLE)) ? List.of(CONTENT) : List.of()))) {
+      assertFalse(resolves(tables));
+      tables.fetch();
+      assertTrue(resolves(tables));
+      deliver(tables, 5, 0, change(2, key(9)), change(4));
       tables.finished(5, Optional.empty());
       assertTrue(resolves(tables), "kept across changes that may fail");
       Map<String, Number> figures = tables.status().getFirst().figures();
@@ -127,7 +132,46 @@ final class KnownTablesTest {
   }
 
   @Test
-  void anAccountIsATableOrNone() {
+  void anRpcNodeThatLagsProvesNothing() {
+    var clock = new AtomicLong();
+    var rpcSlot = new AtomicLong(90);
+    var tables =
+        new KnownTables(
+            Optional.of(
+                (_, minSlot) -> {
+                  if (rpcSlot.get() < minSlot) {
+                    throw new IOException("behind");
+                  }
+                  return new ClusterRpc.Tables(rpcSlot.get(), List.of());
+                }),
+            1 << 20,
+            clock::get);
+    for (int second = 0; second < 20; second++) {
+      assertTrue(tables.isPending(transfer(), 100));
+      tables.fetch();
+      clock.addAndGet(TimeUnit.SECONDS.toNanos(1));
+    }
+    assertEquals(ComponentStatus.State.DEGRADED, tables.status().getFirst().state());
+    assertFalse(tables.isPending(transfer(), 90));
+    rpcSlot.set(100);
+    tables.fetch();
+    assertFalse(tables.isPending(transfer(), 100));
+    assertTrue(tables.isPending(transfer(), 101));
+  }
+
+  @Test
+  void extensionsAfterAGapAreNotGuessed() {
+    var tables = new KnownTables();
+    deliver(tables, 5, 0, change(0), change(2, key(2)));
+    tables.finished(5, Optional.empty());
+    tables.gap(new ChainEntry.Gap(6, 6, ChainEntry.Reason.OVERLOADED));
+    deliver(tables, 7, 0, change(2, TO));
+    tables.finished(7, Optional.empty());
+    assertFalse(resolves(tables));
+  }
+
+  @Test
+  void parsesOnlyTableAccounts() {
     byte[] data = new byte[56 + 64];
     data[0] = 1;
     System.arraycopy(key(2).bytes(), 0, data, 56, 32);
@@ -139,7 +183,7 @@ final class KnownTablesTest {
 
   @Test
   void theCacheEvictsTheLeastRecentlyUsedBytes() {
-    var cache = new TableCache(2L * (64 + TableCache.OVERHEAD_BYTES));
+    var cache = new TableCache(2L * (64 + TableCache.OVERHEAD_BYTES), _ -> {});
     cache.put(key(1), new byte[64]);
     cache.put(key(2), new byte[32]);
     cache.put(key(2), new byte[64]);
@@ -159,7 +203,7 @@ final class KnownTablesTest {
   @Test
   void savedTablesAreUsedOnlyIfIntactAndOfThisCluster(@TempDir Path directory) throws IOException {
     var saved = new KnownTables();
-    tell(saved, 5, 0, change(0), change(2, key(2), TO));
+    deliver(saved, 5, 0, change(0), change(2, key(2), TO));
     saved.finished(5, Optional.empty());
     new TableFile(directory, 1, saved).save();
     Path file = directory.resolve("lookup-tables.cache");

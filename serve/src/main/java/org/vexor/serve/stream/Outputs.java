@@ -1,0 +1,245 @@
+package org.vexor.serve.stream;
+
+import io.grpc.ServerServiceDefinition;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.vexor.runtime.Subscriptions;
+import org.vexor.runtime.status.ComponentSource;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.serve.stream.access.AccessControl;
+import org.vexor.serve.stream.geyser.FinalitySource;
+import org.vexor.serve.stream.geyser.GeyserService;
+import org.vexor.serve.stream.grpc.GrpcConfig;
+import org.vexor.serve.stream.grpc.StreamingCalls;
+import org.vexor.serve.stream.history.History;
+import org.vexor.serve.stream.history.StoredBlocks;
+import org.vexor.serve.stream.nats.Broker;
+import org.vexor.serve.stream.nats.NatsFeed;
+import org.vexor.serve.stream.sse.SseFeed;
+import org.vexor.serve.stream.table.KnownTables;
+import org.vexor.solana.certificate.BlockRef;
+import org.vexor.solana.rpc.ClusterRpc;
+import org.vexor.turbine.block.BlockListener;
+import org.vexor.turbine.block.BlockListener.AbandonReason;
+import org.vexor.turbine.block.BlockSummary;
+import org.vexor.turbine.block.PohResult;
+import org.vexor.turbine.entries.EntryStream;
+import org.vexor.turbine.fec.ShredSink;
+import org.vexor.turbine.store.ChainEntry;
+import org.vexor.turbine.store.StoreContent;
+
+/// Connects shreds to the feeds of all outputs. It has no socket and needs no particular thread, so
+/// it also runs in a simulation. Thread-safe, except where noted.
+final class Outputs implements ComponentSource {
+  /// What the outputs use of the node.
+  record Inputs(
+      Optional<StoreContent> ledger,
+      Optional<ClusterRpc> rpc,
+      KnownTables tables,
+      FinalitySource finality) {}
+
+  /// Where the work runs.
+  ///
+  /// @param stream the stream thread, which runs tasks in order
+  /// @param sse the thread of the server-sent events port
+  /// @param replay reads the ledger for consumers
+  /// @param refill reads the ledger for the live stream
+  record Threads(Executor stream, Executor sse, Executor replay, Executor refill) {}
+
+  /// How long the status stays degraded after shreds were dropped.
+  private static final int DEGRADED_SECONDS = 60;
+
+  final AccessControl access;
+  final Optional<SseFeed> sse;
+  final Optional<NatsFeed> nats;
+
+  /// Empty without a gRPC port.
+  final List<ServerServiceDefinition> services;
+
+  private final History history;
+  private final StreamingCalls calls;
+  private final Optional<ShredstreamFeed> shredstream;
+  private final Optional<GeyserService> geyser;
+  private final EntryStream entries;
+  private final AtomicInteger degradedSeconds = new AtomicInteger();
+  private long seenDrops;
+
+  /// @param broker present if `config` has NATS
+  /// @throws IOException if the token file is invalid
+  Outputs(StreamConfig config, Inputs inputs, Threads threads, Optional<Broker> broker)
+      throws IOException {
+    access = new AccessControl(config.tokens(), config.limits());
+    Optional<StoredBlocks> stored =
+        inputs.ledger().map(ledger -> new StoredBlocks(ledger, threads.replay(), threads.refill()));
+    history = new History(stored, inputs.tables(), config.buffers().logBytes(), threads.stream());
+    calls =
+        new StreamingCalls(
+            threads.stream(),
+            access,
+            config.grpc().map(GrpcConfig::maxRequestBytes).orElse(0),
+            config.buffers().callBytes(),
+            config.buffers().totalBytes());
+    // The most latency-sensitive output first.
+    shredstream = config.grpc().map(_ -> new ShredstreamFeed(history));
+    geyser =
+        config
+            .grpc()
+            .map(port -> new GeyserService(history, inputs.finality(), inputs.rpc(), port.meta()));
+    sse = config.sse().map(_ -> new SseFeed(history, access, threads.stream(), threads.sse()));
+    nats =
+        config
+            .nats()
+            .map(output -> new NatsFeed(output, broker.orElseThrow(), history, threads.stream()));
+    services =
+        Stream.concat(
+                geyser.map(service -> service.bind(calls)).stream(),
+                shredstream.map(service -> service.bind(calls)).stream())
+            .toList();
+    entries =
+        new EntryStream(
+            new EntryListeners(List.of(history.live(), inputs.tables())),
+            threads.stream(),
+            stored.map(blocks -> blocks));
+  }
+
+  /// Takes verified shreds, on the verifying thread.
+  ShredSink sink() {
+    return entries;
+  }
+
+  /// Takes the outcome of their blocks, on the same thread.
+  BlockListener blocks() {
+    return new BlockListener() {
+      @Override
+      public void finished(BlockSummary block) {
+        if (block.content().poh() == PohResult.INVALID || !block.chained()) {
+          history.live().invalid(block.slot());
+        }
+        entries.finished(block);
+      }
+
+      @Override
+      public void abandoned(BlockSummary partial, AbandonReason reason) {
+        entries.abandoned(partial, reason);
+      }
+
+      @Override
+      public void replaced(BlockRef by) {
+        entries.replaced(by);
+      }
+    };
+  }
+
+  /// Reports the next entry of the finalized chain.
+  void finalized(ChainEntry entry) {
+    entries.follow(entry);
+  }
+
+  /// Whether the stream thread is falling behind.
+  boolean isCongested() {
+    return entries.isCongested();
+  }
+
+  /// Connects the outputs to a node.
+  void subscribe(Subscriptions node) {
+    node.shreds(sink());
+    node.blocks(blocks());
+    node.chain(this::finalized);
+    node.backPressure(this::isCongested);
+  }
+
+  /// Call every [Feed#TICK_MS] on the stream thread.
+  void tick() {
+    geyser.ifPresent(GeyserService::tick);
+    nats.ifPresent(NatsFeed::tick);
+    history.tick();
+  }
+
+  /// Call on the stream thread.
+  void everySecond() {
+    calls.everySecond();
+    sse.ifPresent(SseFeed::everySecond);
+    long drops = entries.dropped();
+    degradedSeconds.set(
+        drops == seenDrops ? Math.max(0, degradedSeconds.get() - 1) : DEGRADED_SECONDS);
+    seenDrops = drops;
+  }
+
+  /// The `streams` row first.
+  @Override
+  public List<ComponentStatus> status() {
+    return status(0, Optional.empty());
+  }
+
+  /// @param refusedConnections by the ports
+  /// @param fileFailure of a periodic task
+  List<ComponentStatus> status(long refusedConnections, Optional<String> fileFailure) {
+    Map<String, Number> figures = new LinkedHashMap<>();
+    access.report(figures);
+    int subscribers =
+        shredstream.map(ShredstreamFeed::subscribers).orElse(0)
+            + geyser.map(GeyserService::subscribers).orElse(0)
+            + sse.map(SseFeed::subscribers).orElse(0);
+    figures.put("subscribers", subscribers); // without calls that have sent no request yet
+    figures.put("dropped", entries.dropped());
+    figures.put("gaps", history.gaps().count());
+    figures.put("unknown_formats", history.live().unknownFormats());
+    figures.put("refused_connections", refusedConnections);
+    figures.put("ledger_reads", history.stored().map(StoredBlocks::reads).orElse(0L));
+    calls.report(figures);
+    geyser.ifPresent(service -> service.report(figures));
+    Optional<Problem> problem =
+        problem()
+            .or(() -> fileFailure.map(why -> new Problem(why, "fix the file; the node retries")));
+    List<ComponentStatus> rows = new ArrayList<>();
+    rows.add(
+        new ComponentStatus(
+            "streams",
+            problem.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
+            problem.map(Problem::why).orElse(""),
+            "%d subscribers, %,d shreds dropped, %,d gaps"
+                .formatted(subscribers, entries.dropped(), history.gaps().count()),
+            problem.map(Problem::action).orElse(""),
+            figures));
+    rows.addAll(access.status());
+    nats.ifPresent(feed -> rows.addAll(feed.status()));
+    rows.addAll(history.tables().status());
+    return rows;
+  }
+
+  private record Problem(String why, String action) {}
+
+  private Optional<Problem> problem() {
+    String overload = "lower --stream-max-subscribers or give the node more CPU";
+    return history
+        .gaps()
+        .recent()
+        .map(
+            gap ->
+                new Problem(
+                    gap.describe(),
+                    switch (gap.reason()) {
+                      case UNREADABLE -> "upgrade Vexor if other slots follow";
+                      case NOT_STORED -> "check the ledger row and --ledger-size";
+                      default -> "use --ledger, " + overload;
+                    }))
+        .or(
+            () ->
+                Optional.of(new Problem("the stream thread cannot keep up", overload))
+                    .filter(_ -> degradedSeconds.get() > 0));
+  }
+
+  /// Delivers what has arrived, and ends all calls. Call on the stream thread.
+  void shutdown() {
+    entries.close();
+    calls.shutdown();
+    calls.close();
+  }
+}

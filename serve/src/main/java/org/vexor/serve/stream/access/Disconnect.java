@@ -1,0 +1,26 @@
+package org.vexor.serve.stream.access;
+
+import java.util.Locale;
+
+/// Why the node ended a subscription.
+public enum Disconnect {
+  /// The subscriber's next events were no longer available.
+  LAGGED,
+  /// The client read nothing for two minutes.
+  STALLED,
+  /// It had the longest queue when the memory budget of all calls was exceeded.
+  MEMORY,
+  /// Blocks were missing, and the protocol has no message for that.
+  GAP,
+  /// Lookup tables, the ledger or finality were unavailable.
+  UNAVAILABLE,
+  /// A request was invalid or beyond a limit.
+  REFUSED,
+  REVOKED,
+  SHUTDOWN;
+
+  /// The name of its counter.
+  String figure() {
+    return "disconnects_" + name().toLowerCase(Locale.ROOT);
+  }
+}

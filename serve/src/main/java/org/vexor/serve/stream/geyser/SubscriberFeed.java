@@ -1,0 +1,130 @@
+package org.vexor.serve.stream.geyser;
+
+import io.grpc.Status;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.vexor.proto.SlotStatus;
+import org.vexor.proto.SubscribeUpdateSlot;
+import org.vexor.serve.stream.access.Disconnect;
+import org.vexor.serve.stream.filter.FilterIndex;
+import org.vexor.serve.stream.grpc.Encoded;
+import org.vexor.serve.stream.history.Feed;
+import org.vexor.serve.stream.history.History;
+import org.vexor.serve.stream.history.Output;
+import org.vexor.serve.stream.history.StreamEvent;
+import org.vexor.turbine.store.ChainEntry;
+
+/// What `Subscribe` and `SubscribeDeshred` have in common: filters, flow control and gaps.
+abstract class SubscriberFeed implements Output<Subscriber> {
+  final Set<Subscriber> subscribers = ConcurrentHashMap.newKeySet();
+  final AtomicLong outOfRange = new AtomicLong();
+  final FilterIndex<Subscriber.Route> index = new FilterIndex<>();
+  final History history;
+  final TransactionRouter router;
+  final Feed<Subscriber> feed;
+
+  SubscriberFeed(
+      History history, TransactionRouter.Format format, TransactionRouter.LoadedAddresses loaded) {
+    this.history = history;
+    router = new TransactionRouter(index, history.tables(), format, loaded);
+    feed = history.feed(this);
+  }
+
+  /// Adds an event's updates to the subscribers' outboxes.
+  abstract void render(List<Subscriber> audience, StreamEvent event);
+
+  /// The serialized update with a slot status.
+  abstract Encoded.Body slotUpdate(SubscribeUpdateSlot.Builder status);
+
+  @Override
+  public final void deliver(List<Subscriber> audience, StreamEvent event) {
+    if (event instanceof StreamEvent.Gap gap) {
+      gap(audience, gap);
+    } else {
+      render(audience, event);
+    }
+    for (int i = 0; i < audience.size(); i++) {
+      audience.get(i).outbox.flush();
+    }
+  }
+
+  private void gap(List<Subscriber> audience, StreamEvent.Gap event) {
+    ChainEntry.Gap gap = event.gap();
+    Encoded.Body body =
+        slotUpdate(Updates.slot(gap.lastSlot(), SlotStatus.SLOT_DEAD).setDeadError(gap.describe()));
+    for (Subscriber subscriber : audience) {
+      subscriber.isPaused = true;
+      subscriber.afterTransactions(
+          -1,
+          () -> {
+            subscriber.isPaused = false;
+            if (!subscriber.isGapless) {
+              subscriber.send(SlotStatus.SLOT_DEAD, body);
+            }
+            endUnlessReported(subscriber, event);
+          });
+    }
+  }
+
+  /// Ends a call that promises a stream without gaps, or that cannot see `SLOT_DEAD`.
+  private void endUnlessReported(Subscriber subscriber, StreamEvent.Gap event) {
+    ChainEntry.Gap gap = event.gap();
+    if (subscriber.isGapless && event.isInOrder()) {
+      outOfRange.incrementAndGet();
+      subscriber.outbox.end(
+          Disconnect.GAP,
+          Status.OUT_OF_RANGE.withDescription(
+              gap.describe() + "; continue with from_slot " + (gap.lastSlot() + 1)));
+    } else if (subscriber.isGapless
+        || (!subscriber.filters.reportsGaps() && gap.lastSlot() >= subscriber.joinedSlot)) {
+      subscriber.outbox.end(Disconnect.GAP, Status.UNAVAILABLE.withDescription(gap.describe()));
+    }
+  }
+
+  /// A subscriber waits at its position while it cannot defer more transactions, and while later
+  /// data must not overtake the deferred ones.
+  @Override
+  public final boolean hasRoom(Subscriber subscriber) {
+    return (subscriber.deferred.isEmpty()
+            || !(subscriber.isPaused || subscriber.isFinalizedOnly || router.isFull()))
+        && subscriber.outbox.hasRoom();
+  }
+
+  @Override
+  public final boolean needsTables(Subscriber subscriber) {
+    return router.needsTables(subscriber);
+  }
+
+  @Override
+  public final boolean overrun(Subscriber subscriber) {
+    subscriber.outbox.overrun();
+    return true;
+  }
+
+  @Override
+  public final void failed(Subscriber subscriber, String reason) {
+    subscriber.fail(reason);
+  }
+
+  /// Starts live delivery.
+  final void startLive(Subscriber subscriber) {
+    subscriber.joinedSlot = history.live().newestSlot();
+    feed.start(subscriber);
+  }
+
+  /// The task that removes a call that has ended.
+  final Runnable remove(Subscriber subscriber) {
+    subscriber.unindex(0);
+    return () -> {
+      subscriber.reset();
+      feed.stop(subscriber);
+      subscribers.remove(subscriber);
+    };
+  }
+
+  void tick() {
+    router.tick();
+  }
+}

@@ -1,0 +1,105 @@
+package org.vexor.serve.stream.grpc;
+
+import io.grpc.ServerCall;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import java.lang.System.Logger.Level;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Sends several messages of a call in one transport buffer.
+///
+/// `ServerCall.sendMessage` allocates, queues and flushes a buffer for each message, which costs
+/// more than producing a transaction update, and it compresses for each call separately. This class
+/// frames the messages itself, and passes them to grpc-java's stream through three of its
+/// internals. If those change, it warns and uses `sendMessage`.
+final class BatchWriter {
+  private static final System.Logger LOG = System.getLogger(BatchWriter.class.getName());
+
+  /// The compression flag and the length.
+  private static final int PREFIX_BYTES = 5;
+
+  private record Internals(
+      Class<?> callType, VarHandle stream, MethodHandle newFrame, MethodHandle deliverFrame) {}
+
+  private static final @Nullable Internals INTERNALS = lookUp();
+
+  private BatchWriter() {}
+
+  private static @Nullable Internals lookUp() {
+    try {
+      MethodHandles.Lookup own = MethodHandles.lookup();
+      Class<?> call = Class.forName("io.grpc.internal.ServerCallImpl");
+      Class<?> frame = Class.forName("io.grpc.netty.NettyWritableBuffer");
+      return new Internals(
+          call,
+          MethodHandles.privateLookupIn(call, own)
+              .findVarHandle(call, "stream", Class.forName("io.grpc.internal.ServerStream")),
+          MethodHandles.privateLookupIn(frame, own)
+              .findConstructor(frame, MethodType.methodType(void.class, ByteBuf.class))
+              .asType(MethodType.methodType(Object.class, ByteBuf.class)),
+          own.findVirtual(
+                  Class.forName("io.grpc.internal.AbstractServerStream"),
+                  "deliverFrame",
+                  deliverType(Class.forName("io.grpc.internal.WritableBuffer")))
+              .asType(deliverType(Object.class).insertParameterTypes(0, Object.class)));
+    } catch (ReflectiveOperationException e) {
+      LOG.log(Level.WARNING, "this grpc-java version makes streams slower: " + e);
+      return null;
+    }
+  }
+
+  /// `(frame, endOfStream, flush, numMessages)`
+  private static MethodType deliverType(Class<?> frame) {
+    return MethodType.methodType(void.class, frame, boolean.class, boolean.class, int.class);
+  }
+
+  static boolean isAvailable() {
+    return INTERNALS != null;
+  }
+
+  /// Not thread-safe for one call, like `sendMessage`.
+  ///
+  /// @param compressor of the call's encoding; empty to send uncompressed messages
+  static void send(
+      ServerCall<?, Encoded> call, List<Encoded> messages, Optional<MessageCompressor> compressor) {
+    if (INTERNALS == null || !INTERNALS.callType().isInstance(call)) {
+      call.setMessageCompression(compressor.isPresent());
+      messages.forEach(call::sendMessage);
+      return;
+    }
+    try {
+      Object frame = (Object) INTERNALS.newFrame().invokeExact(frame(messages, compressor));
+      Object stream = INTERNALS.stream().get(call);
+      INTERNALS.deliverFrame().invokeExact(stream, frame, false, true, messages.size());
+    } catch (RuntimeException | Error e) {
+      throw e;
+    } catch (Throwable e) {
+      throw new IllegalStateException("cannot write to the gRPC stream", e);
+    }
+  }
+
+  private static ByteBuf frame(List<Encoded> messages, Optional<MessageCompressor> compressor) {
+    int capacity = 0;
+    for (Encoded message : messages) {
+      capacity += PREFIX_BYTES + message.length();
+    }
+    ByteBuf buffer = ByteBufAllocator.DEFAULT.directBuffer(capacity, capacity);
+    ByteBuffer out = buffer.nioBuffer(0, capacity);
+    for (Encoded message : messages) {
+      byte[] compressed = compressor.isPresent() ? compressor.get().compress(message) : null;
+      if (compressed != null && compressed.length < message.length()) {
+        out.put((byte) 1).putInt(compressed.length).put(compressed);
+      } else {
+        out.put((byte) 0).putInt(message.length()).put(message.head()).put(message.body().bytes);
+      }
+    }
+    return buffer.writerIndex(out.position());
+  }
+}

@@ -1,0 +1,52 @@
+package org.vexor.serve.stream.grpc;
+
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// The memory of all [Outbox] queues together. Above half of it, a call has room only when its
+/// queue is empty. Above all of it, the call with the longest queue is ended. Thread-safe.
+final class QueueBudget {
+  /// Heap bytes per queued message besides its contents.
+  private static final int OVERHEAD_BYTES = 32;
+
+  private final long callBytes;
+  private final long maxBytes;
+  private final AtomicLong bytes = new AtomicLong();
+
+  QueueBudget(long callBytes, long maxBytes) {
+    this.callBytes = callBytes;
+    this.maxBytes = maxBytes;
+  }
+
+  void add(List<Encoded> messages) {
+    long added = 0;
+    for (Encoded message : messages) {
+      added += size(message, message.body().references.getAndIncrement() == 0);
+    }
+    bytes.addAndGet(added);
+  }
+
+  void remove(List<Encoded> messages) {
+    long removed = 0;
+    for (Encoded message : messages) {
+      removed += size(message, message.body().references.decrementAndGet() == 0);
+    }
+    bytes.addAndGet(-removed);
+  }
+
+  private static int size(Encoded message, boolean withBody) {
+    return OVERHEAD_BYTES + (withBody ? message.length() : message.head().length);
+  }
+
+  boolean hasRoom(long queuedBytes) {
+    return queuedBytes == 0 || (queuedBytes < callBytes && bytes.get() <= maxBytes / 2);
+  }
+
+  boolean isExceeded() {
+    return bytes.get() > maxBytes;
+  }
+
+  long bytes() {
+    return bytes.get();
+  }
+}

@@ -1,0 +1,67 @@
+package org.vexor.serve.stream.history;
+
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// The live events that some consumer has not received yet, by sequence number. Only the newest
+/// batches keep their contents in memory.
+final class EventLog {
+  /// About 45 minutes of mainnet.
+  static final int CAPACITY = 1 << 18;
+
+  private final @Nullable StreamEvent[] events = new StreamEvent[CAPACITY];
+  private final long maxBytes;
+  private long first;
+  private long firstInMemory;
+  private long end;
+  private long bytes;
+
+  EventLog(long maxBytes) {
+    this.maxBytes = maxBytes;
+  }
+
+  /// The log must not be full.
+  void append(StreamEvent event) {
+    events[index(end++)] = event;
+    bytes += size(event);
+    for (; bytes > maxBytes; firstInMemory++) {
+      bytes -= size(get(firstInMemory));
+      events[index(firstInMemory)] = StreamEvent.Evicted.of(get(firstInMemory));
+    }
+  }
+
+  /// Removes the events before a sequence number.
+  void trim(long sequence) {
+    for (; first < sequence; first++) {
+      bytes -= size(get(first));
+      events[index(first)] = null;
+    }
+    firstInMemory = Math.max(firstInMemory, first);
+  }
+
+  StreamEvent get(long sequence) {
+    return Objects.requireNonNull(events[index(sequence)]);
+  }
+
+  long first() {
+    return first;
+  }
+
+  /// Earlier batches are evicted.
+  long firstInMemory() {
+    return firstInMemory;
+  }
+
+  /// The sequence number of the next event.
+  long end() {
+    return end;
+  }
+
+  private static int index(long sequence) {
+    return (int) sequence & (CAPACITY - 1);
+  }
+
+  private static int size(StreamEvent event) {
+    return event instanceof StreamEvent.Batch batch ? batch.bytes().length : 0;
+  }
+}

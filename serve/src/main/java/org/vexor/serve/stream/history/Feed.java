@@ -1,0 +1,285 @@
+package org.vexor.serve.stream.history;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.vexor.turbine.store.ChainEntry;
+
+/// The delivery rule of every output: each consumer is a position in one log, with memory for
+/// recent batches and the ledger behind it.
+///
+/// An event goes out at once to the consumers that are up to date and have room. The others keep
+/// their position and catch up in later turns of the stream thread, one batch per turn. If a batch
+/// cannot be read back, the consumer receives a gap in its place.
+public final class Feed<S> {
+  /// The period of [History#tick].
+  public static final int TICK_MS = 100;
+
+  /// A consumer without room releases the batches that only it holds after this long.
+  private static final int RELEASE_TICKS = 1_000 / TICK_MS;
+
+  private static final int MAX_EVENTS_PER_TURN = 16;
+
+  private final History history;
+  private final EventLog log;
+  private final Output<S> output;
+  private final Optional<Replays<S>> replays;
+  private final LinkedHashMap<S, Position<S>> positions = new LinkedHashMap<>();
+  private final List<S> audience = new ArrayList<>();
+  private final AtomicBoolean isScheduled = new AtomicBoolean();
+
+  Feed(History history, EventLog log, Output<S> output) {
+    this.history = history;
+    this.log = log;
+    this.output = output;
+    replays = history.stored().map(stored -> new Replays<>(history, stored, output, this));
+    history.stored().ifPresent(stored -> stored.subscribe(this::wake));
+  }
+
+  /// Starts a consumer at the next live event.
+  public void start(S consumer) {
+    add(consumer).sequence = log.end();
+  }
+
+  /// Starts a consumer in the ledger, which must exist.
+  ///
+  /// @param fromSlot empty for the slot after the last finalized one; negative for the start of the
+  ///   chain
+  /// @param isFinalizedOnly false to continue with unfinalized blocks and then live events
+  public void start(S consumer, OptionalLong fromSlot, boolean isFinalizedOnly) {
+    replays.orElseThrow().start(add(consumer), fromSlot, isFinalizedOnly);
+  }
+
+  private Position<S> add(S consumer) {
+    stop(consumer);
+    var position = new Position<>(consumer);
+    positions.put(consumer, position);
+    return position;
+  }
+
+  /// Removes a consumer, if it is present.
+  public void stop(S consumer) {
+    positions.remove(consumer);
+    replays.ifPresent(all -> all.stop(consumer));
+  }
+
+  /// Lets the consumers that are behind continue. Thread-safe.
+  public void wake() {
+    if (isScheduled.compareAndSet(false, true)) {
+      history.nextTurn().execute(this::turn);
+    }
+  }
+
+  /// How many slots the consumer's next event is behind the newest one that it could receive.
+  public long lagSlots(S consumer) {
+    Position<S> position = positions.get(consumer);
+    StreamEvent next = position == null ? null : position.peek(log);
+    long live = next == null ? 0 : Math.max(0, history.newestSlot() - next.slot());
+    return replays.flatMap(all -> all.lagSlots(consumer)).orElse(live);
+  }
+
+  /// Whether a consumer of finalized blocks has received all that there are.
+  public boolean isAtChainEnd(S consumer) {
+    Position<S> position = positions.get(consumer);
+    return position != null && position.backlog.isEmpty() && lagSlots(consumer) == 0;
+  }
+
+  /// Delivers the event that was just appended to the log.
+  void appended(StreamEvent event) {
+    boolean isOrdered = output.isOrdered();
+    for (Position<S> position : positions.values()) {
+      if (position.sequence == log.end() - 1 && position.backlog.isEmpty()) {
+        if (!position.accepts(event, isOrdered)) {
+          position.advance(event);
+        } else if (output.hasRoom(position.consumer)) {
+          position.advance(event);
+          audience.add(position.consumer);
+        }
+      }
+    }
+    deliver(event);
+    replays.ifPresent(all -> all.appended(event));
+  }
+
+  private void deliver(StreamEvent event) {
+    if (!audience.isEmpty()) {
+      output.deliver(audience, event);
+      audience.clear();
+    }
+  }
+
+  /// Serves the consumer that has waited longest, together with those at the same event.
+  private void turn() {
+    isScheduled.set(false);
+    for (int i = 0; i < MAX_EVENTS_PER_TURN; i++) {
+      StreamEvent delivered = deliverNext();
+      if (delivered == null) {
+        return;
+      }
+      if (delivered instanceof StreamEvent.Batch) {
+        break;
+      }
+    }
+    wake();
+  }
+
+  @SuppressWarnings("ReferenceEquality") // consumers at one position share the object
+  private @Nullable StreamEvent deliverNext() {
+    StreamEvent source = null;
+    StreamEvent event = null;
+    for (Position<S> position : List.copyOf(positions.values())) {
+      StreamEvent next = next(position);
+      if (next == null || (event != null && next != source)) {
+        continue;
+      }
+      if (event == null) {
+        source = next;
+        event = next instanceof StreamEvent.Evicted evicted ? restore(position, evicted) : next;
+      }
+      if (event != null) {
+        advance(position, next);
+        audience.add(position.consumer);
+        positions.putLast(position.consumer, position);
+      }
+    }
+    if (event != null) {
+      deliver(event);
+    }
+    return event;
+  }
+
+  /// The next event that the consumer accepts; null if there is none or no room for it.
+  private @Nullable StreamEvent next(Position<S> position) {
+    StreamEvent next = position.peek(log);
+    for (; next != null && !position.accepts(next, output.isOrdered()); next = position.peek(log)) {
+      advance(position, next);
+    }
+    if (!output.hasRoom(position.consumer)) {
+      return null;
+    }
+    position.stalledTicks = 0;
+    return next;
+  }
+
+  private void advance(Position<S> position, StreamEvent event) {
+    position.advance(event);
+    if (position.sequence == Position.REPLAYING && position.backlog.isEmpty()) {
+      replays.ifPresent(Replays::wake);
+    }
+  }
+
+  /// Reads an evicted batch back. Returns null while it is being read, or if it is gone.
+  private @Nullable StreamEvent restore(Position<S> position, StreamEvent.Evicted evicted) {
+    long slot = evicted.slot();
+    Optional<byte[]> bytes = history.live().find(slot).flatMap(block -> block.contents(evicted));
+    if (bytes.isEmpty() && history.stored().isPresent()) {
+      StoredBlocks.Load load = history.stored().get().load(slot, position.load);
+      position.load = load;
+      if (!load.result().isDone()) {
+        return null;
+      }
+      if (load.result().isCompletedExceptionally()) {
+        fail(position, "cannot read the ledger: " + load.result().exceptionNow());
+        return null;
+      }
+      bytes = load.result().join().flatMap(block -> block.contents(evicted));
+    }
+    position.awaitsLedger = false;
+    if (bytes.isPresent()) {
+      position.ledgerTicks = 0;
+      return evicted.header().with(bytes.get());
+    }
+    if (position.isRetractedLater(evicted.header(), log)) {
+      skipVoid(position, evicted);
+    } else if (history.stored().isPresent() && position.ledgerTicks < StoredBlocks.LAG_TICKS) {
+      position.awaitsLedger = true;
+    } else {
+      lose(position, evicted);
+    }
+    return null;
+  }
+
+  private void skipVoid(Position<S> position, StreamEvent.Evicted evicted) {
+    advance(position, evicted);
+    position.withholdEnd(evicted.header());
+    wake();
+  }
+
+  private void lose(Position<S> position, StreamEvent.Evicted evicted) {
+    long slot = evicted.slot();
+    advance(position, evicted);
+    audience.add(position.consumer);
+    deliver(
+        new StreamEvent.Dead(
+            slot, evicted.header().bankId(), LiveBlocks.ABANDONED, Optional.empty()));
+    position.skip(slot);
+    position.backlog.addFirst(
+        history.gap(
+            slot,
+            slot,
+            history.stored().isPresent()
+                ? ChainEntry.Reason.NOT_STORED
+                : ChainEntry.Reason.OVERLOADED));
+    wake();
+  }
+
+  void fail(Position<S> position, String reason) {
+    stop(position.consumer);
+    output.failed(position.consumer, reason);
+  }
+
+  /// Advances timeouts, and retries whatever waits.
+  void tick() {
+    for (Position<S> position : List.copyOf(positions.values())) {
+      position.ledgerTicks += position.awaitsLedger ? 1 : 0;
+      if (position.peek(log) == null) {
+        position.load = null;
+      } else if (history.stored().isEmpty()
+          && position.sequence < log.firstInMemory()
+          && output.overrun(position.consumer)) {
+        stop(position.consumer);
+      } else if (output.hasRoom(position.consumer)) {
+        wake();
+      } else if (++position.stalledTicks == RELEASE_TICKS) {
+        position.release();
+      }
+    }
+    replays.ifPresent(Replays::tick);
+  }
+
+  /// The lowest sequence number that a consumer still needs.
+  long oldestSequence() {
+    long oldest = log.end();
+    for (Position<S> position : positions.values()) {
+      oldest = Math.min(oldest, position.sequence);
+    }
+    return oldest;
+  }
+
+  /// Moves all consumers to a sequence number at least, so that the log can drop earlier events.
+  void overrun(long sequence) {
+    for (Position<S> position : List.copyOf(positions.values())) {
+      if (position.sequence >= sequence) {
+        continue;
+      }
+      if (output.overrun(position.consumer)) {
+        stop(position.consumer);
+        continue;
+      }
+      LongSummaryStatistics slots = new LongSummaryStatistics();
+      for (; position.sequence < sequence; position.sequence++) {
+        StreamEvent event = log.get(position.sequence);
+        slots.accept(event instanceof StreamEvent.Gap lost ? lost.gap().firstSlot() : event.slot());
+        slots.accept(event.slot());
+        position.skip(event.slot());
+      }
+      position.backlog.add(
+          history.gap(slots.getMin(), slots.getMax(), ChainEntry.Reason.OVERLOADED));
+    }
+  }
+}

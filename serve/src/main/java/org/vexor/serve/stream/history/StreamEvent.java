@@ -1,0 +1,114 @@
+package org.vexor.serve.stream.history;
+
+import java.util.Optional;
+import java.util.zip.CRC32C;
+import org.vexor.solana.Hash;
+import org.vexor.solana.entry.BlockComponent.Footer;
+import org.vexor.solana.entry.BlockComponent.UpdateParent;
+import org.vexor.turbine.store.ChainEntry;
+
+/// What an [Output] receives, alike for live and replayed blocks. Immutable.
+///
+/// A bank id distinguishes the blocks of one slot within this process.
+public sealed interface StreamEvent {
+  long slot();
+
+  /// The first shred of a block has arrived.
+  record Started(long slot, long bankId, long parent) implements StreamEvent {}
+
+  /// A batch of entries. One that overtakes an earlier batch has two events: one on arrival, and
+  /// one when its position in the block is known.
+  ///
+  /// @param isArrival whether this is the first event of the batch
+  /// @param firstEntry the position of its first entry in the block, negative if it is unknown;
+  ///   likewise `firstTransaction`
+  /// @param bytes a u64 count and the entries; never modified
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Batch(
+      long slot,
+      long bankId,
+      int firstShred,
+      int lastShred,
+      boolean isArrival,
+      int firstEntry,
+      int firstTransaction,
+      byte[] bytes)
+      implements StreamEvent {
+    Batch with(byte[] contents) {
+      return new Batch(
+          slot, bankId, firstShred, lastShred, isArrival, firstEntry, firstTransaction, contents);
+    }
+
+    /// The CRC-32C of the contents.
+    public int checksum() {
+      var crc = new CRC32C();
+      crc.update(bytes);
+      return (int) crc.getValue();
+    }
+  }
+
+  /// A batch that is no longer in memory. A [Feed] reads it back before an output sees it.
+  ///
+  /// @param header the batch without its contents
+  record Evicted(Batch header, int checksum) implements StreamEvent {
+    private static final byte[] EMPTY = {};
+
+    /// The evicted form of a batch; other events are returned unchanged.
+    static StreamEvent of(StreamEvent event) {
+      return event instanceof Batch batch
+          ? new Evicted(batch.with(EMPTY), batch.checksum())
+          : event;
+    }
+
+    @Override
+    public long slot() {
+      return header.slot();
+    }
+  }
+
+  /// The batches before `firstShred` are void, and the block has a new bank id.
+  record ParentUpdated(
+      long slot, long clearedBankId, long bankId, long parent, int firstShred, UpdateParent marker)
+      implements StreamEvent {}
+
+  /// All batches of the block were delivered.
+  ///
+  /// @param id empty for a block from the ledger, and under Tower consensus
+  /// @param voidBefore the first shred of the `UpdateParent` marker; 0 without one
+  /// @param isValid false if the proof of history was checked and is wrong
+  /// @param resumeSlot the lowest slot that was still arriving, or else the next slot
+  record Completed(
+      long slot,
+      long bankId,
+      long parent,
+      Optional<Hash> id,
+      Hash blockhash,
+      int batches,
+      int entries,
+      int transactions,
+      int voidBefore,
+      Optional<Footer> footer,
+      boolean isValid,
+      long resumeSlot)
+      implements StreamEvent {}
+
+  /// Everything delivered of the slot is void.
+  ///
+  /// @param replacement the id of the block that follows instead, if it is known
+  record Dead(long slot, long bankId, String reason, Optional<Hash> replacement)
+      implements StreamEvent {}
+
+  /// A block is finalized. Its parent is negative if it is unknown.
+  record Finalized(long slot, long bankId, long parent, Hash id) implements StreamEvent {}
+
+  /// Blocks are missing.
+  ///
+  /// @param isInOrder whether all slots before the gap are settled, so that a consumer can resume
+  ///   right after it
+  record Gap(ChainEntry.Gap gap, boolean isInOrder) implements StreamEvent {
+    @Override
+    public long slot() {
+      return gap.lastSlot();
+    }
+  }
+}

@@ -1,0 +1,111 @@
+package org.vexor.serve.stream.nats;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.vexor.serve.stream.history.StreamEvent;
+import org.vexor.solana.Hash;
+
+/// What the JetStream stream holds of the unfinalized slots, from any publisher. It is learned from
+/// acknowledgements, and by reading the ids of the messages in between. Not thread-safe.
+///
+/// A batch's id is `SLOT:FIRST_SHRED:CRC`, and a status's id is its JSON. After a `replaced`
+/// status, both end in `:BLOCK_ID`.
+final class StreamContents {
+  /// The messages of one slot.
+  static final class Slot {
+    /// Ids of batches, with their first shred.
+    final Map<String, Integer> batches = new HashMap<>();
+
+    /// Whether there is a `replaced` status.
+    boolean isReplaced;
+
+    /// The part of [#batches] that belongs to this node's current block of the slot.
+    final Map<String, Integer> own = new HashMap<>();
+
+    /// The id of that block, if it replaces another.
+    Optional<Hash> replacement = Optional.empty();
+
+    /// The end of that block, once all its batches are stored.
+    Optional<StreamEvent.Completed> end = Optional.empty();
+
+    boolean isLost;
+  }
+
+  private static final int MAX_SLOTS = 4_096;
+
+  /// How many messages of other publishers are read at once; 13 s of mainnet.
+  private static final int MAX_SCAN = 1_024;
+
+  private static final int MAX_ACKNOWLEDGED = 1 << 16;
+  private static final Pattern BATCH = Pattern.compile("([0-9]{1,18}):([0-9]{1,9}):.*");
+  private static final Pattern REPLACED =
+      Pattern.compile("\\{\"slot\":([0-9]{1,18}),\"status\":\"replaced\".*");
+
+  private final NavigableMap<Long, Slot> slots = new TreeMap<>();
+
+  /// Sequence numbers above [#scanned] whose ids are known.
+  private final NavigableSet<Long> acknowledged = new TreeSet<>();
+
+  private long scanned;
+
+  Slot slot(long number) {
+    Slot slot = slots.computeIfAbsent(number, _ -> new Slot());
+    if (slots.size() > MAX_SLOTS) {
+      slots.pollFirstEntry();
+    }
+    return slot;
+  }
+
+  /// The slots up to a number. Changes write through.
+  NavigableMap<Long, Slot> upTo(long number) {
+    return slots.headMap(number, true);
+  }
+
+  void acknowledged(long sequence, String id) {
+    add(id);
+    if (sequence > scanned
+        && acknowledged.add(sequence)
+        && acknowledged.size() > MAX_ACKNOWLEDGED) {
+      acknowledged.pollFirst();
+    }
+  }
+
+  private void add(String id) {
+    Matcher batch = BATCH.matcher(id);
+    if (batch.matches()) {
+      slot(Long.parseLong(batch.group(1))).batches.put(id, Integer.valueOf(batch.group(2)));
+      return;
+    }
+    Matcher replaced = REPLACED.matcher(id);
+    if (replaced.matches()) {
+      slot(Long.parseLong(replaced.group(1))).isReplaced = true;
+    }
+  }
+
+  /// Reads the ids of recent messages that this node has not published. With one publisher, or with
+  /// several that receive the same blocks, there are few or none.
+  void scan(Broker broker, long lastSequence) throws IOException {
+    scanned = Math.max(scanned, lastSequence - acknowledged.size() - MAX_SCAN);
+    for (; scanned < lastSequence; scanned++) {
+      if (!acknowledged.contains(scanned + 1)) {
+        broker.idAt(scanned + 1).ifPresent(this::add);
+      }
+    }
+    acknowledged.headSet(scanned, true).clear();
+  }
+
+  /// Forgets everything, because the server has lost messages.
+  void clear() {
+    slots.clear();
+    acknowledged.clear();
+    scanned = 0;
+  }
+}

@@ -1,0 +1,232 @@
+package org.vexor.serve.stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.vexor.serve.stream.StreamRig.await;
+
+import io.nats.client.Connection;
+import io.nats.client.JetStreamManagement;
+import io.nats.client.Nats;
+import io.nats.client.api.MessageInfo;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.serve.stream.grpc.GrpcConfig;
+import org.vexor.serve.stream.nats.NatsConfig;
+import org.vexor.serve.stream.nats.NatsCredentials;
+
+/// The NATS output with a real server, where one is installed (Debian's nats-server). The
+/// simulation covers more faults.
+final class NatsTest {
+  private static final String ADMIN = "admin:secret@";
+
+  @TempDir private Path directory;
+  private final int port = freePort();
+  private @Nullable Process server;
+
+  private static int freePort() {
+    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return socket.getLocalPort();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void start(String settings) throws IOException {
+    Optional<Path> program =
+        Stream.concat(
+                Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1)),
+                Stream.of("/usr/sbin"))
+            .map(each -> Path.of(each, "nats-server"))
+            .filter(Files::isExecutable)
+            .findFirst();
+    assumeTrue(program.isPresent(), "nats-server is not installed");
+    Path config =
+        Files.writeString(
+            directory.resolve("nats.conf"),
+            "listen: \"127.0.0.1:%d\"\njetstream { store_dir: \"%s\", domain: hub }\n%s\n"
+                .formatted(port, directory.resolve("store"), settings));
+    server =
+        new ProcessBuilder(program.orElseThrow().toString(), "-c", config.toString())
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve("log").toFile()))
+            .start();
+  }
+
+  @AfterEach
+  void kill() throws InterruptedException {
+    if (server != null) {
+      server.destroyForcibly().waitFor();
+    }
+  }
+
+  private NatsConfig config(String login, Optional<Path> credentials) {
+    return new NatsConfig(
+        List.of(URI.create("nats://" + login + "127.0.0.1:" + port)),
+        "vexor",
+        credentials,
+        Optional.empty(),
+        Optional.empty(),
+        1,
+        Optional.of(64L << 20));
+  }
+
+  private StreamRig node(String name, NatsConfig config, boolean usesLedger) throws IOException {
+    return new StreamRig(
+        directory.resolve(name),
+        StreamRig.config(
+            GrpcConfig.of(StreamRig.ANY_PORT), Optional.empty(), Optional.of(config), 1 << 20),
+        usesLedger);
+  }
+
+  private StreamRig node(String name, boolean usesLedger) throws IOException {
+    return node(name, config("", Optional.empty()), usesLedger);
+  }
+
+  /// The stream, with `SLOT` for a batch, `SLOT*` for one of a replacement, and the statuses.
+  private String stream() {
+    List<String> words = new ArrayList<>();
+    try {
+      Connection connection = Nats.connect("nats://" + ADMIN + "127.0.0.1:" + port);
+      try {
+        JetStreamManagement streams = connection.jetStreamManagement();
+        long last = streams.getStreamInfo("vexor").getStreamState().getLastSequence();
+        for (long sequence = 1; sequence <= last; sequence++) {
+          MessageInfo message = streams.getMessage("vexor", sequence);
+          words.add(
+              "vexor.entries".equals(message.getSubject())
+                  ? message.getHeaders().getFirst("Vexor-Slot")
+                      + (message.getHeaders().containsKey("Vexor-Block") ? "*" : "")
+                  : new String(message.getData(), StandardCharsets.US_ASCII)
+                      .replaceAll(".*\"slot\":(\\d+),\"status\":\"(\\w+).*", "$2:$1"));
+        }
+      } finally {
+        connection.close();
+      }
+      Thread.sleep(50);
+    } catch (IOException | io.nats.client.JetStreamApiException | InterruptedException e) {
+      return e.toString(); // the server or the stream is not there yet
+    }
+    return String.join(" ", words);
+  }
+
+  private void awaitStream(String text) {
+    await(() -> stream().contains(text));
+  }
+
+  @Test
+  void twoNodesFeedOneStreamThroughAnOutage() throws Exception {
+    start("");
+    try (var one = node("one", true);
+        var other = node("other", false)) {
+      for (int slot = 10; slot < 30; slot++) {
+        one.advance(TestBlock.of(slot, slot - 1));
+        other.advance(TestBlock.of(slot, slot - 1));
+        if (slot == 15) {
+          awaitStream("final:15");
+          kill();
+        }
+      }
+      start("");
+      awaitStream("final:29");
+      await(() -> one.figure("nats", "waiting") + other.figure("nats", "waiting") == 0);
+      List<String> words = List.of(stream().split(" ", -1));
+      for (int slot = 10; slot < 30; slot++) {
+        assertEquals(
+            List.of("" + slot, "" + slot, "" + slot, "complete:" + slot, "final:" + slot),
+            words.stream().filter(Pattern.compile("(\\w+:)?" + slot).asMatchPredicate()).toList());
+      }
+    }
+  }
+
+  @Test
+  void anotherNodesLosingBlockIsReplaced() throws Exception {
+    start("");
+    try (var loser = node("loser", false)) {
+      loser.receive(TestBlock.of(10, 9, List.of(), TestBlock.transfers(1)).shreds().subList(0, 64));
+      awaitStream("10");
+    }
+    try (var winner = node("winner", false)) {
+      winner.advance(TestBlock.of(10, 9));
+      awaitStream("replaced:10 10* 10* 10* complete:10 final:10");
+    }
+  }
+
+  @Test
+  void aRefusedBatchCostsOnlyItsSlot() throws Exception {
+    start("max_payload: 8192");
+    try (var node = node("node", true)) {
+      List.of(TestBlock.of(9, 8), TestBlock.large(10, 1, 100), TestBlock.of(11, 10))
+          .forEach(node::advance);
+      awaitStream("final:11");
+      String stream = stream();
+      assertTrue(stream.contains("gap:10") && !stream.contains("complete:10"), stream);
+      assertEquals(1, node.figure("nats", "lost_slots"));
+      await(() -> node.row("nats").state() == ComponentStatus.State.DEGRADED);
+    }
+  }
+
+  @Test
+  void blocksStoredDuringAnOutageArePublishedAfterARestart() throws Exception {
+    try (var node = node("node", true)) {
+      node.advance(TestBlock.of(10, 9));
+    }
+    start("");
+    try (var _ = node("node", true)) {
+      awaitStream("10 10 10 complete:10 final:10");
+    }
+  }
+
+  @Test
+  void anNKeyWithTheDocumentedPermissionsPublishesToADomain() throws Exception {
+    Path seed = Files.writeString(directory.resolve("user.nk"), "SU" + "A".repeat(56) + "\n");
+    start(
+        """
+        authorization { users: [{user: admin, password: secret}, {nkey: %s, permissions: {
+          subscribe: "_INBOX.>",
+          publish: ["vexor.>", "$JS.API.STREAM.*.vexor", "$JS.API.STREAM.MSG.GET.vexor"]}}]}"""
+            .formatted(new String(new NatsCredentials(seed).getID())));
+    NatsConfig plain = config("", Optional.of(seed));
+    var config =
+        new NatsConfig(
+            plain.servers(),
+            "vexor",
+            Optional.of(seed),
+            Optional.empty(),
+            Optional.of("hub"),
+            1,
+            plain.maxBytes());
+    try (var node = node("node", config, true)) {
+      node.advance(TestBlock.of(10, 9));
+      awaitStream("final:10");
+    }
+  }
+
+  @Test
+  void aFailureHasTheServersReasonAndNoPassword() throws Exception {
+    start(
+        "authorization { users: [{user: u, password: hidden, permissions: {publish: \"vexor.>\"}}] }");
+    try (var node = node("node", config("u:hidden@", Optional.empty()), false)) {
+      await(() -> node.row("nats").why().contains("Permissions Violation"));
+      assertTrue(node.row("nats").action().contains("permissions"));
+      assertFalse(node.row("nats").toString().contains("hidden"));
+    }
+  }
+}

@@ -1,0 +1,176 @@
+package org.vexor.serve.stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.vexor.serve.stream.StreamRig.all;
+import static org.vexor.serve.stream.StreamRig.await;
+import static org.vexor.serve.stream.StreamRig.status;
+import static org.vexor.serve.stream.StreamRig.trace;
+
+import io.grpc.Status;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.proto.GeyserGrpc;
+import org.vexor.proto.SlotStatus;
+import org.vexor.proto.SubscribeRequest;
+import org.vexor.proto.SubscribeRequestFilterTransactions;
+import org.vexor.proto.SubscribeRequestPing;
+import org.vexor.proto.SubscribeUpdate;
+import org.vexor.serve.stream.grpc.GrpcClient;
+import org.vexor.serve.stream.grpc.GrpcConfig;
+import org.vexor.turbine.store.ChainEntry;
+
+/// Slow subscribers, a stalled stream thread and compression, over real connections.
+final class OverloadTest {
+  private static final ChainEntry.Gap GAP =
+      new ChainEntry.Gap(11, 14, ChainEntry.Reason.UNAVAILABLE);
+
+  @TempDir private Path directory;
+
+  private StreamRig rig(boolean usesLedger) throws IOException {
+    return new StreamRig(
+        directory,
+        StreamRig.config(
+            GrpcConfig.of(StreamRig.ANY_PORT), Optional.empty(), Optional.empty(), 256 << 10),
+        usesLedger);
+  }
+
+  /// Long filter names make each transaction 4 KB, so that a few blocks exceed every buffer.
+  private static SubscribeRequest.Builder bulky(int filters) {
+    var request = SubscribeRequest.newBuilder();
+    for (int i = 0; i < filters; i++) {
+      request.putTransactions(
+          "x".repeat(120) + i,
+          SubscribeRequestFilterTransactions.newBuilder()
+              .addAccountInclude(TestBlock.PAYER.publicKey().toString())
+              .build());
+    }
+    return request;
+  }
+
+  /// A call that reads nothing until `resume` completes.
+  private static CompletableFuture<Status> stalled(
+      StreamRig rig,
+      SubscribeRequest.Builder request,
+      CompletableFuture<?> resume,
+      AtomicInteger transactions) {
+    long before = rig.figure("subscribers");
+    var end =
+        rig.client.subscribe(
+            GeyserGrpc.getSubscribeMethod(),
+            request.build(),
+            update -> {
+              resume.join();
+              transactions.addAndGet(update.hasTransaction() ? 1 : 0);
+            });
+    await(() -> rig.figure("subscribers") > before);
+    return end;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void aStalledClientCatchesUpFromTheLedger(int commitment) throws Exception {
+    var resume = new CompletableFuture<Void>();
+    var count = new AtomicInteger();
+    try (var rig = rig(true)) {
+      var end = stalled(rig, bulky(32).setCommitmentValue(commitment), resume, count);
+      for (int slot = 2; slot <= 10; slot++) {
+        rig.advance(TestBlock.large(slot, 5, 100));
+      }
+      rig.finalized(GAP);
+      await(() -> rig.figure("lag_slots") > 0);
+      resume.complete(null);
+      assertTrue(String.valueOf(end.join().getDescription()).contains(GAP.describe()));
+      assertEquals(4_500, count.get());
+      assertEquals(0, rig.figure("slow_disconnects"));
+    }
+  }
+
+  @Test
+  void withoutALedgerAStalledClientIsDisconnected() throws Exception {
+    var resume = new CompletableFuture<Void>();
+    try (var rig = rig(false)) {
+      var end = stalled(rig, bulky(32), resume, new AtomicInteger());
+      for (int slot = 2; slot <= 10; slot++) {
+        rig.advance(TestBlock.large(slot, 5, 100));
+      }
+      await(() -> rig.figure("disconnects_lagged") == 1);
+      assertEquals(0, rig.figure("filter_accounts"), "released before the client reads");
+      resume.complete(null);
+      assertEquals(Status.Code.RESOURCE_EXHAUSTED, end.join().getCode());
+    }
+  }
+
+  @Test
+  void theLongestQueueIsEndedWhenMemoryRunsShort() throws Exception {
+    var resume = new CompletableFuture<Void>();
+    try (var rig = rig(true);
+        var other = new GrpcClient(rig.address())) {
+      var end = stalled(rig, bulky(2_000), resume, new AtomicInteger());
+      var modest = rig.call(other, GeyserGrpc.getSubscribeMethod(), all().build());
+      rig.advance(TestBlock.large(10, 1, 700));
+      var updates = modest.until(status(10, SlotStatus.SLOT_FINALIZED));
+      assertEquals(700, updates.stream().filter(SubscribeUpdate::hasTransaction).count());
+      assertEquals(1, rig.figure("disconnects_memory"));
+      resume.complete(null);
+      assertEquals(Status.Code.RESOURCE_EXHAUSTED, end.join().getCode());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void droppedShredsAreReadFromTheLedgerOrEndTheCall(boolean usesLedger) throws Exception {
+    var resume = new CompletableFuture<Void>();
+    try (var rig = rig(usesLedger)) {
+      var call = rig.subscribe(all().clearSlots());
+      rig.ignoresCongestion = true;
+      rig.streams.execute(resume::join);
+      List<SubscribeUpdate> updates = new ArrayList<>();
+      List<String> expected = new ArrayList<>();
+      int slot = 10;
+      for (; rig.figure("dropped") < 300; slot++) {
+        rig.receive(TestBlock.of(slot, slot - 1).shreds());
+        expected.add(slot + "/0 " + slot + "/1");
+      }
+      resume.complete(null);
+      long last = slot - 1L;
+      if (usesLedger) {
+        updates.addAll(call.until(update -> update.getBlockMeta().getSlot() == last));
+        assertEquals(String.join(" ", expected), trace(updates));
+        assertEquals(0, rig.figure("gaps"));
+      } else {
+        call.assertEnds(Status.Code.UNAVAILABLE, "could not keep up");
+        assertTrue(String.join(" ", expected).startsWith(trace(call.updates())));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 32})
+  void compressedCallsReceiveEverything(int filters) throws Exception {
+    try (var rig = rig(true)) {
+      var call =
+          GeyserGrpc.newBlockingV2Stub(rig.client.channel()).withCompression("gzip").subscribe();
+
+      call.write(bulky(filters).setPing(SubscribeRequestPing.getDefaultInstance()).build());
+      assertTrue(call.read().hasPong());
+      rig.advance(TestBlock.large(10, 3, 100));
+      for (int index = 0; index < 300; ) {
+        SubscribeUpdate update = call.read();
+        if (!update.hasPing()) {
+          assertEquals(filters, update.getFiltersCount());
+          assertEquals(index++, update.getTransaction().getTransaction().getIndex());
+        }
+      }
+    }
+  }
+}
