@@ -17,10 +17,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
-/// Looks at a dashboard in a headless Chromium, in three widths and both themes, and keeps what it
-/// saw: `java -cp 'node/target/lib/*' build-tools/Screenshots.java URL FOLDER NAME`. Fails when the
-/// page complains, shows no live panel, is wider than its window, or paints later than half a
-/// second. Chromium's DevTools protocol is JSON over a WebSocket.
+/// Takes screenshots of a dashboard in headless Chromium, at three widths and in both themes: `java
+/// -cp 'node/target/lib/*' build-tools/Screenshots.java URL DIRECTORY NAME`. It fails if the page
+/// logs an error, shows no live panel, overflows its window, or first paints after more than 500
+/// ms. It speaks the DevTools protocol, which is JSON over a WebSocket.
 public final class Screenshots implements WebSocket.Listener, AutoCloseable {
   private static final int[] WIDTHS = {390, 1280, 2560};
   private static final List<String> THEMES = List.of("light", "dark");
@@ -28,8 +28,8 @@ public final class Screenshots implements WebSocket.Listener, AutoCloseable {
 
   private final Path profile = Files.createTempDirectory("screenshots");
   private final HttpClient http = HttpClient.newHttpClient();
-  private final Map<Integer, CompletableFuture<JsonNode>> asked = new ConcurrentHashMap<>();
-  private final List<String> complaints = new CopyOnWriteArrayList<>();
+  private final Map<Integer, CompletableFuture<JsonNode>> pendingCalls = new ConcurrentHashMap<>();
+  private final List<String> errors = new CopyOnWriteArrayList<>();
   private final StringBuilder parts = new StringBuilder();
   private final Process browser;
   private final WebSocket socket;
@@ -61,9 +61,9 @@ public final class Screenshots implements WebSocket.Listener, AutoCloseable {
             .start();
     Runtime.getRuntime().addShutdownHook(new Thread(browser::destroyForcibly));
     Path port = profile.resolve("DevToolsActivePort");
-    for (int look = 0;
-        look < 600 && !(Files.exists(port) && Files.readAllLines(port).size() == 2);
-        look++) {
+    for (int attempt = 0;
+        attempt < 600 && !(Files.exists(port) && Files.readAllLines(port).size() == 2);
+        attempt++) {
       Thread.sleep(50);
     }
     List<String> lines = Files.readAllLines(port);
@@ -89,10 +89,10 @@ public final class Screenshots implements WebSocket.Listener, AutoCloseable {
     if (!session.isEmpty()) {
       request.put("sessionId", session);
     }
-    var answer = new CompletableFuture<JsonNode>();
-    asked.put(id, answer);
+    var response = new CompletableFuture<JsonNode>();
+    pendingCalls.put(id, response);
     socket.sendText(request.toString(), true).join();
-    JsonNode got = answer.get(60, TimeUnit.SECONDS);
+    JsonNode got = response.get(60, TimeUnit.SECONDS);
     if (got.has("error")) {
       throw new IOException(method + ": " + got.path("error"));
     }
@@ -107,14 +107,14 @@ public final class Screenshots implements WebSocket.Listener, AutoCloseable {
         JsonNode message = JSON.readTree(parts.toString());
         String method = message.path("method").asText();
         if (message.has("id")) {
-          asked.remove(message.path("id").asInt()).complete(message);
+          pendingCalls.remove(message.path("id").asInt()).complete(message);
         } else if (method.equals("Runtime.exceptionThrown")
             || method.equals("Log.entryAdded")
                 && message.at("/params/entry/level").asText().equals("error")) {
-          complaints.add(message.path("params").toString());
+          errors.add(message.path("params").toString());
         }
       } catch (IOException e) {
-        complaints.add(e.toString());
+        errors.add(e.toString());
       }
       parts.setLength(0);
     }
@@ -122,7 +122,7 @@ public final class Screenshots implements WebSocket.Listener, AutoCloseable {
     return null;
   }
 
-  private JsonNode ask(String expression) throws Exception {
+  private JsonNode evaluate(String expression) throws Exception {
     return call("Runtime.evaluate", Map.of("expression", expression, "returnByValue", true))
         .at("/result/value");
   }
@@ -133,7 +133,7 @@ public final class Screenshots implements WebSocket.Listener, AutoCloseable {
         Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", width < 500));
   }
 
-  private void look(String url, int width, String theme, Path file) throws Exception {
+  private void capture(String url, int width, String theme, Path file) throws Exception {
     size(width, width < 500 ? 844 : width * 9 / 16);
     call(
         "Emulation.setEmulatedMedia",
@@ -143,24 +143,24 @@ public final class Screenshots implements WebSocket.Listener, AutoCloseable {
     for (int turn = 0; turn < 300 && !isLive; turn++) {
       Thread.sleep(100);
       isLive =
-          ask("!!document.querySelector('#headline dd') && !!document.querySelector('#chart canvas,"
+          evaluate("!!document.querySelector('#headline dd') && !!document.querySelector('#chart canvas,"
                   + " #nodes td')")
               .asBoolean();
     }
-    Thread.sleep(12_000); // for the charts to have something to show
+    Thread.sleep(12_000); // Let the charts collect data.
     double paint =
-        ask("(performance.getEntriesByName('first-contentful-paint')[0] || {startTime:"
+        evaluate("(performance.getEntriesByName('first-contentful-paint')[0] || {startTime:"
                 + " 1e9}).startTime")
             .asDouble();
-    int over = ask("document.documentElement.scrollWidth - innerWidth").asInt();
-    int height = ask("document.documentElement.scrollHeight").asInt();
+    int over = evaluate("document.documentElement.scrollWidth - innerWidth").asInt();
+    int height = evaluate("document.documentElement.scrollHeight").asInt();
     size(width, height);
     Thread.sleep(1_000);
     JsonNode picture = call("Page.captureScreenshot", Map.of("format", "png"));
     Files.write(file, Base64.getDecoder().decode(picture.path("data").asText()));
     System.out.printf("%s: first paint after %.0f ms%n", file, paint);
     if (!isLive || over > 0 || paint > 500) {
-      complaints.add(
+      errors.add(
           "%s: live %b, %d pixels too wide, first paint after %.0f ms"
               .formatted(file, isLive, over, paint));
     }
@@ -179,20 +179,20 @@ public final class Screenshots implements WebSocket.Listener, AutoCloseable {
   }
 
   public static void main(String[] arguments) throws Exception {
-    Path folder = Path.of(arguments[1]);
-    Files.createDirectories(folder);
+    Path directory = Path.of(arguments[1]);
+    Files.createDirectories(directory);
     try (var browser = new Screenshots()) {
       for (int width : WIDTHS) {
         for (String theme : THEMES) {
-          browser.look(
+          browser.capture(
               arguments[0],
               width,
               theme,
-              folder.resolve("%s-%d-%s.png".formatted(arguments[2], width, theme)));
+              directory.resolve("%s-%d-%s.png".formatted(arguments[2], width, theme)));
         }
       }
-      browser.complaints.forEach(System.err::println);
-      System.exit(browser.complaints.isEmpty() ? 0 : 1);
+      browser.errors.forEach(System.err::println);
+      System.exit(browser.errors.isEmpty() ? 0 : 1);
     }
   }
 }

@@ -31,7 +31,7 @@ import org.vexor.solana.certificate.Signers;
 import org.vexor.solana.certificate.Vote;
 import org.vexor.solana.certificate.VoteKind;
 
-/// A certificate of 2,000 validators, from the bytes of a footer to the verdict.
+/// Parses and verifies a certificate of 2,000 validators, as found in a block footer.
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
@@ -42,11 +42,11 @@ public class CertificateBenchmark {
   private static final int VALIDATORS = 2_000;
   private static final Optional<Hash> BLOCK = Optional.of(Hash.ZERO);
 
-  /// How many have voted, in percent.
+  /// The percentage of validators that signed.
   @Param({"60", "80", "100"})
   public int percent = 60;
 
-  /// Whether half of them gave the other kind of vote.
+  /// Whether half of the signers cast fallback votes.
   @Param({"false", "true"})
   public boolean fallbacks;
 
@@ -55,7 +55,7 @@ public class CertificateBenchmark {
   private byte[] signature = {};
   private byte[] signers = {};
 
-  /// Makes the keys and has them vote.
+  /// Generates the keys and the certificate.
   @Setup
   public void vote() {
     var random = new Random(1);
@@ -87,7 +87,6 @@ public class CertificateBenchmark {
     signers = made.signers().bytes();
   }
 
-  /// Reads and checks it.
   @Benchmark
   public CertificateCheck check() {
     CertificateCheck check =

@@ -1,6 +1,4 @@
-/// Speed of checking Alpenglow's certificates, in one thread.
-///
-/// Entry type: [CertificateBenchmark]. May not be depended on by any other module.
+/// The cost of verifying Alpenglow certificates on one thread; see [CertificateBenchmark].
 @NullMarked
 package org.vexor.bench.certificate;
 

@@ -20,8 +20,8 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.codec.WireWriter;
 import org.vexor.solana.crypto.Keypair;
 
-/// Contact infos of so many nodes, each with an address and a key pair of its own, really signed,
-/// with the sockets that validators tell.
+/// Generates signed contact infos, each with its own address and keypair and the sockets that a
+/// validator advertises.
 final class MadeContacts {
   static final int SHRED_VERSION = 1234;
   static final long NOW_MS = 1_700_000_000_000L;
@@ -61,7 +61,7 @@ final class MadeContacts {
     return values;
   }
 
-  /// Pushes that carry all of them, as many in each as fit.
+  /// Packs all contacts into push messages.
   List<byte[]> datagrams() {
     var datagrams = new ArrayList<byte[]>();
     int first = 0;
@@ -84,14 +84,14 @@ final class MadeContacts {
     return out.toByteArray();
   }
 
-  /// A table that may hold so many, and holds none.
+  /// Returns an empty table with capacity for this many nodes.
   static CrdsTable emptyTable(int nodes) {
     return new CrdsTable(
         TableOptions.of(Pubkey.ZERO, SHRED_VERSION).withMaximumOwners(nodes),
         new TableListener() {});
   }
 
-  /// A table that holds them all.
+  /// Returns a table with all contacts.
   CrdsTable table() {
     CrdsTable table = emptyTable(values.size());
     for (CrdsValue value : values) {

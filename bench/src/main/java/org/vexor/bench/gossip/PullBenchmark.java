@@ -24,7 +24,7 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.codec.WireWriter;
 import org.vexor.solana.random.ChaCha;
 
-/// Answers to pull requests from a table of 10,000 nodes. Figures are per request.
+/// Responds to pull requests from a table of 10,000 nodes. Scores are per request.
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -34,7 +34,7 @@ import org.vexor.solana.random.ChaCha;
 public class PullBenchmark {
   private static final int NODES = 10_000;
 
-  /// A contact info of usual length, which goes with each request.
+  /// The typical size of the caller's contact info, which every request carries.
   private static final int CALLER_BYTES = 200;
 
   private final CrdsTable table = new MadeContacts(NODES).table();
@@ -45,15 +45,14 @@ public class PullBenchmark {
   private final WireWriter out = new WireWriter();
   private int next;
 
-  /// The filter of a node that has all of its part: one in ten values looks new at most, and none
-  /// of them is.
+  /// The caller has every value of the filter's partition, so the response is empty.
   @Benchmark
   public int fullFilter() {
     next = (next + 1) % full.size();
     return answer(full.get(next), Integer.MAX_VALUE);
   }
 
-  /// The filter of a node that has nothing: all of its part goes out, as no budget would let it.
+  /// The caller has no values, so the whole partition is sent; no response budget applies.
   @Benchmark
   public int emptyFilter() {
     next = (next + 1) & 63;

@@ -10,17 +10,15 @@ import org.vexor.gossip.message.MessageReader;
 import org.vexor.gossip.table.CrdsTable;
 import org.vexor.gossip.table.Route;
 
-/// How much of the heap a table of so many contacts takes that came in datagrams: what is used
-/// after a collection, with them less without. Prints one JSON line.
+/// Measures the heap of a CRDS table filled from datagrams, as the difference in used heap after
+/// garbage collection. Prints one JSON line.
 public final class TableSize {
   private static final int COLLECTIONS = 5;
   private static final long REST_NS = 50_000_000;
 
   private TableSize() {}
 
-  /// Measures once.
-  ///
-  /// @param args how many contacts; 10,000 by default
+  /// @param args the number of contacts; 10,000 by default
   public static void main(String[] args) {
     int nodes = args.length > 0 ? Integer.parseInt(args[0]) : 10_000;
     List<byte[]> datagrams = new MadeContacts(nodes).datagrams();

@@ -31,7 +31,7 @@ import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.solana.crypto.SignedMessage;
 
-/// What it takes to know a node. Figures are per contact info.
+/// The cost of receiving a contact info, by stage. Scores are per contact info.
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -41,7 +41,7 @@ import org.vexor.solana.crypto.SignedMessage;
 public class ValueBenchmark {
   private static final int NODES = 4000;
 
-  /// As a running node has it.
+  /// The queue capacity of a running node.
   private static final int QUEUE = 8192;
 
   private static final int SETTLE_TURNS = 200;
@@ -54,7 +54,7 @@ public class ValueBenchmark {
   private SignatureVerifier fresh = new Ed25519Verifier(NODES);
   private CrdsTable table = MadeContacts.emptyTable(NODES);
 
-  /// Lets the verifier find out how it is fastest, with the core to itself.
+  /// Lets the verifier finish calibrating batch verification while the core is idle.
   @Setup(Level.Trial)
   public void settle() {
     for (int i = 0; i < SETTLE_TURNS && !Ed25519.judgesSeveralAtOnce(); i++) {
@@ -62,29 +62,28 @@ public class ValueBenchmark {
     }
   }
 
-  /// An empty table, and a verifier that has seen none of the keys.
+  /// Starts each invocation with an empty table and an empty key cache.
   @Setup(Level.Invocation)
   public void forget() {
     fresh = new Ed25519Verifier(NODES);
     table = MadeContacts.emptyTable(NODES);
   }
 
-  /// Datagram, decoded, signature checked with a key that was never seen, stored: all of it.
+  /// Decodes, verifies with uncached keys, and inserts.
   @Benchmark
   @OperationsPerInvocation(NODES)
   public void decodeVerifyStore() {
     decodeVerifyStore(fresh);
   }
 
-  /// The same of nodes that were heard of before, as all are that say every 7.5 s that they are
-  /// there.
+  /// The same with cached keys, as for the refresh that every node sends each 7.5 s.
   @Benchmark
   @OperationsPerInvocation(NODES)
   public void decodeVerifyStoreKnown() {
     decodeVerifyStore(known);
   }
 
-  /// By the queue and the agent of a node, on one thread.
+  /// Uses a node's verification queue and agent, on one thread.
   private void decodeVerifyStore(SignatureVerifier verifier) {
     var reader = new MessageReader();
     var queue = new VerifyQueue(QUEUE);
@@ -104,7 +103,7 @@ public class ValueBenchmark {
     verified.good().forEach(value -> table.insert(value, Route.PUSH, MadeContacts.NOW_MS));
   }
 
-  /// The same without signatures.
+  /// Decodes and inserts, without verification.
   @Benchmark
   @OperationsPerInvocation(NODES)
   public void decodeStore() {
@@ -117,14 +116,14 @@ public class ValueBenchmark {
     require(table.contactCount() == NODES, "not all were stored");
   }
 
-  /// Signatures alone, with keys that were never seen.
+  /// Verifies in batches, with uncached keys.
   @Benchmark
   @OperationsPerInvocation(NODES)
   public void verify() {
     require(fresh.verifyMany(signed).isEmpty(), "not all are signed");
   }
 
-  /// The same one by one, as where several cannot be checked at once.
+  /// Verifies one by one, as on a CPU without batch support.
   @Benchmark
   @OperationsPerInvocation(NODES)
   public void verifySingly() {
@@ -135,7 +134,7 @@ public class ValueBenchmark {
     require(good == NODES, "not all are signed");
   }
 
-  /// Into the table alone.
+  /// Inserts only.
   @Benchmark
   @OperationsPerInvocation(NODES)
   public void store() {

@@ -1,14 +1,6 @@
-/// Speed and size of gossip in one thread, on contact infos that are made here.
-///
-/// ```
-/// MadeContacts ─▶ ValueBenchmark   datagram ─▶ decoded ─▶ signature checked ─▶ in the table
-///              ─▶ PullBenchmark    request ─▶ the datagrams of its answer
-///              ─▶ TableSize        bytes of a table
-/// ```
-///
-/// One invocation of a benchmark of values is one pass over all of them; figures are per value. A
-/// pass that did not do its whole work throws, so that no figure comes of work left out. May not be
-/// depended on by any other module.
+/// The speed and memory of gossip on one thread, with generated contact infos: [ValueBenchmark] for
+/// receiving, [PullBenchmark] for pull responses, and [TableSize] for the heap. A pass that skips
+/// any work throws, so that it cannot produce a score.
 @NullMarked
 package org.vexor.bench.gossip;
 

@@ -7,7 +7,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.Random;
 
-/// Bytes of any length that both ends know: a block of random ones, again and again.
+/// Test data of any length that both endpoints can generate: one random block, repeated.
 final class Content {
   private static final int BLOCK_BYTES = 1 << 22;
 
@@ -19,13 +19,13 @@ final class Content {
     block = Unpooled.unreleasableBuffer(Unpooled.directBuffer(BLOCK_BYTES).writeBytes(bytes));
   }
 
-  /// At most `most` bytes from a position on; they are not copied.
+  /// Returns a slice of at most `maxBytes` from `position`.
   ByteBuf at(long position, int most) {
     int from = (int) (position % BLOCK_BYTES);
     return block.slice(from, Math.min(most, BLOCK_BYTES - from));
   }
 
-  /// SHA-256 of the first `length` bytes.
+  /// Returns the base64 SHA-256 of the first `length` bytes.
   String digest(long length) {
     MessageDigest digest = sha256();
     long position = 0;

@@ -12,11 +12,11 @@ import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
 
-/// Sends a stream, and looks whether the same comes back.
+/// Sends a stream, and verifies its echo.
 final class EchoCheck extends ChannelInboundHandlerAdapter {
   private static final int CHUNK_BYTES = 65_536;
 
-  /// What may be sent and not back yet, so that the server holds no more.
+  /// Bounds the bytes not yet echoed, and with that the server's buffer.
   private static final int AHEAD_BYTES = 1 << 20;
 
   private final Content content;
@@ -37,9 +37,7 @@ final class EchoCheck extends ChannelInboundHandlerAdapter {
     exchange = new Exchange();
   }
 
-  /// Sends so many bytes and prints how that went.
-  ///
-  /// @return whether they came back
+  /// Sends `length` bytes, prints the result, and returns whether the echo was intact.
   static boolean run(QuicChannel connection, Content content, String transport, long length)
       throws Exception {
     var check = new EchoCheck(content, transport, length);

@@ -4,7 +4,7 @@ import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.Locale;
 
-/// One exchange as one end saw it, from the making of this on.
+/// Times one transfer at one endpoint, from construction on.
 final class Exchange {
   private static final OperatingSystemMXBean SYSTEM =
       (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
@@ -12,8 +12,7 @@ final class Exchange {
   private final long beganNs = System.nanoTime();
   private final long cpuNs = SYSTEM.getProcessCpuTime();
 
-  /// Prints it: bytes, seconds, CPU time of the process, whether the bytes are those that were
-  /// sent.
+  /// Prints the bytes, the duration, the process's CPU time and whether the data was intact.
   void print(String end, String job, String transport, long bytes, boolean equal) {
     long tookNs = System.nanoTime() - beganNs;
     System.out.printf(

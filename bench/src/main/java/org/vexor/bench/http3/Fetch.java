@@ -12,7 +12,7 @@ import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
 
-/// A download, and whether its bytes have the digest that the server names.
+/// Downloads a response, and verifies it against the server's digest.
 final class Fetch extends Http3RequestStreamInboundHandler {
   private final String transport;
   private final Exchange exchange = new Exchange();
@@ -25,9 +25,7 @@ final class Fetch extends Http3RequestStreamInboundHandler {
     this.transport = transport;
   }
 
-  /// Downloads so many bytes and prints how that went.
-  ///
-  /// @return whether they are those that the server named
+  /// Downloads `bytes`, prints the result, and returns whether the digest matched.
   static boolean run(QuicChannel connection, String transport, String host, long bytes)
       throws Exception {
     var fetch = new Fetch(transport);

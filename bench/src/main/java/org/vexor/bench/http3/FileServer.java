@@ -46,7 +46,7 @@ final class FileServer extends Http3RequestStreamInboundHandler {
 
   @Override
   protected void channelInputClosed(ChannelHandlerContext context) {
-    // The request is whole with its headers.
+    // A request has no body.
   }
 
   @Override

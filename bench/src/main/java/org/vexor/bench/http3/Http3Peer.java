@@ -28,13 +28,14 @@ import javax.net.ssl.TrustManagerFactory;
 import org.vexor.bench.netty.Transport;
 import org.vexor.netty.PacketDatagramChannel;
 
-/// One end: `server download|echo TRANSPORT INTERFACE ADDRESS:PORT KEYS PASSWORD`, or `client
-/// download|echo TRANSPORT INTERFACE ADDRESS:PORT KEYS PASSWORD WARM-UP-BYTES BYTES` with the
-/// server's address. KEYS is a PKCS #12 file with the server's key and certificate, which the
-/// client trusts.
+/// One endpoint of the benchmark:
 ///
-/// The server runs until it is ended; the client exchanges twice, the first time as warm-up, and
-/// ends with 1 when bytes came out wrong.
+/// - `server download|echo TRANSPORT INTERFACE ADDRESS:PORT KEYS PASSWORD`
+/// - `client download|echo TRANSPORT INTERFACE ADDRESS:PORT KEYS PASSWORD WARM-UP-BYTES BYTES`
+///
+/// The address is the server's. KEYS is a PKCS #12 file with the server's key and certificate,
+/// which the client trusts. The server runs until it is killed. The client transfers twice, first
+/// to warm up, and exits with 1 if data was corrupted.
 public final class Http3Peer {
   private static final int MAX_UDP_PAYLOAD_BYTES = 1_452;
   private static final long CONNECTION_WINDOW_BYTES = 8 << 20;
@@ -60,7 +61,6 @@ public final class Http3Peer {
     }
   }
 
-  /// Runs one end.
   public static void main(String[] arguments) throws Exception {
     List<String> given = List.of(arguments);
     var peer = new Http3Peer(given);

@@ -7,7 +7,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownReadComplete;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 
-/// Sends a stream back as it comes, and ends it where it ended.
+/// Echoes a stream, including its end.
 final class StreamEcho extends ChannelInboundHandlerAdapter {
   private final String transport;
   private final Exchange exchange = new Exchange();

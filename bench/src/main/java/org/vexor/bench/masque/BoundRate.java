@@ -24,11 +24,11 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.batch.BatchEngine;
 
-/// Datagrams of a shred's size to a port that a proxy lends, as a node behind a NAT gets them:
-/// `--proxy ADDR:PORT --ca FILE --pid PROXY`, `--rate N` a second, `--seconds N` after as long a
-/// warm-up. Without `--proxy` they come straight, for comparison.
+/// Sends shred-sized datagrams to a proxy's bound port, as a node behind NAT would receive them.
+/// Prints the loss, the latency and the proxy's CPU use as a JSON line.
 ///
-/// Prints a JSON line: what came, how long it took, and what of a core the proxy took.
+/// The options are `--proxy ADDR:PORT --ca FILE --pid PROXY`, `--rate N` per second, and `--seconds
+/// N` for both the warm-up and the measurement. Without `--proxy` it measures the direct path.
 public final class BoundRate {
   private static final int BYTES = 1_228;
   private static final long NAP_NS = 50_000;
@@ -47,13 +47,12 @@ public final class BoundRate {
     latenciesNs = new long[rate * seconds];
   }
 
-  /// Measures once.
   public static void main(String[] arguments) {
     LoadOptions options = LoadOptions.parse(arguments);
     try (PacketEngine engine = engine(options)) {
       new BoundRate(options).run(engine, new MeasuredProcess(options.number("--pid", "0")));
     }
-    // The event loop is ended with the process.
+    // This also stops the event loop.
     System.exit(0);
   }
 
@@ -80,7 +79,7 @@ public final class BoundRate {
     long cpuNs = proxy.cpuNs();
     drive(engine, 2 * phaseNs);
     double core = (proxy.cpuNs() - cpuNs) / (double) phaseNs;
-    drive(engine, 2 * phaseNs + TimeUnit.SECONDS.toNanos(1)); // what is still under way
+    drive(engine, 2 * phaseNs + TimeUnit.SECONDS.toNanos(1)); // Drain the datagrams in flight.
     long[] sorted = Arrays.copyOf(latenciesNs, received);
     Arrays.sort(sorted);
     System.out.printf(

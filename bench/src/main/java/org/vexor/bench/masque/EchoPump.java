@@ -20,17 +20,17 @@ import org.vexor.quic.ConnectRequest;
 import org.vexor.quic.EndpointOptions;
 import org.vexor.quic.QuicClient;
 
-/// Loads a proxy: `--template URI --ca FILE --target HOST:PORT --pid PROXY`, `--connections N`,
-/// `--tunnels N` on each, `--size BYTES`, `--window N` datagrams under way a tunnel, or `--rate N`
-/// a second on all; `--warmup S`, `--seconds S`. On one event loop.
+/// Loads a CONNECT-UDP proxy from one event loop. Prints the send and echo rates, the loss and the
+/// proxy's CPU time per echo as a JSON line.
 ///
-/// Prints a JSON line: datagrams sent, and those that came back, a second; lost ones; the CPU time
-/// of the proxy for each that came back.
+/// The options are `--template URI --ca FILE --target HOST:PORT --pid PROXY`, `--connections N`,
+/// `--tunnels N` per connection, `--size BYTES`, `--warmup S` and `--seconds S`. `--window N` keeps
+/// N datagrams in flight per tunnel; `--rate N` sends N per second in total instead.
 public final class EchoPump {
   private static final long CHECK_MS = 50;
   private static final long PATIENCE_SECONDS = 20;
 
-  /// How often an open loop sends.
+  /// The send interval with `--rate`.
   private static final long TICK_NS = 200_000;
 
   private static final EndpointOptions ENDPOINT =
@@ -45,10 +45,9 @@ public final class EchoPump {
     this.options = options;
   }
 
-  /// Runs one load.
   public static void main(String[] arguments) throws Exception {
     new EchoPump(LoadOptions.parse(arguments)).run();
-    // The event loop is ended with the process.
+    // This also stops the event loop.
     System.exit(0);
   }
 
@@ -123,7 +122,7 @@ public final class EchoPump {
     }
   }
 
-  /// Sends what is due by now, tunnel after tunnel.
+  /// Sends the datagrams that are due, round-robin over the tunnels.
   private void pay(long gapNs) {
     long nowNs = System.nanoTime();
     while (paidNs < nowNs) {

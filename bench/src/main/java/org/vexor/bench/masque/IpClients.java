@@ -30,16 +30,16 @@ import org.vexor.quic.ConnectRequest;
 import org.vexor.quic.EndpointOptions;
 import org.vexor.quic.QuicClient;
 
-/// Opens IP tunnels on a proxy of ours, each on a connection of its own, and keeps them: `--proxy
-/// ADDR:PORT --ca FILE --pid PROXY`, `--clients N`, `--together N` at a time.
+/// Opens IP tunnels to a Vexor proxy, one per connection, and keeps them open. Prints the setup
+/// rate, the time from the first packet to the address assignment, and the proxy's CPU time and
+/// memory per tunnel as a JSON line.
 ///
-/// Prints a JSON line: tunnels a second from the first packet of the handshake to the address that
-/// was assigned, how long one took, and what of the proxy's time and memory each cost. As many are
-/// opened and closed `--before` times first, until both programs are compiled.
+/// The options are `--proxy ADDR:PORT --ca FILE --pid PROXY`, `--clients N`, `--together N`
+/// concurrent setups, and `--before N` warm-up rounds.
 public final class IpClients {
   private static final long PATIENCE_SECONDS = 120;
 
-  /// In which the proxy comes to rest.
+  /// Lets the proxy become idle.
   private static final long REST_SECONDS = 3;
 
   private final LoadOptions options;
@@ -50,10 +50,9 @@ public final class IpClients {
     this.options = options;
   }
 
-  /// Opens them once.
   public static void main(String[] arguments) throws Exception {
     new IpClients(LoadOptions.parse(arguments)).run();
-    // The event loop is ended with the process.
+    // This also stops the event loop.
     System.exit(0);
   }
 
@@ -138,7 +137,7 @@ public final class IpClients {
     }
   }
 
-  /// One tunnel, until it has its address.
+  /// One tunnel request, which is complete when its address is assigned.
   private final class Asked implements ResponseHandler, IpFlowHandler {
     private final long beganNs = System.nanoTime();
     private final Runnable done;

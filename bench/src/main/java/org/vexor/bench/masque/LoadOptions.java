@@ -12,7 +12,7 @@ import org.vexor.quic.QuicClient;
 import org.vexor.quic.tls.PeerTrust;
 import org.vexor.quic.tls.TlsOptions;
 
-/// What a load's command line says: names and values in turn.
+/// A command line of `--name VALUE` pairs.
 record LoadOptions(Map<String, String> all) {
   static LoadOptions parse(String... arguments) {
     var all = new HashMap<String, String>();
@@ -34,13 +34,13 @@ record LoadOptions(Map<String, String> all) {
     return Integer.parseInt(text(name, otherwise));
   }
 
-  /// Trusts the authority of `--ca`.
+  /// Trusts the CA of `--ca`.
   TlsOptions tls() {
     return TlsOptions.of(HttpVersion.HTTP_3.alpn())
         .withTrust(PeerTrust.authorities(Path.of(text("--ca", "ca.pem"))));
   }
 
-  /// A client of HTTP/3.
+  /// Returns a QUIC client for HTTP/3.
   QuicClient client(Transport transport, EndpointOptions endpoint) {
     return QuicClient.bind(
         transport.datagrams(),

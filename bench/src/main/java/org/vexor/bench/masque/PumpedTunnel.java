@@ -14,10 +14,10 @@ import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http.UdpFlow;
 import org.vexor.masque.http.UdpFlowHandler;
 
-/// One tunnel to an echo server. Its datagrams carry their number; one that comes back tells which
-/// before it were lost, as the way keeps their order. On the event loop, but for [#opened].
+/// One tunnel to an echo server. Datagrams are numbered and the path keeps their order, so a gap in
+/// the echoes is loss. Event loop only, except for [#opened].
 final class PumpedTunnel implements ResponseHandler, UdpFlowHandler {
-  /// With nothing heard for so long, all that is under way is lost.
+  /// After this long without an echo, all datagrams in flight count as lost.
   private static final long SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private final CompletableFuture<UdpFlow> opened = new CompletableFuture<>();
@@ -27,12 +27,12 @@ final class PumpedTunnel implements ResponseHandler, UdpFlowHandler {
   private long received;
   private long lost;
 
-  /// The number after the last one that came back or is given up.
+  /// The number after the last one that was echoed or counted as lost.
   private long settled;
 
   private long heardNs;
 
-  /// @param window under way at a time; 0 when each is sent by [#send]
+  /// @param window the datagrams to keep in flight; 0 if the caller uses [#send]
   PumpedTunnel(int sizeBytes, int window) {
     this.datagram = Unpooled.directBuffer(sizeBytes).writeZero(sizeBytes);
     this.window = window;
@@ -59,7 +59,6 @@ final class PumpedTunnel implements ResponseHandler, UdpFlowHandler {
     opened.completeExceptionally(new IllegalStateException("refused: " + failure));
   }
 
-  /// Fills the window.
   void fill() {
     heardNs = System.nanoTime();
     while (sent - settled < window) {
@@ -67,13 +66,13 @@ final class PumpedTunnel implements ResponseHandler, UdpFlowHandler {
     }
   }
 
-  /// Sends one more, which is lost at once when there is no room.
+  /// Sends one datagram. If the queue is full, it counts as lost.
   void send() {
     datagram.setLong(0, sent++).setIndex(0, datagram.capacity());
     UdpFlow.Sent _ = opened.join().send(datagram);
   }
 
-  /// Gives up what is under way when nothing was heard for long.
+  /// Counts the datagrams in flight as lost if the timeout has expired.
   void check() {
     long nowNs = System.nanoTime();
     if (sent > settled && nowNs - heardNs > SILENCE_NS) {
@@ -91,7 +90,7 @@ final class PumpedTunnel implements ResponseHandler, UdpFlowHandler {
       lost += number - settled;
       settled = number + 1;
     } else {
-      // Late, and given up already.
+      // It was already counted as lost.
       lost--;
     }
   }

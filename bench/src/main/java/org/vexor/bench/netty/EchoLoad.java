@@ -12,11 +12,10 @@ import org.vexor.packet.uring.UringEngine;
 import org.vexor.packet.xdp.XdpEngine;
 import org.vexor.packet.xdp.XdpOptions;
 
-/// Keeps so many datagrams under way to an echo server, over AF_XDP without Netty; spins.
+/// Keeps a window of datagrams in flight to an echo server, by busy polling AF_XDP without Netty.
 ///
-/// `EchoLoad INTERFACE ADDRESS TO:PORT PAYLOAD WINDOW SECONDS`: a datagram is sent for each that
-/// comes back; when none does for 20 ms, those under way count as lost and a new window goes out.
-/// Prints one JSON line.
+/// Usage: `EchoLoad INTERFACE ADDRESS TO:PORT PAYLOAD WINDOW SECONDS`. After 20 ms without an echo,
+/// the window counts as lost and is refilled. Prints one JSON line.
 public final class EchoLoad {
   private static final EngineOptions FRAMES = EngineOptions.DEFAULT.withFrames(8_192, 4_096);
   private static final long LOST_NS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -36,7 +35,6 @@ public final class EchoLoad {
     port = engine.open(PortOptions.bind(Endpoint.parse(address + ":0")), (_, _) -> received++);
   }
 
-  /// Runs one load.
   public static void main(String[] arguments) {
     try (PacketEngine engine =
         XdpEngine.open(XdpOptions.on(arguments[0]), new UringEngine(FRAMES), FRAMES)) {

@@ -12,10 +12,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.vexor.netty.PacketDatagramChannel;
 
-/// Sends every datagram back, as any Netty program would: a handler and nothing else.
+/// A plain Netty UDP echo server.
 ///
-/// `EchoServer TRANSPORT INTERFACE ADDRESS PORT WARM-UP SECONDS`: both times begin with the first
-/// datagram; then it prints one JSON line, and goes on until it is ended.
+/// Usage: `EchoServer TRANSPORT INTERFACE ADDRESS PORT WARM-UP SECONDS`. The warm-up starts with
+/// the first datagram. It prints one JSON line after the measurement, and runs until it is killed.
 public final class EchoServer {
   private final Meter meter;
 
@@ -23,7 +23,6 @@ public final class EchoServer {
     this.meter = meter;
   }
 
-  /// Runs one measurement.
   public static void main(String[] arguments) throws Exception {
     var transport = Transport.of(arguments[0], arguments[1]);
     var meter =
@@ -42,7 +41,7 @@ public final class EchoServer {
     channel.closeFuture().sync();
   }
 
-  /// The program that is measured.
+  /// The handler under test.
   private static final class Echo extends SimpleChannelInboundHandler<DatagramPacket> {
     private final Meter meter;
 
@@ -64,7 +63,8 @@ public final class EchoServer {
     }
   }
 
-  /// What the event loop did. Its thread's, but for [#await].
+  /// Measures the event loop's echoes, CPU time and allocation. Event loop only, except for
+  /// [#await].
   private static final class Meter {
     private final OperatingSystemMXBean system =
         (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();

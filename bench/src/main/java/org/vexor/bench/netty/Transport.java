@@ -30,31 +30,30 @@ import org.vexor.packet.xdp.XdpEngine;
 import org.vexor.packet.xdp.XdpOptions;
 import org.vexor.quic.DatagramTransport;
 
-/// The two lines in which a Netty program on one transport differs from the same on another, and
-/// the options without which Netty's own are slower than they need be.
+/// A Netty datagram transport, with the options that Netty's own need to perform well.
 ///
-/// @param name as the command line has it
-/// @param group of one event loop, which is the caller's
-/// @param channel that goes with it
-/// @param options of each channel
-/// @param segments how a QUIC codec may join packets for it
+/// @param name its name on the command line
+/// @param group one event loop, owned by the caller
+/// @param channel the matching channel class
+/// @param options the options of each channel
+/// @param segments the GSO allocator for a QUIC codec
 public record Transport(
     String name,
     EventLoopGroup group,
     Class<? extends DatagramChannel> channel,
     Map<ChannelOption<?>, Object> options,
     SegmentedDatagramPacketAllocator segments) {
-  /// Those of Netty and then ours.
+  /// Netty's transports, then Vexor's.
   public static final String NAMES =
       "nio, epoll, epoll-gso, io_uring, ours-udp, ours-uring, ours-xdp";
 
   private static final int DATAGRAM_BYTES = 2_048;
   private static final int BATCH = 64;
 
-  /// As many as the kernel takes in one message.
+  /// The kernel's limit of GSO segments per message.
   private static final int SEGMENTS = 64;
 
-  /// As our ports ask for by themselves.
+  /// The default of Vexor's ports.
   private static final int RECEIVE_BYTES = 4 << 20;
 
   private static final EngineOptions FRAMES = EngineOptions.DEFAULT.withFrames(8_192, 4_096);
@@ -63,10 +62,10 @@ public record Transport(
     options = Map.copyOf(options);
   }
 
-  /// A transport with an event loop of its own.
+  /// Creates a transport with its own event loop.
   ///
-  /// @param networkInterface of AF_XDP; the others do not look at it
-  /// @throws IllegalArgumentException when nothing is called so
+  /// @param networkInterface used only by AF_XDP
+  /// @throws IllegalArgumentException if the name is unknown
   public static Transport of(String name, String networkInterface) {
     return switch (name) {
       case "nio" -> netty(name, NioIoHandler.newFactory(), NioDatagramChannel.class);
@@ -101,7 +100,7 @@ public record Transport(
   private static Transport epoll(String name, SegmentedDatagramPacketAllocator segments) {
     Transport plain = netty(name, EpollIoHandler.newFactory(), EpollDatagramChannel.class);
     var options = new HashMap<>(plain.options);
-    // Without both, it reads one datagram a system call.
+    // Both options are needed for `recvmmsg`.
     options.put(EpollChannelOption.MAX_DATAGRAM_PAYLOAD_SIZE, DATAGRAM_BYTES);
     options.put(
         ChannelOption.RECVBUF_ALLOCATOR,
@@ -109,14 +108,14 @@ public record Transport(
     return new Transport(name, plain.group, plain.channel, options, segments);
   }
 
-  /// A bootstrap that has all of it.
+  /// Returns a bootstrap with this group, channel class and options.
   public Bootstrap bootstrap() {
     Bootstrap bootstrap = new Bootstrap().group(group).channel(channel);
     options.forEach((option, value) -> set(bootstrap, option, value));
     return bootstrap;
   }
 
-  /// The same for endpoints of QUIC.
+  /// Returns this transport for QUIC endpoints.
   public DatagramTransport datagrams() {
     return new DatagramTransport(
         name, group, new ReflectiveChannelFactory<>(channel), options, segments);

@@ -5,18 +5,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/// A process of this host, this one or another.
+/// A process on this host whose resource use is measured.
 ///
-/// @param pid 0 for nobody, who takes no time
+/// @param pid its ID, or 0 for none, which uses no CPU time
 public record MeasuredProcess(long pid) {
-  /// The one that asks.
+  /// Returns the current process.
   public static MeasuredProcess self() {
     return new MeasuredProcess(ProcessHandle.current().pid());
   }
 
-  /// Processor time of all its threads so far.
+  /// Returns the total CPU time of all its threads.
   ///
-  /// @throws IllegalStateException when there is no such process
+  /// @throws IllegalStateException if the process does not exist
   public long cpuNs() {
     return pid == 0
         ? 0
@@ -26,7 +26,7 @@ public record MeasuredProcess(long pid) {
             .orElseThrow(() -> new IllegalStateException("no process " + pid + " to measure"));
   }
 
-  /// What it has in memory: VmRSS of proc_pid_status(5).
+  /// Returns its resident memory: VmRSS of proc_pid_status(5).
   public long residentKb() throws IOException {
     return Files.readAllLines(Path.of("/proc", Long.toString(pid), "status")).stream()
         .filter(line -> line.startsWith("VmRSS:"))

@@ -1,6 +1,4 @@
-/// What a process takes of the machine, as the kernel accounts for it.
-///
-/// Entry type: [MeasuredProcess]. May not be depended on by any other module.
+/// The CPU time and memory of a process, as the kernel reports them; see [MeasuredProcess].
 @NullMarked
 package org.vexor.bench.process;
 

@@ -8,7 +8,7 @@ import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.store.ShredStore;
 import org.vexor.turbine.store.StoreOptions;
 
-/// Vexor's store.
+/// Adapts Vexor's ledger.
 final class RingKeeper implements ShredKeeper {
   private final ShredStore store;
 

@@ -12,8 +12,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/// RocksDB with its log, and with files that go in the order in which they came, which costs it the
-/// least. Shreds do not compress.
+/// Adapts RocksDB, with its write-ahead log and FIFO compaction, which is its cheapest. Compression
+/// is off, because shreds do not compress.
 final class RocksKeeper implements ShredKeeper {
   private static final long WRITE_BUFFER_BYTES = 64L << 20;
 
@@ -43,7 +43,7 @@ final class RocksKeeper implements ShredKeeper {
     }
   }
 
-  /// Slots in order.
+  /// Big-endian, so that keys sort by slot.
   private static byte[] key(long slot, int index) {
     return ByteBuffer.allocate(Long.BYTES + Integer.BYTES).putLong(slot).putInt(index).array();
   }

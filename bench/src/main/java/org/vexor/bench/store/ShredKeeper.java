@@ -3,9 +3,9 @@ package org.vexor.bench.store;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// Keeps shreds in a folder, the last ones that there is room for.
+/// A size-limited shred store under test, which purges the oldest shreds.
 interface ShredKeeper extends AutoCloseable {
-  /// Opens a folder by the name of what writes it.
+  /// Opens the store of this kind in a directory.
   static ShredKeeper open(String kind, Path folder, long maxBytes) throws IOException {
     return switch (kind) {
       case "ring" -> new RingKeeper(folder, maxBytes);
@@ -14,13 +14,13 @@ interface ShredKeeper extends AutoCloseable {
     };
   }
 
-  /// Takes a shred, which is its own from then on.
+  /// Adds a shred, and takes ownership of the array.
   void add(long slot, int index, byte[] shred) throws IOException;
 
-  /// After this a kill of the process loses nothing that was added.
+  /// Makes the added shreds survive a SIGKILL.
   void commit() throws IOException;
 
-  /// Whether a shred is there.
+  /// Returns whether a shred is stored.
   boolean has(long slot, int index) throws IOException;
 
   @Override

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/// Runs both, prints a Markdown table of what they cost, and one of what kills did to them.
+/// Runs both stores, and prints Markdown tables of their cost and of their durability after
+/// SIGKILL.
 final class StoreComparison {
   private static final List<String> KINDS = List.of("ring", "rocksdb");
 
@@ -23,10 +24,8 @@ final class StoreComparison {
     this.maxBytes = maxBytes;
   }
 
-  /// Runs them all.
-  ///
-  /// @param args a folder on the disk to measure, most bytes there, shreds, shreds a second,
-  ///   rounds, kills
+  /// @param args a directory on the disk to measure, the size limit in bytes, the number of shreds,
+  ///   shreds per second, rounds, and kills
   public static void main(String[] args) throws IOException {
     var comparison = new StoreComparison(Path.of(args[0]), args[1]);
     System.out.println("| store | CPU per shred | memory | written | on disk | duration |");
@@ -106,7 +105,7 @@ final class StoreComparison {
     return new ProcessBuilder(command).redirectErrorStream(true).start();
   }
 
-  /// Only what the trials made: the folder is the script's own.
+  /// Empties the directory, which the script created for this run.
   private void clear() throws IOException {
     try (Stream<Path> files = Files.walk(folder)) {
       files

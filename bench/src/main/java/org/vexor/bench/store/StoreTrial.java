@@ -12,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import org.vexor.turbine.shred.ShredLayout;
 
-/// One process that writes shreds and says what it cost, or looks for one after a kill.
+/// A child process that writes shreds and prints the cost, or checks for a shred after a kill.
 final class StoreTrial {
   private static final int SHREDS_OF_SLOT = 1024;
   private static final int MADE = 4096;
@@ -20,10 +20,8 @@ final class StoreTrial {
 
   private StoreTrial() {}
 
-  /// Writes, or looks.
-  ///
-  /// @param args `ring` or `rocksdb`, the folder, the most bytes on disk; then how many shreds and
-  ///   how many a second, or `find` and the number of a shred that must be there
+  /// @param args `ring` or `rocksdb`, the directory and the size limit in bytes; then the number of
+  ///   shreds and their rate, or `find` and the number of a shred that must be stored
   public static void main(String[] args) throws IOException {
     Path folder = Path.of(args[1]);
     long beganNs = System.nanoTime();

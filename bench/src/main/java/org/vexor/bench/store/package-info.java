@@ -1,13 +1,6 @@
-/// What it costs to keep shreds on disk: our ring of files beside RocksDB, in which validators keep
-/// theirs.
-///
-/// ```
-/// StoreComparison ─ starts, kills, starts again ─▶ StoreTrial, a process of its own ─▶ ShredKeeper: RingKeeper | RocksKeeper
-/// ```
-///
-/// Both write what came every 20 ms, keep as many bytes, and hold what was written when the process
-/// is killed. Entry type: [StoreComparison], by `bench/store`. May not be depended on by any other
-/// module.
+/// The cost of storing shreds in Vexor's ledger and in RocksDB, which Agave uses. `bench/store`
+/// runs [StoreComparison], which starts and kills [StoreTrial] processes. Both stores commit every
+/// 20 ms, have the same size limit, and must keep committed shreds after SIGKILL.
 @NullMarked
 package org.vexor.bench.store;
 
