@@ -143,14 +143,16 @@ public final class Screenshots implements WebSocket.Listener, AutoCloseable {
     for (int turn = 0; turn < 300 && !isLive; turn++) {
       Thread.sleep(100);
       isLive =
-          evaluate("!!document.querySelector('#headline dd') && !!document.querySelector('#chart canvas,"
-                  + " #nodes td')")
+          evaluate(
+                  "!!document.querySelector('#headline dd') && !!document.querySelector('#chart canvas,"
+                      + " #nodes td')")
               .asBoolean();
     }
     Thread.sleep(12_000); // Let the charts collect data.
     double paint =
-        evaluate("(performance.getEntriesByName('first-contentful-paint')[0] || {startTime:"
-                + " 1e9}).startTime")
+        evaluate(
+                "(performance.getEntriesByName('first-contentful-paint')[0] || {startTime:"
+                    + " 1e9}).startTime")
             .asDouble();
     int over = evaluate("document.documentElement.scrollWidth - innerWidth").asInt();
     int height = evaluate("document.documentElement.scrollHeight").asInt();

@@ -67,8 +67,8 @@ public class CertificateBenchmark {
       random.nextBytes(secret);
       BlsSecretKey key = BlsSecretKey.generate(secret);
       keys.add(key);
-      Pubkey name = Pubkey.of(secret);
-      validators.add(new RankedValidator(name, name, key.publicKey(), 1));
+      Pubkey identity = Pubkey.of(secret);
+      validators.add(new RankedValidator(identity, identity, key.publicKey(), 1));
       order.add(rank);
     }
     Collections.shuffle(order, random);
@@ -81,10 +81,10 @@ public class CertificateBenchmark {
       (fallback ? second : first)
           .put(rank, keys.get(rank).sign(new Vote(vote, 1, BLOCK).payload(1)));
     }
-    Certificate made = Certificate.sum(kind, 1, BLOCK, first, second);
+    Certificate certificate = Certificate.sum(kind, 1, BLOCK, first, second);
     ranks = Optional.of(RankMap.ordered(0, validators));
-    signature = made.signature().compressed();
-    signers = made.signers().bytes();
+    signature = certificate.signature().compressed();
+    signers = certificate.signers().bytes();
   }
 
   @Benchmark

@@ -37,7 +37,7 @@ public class PullBenchmark {
   /// The typical size of the caller's contact info, which every request carries.
   private static final int CALLER_BYTES = 200;
 
-  private final CrdsTable table = new MadeContacts(NODES).table();
+  private final CrdsTable table = new GeneratedContacts(NODES).table();
   private final PullServer server = new PullServer(table, ChaCha.chaCha8());
   private final List<CrdsFilter> full =
       new PullFilters(table, ChaCha.chaCha8()).round(CALLER_BYTES);
@@ -49,22 +49,22 @@ public class PullBenchmark {
   @Benchmark
   public int fullFilter() {
     next = (next + 1) % full.size();
-    return answer(full.get(next), Integer.MAX_VALUE);
+    return respond(full.get(next), Integer.MAX_VALUE);
   }
 
   /// The caller has no values, so the whole partition is sent; no response budget applies.
   @Benchmark
   public int emptyFilter() {
     next = (next + 1) & 63;
-    int bytes = answer(CrdsFilter.of(Bloom.of(64, 1), next, 6), Integer.MAX_VALUE);
+    int bytes = respond(CrdsFilter.of(Bloom.of(64, 1), next, 6), Integer.MAX_VALUE);
     if (bytes < NODES / 64 * 100) {
       throw new IllegalStateException("an answer of " + bytes + " bytes is not all of the part");
     }
     return bytes;
   }
 
-  private int answer(CrdsFilter filter, int budgetBytes) {
-    List<CrdsValue> missing = server.missing(filter, MadeContacts.NOW_MS, budgetBytes);
+  private int respond(CrdsFilter filter, int budgetBytes) {
+    List<CrdsValue> missing = server.missing(filter, GeneratedContacts.NOW_MS, budgetBytes);
     int sent = 0;
     int first = 0;
     int bytes = 0;

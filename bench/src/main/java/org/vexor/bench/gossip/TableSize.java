@@ -14,21 +14,23 @@ import org.vexor.gossip.table.Route;
 /// garbage collection. Prints one JSON line.
 public final class TableSize {
   private static final int COLLECTIONS = 5;
-  private static final long REST_NS = 50_000_000;
+  private static final long SETTLE_NS = 50_000_000;
 
   private TableSize() {}
 
+  /// Runs the measurement.
+  ///
   /// @param args the number of contacts; 10,000 by default
   public static void main(String[] args) {
     int nodes = args.length > 0 ? Integer.parseInt(args[0]) : 10_000;
-    List<byte[]> datagrams = new MadeContacts(nodes).datagrams();
+    List<byte[]> datagrams = new GeneratedContacts(nodes).datagrams();
     long before = usedBytes();
-    CrdsTable table = MadeContacts.emptyTable(nodes);
+    CrdsTable table = GeneratedContacts.emptyTable(nodes);
     var reader = new MessageReader();
     for (byte[] datagram : datagrams) {
       if (reader.read(datagram, 0, datagram.length) instanceof MessageReader.Reading.Read read
           && read.message() instanceof GossipMessage.Push push) {
-        push.values().forEach(value -> table.insert(value, Route.PUSH, MadeContacts.NOW_MS));
+        push.values().forEach(value -> table.insert(value, Route.PUSH, GeneratedContacts.NOW_MS));
       }
     }
     long bytes = usedBytes() - before;
@@ -38,7 +40,7 @@ public final class TableSize {
   private static long usedBytes() {
     for (int i = 0; i < COLLECTIONS; i++) {
       System.gc();
-      LockSupport.parkNanos(REST_NS);
+      LockSupport.parkNanos(SETTLE_NS);
     }
     MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
     return heap.getUsed();

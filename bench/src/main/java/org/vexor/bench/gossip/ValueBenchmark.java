@@ -44,29 +44,30 @@ public class ValueBenchmark {
   /// The queue capacity of a running node.
   private static final int QUEUE = 8192;
 
-  private static final int SETTLE_TURNS = 200;
-  private static final long SETTLE_TURN_NS = 100_000_000;
+  private static final int CALIBRATION_POLLS = 200;
+  private static final long CALIBRATION_POLL_NS = 100_000_000;
 
-  private final MadeContacts made = new MadeContacts(NODES);
-  private final List<byte[]> datagrams = made.datagrams();
-  private final List<SignedMessage> signed = made.values().stream().map(CrdsValue::signed).toList();
+  private final GeneratedContacts contacts = new GeneratedContacts(NODES);
+  private final List<byte[]> datagrams = contacts.datagrams();
+  private final List<SignedMessage> signed =
+      contacts.values().stream().map(CrdsValue::signed).toList();
   private final SignatureVerifier known = new Ed25519Verifier(NODES);
   private SignatureVerifier fresh = new Ed25519Verifier(NODES);
-  private CrdsTable table = MadeContacts.emptyTable(NODES);
+  private CrdsTable table = GeneratedContacts.emptyTable(NODES);
 
   /// Lets the verifier finish calibrating batch verification while the core is idle.
   @Setup(Level.Trial)
   public void settle() {
-    for (int i = 0; i < SETTLE_TURNS && !Ed25519.judgesSeveralAtOnce(); i++) {
-      LockSupport.parkNanos(SETTLE_TURN_NS);
+    for (int i = 0; i < CALIBRATION_POLLS && !Ed25519.judgesSeveralAtOnce(); i++) {
+      LockSupport.parkNanos(CALIBRATION_POLL_NS);
     }
   }
 
   /// Starts each invocation with an empty table and an empty key cache.
   @Setup(Level.Invocation)
-  public void forget() {
+  public void reset() {
     fresh = new Ed25519Verifier(NODES);
-    table = MadeContacts.emptyTable(NODES);
+    table = GeneratedContacts.emptyTable(NODES);
   }
 
   /// Decodes, verifies with uncached keys, and inserts.
@@ -100,7 +101,7 @@ public class ValueBenchmark {
   }
 
   private void store(Verified verified) {
-    verified.good().forEach(value -> table.insert(value, Route.PUSH, MadeContacts.NOW_MS));
+    verified.good().forEach(value -> table.insert(value, Route.PUSH, GeneratedContacts.NOW_MS));
   }
 
   /// Decodes and inserts, without verification.
@@ -110,7 +111,7 @@ public class ValueBenchmark {
     var reader = new MessageReader();
     for (byte[] datagram : datagrams) {
       for (CrdsValue value : read(reader, datagram).values()) {
-        table.insert(value, Route.PUSH, MadeContacts.NOW_MS);
+        table.insert(value, Route.PUSH, GeneratedContacts.NOW_MS);
       }
     }
     require(table.contactCount() == NODES, "not all were stored");
@@ -138,8 +139,8 @@ public class ValueBenchmark {
   @Benchmark
   @OperationsPerInvocation(NODES)
   public void store() {
-    for (CrdsValue value : made.values()) {
-      table.insert(value, Route.PUSH, MadeContacts.NOW_MS);
+    for (CrdsValue value : contacts.values()) {
+      table.insert(value, Route.PUSH, GeneratedContacts.NOW_MS);
     }
     require(table.contactCount() == NODES, "not all were stored");
   }
@@ -152,9 +153,9 @@ public class ValueBenchmark {
     throw new IllegalStateException("a datagram that was made here cannot be read");
   }
 
-  private static void require(boolean so, String otherwise) {
-    if (!so) {
-      throw new IllegalStateException(otherwise);
+  private static void require(boolean condition, String message) {
+    if (!condition) {
+      throw new IllegalStateException(message);
     }
   }
 }

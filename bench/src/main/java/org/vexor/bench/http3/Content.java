@@ -20,9 +20,9 @@ final class Content {
   }
 
   /// Returns a slice of at most `maxBytes` from `position`.
-  ByteBuf at(long position, int most) {
+  ByteBuf at(long position, int maxBytes) {
     int from = (int) (position % BLOCK_BYTES);
-    return block.slice(from, Math.min(most, BLOCK_BYTES - from));
+    return block.slice(from, Math.min(maxBytes, BLOCK_BYTES - from));
   }
 
   /// Returns the base64 SHA-256 of the first `length` bytes.

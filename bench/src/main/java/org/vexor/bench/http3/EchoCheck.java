@@ -22,7 +22,7 @@ final class EchoCheck extends ChannelInboundHandlerAdapter {
   private final Content content;
   private final String transport;
   private final long length;
-  private final String wanted;
+  private final String expectedDigest;
   private final Exchange exchange;
   private final MessageDigest digest = Content.sha256();
   private final CompletableFuture<Boolean> equal = new CompletableFuture<>();
@@ -33,7 +33,7 @@ final class EchoCheck extends ChannelInboundHandlerAdapter {
     this.content = content;
     this.transport = transport;
     this.length = length;
-    wanted = content.digest(length);
+    expectedDigest = content.digest(length);
     exchange = new Exchange();
   }
 
@@ -85,7 +85,7 @@ final class EchoCheck extends ChannelInboundHandlerAdapter {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof ChannelInputShutdownReadComplete) {
-      boolean same = wanted.equals(Base64.getEncoder().encodeToString(digest.digest()));
+      boolean same = expectedDigest.equals(Base64.getEncoder().encodeToString(digest.digest()));
       exchange.print("client", "echo", transport, received, same);
       equal.complete(same);
     }

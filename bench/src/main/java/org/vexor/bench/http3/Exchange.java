@@ -9,12 +9,12 @@ final class Exchange {
   private static final OperatingSystemMXBean SYSTEM =
       (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
 
-  private final long beganNs = System.nanoTime();
+  private final long startNs = System.nanoTime();
   private final long cpuNs = SYSTEM.getProcessCpuTime();
 
   /// Prints the bytes, the duration, the process's CPU time and whether the data was intact.
   void print(String end, String job, String transport, long bytes, boolean equal) {
-    long tookNs = System.nanoTime() - beganNs;
+    long tookNs = System.nanoTime() - startNs;
     System.out.printf(
         Locale.ROOT,
         "{\"end\":\"%s\",\"job\":\"%s\",\"transport\":\"%s\",\"bytes\":%d,\"seconds\":%.3f,"

@@ -18,7 +18,7 @@ final class Fetch extends Http3RequestStreamInboundHandler {
   private final Exchange exchange = new Exchange();
   private final MessageDigest digest = Content.sha256();
   private final CompletableFuture<Boolean> equal = new CompletableFuture<>();
-  private String named = "";
+  private String expectedDigest = "";
   private long received;
 
   private Fetch(String transport) {
@@ -37,8 +37,8 @@ final class Fetch extends Http3RequestStreamInboundHandler {
   }
 
   @Override
-  protected void channelRead(ChannelHandlerContext context, Http3HeadersFrame answer) {
-    named = String.valueOf(answer.headers().get(FileServer.DIGEST));
+  protected void channelRead(ChannelHandlerContext context, Http3HeadersFrame response) {
+    expectedDigest = String.valueOf(response.headers().get(FileServer.DIGEST));
   }
 
   @Override
@@ -53,9 +53,9 @@ final class Fetch extends Http3RequestStreamInboundHandler {
 
   @Override
   protected void channelInputClosed(ChannelHandlerContext context) {
-    String own = "sha-256=:" + Base64.getEncoder().encodeToString(digest.digest()) + ":";
-    exchange.print("client", "download", transport, received, own.equals(named));
-    equal.complete(own.equals(named));
+    String actualDigest = "sha-256=:" + Base64.getEncoder().encodeToString(digest.digest()) + ":";
+    exchange.print("client", "download", transport, received, actualDigest.equals(expectedDigest));
+    equal.complete(actualDigest.equals(expectedDigest));
   }
 
   @Override

@@ -31,10 +31,10 @@ final class FileServer extends Http3RequestStreamInboundHandler {
   @Override
   protected void channelRead(ChannelHandlerContext context, Http3HeadersFrame request) {
     length = Long.parseLong(request.headers().path().toString().substring(1));
-    var answer = new DefaultHttp3HeadersFrame();
-    answer.headers().status("200").setLong("content-length", length);
-    answer.headers().set(DIGEST, "sha-256=:" + content.digest(length) + ":");
-    var _ = context.write(answer);
+    var response = new DefaultHttp3HeadersFrame();
+    response.headers().status("200").setLong("content-length", length);
+    response.headers().set(DIGEST, "sha-256=:" + content.digest(length) + ":");
+    var _ = context.write(response);
     exchange = Optional.of(new Exchange());
     pump(context);
   }

@@ -92,12 +92,13 @@ public final class Http3Peer {
   }
 
   private void serve() throws Exception {
-    KeyManagerFactory own = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-    own.init(keys, password);
+    KeyManagerFactory keyManagers =
+        KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+    keyManagers.init(keys, password);
     QuicServerCodecBuilder codec =
         limits(echoes() ? new QuicServerCodecBuilder() : Http3.newQuicServerCodecBuilder())
             .sslContext(
-                QuicSslContextBuilder.forServer(own, new String(password))
+                QuicSslContextBuilder.forServer(keyManagers, new String(password))
                     .applicationProtocols(protocols())
                     .build())
             .tokenHandler(InsecureQuicTokenHandler.INSTANCE)

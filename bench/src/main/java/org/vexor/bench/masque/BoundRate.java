@@ -31,12 +31,12 @@ import org.vexor.packet.batch.BatchEngine;
 /// N` for both the warm-up and the measurement. Without `--proxy` it measures the direct path.
 public final class BoundRate {
   private static final int BYTES = 1_228;
-  private static final long NAP_NS = 50_000;
+  private static final long SEND_INTERVAL_NS = 50_000;
   private static final long AWAIT_NS = 1_000_000;
 
   private final int rate;
   private final long phaseNs;
-  private final long beganNs = System.nanoTime();
+  private final long startNs = System.nanoTime();
   private final long[] latenciesNs;
   private int received;
 
@@ -73,7 +73,7 @@ public final class BoundRate {
 
   private void run(PacketEngine engine, MeasuredProcess proxy) {
     PacketPort port =
-        engine.open(PortOptions.bind(Endpoint.loopback(0)), (_, datagram) -> take(datagram));
+        engine.open(PortOptions.bind(Endpoint.loopback(0)), (_, datagram) -> record(datagram));
     Thread.ofPlatform().daemon().name("sender").start(() -> send(port.localEndpoint()));
     drive(engine, phaseNs);
     long cpuNs = proxy.cpuNs();
@@ -95,16 +95,16 @@ public final class BoundRate {
   }
 
   private void drive(PacketEngine engine, long untilNs) {
-    while (System.nanoTime() - beganNs < untilNs) {
+    while (System.nanoTime() - startNs < untilNs) {
       if (engine.doWork() == 0) {
         engine.await(AWAIT_NS);
       }
     }
   }
 
-  private void take(Datagram datagram) {
+  private void record(Datagram datagram) {
     long sentNs = datagram.segment().get(ValueLayout.JAVA_LONG_UNALIGNED, datagram.offset());
-    if (sentNs - beganNs >= phaseNs && received < latenciesNs.length) {
+    if (sentNs - startNs >= phaseNs && received < latenciesNs.length) {
       latenciesNs[received++] = System.nanoTime() - sentNs;
     }
   }
@@ -114,9 +114,9 @@ public final class BoundRate {
       PacketPort port = engine.open(PortOptions.bind(Endpoint.loopback(0)), (_, _) -> {});
       MemorySegment payload = Arena.ofAuto().allocate(BYTES);
       long all = 2L * latenciesNs.length;
-      for (long sent = 0; sent < all; LockSupport.parkNanos(NAP_NS)) {
+      for (long sent = 0; sent < all; LockSupport.parkNanos(SEND_INTERVAL_NS)) {
         long nowNs = System.nanoTime();
-        for (long due = Math.min(all, (nowNs - beganNs) * rate / 1_000_000_000);
+        for (long due = Math.min(all, (nowNs - startNs) * rate / 1_000_000_000);
             sent < due;
             sent++) {
           payload.set(ValueLayout.JAVA_LONG_UNALIGNED, 0, nowNs);

@@ -28,7 +28,7 @@ import org.vexor.quic.QuicClient;
 /// N datagrams in flight per tunnel; `--rate N` sends N per second in total instead.
 public final class EchoPump {
   private static final long CHECK_MS = 50;
-  private static final long PATIENCE_SECONDS = 20;
+  private static final long TIMEOUT_SECONDS = 20;
 
   /// The send interval with `--rate`.
   private static final long TICK_NS = 200_000;
@@ -38,7 +38,7 @@ public final class EchoPump {
 
   private final LoadOptions options;
   private final List<PumpedTunnel> tunnels = new ArrayList<>();
-  private long paidNs;
+  private long nextSendNs;
   private int next;
 
   private EchoPump(LoadOptions options) {
@@ -65,11 +65,11 @@ public final class EchoPump {
       long sent = sum(loop, PumpedTunnel::sent);
       long received = sum(loop, PumpedTunnel::received);
       long cpuNs = proxy.cpuNs();
-      long beganNs = System.nanoTime();
+      long startNs = System.nanoTime();
       TimeUnit.SECONDS.sleep(options.number("--seconds", "5"));
-      double seconds = (System.nanoTime() - beganNs) / 1e9;
+      double seconds = (System.nanoTime() - startNs) / 1e9;
       double cpuUs = (proxy.cpuNs() - cpuNs) / 1e3;
-      long back = sum(loop, PumpedTunnel::received) - received;
+      long echoes = sum(loop, PumpedTunnel::received) - received;
       System.out.printf(
           Locale.ROOT,
           "{\"size\":%d,\"tunnels\":%d,\"sent_per_second\":%.0f,\"pps\":%.0f,\"lost\":%d,"
@@ -77,9 +77,9 @@ public final class EchoPump {
           options.number("--size", "1200"),
           tunnels.size(),
           (sum(loop, PumpedTunnel::sent) - sent) / seconds,
-          back / seconds,
+          echoes / seconds,
           sum(loop, PumpedTunnel::lost),
-          back == 0 ? 0 : cpuUs / back,
+          echoes == 0 ? 0 : cpuUs / echoes,
           cpuUs / 1e6 / seconds);
     }
   }
@@ -93,8 +93,8 @@ public final class EchoPump {
                 template.host(),
                 Http3Connection.client(Http3Options.CLIENT, opened::complete)))
         .toCompletableFuture()
-        .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-    return opened.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    return opened.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   private void open(Http3Connection connection, UriTemplate template) throws Exception {
@@ -105,28 +105,31 @@ public final class EchoPump {
     for (int i = 0; i < options.number("--tunnels", "4"); i++) {
       var tunnel = new PumpedTunnel(options.number("--size", "1200"), window);
       connection.request(head, tunnel);
-      tunnel.opened().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      tunnel.opened().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       tunnels.add(tunnel);
     }
   }
 
   private void start(EventLoop loop) {
-    tunnels.forEach(PumpedTunnel::fill);
+    tunnels.forEach(PumpedTunnel::fillWindow);
     var _ =
         loop.scheduleWithFixedDelay(
-            () -> tunnels.forEach(PumpedTunnel::check), CHECK_MS, CHECK_MS, TimeUnit.MILLISECONDS);
+            () -> tunnels.forEach(PumpedTunnel::checkTimeout),
+            CHECK_MS,
+            CHECK_MS,
+            TimeUnit.MILLISECONDS);
     if (options.has("--rate")) {
       long gapNs = TimeUnit.SECONDS.toNanos(1) / options.number("--rate", "1");
-      paidNs = System.nanoTime();
-      var _ = loop.scheduleWithFixedDelay(() -> pay(gapNs), 0, TICK_NS, TimeUnit.NANOSECONDS);
+      nextSendNs = System.nanoTime();
+      var _ = loop.scheduleWithFixedDelay(() -> sendDue(gapNs), 0, TICK_NS, TimeUnit.NANOSECONDS);
     }
   }
 
   /// Sends the datagrams that are due, round-robin over the tunnels.
-  private void pay(long gapNs) {
+  private void sendDue(long gapNs) {
     long nowNs = System.nanoTime();
-    while (paidNs < nowNs) {
-      paidNs += gapNs;
+    while (nextSendNs < nowNs) {
+      nextSendNs += gapNs;
       next = (next + 1) % tunnels.size();
       tunnels.get(next).send();
     }

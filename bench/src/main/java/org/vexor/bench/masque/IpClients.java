@@ -37,10 +37,10 @@ import org.vexor.quic.QuicClient;
 /// The options are `--proxy ADDR:PORT --ca FILE --pid PROXY`, `--clients N`, `--together N`
 /// concurrent setups, and `--before N` warm-up rounds.
 public final class IpClients {
-  private static final long PATIENCE_SECONDS = 120;
+  private static final long TIMEOUT_SECONDS = 120;
 
   /// Lets the proxy become idle.
-  private static final long REST_SECONDS = 3;
+  private static final long SETTLE_SECONDS = 3;
 
   private final LoadOptions options;
   private final ConcurrentLinkedQueue<Long> timesNs = new ConcurrentLinkedQueue<>();
@@ -66,23 +66,23 @@ public final class IpClients {
             new Credentials.None().fields(true));
     int clients = options.number("--clients", "1000");
     var proxy = new MeasuredProcess(options.number("--pid", "0"));
-    int together = options.number("--together", "32");
+    int concurrency = options.number("--together", "32");
     for (int i = options.number("--before", "6"); i > 0; i--) {
       try (QuicClient client = client()) {
-        open(client, template, head, together, clients);
+        open(client, template, head, concurrency, clients);
       }
     }
-    TimeUnit.SECONDS.sleep(REST_SECONDS);
+    TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
     timesNs.clear();
     failures.clear();
     try (QuicClient client = client()) {
       long memory = proxy.residentKb();
       long cpuNs = proxy.cpuNs();
-      long beganNs = System.nanoTime();
-      open(client, template, head, together, clients);
-      double seconds = (System.nanoTime() - beganNs) / 1e9;
+      long startNs = System.nanoTime();
+      open(client, template, head, concurrency, clients);
+      double seconds = (System.nanoTime() - startNs) / 1e9;
       double cpuUs = (proxy.cpuNs() - cpuNs) / 1e3;
-      TimeUnit.SECONDS.sleep(REST_SECONDS);
+      TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
       List<Long> sorted = timesNs.stream().sorted().toList();
       long after = proxy.residentKb();
       System.out.printf(
@@ -105,17 +105,17 @@ public final class IpClients {
   }
 
   private void open(
-      QuicClient client, UriTemplate template, RequestHead head, int together, int count)
+      QuicClient client, UriTemplate template, RequestHead head, int concurrency, int count)
       throws InterruptedException {
     var address = new InetSocketAddress(template.host(), template.port());
-    var room = new Semaphore(together);
+    var permits = new Semaphore(concurrency);
     var left = new CountDownLatch(count);
     for (int i = 0; i < count; i++) {
-      room.acquire();
-      var asked =
-          new Asked(
+      permits.acquire();
+      var setup =
+          new TunnelSetup(
               () -> {
-                room.release();
+                permits.release();
                 left.countDown();
               });
       client
@@ -124,34 +124,34 @@ public final class IpClients {
                   address,
                   template.host(),
                   Http3Connection.client(
-                      Http3Options.CLIENT, connection -> connection.request(head, asked))))
+                      Http3Options.CLIENT, connection -> connection.request(head, setup))))
           .whenComplete(
               (_, failure) -> {
                 if (failure != null) {
-                  asked.end("connecting: " + failure);
+                  setup.end("connecting: " + failure);
                 }
               });
     }
-    if (!left.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+    if (!left.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       failures.add(left.getCount() + " tunnels were not opened in time");
     }
   }
 
   /// One tunnel request, which is complete when its address is assigned.
-  private final class Asked implements ResponseHandler, IpFlowHandler {
-    private final long beganNs = System.nanoTime();
+  private final class TunnelSetup implements ResponseHandler, IpFlowHandler {
+    private final long startNs = System.nanoTime();
     private final Runnable done;
-    private boolean over;
+    private boolean finished;
 
-    private Asked(Runnable done) {
+    private TunnelSetup(Runnable done) {
       this.done = done;
     }
 
     private synchronized void end(String failure) {
-      if (!over) {
-        over = true;
+      if (!finished) {
+        finished = true;
         if (failure.isEmpty()) {
-          timesNs.add(System.nanoTime() - beganNs);
+          timesNs.add(System.nanoTime() - startNs);
         } else {
           failures.add(failure);
         }

@@ -18,7 +18,7 @@ import org.vexor.masque.http.UdpFlowHandler;
 /// the echoes is loss. Event loop only, except for [#opened].
 final class PumpedTunnel implements ResponseHandler, UdpFlowHandler {
   /// After this long without an echo, all datagrams in flight count as lost.
-  private static final long SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long LOSS_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private final CompletableFuture<UdpFlow> opened = new CompletableFuture<>();
   private final ByteBuf datagram;
@@ -30,7 +30,7 @@ final class PumpedTunnel implements ResponseHandler, UdpFlowHandler {
   /// The number after the last one that was echoed or counted as lost.
   private long settled;
 
-  private long heardNs;
+  private long lastEchoNs;
 
   /// @param window the datagrams to keep in flight; 0 if the caller uses [#send]
   PumpedTunnel(int sizeBytes, int window) {
@@ -59,8 +59,8 @@ final class PumpedTunnel implements ResponseHandler, UdpFlowHandler {
     opened.completeExceptionally(new IllegalStateException("refused: " + failure));
   }
 
-  void fill() {
-    heardNs = System.nanoTime();
+  void fillWindow() {
+    lastEchoNs = System.nanoTime();
     while (sent - settled < window) {
       send();
     }
@@ -73,12 +73,12 @@ final class PumpedTunnel implements ResponseHandler, UdpFlowHandler {
   }
 
   /// Counts the datagrams in flight as lost if the timeout has expired.
-  void check() {
+  void checkTimeout() {
     long nowNs = System.nanoTime();
-    if (sent > settled && nowNs - heardNs > SILENCE_NS) {
+    if (sent > settled && nowNs - lastEchoNs > LOSS_TIMEOUT_NS) {
       lost += sent - settled;
       settled = sent;
-      fill();
+      fillWindow();
     }
   }
 
@@ -97,7 +97,7 @@ final class PumpedTunnel implements ResponseHandler, UdpFlowHandler {
 
   @Override
   public void payloadsRead() {
-    fill();
+    fillWindow();
   }
 
   @Override

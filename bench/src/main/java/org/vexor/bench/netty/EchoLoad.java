@@ -18,7 +18,7 @@ import org.vexor.packet.xdp.XdpOptions;
 /// the window counts as lost and is refilled. Prints one JSON line.
 public final class EchoLoad {
   private static final EngineOptions FRAMES = EngineOptions.DEFAULT.withFrames(8_192, 4_096);
-  private static final long LOST_NS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long LOSS_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final PacketEngine engine;
   private final PacketPort port;
@@ -47,17 +47,17 @@ public final class EchoLoad {
   }
 
   private void run(int window, long durationNs) {
-    long beganNs = System.nanoTime();
-    long lastNs = beganNs;
-    long nowNs = beganNs;
-    while (nowNs - beganNs < durationNs) {
+    long startNs = System.nanoTime();
+    long lastNs = startNs;
+    long nowNs = startNs;
+    while (nowNs - startNs < durationNs) {
       long before = received;
       fill(window);
       int _ = engine.doWork();
       nowNs = System.nanoTime();
       if (received > before) {
         lastNs = nowNs;
-      } else if (nowNs - lastNs > LOST_NS) {
+      } else if (nowNs - lastNs > LOSS_TIMEOUT_NS) {
         lost = sent - received;
         lastNs = nowNs;
       }
@@ -68,7 +68,7 @@ public final class EchoLoad {
         engine.report().backend(),
         sent,
         received,
-        received * 1e9 / (nowNs - beganNs));
+        received * 1e9 / (nowNs - startNs));
   }
 
   private void fill(int window) {

@@ -52,14 +52,14 @@ public final class EchoServer {
     @Override
     protected void channelRead0(ChannelHandlerContext context, DatagramPacket packet) {
       meter.count();
-      var answer = new DatagramPacket(packet.content().retain(), packet.sender());
-      Object _ = context.write(answer, context.voidPromise());
+      var echo = new DatagramPacket(packet.content().retain(), packet.sender());
+      Object _ = context.write(echo, context.voidPromise());
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
       context.flush();
-      meter.look();
+      meter.update();
     }
   }
 
@@ -74,7 +74,7 @@ public final class EchoServer {
     private final long warmUpNs;
     private final long measuredNs;
     private long firstNs;
-    private long beganNs;
+    private long startNs;
     private long count;
     private long countBefore;
     private long processNs;
@@ -91,20 +91,20 @@ public final class EchoServer {
       count++;
     }
 
-    private void look() {
+    private void update() {
       long nowNs = System.nanoTime();
       if (firstNs == 0) {
         firstNs = nowNs;
-      } else if (beganNs == 0) {
+      } else if (startNs == 0) {
         if (nowNs - firstNs >= warmUpNs) {
           processNs = system.getProcessCpuTime();
           threadNs = threads.getCurrentThreadCpuTime();
           allocated = threads.getCurrentThreadAllocatedBytes();
           countBefore = count;
-          beganNs = System.nanoTime();
+          startNs = System.nanoTime();
         }
-      } else if (nowNs - beganNs >= measuredNs && done.getCount() > 0) {
-        print(nowNs - beganNs);
+      } else if (nowNs - startNs >= measuredNs && done.getCount() > 0) {
+        print(nowNs - startNs);
         done.countDown();
       }
     }

@@ -16,14 +16,16 @@ import java.util.stream.Stream;
 final class StoreComparison {
   private static final List<String> KINDS = List.of("ring", "rocksdb");
 
-  private final Path folder;
+  private final Path directory;
   private final String maxBytes;
 
-  private StoreComparison(Path folder, String maxBytes) {
-    this.folder = folder;
+  private StoreComparison(Path directory, String maxBytes) {
+    this.directory = directory;
     this.maxBytes = maxBytes;
   }
 
+  /// Runs the measurement.
+  ///
   /// @param args a directory on the disk to measure, the size limit in bytes, the number of shreds,
   ///   shreds per second, rounds, and kills
   public static void main(String[] args) throws IOException {
@@ -45,7 +47,7 @@ final class StoreComparison {
   private void cost(String kind, String shreds, String perSecond) throws IOException {
     clear();
     try (BufferedReader lines = start(kind, shreds, perSecond).inputReader()) {
-      String[] cost = last(lines, "cost ").split(" ", -1);
+      String[] cost = resultLine(lines, "cost ").split(" ", -1);
       System.out.printf(
           "| %s | %s µs | %s MiB | %s MiB | %s MiB | %s s |%n",
           kind, cost[2], cost[3], cost[4], cost[5], cost[1]);
@@ -55,32 +57,32 @@ final class StoreComparison {
   private void kill(String kind, String shreds, String perSecond, int kills) throws IOException {
     var random = new Random(1);
     int lost = 0;
-    long longestMs = 0;
+    long maxOpenMs = 0;
     for (int kill = 0; kill < kills; kill++) {
       clear();
       Process writer = start(kind, shreds, perSecond);
-      int lives = 10 + random.nextInt(200);
-      String safe = "";
+      int commitsUntilKill = 10 + random.nextInt(200);
+      String committed = "";
       try (BufferedReader lines = writer.inputReader()) {
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
           if (line.startsWith("safe ") && line.endsWith(";")) {
-            safe = line.substring(5, line.length() - 1);
-            if (--lives == 0) {
+            committed = line.substring(5, line.length() - 1);
+            if (--commitsUntilKill == 0) {
               writer.toHandle().destroyForcibly();
             }
           }
         }
       }
-      try (BufferedReader lines = start(kind, "find", safe).inputReader()) {
-        String[] found = last(lines, "found ").split(" ", -1);
+      try (BufferedReader lines = start(kind, "find", committed).inputReader()) {
+        String[] found = resultLine(lines, "found ").split(" ", -1);
         lost += found[1].equals("true") ? 0 : 1;
-        longestMs = Math.max(longestMs, Long.parseLong(found[2]));
+        maxOpenMs = Math.max(maxOpenMs, Long.parseLong(found[2]));
       }
     }
-    System.out.printf("| %s | %d | %d times | %d ms |%n", kind, kills, lost, longestMs);
+    System.out.printf("| %s | %d | %d times | %d ms |%n", kind, kills, lost, maxOpenMs);
   }
 
-  private static String last(BufferedReader lines, String start) {
+  private static String resultLine(BufferedReader lines, String start) {
     List<String> all = lines.lines().toList();
     return all.stream()
         .filter(line -> line.startsWith(start))
@@ -88,7 +90,7 @@ final class StoreComparison {
         .orElseThrow(() -> new IllegalStateException("it failed: " + all));
   }
 
-  private Process start(String kind, String... what) throws IOException {
+  private Process start(String kind, String... arguments) throws IOException {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -99,18 +101,18 @@ final class StoreComparison {
                 System.getProperty("java.class.path"),
                 StoreTrial.class.getName(),
                 kind,
-                folder.toString(),
+                directory.toString(),
                 maxBytes));
-    command.addAll(List.of(what));
+    command.addAll(List.of(arguments));
     return new ProcessBuilder(command).redirectErrorStream(true).start();
   }
 
   /// Empties the directory, which the script created for this run.
   private void clear() throws IOException {
-    try (Stream<Path> files = Files.walk(folder)) {
+    try (Stream<Path> files = Files.walk(directory)) {
       files
           .sorted(Comparator.reverseOrder())
-          .filter(file -> !file.equals(folder))
+          .filter(file -> !file.equals(directory))
           .forEach(StoreComparison::delete);
     }
   }

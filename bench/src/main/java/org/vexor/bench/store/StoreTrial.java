@@ -14,82 +14,84 @@ import org.vexor.turbine.shred.ShredLayout;
 
 /// A child process that writes shreds and prints the cost, or checks for a shred after a kill.
 final class StoreTrial {
-  private static final int SHREDS_OF_SLOT = 1024;
-  private static final int MADE = 4096;
+  private static final int SHREDS_PER_SLOT = 1024;
+  private static final int SAMPLES = 4096;
   private static final long COMMIT_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private StoreTrial() {}
 
+  /// Runs the measurement.
+  ///
   /// @param args `ring` or `rocksdb`, the directory and the size limit in bytes; then the number of
   ///   shreds and their rate, or `find` and the number of a shred that must be stored
   public static void main(String[] args) throws IOException {
-    Path folder = Path.of(args[1]);
-    long beganNs = System.nanoTime();
-    try (ShredKeeper keeper = ShredKeeper.open(args[0], folder, Long.parseLong(args[2]))) {
+    Path directory = Path.of(args[1]);
+    long startNs = System.nanoTime();
+    try (StoreBackend store = StoreBackend.open(args[0], directory, Long.parseLong(args[2]))) {
       if (args[3].equals("find")) {
-        long openMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNs);
+        long openMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
         long last = Long.parseLong(args[4]);
-        boolean isThere = keeper.has(last / SHREDS_OF_SLOT, Math.toIntExact(last % SHREDS_OF_SLOT));
-        System.out.printf("found %b %d%n", isThere, openMs);
+        boolean found = store.has(last / SHREDS_PER_SLOT, Math.toIntExact(last % SHREDS_PER_SLOT));
+        System.out.printf("found %b %d%n", found, openMs);
       } else {
-        write(keeper, folder, Long.parseLong(args[3]), Long.parseLong(args[4]));
+        write(store, directory, Long.parseLong(args[3]), Long.parseLong(args[4]));
       }
     }
   }
 
-  private static void write(ShredKeeper keeper, Path folder, long count, long perSecond)
+  private static void write(StoreBackend store, Path directory, long count, long perSecond)
       throws IOException {
-    byte[][] made = new byte[MADE][ShredLayout.DATA_SHRED_BYTES];
+    byte[][] samples = new byte[SAMPLES][ShredLayout.DATA_SHRED_BYTES];
     var random = new Random(1);
-    for (byte[] shred : made) {
+    for (byte[] shred : samples) {
       random.nextBytes(shred);
     }
     Duration cpuBefore = cpu();
-    long beganNs = System.nanoTime();
-    long nextCommitNs = beganNs + COMMIT_NS;
+    long startNs = System.nanoTime();
+    long nextCommitNs = startNs + COMMIT_NS;
     for (long number = 0; number < count; number++) {
-      byte[] shred = made[(int) (number % MADE)].clone();
-      long slot = number / SHREDS_OF_SLOT;
-      int index = (int) (number % SHREDS_OF_SLOT);
+      byte[] shred = samples[(int) (number % SAMPLES)].clone();
+      long slot = number / SHREDS_PER_SLOT;
+      int index = (int) (number % SHREDS_PER_SLOT);
       ByteBuffer.wrap(shred)
           .order(ByteOrder.LITTLE_ENDIAN)
           .putLong(ShredLayout.SLOT_OFFSET, slot)
           .putInt(ShredLayout.INDEX_OFFSET, index);
-      keeper.add(slot, index, shred);
+      store.add(slot, index, shred);
       while (System.nanoTime() - nextCommitNs >= 0
-          || number + 1 > (System.nanoTime() - beganNs) / 1e9 * perSecond) {
+          || number + 1 > (System.nanoTime() - startNs) / 1e9 * perSecond) {
         long restNs = nextCommitNs - System.nanoTime();
         if (restNs > 0) {
           LockSupport.parkNanos(restNs);
         } else {
-          keeper.commit();
+          store.commit();
           System.out.println("safe " + number + ";");
           nextCommitNs += COMMIT_NS;
         }
       }
     }
-    keeper.commit();
-    double seconds = (System.nanoTime() - beganNs) / 1e9;
+    store.commit();
+    double seconds = (System.nanoTime() - startNs) / 1e9;
     System.out.printf(
         "cost %.2f %.2f %d %d %d%n",
         seconds,
         cpu().minus(cpuBefore).toNanos() / 1e3 / count,
-        figure(Path.of("/proc/self/status"), "VmHWM:\\s+(\\d+) kB") >> 10,
-        figure(Path.of("/proc/self/io"), "\nwrite_bytes: (\\d+)") >> 20,
-        bytes(folder) >> 20);
+        readNumber(Path.of("/proc/self/status"), "VmHWM:\\s+(\\d+) kB") >> 10,
+        readNumber(Path.of("/proc/self/io"), "\nwrite_bytes: (\\d+)") >> 20,
+        bytes(directory) >> 20);
   }
 
   private static Duration cpu() {
     return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
   }
 
-  private static long figure(Path file, String pattern) throws IOException {
+  private static long readNumber(Path file, String pattern) throws IOException {
     var found = Pattern.compile(pattern).matcher(Files.readString(file));
     return found.find() ? Long.parseLong(found.group(1)) : 0;
   }
 
-  private static long bytes(Path folder) throws IOException {
-    try (var files = Files.list(folder)) {
+  private static long bytes(Path directory) throws IOException {
+    try (var files = Files.list(directory)) {
       return files.mapToLong(file -> file.toFile().length()).sum();
     }
   }

@@ -14,7 +14,7 @@ import org.rocksdb.WriteOptions;
 
 /// Adapts RocksDB, with its write-ahead log and FIFO compaction, which is its cheapest. Compression
 /// is off, because shreds do not compress.
-final class RocksKeeper implements ShredKeeper {
+final class RocksDbBackend implements StoreBackend {
   private static final long WRITE_BUFFER_BYTES = 64L << 20;
 
   static {
@@ -22,24 +22,24 @@ final class RocksKeeper implements ShredKeeper {
   }
 
   private final Options options;
-  private final CompactionOptionsFIFO inOrder;
+  private final CompactionOptionsFIFO fifo;
   private final WriteOptions write = new WriteOptions();
   private final WriteBatch batch = new WriteBatch();
   private final RocksDB database;
 
-  RocksKeeper(Path folder, long maxBytes) throws IOException {
-    inOrder = new CompactionOptionsFIFO().setMaxTableFilesSize(maxBytes);
+  RocksDbBackend(Path directory, long maxBytes) throws IOException {
+    fifo = new CompactionOptionsFIFO().setMaxTableFilesSize(maxBytes);
     options =
         new Options()
             .setCreateIfMissing(true)
             .setCompressionType(CompressionType.NO_COMPRESSION)
             .setWriteBufferSize(WRITE_BUFFER_BYTES)
             .setCompactionStyle(CompactionStyle.FIFO)
-            .setCompactionOptionsFIFO(inOrder);
+            .setCompactionOptionsFIFO(fifo);
     try {
-      database = RocksDB.open(options, folder.toString());
+      database = RocksDB.open(options, directory.toString());
     } catch (RocksDBException e) {
-      throw new IOException(folder + ": " + e.getMessage(), e);
+      throw new IOException(directory + ": " + e.getMessage(), e);
     }
   }
 
@@ -83,6 +83,6 @@ final class RocksKeeper implements ShredKeeper {
     batch.close();
     write.close();
     options.close();
-    inOrder.close();
+    fifo.close();
   }
 }

@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /// A size-limited shred store under test, which purges the oldest shreds.
-interface ShredKeeper extends AutoCloseable {
+interface StoreBackend extends AutoCloseable {
   /// Opens the store of this kind in a directory.
-  static ShredKeeper open(String kind, Path folder, long maxBytes) throws IOException {
+  static StoreBackend open(String kind, Path directory, long maxBytes) throws IOException {
     return switch (kind) {
-      case "ring" -> new RingKeeper(folder, maxBytes);
-      case "rocksdb" -> new RocksKeeper(folder, maxBytes);
+      case "ring" -> new VexorBackend(directory, maxBytes);
+      case "rocksdb" -> new RocksDbBackend(directory, maxBytes);
       default -> throw new IllegalArgumentException("neither ring nor rocksdb: " + kind);
     };
   }

@@ -22,12 +22,12 @@ import org.vexor.solana.crypto.Keypair;
 
 /// Generates signed contact infos, each with its own address and keypair and the sockets that a
 /// validator advertises.
-final class MadeContacts {
+final class GeneratedContacts {
   static final int SHRED_VERSION = 1234;
   static final long NOW_MS = 1_700_000_000_000L;
 
   private static final int DATAGRAM_BYTES = 1232;
-  private static final List<SocketKey> SERVED =
+  private static final List<SocketKey> SOCKETS =
       List.of(
           SocketKey.GOSSIP,
           SocketKey.TVU,
@@ -38,7 +38,7 @@ final class MadeContacts {
 
   private final List<CrdsValue> values = new ArrayList<>();
 
-  MadeContacts(int nodes) {
+  GeneratedContacts(int nodes) {
     for (int node = 0; node < nodes; node++) {
       byte[] seed = new byte[Keypair.SEED_LENGTH];
       ByteBuffer.wrap(seed).putInt(node).putInt(1);
@@ -50,7 +50,7 @@ final class MadeContacts {
   private static ContactInfo contact(Pubkey identity, int node) {
     Endpoint host = new Endpoint(0, Endpoint.ipv4Low(0x0a000001 + node), 0);
     var sockets = new java.util.EnumMap<SocketKey, Endpoint>(SocketKey.class);
-    for (SocketKey key : SERVED) {
+    for (SocketKey key : SOCKETS) {
       sockets.put(key, host.withPort(8000 + key.ordinal()));
     }
     return ContactInfo.of(

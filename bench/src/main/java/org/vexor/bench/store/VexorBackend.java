@@ -9,11 +9,11 @@ import org.vexor.turbine.store.ShredStore;
 import org.vexor.turbine.store.StoreOptions;
 
 /// Adapts Vexor's ledger.
-final class RingKeeper implements ShredKeeper {
+final class VexorBackend implements StoreBackend {
   private final ShredStore store;
 
-  RingKeeper(Path folder, long maxBytes) throws IOException {
-    store = ShredStore.open(folder, StoreOptions.ofBytes(maxBytes));
+  VexorBackend(Path directory, long maxBytes) throws IOException {
+    store = ShredStore.open(directory, StoreOptions.ofBytes(maxBytes));
   }
 
   @Override
@@ -28,19 +28,19 @@ final class RingKeeper implements ShredKeeper {
 
   @Override
   public boolean has(long slot, int index) throws IOException {
-    boolean[] isThere = {false};
+    boolean[] found = {false};
     int _ =
         store
             .content()
             .read(
                 slot,
                 (timeNs, shred) ->
-                    isThere[0] |=
+                    found[0] |=
                         ByteBuffer.wrap(shred)
                                 .order(ByteOrder.LITTLE_ENDIAN)
                                 .getInt(ShredLayout.INDEX_OFFSET)
                             == index);
-    return isThere[0];
+    return found[0];
   }
 
   @Override
