@@ -15,8 +15,8 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 import org.vexor.packet.UdpPort;
 
-/// Datagrams that a port sends to itself over loopback: by [UdpPort], and by the engine and the
-/// port beneath it.
+/// Compares the convenience class [UdpPort] with direct use of its engine and port, on datagrams
+/// that a port sends to itself over loopback.
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -35,7 +35,7 @@ public class EntryBenchmark {
     udp.close();
   }
 
-  /// The entry class.
+  /// Through [UdpPort].
   @Benchmark
   @OperationsPerInvocation(BATCH)
   public void entry() {
@@ -48,7 +48,7 @@ public class EntryBenchmark {
     }
   }
 
-  /// The classes beneath.
+  /// Through the engine and the port.
   @Benchmark
   @OperationsPerInvocation(BATCH)
   public void beneath() {

@@ -22,9 +22,9 @@ import org.vexor.linux.socket.SocketOption;
 import org.vexor.linux.socket.UdpSocket;
 import org.vexor.linux.uring.IoUring;
 
-/// One datagram to each of 64 peers, as turbine sends them: by one sendmmsg(2), and as 64 requests
-/// in one io_uring_enter(2). Loopback; the peers never read, so what is measured is the sending and
-/// the drop at a full socket.
+/// Sends one datagram to each of 64 peers, as turbine does: with one sendmmsg(2), or with 64
+/// requests in one io_uring_enter(2). The loopback peers never read, so the result covers the send
+/// and the drop at a full socket.
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -44,11 +44,11 @@ public class FanOutBenchmark {
   private final SendBatch batch = new SendBatch(arena, PEERS, AddressFamily.INET);
   private final MemorySegment headers = arena.allocate(PEERS * HEADER_BYTES, 64);
 
-  /// Points both at the same payloads and peers.
+  /// Gives both methods the same payloads and destinations.
   @Setup
   public void prepare() {
     receiver.set(SocketOption.SO_RCVBUF, 1);
-    // All of 127.0.0.0/8 is this host, so one socket stands for peers of different addresses.
+    // All of 127.0.0.0/8 is local, so one socket serves as all peers.
     receiver.bind(0, SocketAddress.MAPPED_PREFIX, 0);
     sender.bind(0, LOOPBACK, 0);
     int port = receiver.localPort();
@@ -72,7 +72,7 @@ public class FanOutBenchmark {
     }
   }
 
-  /// Lets go of the kernel's.
+  /// Closes the ring and the sockets.
   @TearDown
   public void close() {
     ring.close();

@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Packet rates between two machines, over all queues of their NICs.
+/// Measures the packet rate between two machines, over all queues of their NICs.
 @Command(
     name = "bench/nic",
     mixinStandardHelpOptions = true,

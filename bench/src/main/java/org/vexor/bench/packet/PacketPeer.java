@@ -16,12 +16,12 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortException;
 import org.vexor.packet.PortOptions;
 
-/// One engine at the job of a C peer: receive and count, send, or echo.
+/// Runs a packet engine on the job of a C peer: receive and count, send, or echo.
 public final class PacketPeer {
   private static final long AWAIT_NS = 100_000_000L;
   private static final int RECEIVE_BUFFER_BYTES = 8 << 20;
 
-  /// What is under way when the warm-up command ends is waited for.
+  /// How long to keep receiving after the warm-up command has exited.
   private static final long SETTLE_NS = 50_000_000L;
 
   private static final long SEND_WARM_UP_NS = 5_000_000_000L;
@@ -40,7 +40,7 @@ public final class PacketPeer {
     wait = new ModeratedWait(engine);
   }
 
-  /// Runs until SIGTERM, or the end of its time.
+  /// Runs until SIGTERM or `--seconds`.
   ///
   /// @param arguments see [PeerOptions#USAGE]
   public static void main(String... arguments) {
@@ -71,7 +71,7 @@ public final class PacketPeer {
     stopped = true;
     engine.wakeup();
     try {
-      // The JVM ends when this does, so not before the total is printed.
+      // The JVM exits when this hook returns, so wait for the totals to be printed.
       job.join(2_000);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -165,7 +165,7 @@ public final class PacketPeer {
     meter.total();
   }
 
-  /// Fills a port's room with numbered datagrams, as fast as was asked for.
+  /// Queues numbered datagrams at the requested rate.
   private static final class Sender {
     private final PacketPort port;
     private final Endpoint to;

@@ -11,14 +11,14 @@ import org.vexor.packet.xdp.XdpEngine;
 import org.vexor.packet.xdp.XdpOptions;
 import org.vexor.packet.xdp.device.DeviceMode;
 
-/// The engine that a program was asked for; never another one.
+/// Opens the engine that the command line names, without fallback.
 public final class PeerEngine {
   private PeerEngine() {}
 
-  /// Opens one.
+  /// Opens the engine.
   ///
-  /// @throws IllegalArgumentException when there is no such backend or mode
-  /// @throws org.vexor.packet.PortException when it cannot be had here
+  /// @throws IllegalArgumentException if the backend or mode is unknown
+  /// @throws org.vexor.packet.PortException if the backend is unavailable
   public static PacketEngine open(PeerOptions options) {
     EngineOptions defaults = EngineOptions.DEFAULT;
     EngineOptions memory =

@@ -11,15 +11,17 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.function.Supplier;
 
-/// Prints what a job moves: a line when it is ready, one a second, and a total. The job's thread.
+/// Prints a job's throughput as JSON lines: one when it is ready, one per second, and the totals.
+/// Must be used on the job's thread.
 ///
-/// `cpu_ns_per_packet` is of the whole process, compiler and collector included; `user_s`, `sys_s`
-/// and `thread_ns_per_packet` are of the job's thread; all from `ready` on.
+/// `cpu_ns_per_packet` covers the whole process, including the JIT compiler and the garbage
+/// collector. `user_s`, `sys_s` and `thread_ns_per_packet` cover the job's thread. All count from
+/// `ready`.
 final class PeerMeter {
-  /// The clock is read every 16th turn: it costs as much as a turn that finds nothing.
+  /// The clock is read in every 16th duty cycle, because a read costs as much as an idle cycle.
   private static final int CLOCK_TURNS = 15;
 
-  /// USER_HZ, the same on both machines.
+  /// USER_HZ on x86-64 and AArch64.
   private static final double TICKS_PER_SECOND = 100;
 
   private static final long SECOND_NS = 1_000_000_000L;
@@ -47,16 +49,16 @@ final class PeerMeter {
   private long startUserNs;
   private long startAllocated;
 
-  /// @param extra further fields of each line, each with a comma before it
+  /// @param extra additional JSON fields for each line, each preceded by a comma
   PeerMeter(String job, PrintStream out, Supplier<String> extra) {
     this.job = job;
     this.out = out;
     this.extra = extra;
   }
 
-  /// Begins to count.
+  /// Starts the measurement.
   ///
-  /// @param seconds when to end; 0 for never
+  /// @param seconds the duration; 0 for no limit
   void start(double seconds) {
     readyMillis = sinceStart();
     out.println(
@@ -72,13 +74,13 @@ final class PeerMeter {
     endNs = seconds > 0 ? startNs + (long) (seconds * SECOND_NS) : Long.MAX_VALUE;
   }
 
-  /// Milliseconds since the process began, in steps of 10. By the clock that the kernel notes the
-  /// beginning in: what `ProcessHandle` makes of it is up to a second off.
+  /// Milliseconds since the process started, with a resolution of 10. Read from /proc, because the
+  /// start time of `ProcessHandle` can be off by a second.
   private static long sinceStart() {
     try {
       String uptime = Files.readString(Path.of("/proc/uptime"));
       String stat = Files.readString(Path.of("/proc/self/stat"));
-      // Behind the name, which may hold spaces: state is field 3, the beginning field 22.
+      // The command name may contain spaces. It is followed by field 3; the start time is field 22.
       String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
       double seconds = Double.parseDouble(uptime.substring(0, uptime.indexOf(' ')));
       return Math.round(1000 * (seconds - Long.parseLong(fields[19]) / TICKS_PER_SECOND));
@@ -87,7 +89,7 @@ final class PeerMeter {
     }
   }
 
-  /// Says how much was moved since the start, after a turn that moved something.
+  /// Records the totals after a duty cycle that did work.
   void moved(long nowPackets, long nowBytes) {
     lastNs = System.nanoTime();
     if (firstNs == 0) {
@@ -97,9 +99,9 @@ final class PeerMeter {
     bytes = nowBytes;
   }
 
-  /// To be called each turn: prints a line when it is due.
+  /// Call in every duty cycle; prints a line when one is due.
   ///
-  /// @return false when it is time to end
+  /// @return false once the duration has elapsed
   boolean goesOn() {
     if ((++turns & CLOCK_TURNS) != 0) {
       return true;
@@ -114,7 +116,7 @@ final class PeerMeter {
   private void line(long nowNs) {
     long before = threads.getCurrentThreadAllocatedBytes();
     print(nowNs);
-    // A line allocates some kilobytes, which are the meter's.
+    // Exclude what printing allocated.
     startAllocated += threads.getCurrentThreadAllocatedBytes() - before;
   }
 

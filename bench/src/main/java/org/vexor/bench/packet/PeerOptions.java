@@ -37,14 +37,14 @@ public record PeerOptions(Job job, Map<String, String> values, Set<String> flags
       The command of --warm-up is run with bash before `ready`; what it sends is received and not counted.
       """;
 
-  /// What is to be done.
+  /// The first argument.
   enum Job {
     RX,
     TX,
     ECHO
   }
 
-  /// Reads one.
+  /// Parses a command line.
   ///
   /// @throws IllegalArgumentException with a message for the user
   public static PeerOptions parse(String... arguments) {
@@ -84,19 +84,19 @@ public record PeerOptions(Job job, Map<String, String> values, Set<String> flags
     return value == null ? otherwise : Integer.parseInt(value);
   }
 
-  /// How long; 0 for until it is ended.
+  /// The duration; 0 for no limit.
   public double seconds() {
     return Double.parseDouble(text("seconds", "0"));
   }
 
-  /// Where it is bound. A sender takes any number.
+  /// The local address. A sender defaults to an ephemeral port.
   public Endpoint bind() {
     int port = number("port", job == Job.TX ? 0 : 9000);
     String address = text("address", "0.0.0.0");
     return Endpoint.parse((address.contains(":") ? "[" + address + "]" : address) + ":" + port);
   }
 
-  /// Where a sender sends.
+  /// A sender's destination.
   public Endpoint to() {
     return Endpoint.parse(text("to", ""));
   }

@@ -7,17 +7,17 @@ import java.nio.ByteOrder;
 import org.vexor.linux.MappedMemory;
 import org.vexor.packet.Datagram;
 
-/// What was received: how much, and each number how often. One thread.
+/// Counts received packets and bytes, and distinct and repeated sequence numbers. Not thread-safe.
 final class Tally {
   static final ValueLayout.OfLong NUMBER =
       ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-  /// A number and a time.
+  /// A sequence number and a send time.
   static final int STAMP_BYTES = 16;
 
   private static final long NUMBERS = 1L << 30;
 
-  /// A bit for each number; the kernel gives memory where it is touched.
+  /// One bit per sequence number.
   private final MemorySegment seen = MappedMemory.mapOnDemand(Arena.ofAuto(), NUMBERS / 8);
 
   private long packets;
@@ -58,7 +58,7 @@ final class Tally {
     return bytes;
   }
 
-  /// Counts from zero again; numbers seen before are forgotten.
+  /// Clears the counters and the set of sequence numbers.
   void reset() {
     packets = 0;
     bytes = 0;

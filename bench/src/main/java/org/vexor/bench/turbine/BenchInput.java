@@ -12,25 +12,25 @@ import org.vexor.turbine.capture.CaptureReader;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// The shreds that all benchmarks work on: 64 whole sets of 32 data and 32 code shreds, in order of
-/// slot, set and place. Immutable but for the arrays, which nobody writes to.
+/// The input of the shred benchmarks: 64 complete 32:32 FEC sets, ordered by slot, set and
+/// position. The arrays must not be modified.
 ///
-/// They come from the capture that `-Dvexor.bench.shreds=FILE` names, whose leader's public key
-/// `-Dvexor.bench.leader=PUBKEY` gives; without a file they are made by [MadeSlots].
+/// The shreds are read from the capture `-Dvexor.bench.shreds=FILE`, signed by
+/// `-Dvexor.bench.leader=PUBKEY`. By default [MadeSlots] generates them.
 ///
-/// @param leader who signed all the sets
-/// @param sets each of 64 shreds, data first
+/// @param leader the signer of all sets
+/// @param sets 64 shreds each, data shreds first
 public record BenchInput(Pubkey leader, List<List<byte[]>> sets) {
-  /// Sets of an input: four slots of 2,000 transfers.
+  /// FEC sets in an input: four slots of 2,000 transfers.
   public static final int SETS = 64;
 
-  /// Data shreds of a set, and code shreds as many.
+  /// Data shreds per set, and also coding shreds per set.
   public static final int DATA = 32;
 
-  /// Data shreds of an input.
+  /// Data shreds in an input.
   public static final int DATA_SHREDS = SETS * DATA;
 
-  /// All shreds of an input.
+  /// Shreds in an input.
   public static final int SHREDS = 2 * DATA_SHREDS;
 
   /// @throws IllegalArgumentException unless there are [#SETS] sets of 64
@@ -47,7 +47,7 @@ public record BenchInput(Pubkey leader, List<List<byte[]>> sets) {
     }
   }
 
-  /// The input that the system properties ask for.
+  /// Loads the input that the system properties select.
   public static BenchInput load() {
     String file = System.getProperty("vexor.bench.shreds", "");
     if (file.isEmpty()) {
@@ -69,7 +69,7 @@ public record BenchInput(Pubkey leader, List<List<byte[]>> sets) {
     }
   }
 
-  /// Orders shreds by slot, set and place.
+  /// Orders shreds by slot, set and position.
   static BenchInput of(Pubkey leader, List<byte[]> shreds) {
     record SetKey(long slot, int fecSetIndex) implements Comparable<SetKey> {
       @Override

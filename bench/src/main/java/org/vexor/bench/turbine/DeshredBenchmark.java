@@ -17,8 +17,8 @@ import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.entry.EntryRefusal;
 import org.vexor.turbine.block.Deshredder;
 
-/// Join the payloads of data shreds into batches and walk all entries and transactions in them.
-/// Figures are per data shred.
+/// Joins the payloads of data shreds into batches, and parses their entries and transactions.
+/// Results are per data shred.
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -39,7 +39,7 @@ public class DeshredBenchmark {
     deshredder.clear();
   }
 
-  /// Every data shred once, every transaction parsed.
+  /// One pass over all data shreds.
   @Benchmark
   @OperationsPerInvocation(BenchInput.DATA_SHREDS)
   public int deshredAndDecode(Blackhole blackhole) {

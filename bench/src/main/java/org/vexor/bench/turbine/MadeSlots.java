@@ -18,12 +18,12 @@ import org.vexor.solana.transaction.TransactionSigner;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shredder.Shredder;
 
-/// Slots of 2,000 signed transfers and 64 ticks each, the same in every run.
+/// Generates deterministic slots, each with 2,000 signed transfers and 64 ticks.
 public final class MadeSlots {
-  /// That of the shreds.
+  /// The shred version of the generated shreds.
   public static final int SHRED_VERSION = 1234;
 
-  /// Those after it follow.
+  /// The first of the consecutive slots.
   public static final long FIRST_SLOT = 1000;
 
   private static final int SLOTS = 4;
@@ -33,14 +33,14 @@ public final class MadeSlots {
 
   private MadeSlots() {}
 
-  /// A key that follows from a number.
+  /// A keypair whose seed repeats the given byte.
   static Keypair keypair(int number) {
     byte[] seed = new byte[Keypair.SEED_LENGTH];
     Arrays.fill(seed, (byte) number);
     return Keypair.fromSeed(seed);
   }
 
-  /// Who signs the shreds.
+  /// The keypair that signs the shreds.
   public static Keypair leader() {
     return keypair(1);
   }
@@ -50,9 +50,9 @@ public final class MadeSlots {
     return BenchInput.of(leader().publicKey(), make(SLOTS, BATCHES));
   }
 
-  /// Shreds of so many slots, in the order in which leaders send them.
+  /// Generates the shreds of some slots, in the order in which a leader sends them.
   ///
-  /// @param batches of each slot; a power of two, 64 at most
+  /// @param batches entry batches per slot; a power of two up to 64
   public static List<byte[]> make(int slots, int batches) {
     List<byte[]> shreds = new ArrayList<>();
     Shredder shredder = new Shredder(new Ed25519Signer(leader())::sign, SHRED_VERSION);
@@ -100,7 +100,7 @@ public final class MadeSlots {
     return entries;
   }
 
-  /// Pays in every transfer; amounts that differ make transactions that differ.
+  /// The fee payer of all transfers, which differ in their amounts.
   private record Payer(Ed25519Signer signer) implements TransactionSigner {
     private static final Pubkey RECEIVER = keypair(3).publicKey();
     private static final Hash BLOCKHASH = Hash.of(new byte[Hash.LENGTH]);

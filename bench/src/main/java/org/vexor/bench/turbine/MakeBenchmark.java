@@ -25,7 +25,8 @@ import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shredder.ShredOutput;
 import org.vexor.turbine.shredder.Shredder;
 
-/// Make shreds: erasure code, Merkle tree, one signature a set. Figures are per shred made.
+/// Shreds entries: erasure coding, the Merkle tree and one signature per set. Results are per
+/// shred.
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -44,7 +45,7 @@ public class MakeBenchmark {
   private int made;
   private final ShredOutput output = (bytes, offset, length) -> made++;
 
-  /// Takes the batches out of the shreds again.
+  /// Extracts the batches from the input's shreds.
   @Setup
   public void load() {
     Deshredder deshredder = new Deshredder();
@@ -62,7 +63,7 @@ public class MakeBenchmark {
     }
   }
 
-  /// From entries as objects, which are serialized first.
+  /// From entry objects, including their serialization.
   @Benchmark
   @OperationsPerInvocation(BenchInput.SHREDS)
   public int makeFromEntries() {
@@ -73,7 +74,7 @@ public class MakeBenchmark {
     return finish();
   }
 
-  /// From batches that are bytes already, as a leader has them that writes entries as they come.
+  /// From serialized batches.
   @Benchmark
   @OperationsPerInvocation(BenchInput.SHREDS)
   public int makeFromBytes() {

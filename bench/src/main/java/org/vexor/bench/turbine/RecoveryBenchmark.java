@@ -26,8 +26,8 @@ import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// Collect 32 shreds of a set and rebuild the other 32, proofs and all, as the node does after
-/// verifying: the roots are at hand. Figures are per set.
+/// Collects 32 shreds of a set and recovers the other 32, including their proofs. The Merkle roots
+/// are precomputed. Results are per set.
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -47,7 +47,7 @@ public class RecoveryBenchmark {
   private byte[][][] received = {};
   private byte[][] roots = {};
 
-  /// Loads the shreds and takes half of each set away.
+  /// Loads the shreds and removes half of each set.
   @Setup
   public void load() {
     Random random = new Random(1);
@@ -72,7 +72,7 @@ public class RecoveryBenchmark {
     }
   }
 
-  /// Every set once.
+  /// One pass over all sets.
   @Benchmark
   @OperationsPerInvocation(BenchInput.SETS)
   public void recover() {

@@ -23,11 +23,11 @@ import org.vexor.turbine.tree.TreeNode;
 import org.vexor.turbine.tree.TurbineTree;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// How many packets a second one thread passes on: that of a node with nearly all the stake of
-/// 2,000, which has 200 children in each tree. All have the address of `--to`, with ports of their
-/// own.
+/// Measures the retransmit rate of one thread. The node holds nearly all the stake among 2,000
+/// nodes, so it has 200 children in each tree. They share the address of `--to` and differ in their
+/// ports.
 ///
-/// Options as those of [org.vexor.bench.packet.PacketPeer]; prints a JSON line.
+/// Takes the options of [org.vexor.bench.packet.PacketPeer], and prints a JSON line.
 public final class RetransmitRate {
   private static final int NODES = 2_000;
   private static final int FIRST_PORT = 10_000;
@@ -61,7 +61,7 @@ public final class RetransmitRate {
                 1));
   }
 
-  /// Runs once.
+  /// Runs one measurement.
   public static void main(String[] arguments) {
     PeerOptions options = PeerOptions.parse(arguments);
     var run = new RetransmitRate(options);
@@ -93,7 +93,7 @@ public final class RetransmitRate {
     return new TurbineTree(nodes, TurbineTree.FANOUT, false);
   }
 
-  /// The same shreds again and again, each time of other slots.
+  /// Sends the same shreds repeatedly, with new slot numbers so that they are not duplicates.
   private long send(long forNs) {
     long beganNs = System.nanoTime();
     long tookNs = 0;

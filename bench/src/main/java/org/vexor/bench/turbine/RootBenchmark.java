@@ -17,7 +17,7 @@ import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// Parse a shred and compute its Merkle root. Figures are per shred.
+/// Parses a shred and computes its Merkle root. Results are per shred.
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -38,7 +38,7 @@ public class RootBenchmark {
     shreds = BenchInput.load().shreds();
   }
 
-  /// Every shred once.
+  /// One pass over all shreds.
   @Benchmark
   @OperationsPerInvocation(BenchInput.SHREDS)
   public int root() {

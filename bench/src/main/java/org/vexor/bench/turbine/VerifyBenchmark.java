@@ -21,8 +21,8 @@ import org.vexor.turbine.verify.ShredVerifier;
 import org.vexor.turbine.verify.SlotLeaders;
 import org.vexor.turbine.verify.VerifyOutcome;
 
-/// Parse a shred and verify it: its Merkle root, and the leader's Ed25519 signature once per set.
-/// Figures are per shred.
+/// Parses and verifies shreds: each one's Merkle proof, and the leader's Ed25519 signature once per
+/// set. Results are per shred.
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -46,14 +46,14 @@ public class VerifyBenchmark {
     leaders = SlotLeaders.always(input.leader());
   }
 
-  /// A verifier that knows no set yet. A pass takes milliseconds, so that a set-up before each does
-  /// not disturb the clock.
+  /// Starts each pass with an empty cache. A pass takes milliseconds, so a setup per invocation
+  /// does not distort the timing.
   @Setup(Level.Invocation)
   public void forget() {
     verifier = new ShredVerifier(leaders, signatures);
   }
 
-  /// Every shred once.
+  /// One pass over all shreds.
   @Benchmark
   @OperationsPerInvocation(BenchInput.SHREDS)
   public void verifyStage() {
@@ -66,7 +66,7 @@ public class VerifyBenchmark {
     }
   }
 
-  /// Each set must have cost one signature check.
+  /// Checks that each set cost exactly one signature check.
   @TearDown(Level.Invocation)
   public void count() {
     if (verifier.signatureChecks() != BenchInput.SETS) {

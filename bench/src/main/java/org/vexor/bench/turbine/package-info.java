@@ -1,17 +1,9 @@
-/// Speed of the shred path in one thread, on shreds that lie in memory.
+/// Single-threaded JMH benchmarks of the shred path, without I/O. Start with [BenchInput].
 ///
-/// ```
-/// BenchInput -> RootBenchmark, VerifyBenchmark, RecoveryBenchmark, DeshredBenchmark, MakeBenchmark
-/// ```
-///
-/// All work on the same [BenchInput]: the shreds of [BenchInput#SETS] whole FEC sets, made here
-/// from transfers or read from a capture, so that another implementation can be measured on the
-/// very same bytes. One invocation is one pass over all of them; the figures are per shred or per
-/// set. A pass that did not do its whole work throws, so that no figure comes of work left out. The
-/// kernels of the erasure code are measured in `org.vexor.turbine.erasure`, as they are private to
-/// it.
-///
-/// Entry type: [BenchInput]. May not be depended on by any other module.
+/// All use the same shreds, generated or read from a capture, so that another implementation can be
+/// measured on the same bytes. An invocation is one pass over the input, and throws if it skipped
+/// any work. The erasure kernels are package-private, so their benchmark is in
+/// `org.vexor.turbine.erasure`.
 @NullMarked
 package org.vexor.bench.turbine;
 

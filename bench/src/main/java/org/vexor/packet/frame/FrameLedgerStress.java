@@ -8,12 +8,12 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.II_Result;
 
-/// Users release frames on other threads while the owner gives one back and reclaims: in the end
-/// every frame is free, once.
+/// Other threads release frames while the owner returns one and reclaims. Afterwards every frame
+/// must be free exactly once.
 public final class FrameLedgerStress {
   private FrameLedgerStress() {}
 
-  /// Three frames: one held by its user and the owner, two by their user alone.
+  /// Three retained frames. The owner still holds one of them.
   abstract static class Ledger {
     private static final int FRAMES = 3;
 
@@ -30,7 +30,7 @@ public final class FrameLedgerStress {
       ledger.give(held);
     }
 
-    /// How many frames are free, and how many different ones that gives.
+    /// Records the number of free frames, and how many of them are distinct.
     final void count(II_Result result) {
       int _ = ledger.reclaim();
       result.r1 = ledger.available();
@@ -43,7 +43,7 @@ public final class FrameLedgerStress {
     }
   }
 
-  /// One user against the owner.
+  /// One user races the owner.
   @JCStressTest
   @Outcome(id = "3, 3", expect = Expect.ACCEPTABLE, desc = "all free, each once")
   @State
@@ -67,7 +67,7 @@ public final class FrameLedgerStress {
     }
   }
 
-  /// Two users against each other; the owner comes after them.
+  /// Two users race each other, and the owner runs last.
   @JCStressTest
   @Outcome(id = "3, 3", expect = Expect.ACCEPTABLE, desc = "all free, each once")
   @State

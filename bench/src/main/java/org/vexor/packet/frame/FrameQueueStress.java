@@ -17,9 +17,8 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
 
-/// One thread offers two frames to a queue of one place whose indexes wrap; another drains what it
-/// sees. Each frame is seen whole, once, in order, or it was refused; each that was taken goes back
-/// to the engine once.
+/// One thread offers two frames to a queue of capacity 1 whose indexes wrap, while another drains
+/// it. Each frame must be rejected, or be read intact, once and in order, and be released once.
 @JCStressTest
 @Outcome(id = "1, 0, 1", expect = Expect.ACCEPTABLE, desc = "the second found the queue full")
 @Outcome(id = "0, 1, 1", expect = Expect.ACCEPTABLE, desc = "so did it here, and both were late")
@@ -32,7 +31,7 @@ public class FrameQueueStress {
   private final Frame first = new Frame(1);
   private final Frame second = new Frame(2);
 
-  /// What the draining thread saw, as decimal digits; 9 for a frame that was not whole.
+  /// The frames that the consumer read, as decimal digits; 9 for a torn frame.
   private int seen;
 
   private void take(MemorySegment segment, long offset, int length, long receivedNs) {
@@ -62,7 +61,7 @@ public class FrameQueueStress {
     result.r3 = engine.released;
   }
 
-  /// A datagram whose every part is told from its number.
+  /// A datagram whose fields are all derived from its number.
   private record Frame(int number) implements Datagram {
     private static final List<MemorySegment> SEGMENTS =
         List.of(
@@ -111,7 +110,7 @@ public class FrameQueueStress {
     }
   }
 
-  /// Counts what it gets back; of the draining thread.
+  /// Counts released frames. Used only by the consumer.
   private static final class Frames implements PacketEngine {
     private int released;
 

@@ -21,8 +21,8 @@ import org.openjdk.jmh.annotations.Warmup;
 import org.vexor.bench.turbine.BenchInput;
 import org.vexor.turbine.shred.ShredLayout;
 
-/// The bare erasure code: 32 shards of a set recovered from the other 32, by each kernel. In this
-/// package because the kernels are private to it. Figures are per set.
+/// Recovers 32 shards from the other 32 with each kernel. Results are per set. It is in this
+/// package because the kernels are package-private.
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -32,7 +32,7 @@ import org.vexor.turbine.shred.ShredLayout;
 @Warmup(iterations = 3, time = 1)
 @Measurement(iterations = 3, time = 1)
 public class KernelBenchmark {
-  /// What computes: "scalar" or "vector".
+  /// The kernel: "scalar" or "vector".
   @Param({"scalar", "vector"})
   public String kernel = "vector";
 
@@ -46,7 +46,7 @@ public class KernelBenchmark {
   private byte[][][] shreds = {};
   private boolean[][] missing = {};
 
-  /// Loads the shreds, chooses what is lost, and sees that the right bytes come back.
+  /// Loads the shreds, chooses the lost ones, and checks that they are recovered correctly.
   @Setup
   public void load() {
     codec =
@@ -105,7 +105,7 @@ public class KernelBenchmark {
     }
   }
 
-  /// Every set once.
+  /// One pass over all sets.
   @Benchmark
   @OperationsPerInvocation(BenchInput.SETS)
   public byte[][] reconstruct() {

@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.vexor.packet.BackendReport;
 
-/// Notices when an engine has come to run on something else. One thread.
+/// Detects changes of an engine's backend or mode. Not thread-safe.
 final class BackendWatch {
   private final Supplier<BackendReport> reports;
   private BackendReport last;
@@ -14,7 +14,7 @@ final class BackendWatch {
     last = reports.get();
   }
 
-  /// The report, if backend or mode are others than at the last look.
+  /// The current report, if the backend or mode has changed since the last call.
   Optional<BackendReport> change() {
     BackendReport now = reports.get();
     boolean same = now.backend() == last.backend() && now.mode().equals(last.mode());

@@ -7,20 +7,19 @@ import org.agrona.concurrent.YieldingIdleStrategy;
 import org.vexor.packet.ModeratedWait;
 import org.vexor.packet.PacketEngine;
 
-/// What a thread does when there is nothing to do: the less it sleeps, the sooner it sees the next
-/// packet, and the more of a core it takes.
+/// The idle strategy of the TVU's threads, which trades CPU time for latency.
 public enum IdleMode {
   /// Blocks until a packet arrives, with short pauses at high rates; see [ModeratedWait]. A thread
   /// that reads a queue backs off.
   SLEEP("sleep"),
   /// Spins, then yields, then sleeps for up to a millisecond.
   BACKOFF("backoff"),
-  /// Lets other threads run.
+  /// Yields after every idle cycle.
   YIELD("yield"),
-  /// Takes a whole core.
+  /// Busy-spins, using a whole core.
   SPIN("spin");
 
-  /// Between datagrams the thread sleeps in the engine, and looks after old slots this often.
+  /// The longest wait in the engine, so that timers run without traffic.
   private static final long SLEEP_NS = 50_000_000;
 
   private final String word;
@@ -29,17 +28,17 @@ public enum IdleMode {
     this.word = word;
   }
 
-  /// The word for it on the command line.
+  /// The value of `--idle` that selects this mode.
   public String word() {
     return word;
   }
 
-  /// For the thread that drives `engine`.
+  /// The strategy for the thread that drives `engine`.
   public IdleStrategy forEngine(PacketEngine engine) {
     return this == SLEEP ? new EngineSleep(new ModeratedWait(engine)) : forQueue();
   }
 
-  /// For a thread that waits for another one.
+  /// The strategy for a thread that reads a queue.
   public IdleStrategy forQueue() {
     return switch (this) {
       case SLEEP, BACKOFF -> new BackoffIdleStrategy();

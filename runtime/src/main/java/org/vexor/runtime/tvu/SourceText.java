@@ -3,13 +3,13 @@ package org.vexor.runtime.tvu;
 import java.util.Locale;
 import org.vexor.turbine.source.Standing;
 
-/// How a source does, for a person.
+/// Formats the statistics of a shred source.
 public final class SourceText {
   private static final double NS_PER_MS = 1e6;
 
   private SourceText() {}
 
-  /// As `1,200 shreds, first 800 times, median lead 1.25 ms`.
+  /// For example `1,200 shreds, first 800 times, median lead 1.25 ms`.
   public static String of(Standing standing) {
     String lead =
         standing.medianLeadNs().isEmpty()

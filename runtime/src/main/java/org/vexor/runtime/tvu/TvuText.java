@@ -13,18 +13,18 @@ import org.vexor.packet.report.EngineStatus;
 import org.vexor.turbine.tvu.IntakeCounters;
 import org.vexor.turbine.tvu.TvuReceiver;
 
-/// What the receiving side tells a person.
+/// Formats the TVU's log messages.
 final class TvuText {
   private TvuText() {}
 
-  /// The block at the start: what receives where, and why nothing better does.
+  /// The startup message: the backend and ports in use, and why faster backends are unavailable.
   static String start(EngineStatus status) {
     Backend backend = status.backend().backend();
     String by = backend == Backend.AF_XDP ? "AF_XDP acceleration" : backend.label();
     return "TVU started with %s%n%s".formatted(by, status.toText());
   }
 
-  /// What an operator may take for closed and is not: rules of the firewall that AF_XDP passes by.
+  /// A note that AF_XDP bypasses the first of these firewall rules; empty if there are none.
   static String unheeded(List<String> rules, int port) {
     return rules.isEmpty()
         ? ""
@@ -32,7 +32,7 @@ final class TvuText {
             .formatted("note", rules.getFirst(), port);
   }
 
-  /// The line for a change of backend, up or down.
+  /// The message for a change of backend.
   static String change(BackendReport now) {
     String why =
         now.attempts().stream()
@@ -49,7 +49,7 @@ final class TvuText {
     return "not " + attempt.backend().label() + ", " + attempt.outcome() + remedy;
   }
 
-  /// The last words: where every datagram went.
+  /// The shutdown summary, which accounts for every datagram.
   static String accounts(TvuReceiver receiver) {
     IntakeCounters counters = receiver.counters();
     Map<String, Long> lost = named(receiver.engine().counters().drops());
@@ -68,14 +68,14 @@ final class TvuText {
             .collect(Collectors.joining());
   }
 
-  /// Drops by their names in lower case.
+  /// Keys the drop counts by the lower-case names of their reasons.
   static Map<String, Long> named(Map<DropReason, Long> drops) {
     var named = new LinkedHashMap<String, Long>();
     drops.forEach((reason, count) -> named.put(reason.name().toLowerCase(Locale.ROOT), count));
     return named;
   }
 
-  /// The sum, and its parts in brackets.
+  /// The total, followed by its parts in parentheses.
   static String counted(Map<String, Long> counts) {
     long sum = counts.values().stream().mapToLong(Long::longValue).sum();
     String parts =

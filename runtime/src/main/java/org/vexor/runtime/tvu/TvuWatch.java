@@ -15,8 +15,8 @@ import org.vexor.runtime.status.NodeLog;
 import org.vexor.runtime.status.ReceiveHealth;
 import org.vexor.turbine.tvu.TvuReceiver;
 
-/// Looks at a running receiver once a second from outside: measures its rates, says them every ten
-/// seconds, and says when the backend changes. One thread calls [#tick]; [#status] is for any.
+/// Monitors a running receiver: samples its rates every second, logs them every ten seconds, and
+/// logs changes of backend. One thread calls [#tick]; [#status] is thread-safe.
 public final class TvuWatch {
   private static final long LINE_NS = 10_000_000_000L;
 
@@ -34,7 +34,7 @@ public final class TvuWatch {
   private Map<String, Long> lost = Map.of();
 
   /// @param clockNs monotonic nanoseconds
-  /// @param changes hears of every backend that comes into use, the first one included
+  /// @param changes receives the initial backend and every change
   public TvuWatch(
       TvuReceiver receiver, LongSupplier clockNs, NodeLog log, Consumer<BackendReport> changes) {
     this.receiver = receiver;
@@ -47,17 +47,17 @@ public final class TvuWatch {
     lineNs = clockNs.getAsLong();
   }
 
-  /// What it hears, or why it hears nothing. Any thread.
+  /// Whether usable shreds arrive, and if not, why. Thread-safe.
   public ReceiveHealth hearing() {
     return hearing;
   }
 
-  /// All that is true now. Any thread.
+  /// The engine's current status. Thread-safe.
   public EngineStatus status() {
     return EngineStatus.of(receiver.engine(), rates);
   }
 
-  /// Says what receives where, and why nothing better does.
+  /// Logs the startup message.
   public void announce() {
     EngineStatus status = status();
     changes.accept(status.backend());
@@ -68,7 +68,7 @@ public final class TvuWatch {
     }
   }
 
-  /// Does what is due; to be called once a second.
+  /// Call once per second.
   public void tick() {
     boolean _ = rates.sample();
     backend
@@ -118,14 +118,14 @@ public final class TvuWatch {
     lost = lostNow;
   }
 
-  /// What was dropped, here or before, for whatever reason.
+  /// The drops of the engine and of the receiver, by reason.
   private Map<String, Long> lost() {
     var all = new LinkedHashMap<>(TvuText.named(receiver.engine().counters().drops()));
     receiver.counters().drops().forEach((name, count) -> all.merge(name, count, Long::sum));
     return all;
   }
 
-  /// The last words: where every datagram went.
+  /// Logs the shutdown summary, which accounts for every datagram.
   public void printAccounts() {
     print(TvuText.accounts(receiver));
   }
