@@ -68,7 +68,7 @@ public class EntryBenchmark {
 
   private static void require(boolean sent) {
     if (!sent) {
-      throw new IllegalStateException("no room for " + BATCH + " datagrams");
+      throw new IllegalStateException("the send queue cannot hold " + BATCH + " datagrams");
     }
   }
 }

@@ -87,7 +87,7 @@ public class FanOutBenchmark {
   public void sendmmsg() {
     int sent = batch.send(sender.number(), 0, PEERS);
     if (sent != PEERS) {
-      throw new IllegalStateException("sendmmsg gave " + sent);
+      throw new IllegalStateException("sendmmsg returned " + sent);
     }
   }
 
@@ -104,7 +104,7 @@ public class FanOutBenchmark {
     int taken = ring.enter();
     for (int i = 0; i < ring.available(); i++) {
       if (ring.result(i) != LENGTH) {
-        throw new IllegalStateException("a request gave " + ring.result(i));
+        throw new IllegalStateException("a request returned " + ring.result(i));
       }
     }
     if (taken != PEERS || ring.available() != PEERS) {

@@ -30,7 +30,7 @@ public final class PeerEngine {
       case "uring" -> new UringEngine(memory);
       case "xdp" -> XdpEngine.open(xdp(options), new UringEngine(memory), memory);
       case "channel" -> new ChannelEngine(memory, Clock.systemUTC(), List.of());
-      default -> throw new IllegalArgumentException("no backend " + backend);
+      default -> throw new IllegalArgumentException("unknown backend " + backend);
     };
   }
 
@@ -40,7 +40,7 @@ public final class PeerEngine {
           case "auto" -> DeviceMode.AUTO;
           case "native" -> DeviceMode.NATIVE;
           case "generic" -> DeviceMode.GENERIC;
-          default -> throw new IllegalArgumentException("no mode " + options.text("mode", ""));
+          default -> throw new IllegalArgumentException("unknown mode " + options.text("mode", ""));
         };
     XdpOptions defaults = XdpOptions.on(options.text("if", ""));
     int ring = options.number("ring", defaults.receiveEntries());

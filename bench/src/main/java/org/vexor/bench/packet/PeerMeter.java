@@ -85,7 +85,7 @@ final class PeerMeter {
       double seconds = Double.parseDouble(uptime.substring(0, uptime.indexOf(' ')));
       return Math.round(1000 * (seconds - Long.parseLong(fields[19]) / TICKS_PER_SECOND));
     } catch (IOException e) {
-      throw new UncheckedIOException("when this process began", e);
+      throw new UncheckedIOException("cannot read the process start time", e);
     }
   }
 

@@ -58,7 +58,7 @@ public record PeerOptions(Job job, Map<String, String> values, Set<String> flags
           case "rx" -> Job.RX;
           case "tx" -> Job.TX;
           case "echo" -> Job.ECHO;
-          default -> throw new IllegalArgumentException("no job " + arguments[0] + "\n" + USAGE);
+          default -> throw new IllegalArgumentException("unknown job " + arguments[0] + "\n" + USAGE);
         };
     for (int i = 1; i < arguments.length; i++) {
       String name = arguments[i].startsWith("--") ? arguments[i].substring(2) : "";
@@ -67,7 +67,7 @@ public record PeerOptions(Job job, Map<String, String> values, Set<String> flags
       } else if (VALUES.contains(name) && i + 1 < arguments.length) {
         values.put(name, arguments[++i]);
       } else {
-        throw new IllegalArgumentException("what is " + arguments[i] + "?\n" + USAGE);
+        throw new IllegalArgumentException("unknown or incomplete option " + arguments[i] + "\n" + USAGE);
       }
     }
     return new PeerOptions(job, Map.copyOf(values), Set.copyOf(flags));

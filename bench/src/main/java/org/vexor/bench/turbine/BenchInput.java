@@ -38,7 +38,7 @@ public record BenchInput(Pubkey leader, List<List<byte[]>> sets) {
     sets = sets.stream().map(List::copyOf).toList();
     if (sets.size() != SETS || sets.stream().anyMatch(set -> set.size() != 2 * DATA)) {
       throw new IllegalArgumentException(
-          "%d sets of %s shreds; the benchmarks need %d whole sets of %d, as 4 slots of 2000 transfers make"
+          "%d sets of %s shreds; the benchmarks need %d complete sets of %d"
               .formatted(
                   sets.size(),
                   sets.stream().map(List::size).distinct().sorted().toList(),
@@ -83,7 +83,7 @@ public record BenchInput(Pubkey leader, List<List<byte[]>> sets) {
     for (byte[] shred : shreds) {
       ShredRefusal refusal = view.parse(shred, 0, shred.length);
       if (refusal != ShredRefusal.NONE) {
-        throw new IllegalArgumentException("a shred of the input is refused as " + refusal);
+        throw new IllegalArgumentException("an input shred is malformed: " + refusal);
       }
       sets.computeIfAbsent(new SetKey(view.slot(), view.fecSetIndex()), key -> new TreeMap<>())
           .put(view.leafIndex(), shred);

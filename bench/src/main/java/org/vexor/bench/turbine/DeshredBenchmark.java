@@ -55,7 +55,7 @@ public class DeshredBenchmark {
           }
         }
         if (wrapped != EntryRefusal.NONE || reader.refusal() != EntryRefusal.NONE) {
-          throw new IllegalStateException("a batch of the input is refused: " + reader.refusal());
+          throw new IllegalStateException("an input batch is malformed: " + reader.refusal());
         }
       }
     }

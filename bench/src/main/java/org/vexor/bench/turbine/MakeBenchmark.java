@@ -56,7 +56,7 @@ public class MakeBenchmark {
         EntryRefusal refusal = reader.wrap(batch, 0, batch.length);
         entries.add(EntryBatches.copy(reader));
         if (refusal != EntryRefusal.NONE || reader.refusal() != EntryRefusal.NONE) {
-          throw new IllegalStateException("a batch of the input is refused: " + reader.refusal());
+          throw new IllegalStateException("an input batch is malformed: " + reader.refusal());
         }
         batches.add(batch);
       }
@@ -97,7 +97,7 @@ public class MakeBenchmark {
   private int finish() {
     if (made != BenchInput.SHREDS) {
       throw new IllegalStateException(
-          made + " shreds made of batches that came in " + BenchInput.SHREDS);
+          made + " shreds were produced, expected " + BenchInput.SHREDS);
     }
     return made;
   }

@@ -68,7 +68,7 @@ public class RecoveryBenchmark {
 
   private void parse(byte[] shred) {
     if (view.parse(shred, 0, shred.length) != ShredRefusal.NONE) {
-      throw new IllegalStateException("a shred that was sound at the start is refused");
+      throw new IllegalStateException("an input shred is malformed");
     }
   }
 

@@ -45,7 +45,7 @@ public class RootBenchmark {
     int sum = 0;
     for (byte[] shred : shreds) {
       if (view.parse(shred, 0, shred.length) != ShredRefusal.NONE) {
-        throw new IllegalStateException("a shred that was sound at the start is refused");
+        throw new IllegalStateException("an input shred is malformed");
       }
       hasher.root(view, root, 0);
       sum += root[0];

@@ -61,7 +61,7 @@ public class VerifyBenchmark {
       if (view.parse(shred, 0, shred.length) != ShredRefusal.NONE
           || verifier.verify(view) != VerifyOutcome.VERIFIED) {
         throw new IllegalStateException(
-            "a shred of the input does not verify; is it the leader's?");
+            "an input shred failed verification; check the leader");
       }
     }
   }

@@ -24,7 +24,7 @@ public final class FrameLedgerStress {
 
     Ledger() {
       if (!ledger.retain(shared) || !ledger.retain(lent) || !ledger.retain(held)) {
-        throw new IllegalStateException("a fresh ledger refuses to retain");
+        throw new IllegalStateException("cannot retain a frame of a new ledger");
       }
       ledger.give(lent);
       ledger.give(held);

@@ -21,9 +21,9 @@ import org.vexor.packet.TrafficCounters;
 /// it. Each frame must be rejected, or be read intact, once and in order, and be released once.
 @JCStressTest
 @Outcome(id = "1, 0, 1", expect = Expect.ACCEPTABLE, desc = "the second found the queue full")
-@Outcome(id = "0, 1, 1", expect = Expect.ACCEPTABLE, desc = "so did it here, and both were late")
+@Outcome(id = "0, 1, 1", expect = Expect.ACCEPTABLE, desc = "the second found the queue full; the first was drained last")
 @Outcome(id = "1, 2, 2", expect = Expect.ACCEPTABLE, desc = "the second after the first left")
-@Outcome(id = "12, 0, 2", expect = Expect.ACCEPTABLE, desc = "both in two looks")
+@Outcome(id = "12, 0, 2", expect = Expect.ACCEPTABLE, desc = "both were drained concurrently")
 @State
 public class FrameQueueStress {
   private final Frames engine = new Frames();
@@ -121,7 +121,7 @@ public class FrameQueueStress {
 
     @Override
     public PacketPort open(PortOptions options, DatagramHandler handler) {
-      throw new UnsupportedOperationException("it only takes frames back");
+      throw new UnsupportedOperationException("only release is supported");
     }
 
     @Override
@@ -137,7 +137,7 @@ public class FrameQueueStress {
 
     @Override
     public BackendReport report() {
-      throw new UnsupportedOperationException("it only takes frames back");
+      throw new UnsupportedOperationException("only release is supported");
     }
 
     @Override
@@ -147,7 +147,7 @@ public class FrameQueueStress {
 
     @Override
     public TrafficCounters counters() {
-      throw new UnsupportedOperationException("it only takes frames back");
+      throw new UnsupportedOperationException("only release is supported");
     }
 
     @Override

@@ -84,7 +84,7 @@ public class KernelBenchmark {
       int end = at + ShredLayout.erasureBytes(variant(shred));
       if (missing[set][place] && !Arrays.equals(shred, at, end, room[place], at, end)) {
         throw new IllegalStateException(
-            "shard " + place + " of set " + set + " comes back different");
+            "shard " + place + " of set " + set + " was recovered incorrectly");
       }
     }
   }
