@@ -22,12 +22,12 @@ import org.vexor.packet.UdpPort;
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class EntryBenchmark {
   private static final int BATCH = 64;
-  private static final long PATIENCE_NS = 1_000_000;
+  private static final long TIMEOUT_NS = 1_000_000;
 
   private final byte[] payload = new byte[200];
   private long received;
   private final UdpPort udp = UdpPort.open("127.0.0.1:0", (_, _) -> received++);
-  private final Endpoint here = udp.port().localEndpoint();
+  private final Endpoint local = udp.port().localEndpoint();
 
   /// Closes the port.
   @TearDown
@@ -38,30 +38,30 @@ public class EntryBenchmark {
   /// Through [UdpPort].
   @Benchmark
   @OperationsPerInvocation(BATCH)
-  public void entry() {
-    long all = received + BATCH;
+  public void udpPort() {
+    long expected = received + BATCH;
     for (int i = 0; i < BATCH; i++) {
-      require(udp.send(payload, here));
+      require(udp.send(payload, local));
     }
-    while (received < all) {
-      var _ = udp.poll(PATIENCE_NS);
+    while (received < expected) {
+      var _ = udp.poll(TIMEOUT_NS);
     }
   }
 
   /// Through the engine and the port.
   @Benchmark
   @OperationsPerInvocation(BATCH)
-  public void beneath() {
+  public void direct() {
     PacketPort port = udp.port();
     PacketEngine engine = udp.engine();
     MemorySegment segment = MemorySegment.ofArray(payload);
-    long all = received + BATCH;
+    long expected = received + BATCH;
     for (int i = 0; i < BATCH; i++) {
-      require(port.send(segment, 0, payload.length, here));
+      require(port.send(segment, 0, payload.length, local));
     }
-    while (received < all) {
+    while (received < expected) {
       if (engine.doWork() == 0) {
-        engine.await(PATIENCE_NS);
+        engine.await(TIMEOUT_NS);
       }
     }
   }

@@ -97,18 +97,18 @@ public final class NicRate implements Callable<Integer> {
   }
 
   private void reportSecond(List<PacketEngine> engines) throws InterruptedException {
-    long before = moved(engines);
+    long before = packetCount(engines);
     long startNs = System.nanoTime();
     Thread.sleep(1000);
     System.out.printf(
         Locale.ROOT,
         "%.0f packets/s by %s, %d dropped so far%n",
-        (moved(engines) - before) * 1e9 / (System.nanoTime() - startNs),
+        (packetCount(engines) - before) * 1e9 / (System.nanoTime() - startNs),
         engines.getFirst().report().backend().label(),
         engines.stream().mapToLong(engine -> engine.counters().droppedInAll()).sum());
   }
 
-  private long moved(List<PacketEngine> engines) {
+  private long packetCount(List<PacketEngine> engines) {
     return engines.stream()
         .map(PacketEngine::counters)
         .mapToLong(to.isEmpty() ? TrafficCounters::received : TrafficCounters::sent)

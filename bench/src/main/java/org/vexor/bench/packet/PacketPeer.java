@@ -99,7 +99,7 @@ public final class PacketPeer {
     var meter = new PeerMeter(options.job().name(), out, () -> tally.json() + drops());
     tally.reset();
     meter.start(options.seconds());
-    while (!stopped && meter.goesOn()) {
+    while (!stopped && meter.tick()) {
       serve(meter);
     }
     meter.total();
@@ -109,7 +109,7 @@ public final class PacketPeer {
   private void serve(PeerMeter meter) {
     int work = engine.doWork();
     if (work > 0) {
-      meter.moved(tally.packets(), tally.bytes());
+      meter.update(tally.packets(), tally.bytes());
     }
     if (options.sleeps()) {
       wait.idle(work, AWAIT_NS);
@@ -147,8 +147,8 @@ public final class PacketPeer {
   private void send() {
     PacketPort port = open((_, datagram) -> tally.add(datagram));
     var sender = new Sender(port, options);
-    long warm = System.nanoTime() + SEND_WARM_UP_NS;
-    while (System.nanoTime() - warm < 0) {
+    long warmUpEndNs = System.nanoTime() + SEND_WARM_UP_NS;
+    while (System.nanoTime() - warmUpEndNs < 0) {
       sender.fill(System.nanoTime());
       int _ = engine.doWork();
     }
@@ -156,10 +156,10 @@ public final class PacketPeer {
     long bytesBefore = port.counters().sentBytes();
     var meter = new PeerMeter("tx", out, this::drops);
     meter.start(options.seconds());
-    while (!stopped && meter.goesOn()) {
+    while (!stopped && meter.tick()) {
       sender.fill(System.nanoTime());
       if (engine.doWork() > 0) {
-        meter.moved(port.counters().sent() - before, port.counters().sentBytes() - bytesBefore);
+        meter.update(port.counters().sent() - before, port.counters().sentBytes() - bytesBefore);
       }
     }
     meter.total();
@@ -170,29 +170,29 @@ public final class PacketPeer {
     private final PacketPort port;
     private final Endpoint to;
     private final int lengthBytes;
-    private final double perNs;
+    private final double packetsPerNs;
     private final int batch;
     private final long startNs = System.nanoTime();
-    private long number;
+    private long sequence;
 
     Sender(PacketPort port, PeerOptions options) {
       this.port = port;
       to = options.to();
       lengthBytes = options.number("payload", 22);
-      perNs = options.number("rate", 0) / 1e9;
+      packetsPerNs = options.number("rate", 0) / 1e9;
       batch = options.number("batch", 64);
     }
 
     void fill(long nowNs) {
-      long due = perNs > 0 ? (long) ((nowNs - startNs) * perNs) - number : batch;
+      long due = packetsPerNs > 0 ? (long) ((nowNs - startNs) * packetsPerNs) - sequence : batch;
       for (long left = Math.min(due, batch); left > 0; left--) {
         long at = port.reserve(lengthBytes);
         if (at < 0) {
           return;
         }
         MemorySegment segment = port.sendSegment();
-        segment.set(Tally.NUMBER, at, number++);
-        segment.set(Tally.NUMBER, at + 8, nowNs);
+        segment.set(Tally.SEQUENCE, at, sequence++);
+        segment.set(Tally.SEQUENCE, at + 8, nowNs);
         port.commit(lengthBytes, to.high(), to.low(), to.port());
       }
     }

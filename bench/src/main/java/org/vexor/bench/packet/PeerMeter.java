@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 /// `ready`.
 final class PeerMeter {
   /// The clock is read in every 16th duty cycle, because a read costs as much as an idle cycle.
-  private static final int CLOCK_TURNS = 15;
+  private static final int CLOCK_CYCLE_MASK = 15;
 
   /// USER_HZ on x86-64 and AArch64.
   private static final double TICKS_PER_SECOND = 100;
@@ -32,7 +32,7 @@ final class PeerMeter {
   private final String job;
   private final PrintStream out;
   private final Supplier<String> extra;
-  private int turns;
+  private int cycles;
   private long startNs;
   private long endNs;
   private long nextNs;
@@ -60,7 +60,7 @@ final class PeerMeter {
   ///
   /// @param seconds the duration; 0 for no limit
   void start(double seconds) {
-    readyMillis = sinceStart();
+    readyMillis = processUptimeMs();
     out.println(
         "{\"ready\":\"%s\",\"pid\":%d,\"ready_ms\":%d}"
             .formatted(job, ProcessHandle.current().pid(), readyMillis));
@@ -76,7 +76,7 @@ final class PeerMeter {
 
   /// Milliseconds since the process started, with a resolution of 10. Read from /proc, because the
   /// start time of `ProcessHandle` can be off by a second.
-  private static long sinceStart() {
+  private static long processUptimeMs() {
     try {
       String uptime = Files.readString(Path.of("/proc/uptime"));
       String stat = Files.readString(Path.of("/proc/self/stat"));
@@ -90,20 +90,20 @@ final class PeerMeter {
   }
 
   /// Records the totals after a duty cycle that did work.
-  void moved(long nowPackets, long nowBytes) {
+  void update(long totalPackets, long totalBytes) {
     lastNs = System.nanoTime();
     if (firstNs == 0) {
       firstNs = lastNs;
     }
-    packets = nowPackets;
-    bytes = nowBytes;
+    packets = totalPackets;
+    bytes = totalBytes;
   }
 
   /// Call in every duty cycle; prints a line when one is due.
   ///
   /// @return false once the duration has elapsed
-  boolean goesOn() {
-    if ((++turns & CLOCK_TURNS) != 0) {
+  boolean tick() {
+    if ((++cycles & CLOCK_CYCLE_MASK) != 0) {
       return true;
     }
     long nowNs = System.nanoTime();
@@ -122,15 +122,15 @@ final class PeerMeter {
 
   private void print(long nowNs) {
     long cpuNs = system.getProcessCpuTime();
-    double took = (nowNs - nextNs) / 1e9 + 1;
+    double seconds = (nowNs - nextNs) / 1e9 + 1;
     out.println(
         String.format(
             Locale.ROOT,
             "{\"t\":%.3f,\"pps\":%.0f,\"mbps\":%.1f,\"cpu\":%.3f%s}",
             (nowNs - startNs) / 1e9,
-            (packets - linePackets) / took,
-            (bytes - lineBytes) * 8 / took / 1e6,
-            (cpuNs - lineCpuNs) / took / 1e9,
+            (packets - linePackets) / seconds,
+            (bytes - lineBytes) * 8 / seconds / 1e6,
+            (cpuNs - lineCpuNs) / seconds / 1e9,
             extra.get()));
     linePackets = packets;
     lineBytes = bytes;
@@ -144,7 +144,7 @@ final class PeerMeter {
     long threadNs = threads.getCurrentThreadCpuTime() - startThreadNs;
     long userNs = threads.getCurrentThreadUserTime() - startUserNs;
     long allocated = threads.getCurrentThreadAllocatedBytes() - startAllocated;
-    double each = Math.max(1, packets);
+    double divisor = Math.max(1, packets);
     out.println(
         String.format(
             Locale.ROOT,
@@ -158,9 +158,9 @@ final class PeerMeter {
             active > 0 ? packets / active : 0,
             userNs / 1e9,
             (threadNs - userNs) / 1e9,
-            cpuNs / each,
-            threadNs / each,
-            allocated / each,
+            cpuNs / divisor,
+            threadNs / divisor,
+            allocated / divisor,
             readyMillis,
             firstNs == 0 ? -1 : readyMillis + (firstNs - startNs) / 1_000_000,
             extra.get()));

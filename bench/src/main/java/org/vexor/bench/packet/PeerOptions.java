@@ -58,7 +58,8 @@ public record PeerOptions(Job job, Map<String, String> values, Set<String> flags
           case "rx" -> Job.RX;
           case "tx" -> Job.TX;
           case "echo" -> Job.ECHO;
-          default -> throw new IllegalArgumentException("unknown job " + arguments[0] + "\n" + USAGE);
+          default ->
+              throw new IllegalArgumentException("unknown job " + arguments[0] + "\n" + USAGE);
         };
     for (int i = 1; i < arguments.length; i++) {
       String name = arguments[i].startsWith("--") ? arguments[i].substring(2) : "";
@@ -67,21 +68,22 @@ public record PeerOptions(Job job, Map<String, String> values, Set<String> flags
       } else if (VALUES.contains(name) && i + 1 < arguments.length) {
         values.put(name, arguments[++i]);
       } else {
-        throw new IllegalArgumentException("unknown or incomplete option " + arguments[i] + "\n" + USAGE);
+        throw new IllegalArgumentException(
+            "unknown or incomplete option " + arguments[i] + "\n" + USAGE);
       }
     }
     return new PeerOptions(job, Map.copyOf(values), Set.copyOf(flags));
   }
 
   /// An option's value.
-  public String text(String name, String otherwise) {
-    return values.getOrDefault(name, otherwise);
+  public String text(String name, String defaultValue) {
+    return values.getOrDefault(name, defaultValue);
   }
 
   /// An option's value as a number.
-  public int number(String name, int otherwise) {
+  public int number(String name, int defaultValue) {
     String value = values.get(name);
-    return value == null ? otherwise : Integer.parseInt(value);
+    return value == null ? defaultValue : Integer.parseInt(value);
   }
 
   /// The duration; 0 for no limit.

@@ -9,16 +9,16 @@ import org.vexor.packet.Datagram;
 
 /// Counts received packets and bytes, and distinct and repeated sequence numbers. Not thread-safe.
 final class Tally {
-  static final ValueLayout.OfLong NUMBER =
+  static final ValueLayout.OfLong SEQUENCE =
       ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   /// A sequence number and a send time.
   static final int STAMP_BYTES = 16;
 
-  private static final long NUMBERS = 1L << 30;
+  private static final long SEQUENCE_LIMIT = 1L << 30;
 
   /// One bit per sequence number.
-  private final MemorySegment seen = MappedMemory.mapOnDemand(Arena.ofAuto(), NUMBERS / 8);
+  private final MemorySegment seen = MappedMemory.mapOnDemand(Arena.ofAuto(), SEQUENCE_LIMIT / 8);
 
   private long packets;
   private long bytes;
@@ -34,16 +34,16 @@ final class Tally {
       bad++;
       return;
     }
-    long number = datagram.segment().get(NUMBER, datagram.offset());
-    if (number < 0 || number >= NUMBERS) {
+    long number = datagram.segment().get(SEQUENCE, datagram.offset());
+    if (number < 0 || number >= SEQUENCE_LIMIT) {
       bad++;
       return;
     }
     highest = Math.max(highest, number);
-    byte now = seen.get(ValueLayout.JAVA_BYTE, number >>> 3);
+    byte bits = seen.get(ValueLayout.JAVA_BYTE, number >>> 3);
     int bit = 1 << (number & 7);
-    if ((now & bit) == 0) {
-      seen.set(ValueLayout.JAVA_BYTE, number >>> 3, (byte) (now | bit));
+    if ((bits & bit) == 0) {
+      seen.set(ValueLayout.JAVA_BYTE, number >>> 3, (byte) (bits | bit));
       distinct++;
     } else {
       repeated++;

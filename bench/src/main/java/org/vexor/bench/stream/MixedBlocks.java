@@ -6,7 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.vexor.bench.mainnet.TransactionMix;
-import org.vexor.bench.turbine.MadeSlots;
+import org.vexor.bench.turbine.SyntheticSlots;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.crypto.Ed25519Signer;
@@ -30,11 +30,12 @@ final class MixedBlocks {
   final List<Pubkey> feePayers = new ArrayList<>();
 
   private final BlockShredder shredder =
-      new BlockShredder(new Ed25519Signer(MadeSlots.leader())::sign, MadeSlots.SHRED_VERSION);
+      new BlockShredder(
+          new Ed25519Signer(SyntheticSlots.leader())::sign, SyntheticSlots.SHRED_VERSION);
   private final EntryChain chain = new EntryChain(Hash.ZERO);
   private final SplittableRandom random = new SplittableRandom(1);
   private Hash parentId = Hash.ZERO;
-  private long slot = MadeSlots.FIRST_SLOT;
+  private long slot = SyntheticSlots.FIRST_SLOT;
 
   /// Adds blocks with at least so many shreds, and returns the next slot.
   long extend(int count) {

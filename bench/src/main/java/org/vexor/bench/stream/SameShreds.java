@@ -6,7 +6,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.util.List;
-import org.vexor.bench.turbine.MadeSlots;
+import org.vexor.bench.turbine.SyntheticSlots;
 
 /// Sends a leader's shreds to two programs on this machine, so that somebody can compare their
 /// streams: `RATE SECONDS PORT PORT`. Each shred goes to both at once, first to the one, then to
@@ -20,8 +20,8 @@ public final class SameShreds {
   public static void main(String[] arguments) throws IOException {
     int aSecond = Integer.parseInt(arguments[0]);
     int count = aSecond * Integer.parseInt(arguments[1]);
-    int slots = Math.max(1, count / MadeSlots.make(1, BATCHES).size());
-    List<byte[]> shreds = MadeSlots.make(slots, BATCHES);
+    int slots = Math.max(1, count / SyntheticSlots.generate(1, BATCHES).size());
+    List<byte[]> shreds = SyntheticSlots.generate(slots, BATCHES);
     try (var one = to(arguments[2]);
         var other = to(arguments[3])) {
       var rate = new EvenRate(aSecond);

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.Stream;
 import org.vexor.bench.process.MeasuredProcess;
-import org.vexor.bench.turbine.MadeSlots;
+import org.vexor.bench.turbine.SyntheticSlots;
 import org.vexor.packet.Endpoint;
 import org.vexor.proto.GeyserGrpc;
 import org.vexor.proto.SubscribeDeshredRequest;
@@ -152,7 +152,7 @@ public final class StreamLatency {
     var request =
         SubscribeRequest.newBuilder()
             .putTransactions("all", SubscribeRequestFilterTransactions.getDefaultInstance())
-            .setFromSlot(MadeSlots.FIRST_SLOT);
+            .setFromSlot(SyntheticSlots.FIRST_SLOT);
     long beganNs = System.nanoTime();
     var _ =
         client.subscribe(
@@ -188,7 +188,7 @@ public final class StreamLatency {
   }
 
   private static int place(long slot, int shred) {
-    return Math.toIntExact((slot - MadeSlots.FIRST_SLOT) * MAX_DATA_SHREDS + shred);
+    return Math.toIntExact((slot - SyntheticSlots.FIRST_SLOT) * MAX_DATA_SHREDS + shred);
   }
 
   private void received(SubscribeUpdateDeshred update) {

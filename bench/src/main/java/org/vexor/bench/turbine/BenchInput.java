@@ -16,7 +16,7 @@ import org.vexor.turbine.shred.ShredView;
 /// position. The arrays must not be modified.
 ///
 /// The shreds are read from the capture `-Dvexor.bench.shreds=FILE`, signed by
-/// `-Dvexor.bench.leader=PUBKEY`. By default [MadeSlots] generates them.
+/// `-Dvexor.bench.leader=PUBKEY`. By default [SyntheticSlots] generates them.
 ///
 /// @param leader the signer of all sets
 /// @param sets 64 shreds each, data shreds first
@@ -51,7 +51,7 @@ public record BenchInput(Pubkey leader, List<List<byte[]>> sets) {
   public static BenchInput load() {
     String file = System.getProperty("vexor.bench.shreds", "");
     if (file.isEmpty()) {
-      return MadeSlots.make();
+      return SyntheticSlots.generate();
     }
     String leader = System.getProperty("vexor.bench.leader", "");
     if (leader.isEmpty()) {
@@ -61,8 +61,8 @@ public record BenchInput(Pubkey leader, List<List<byte[]>> sets) {
     try {
       return switch (CaptureReader.read(Path.of(file))) {
         case Capture.Recognised read -> of(Pubkey.fromBase58(leader), read.datagrams());
-        case Capture.NotRecognised not ->
-            throw new IllegalArgumentException(file + ": " + not.message());
+        case Capture.NotRecognised unrecognised ->
+            throw new IllegalArgumentException(file + ": " + unrecognised.message());
       };
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read the shreds of " + file, e);

@@ -54,9 +54,9 @@ public class RecoveryBenchmark {
     MerkleHasher hasher = new MerkleHasher();
     received = new byte[BenchInput.SETS][][];
     roots = new byte[BenchInput.SETS][ShredLayout.ROOT_BYTES];
-    List<List<byte[]>> whole = BenchInput.load().sets();
+    List<List<byte[]>> complete = BenchInput.load().sets();
     for (int i = 0; i < BenchInput.SETS; i++) {
-      List<byte[]> set = new ArrayList<>(whole.get(i));
+      List<byte[]> set = new ArrayList<>(complete.get(i));
       if (lost.equals("random")) {
         Collections.shuffle(set, random);
       }

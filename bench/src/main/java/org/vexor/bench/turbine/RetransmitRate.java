@@ -31,22 +31,22 @@ import org.vexor.turbine.verify.SlotLeaders;
 public final class RetransmitRate {
   private static final int NODES = 2_000;
   private static final int FIRST_PORT = 10_000;
-  private static final int AT_ONCE = 16;
+  private static final int BATCH = 16;
   private static final long WARM_UP_NS = TimeUnit.SECONDS.toNanos(4);
   private static final long LAMPORTS = 1_000_000_000L;
 
   private static final VarHandle SLOT =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-  private static final Keypair SELF = MadeSlots.keypair(4);
+  private static final Keypair SELF = SyntheticSlots.keypair(4);
   private static final int SLOTS = 40;
 
-  private final List<byte[]> shreds = MadeSlots.make(SLOTS, 16);
+  private final List<byte[]> shreds = SyntheticSlots.generate(SLOTS, 16);
   private final RetransmitQueue queue = new RetransmitQueue();
   private final Retransmitter retransmitter;
   private int next;
 
   private RetransmitRate(PeerOptions options) {
-    Pubkey leader = MadeSlots.leader().publicKey();
+    Pubkey leader = SyntheticSlots.leader().publicKey();
     retransmitter =
         new Retransmitter(
             new Retransmitter.Wiring(
@@ -69,13 +69,13 @@ public final class RetransmitRate {
     long packets = run.retransmitter.packets();
     long shreds = run.retransmitter.shreds();
     long unsent = run.retransmitter.unsent();
-    long tookNs = run.send((long) (options.seconds() * 1e9));
+    long elapsedNs = run.send((long) (options.seconds() * 1e9));
     packets = run.retransmitter.packets() - packets;
     System.out.printf(
         Locale.ROOT,
         "{\"packets_per_second\":%.0f,\"ns_each\":%.0f,\"shreds\":%d,\"packets\":%d,\"unsent\":%d}%n",
-        packets * 1e9 / tookNs,
-        (double) tookNs / packets,
+        packets * 1e9 / elapsedNs,
+        (double) elapsedNs / packets,
         run.retransmitter.shreds() - shreds,
         packets,
         run.retransmitter.unsent() - unsent);
@@ -94,19 +94,19 @@ public final class RetransmitRate {
   }
 
   /// Sends the same shreds repeatedly, with new slot numbers so that they are not duplicates.
-  private long send(long forNs) {
-    long beganNs = System.nanoTime();
-    long tookNs = 0;
-    while (tookNs < forNs) {
-      for (int i = 0; i < AT_ONCE; i++) {
+  private long send(long durationNs) {
+    long startNs = System.nanoTime();
+    long elapsedNs = 0;
+    while (elapsedNs < durationNs) {
+      for (int i = 0; i < BATCH; i++) {
         byte[] shred = shreds.get(next++ % shreds.size());
         long slot = (long) SLOT.get(shred, ShredLayout.SLOT_OFFSET);
         SLOT.set(shred, ShredLayout.SLOT_OFFSET, slot + SLOTS);
         queue.accept(shred, 0, shred.length);
       }
       int _ = retransmitter.doWork();
-      tookNs = System.nanoTime() - beganNs;
+      elapsedNs = System.nanoTime() - startNs;
     }
-    return tookNs;
+    return elapsedNs;
   }
 }

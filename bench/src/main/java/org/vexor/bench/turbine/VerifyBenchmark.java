@@ -49,7 +49,7 @@ public class VerifyBenchmark {
   /// Starts each pass with an empty cache. A pass takes milliseconds, so a setup per invocation
   /// does not distort the timing.
   @Setup(Level.Invocation)
-  public void forget() {
+  public void resetVerifier() {
     verifier = new ShredVerifier(leaders, signatures);
   }
 
@@ -60,15 +60,14 @@ public class VerifyBenchmark {
     for (byte[] shred : shreds) {
       if (view.parse(shred, 0, shred.length) != ShredRefusal.NONE
           || verifier.verify(view) != VerifyOutcome.VERIFIED) {
-        throw new IllegalStateException(
-            "an input shred failed verification; check the leader");
+        throw new IllegalStateException("an input shred failed verification; check the leader");
       }
     }
   }
 
   /// Checks that each set cost exactly one signature check.
   @TearDown(Level.Invocation)
-  public void count() {
+  public void checkSignatureCount() {
     if (verifier.signatureChecks() != BenchInput.SETS) {
       throw new IllegalStateException(
           verifier.signatureChecks() + " signature checks for " + BenchInput.SETS + " sets");

@@ -6,7 +6,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.Arrays;
 import java.util.Locale;
-import org.vexor.bench.turbine.MadeSlots;
+import org.vexor.bench.turbine.SyntheticSlots;
 import org.vexor.packet.DatagramHandler;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
@@ -107,8 +107,8 @@ public final class SetCost {
         new TvuReceiver.Wiring(
             engine,
             PortOptions.bind(Endpoint.parse("192.0.2.1:9004")),
-            MadeSlots.SHRED_VERSION,
-            SlotLeaders.always(MadeSlots.leader().publicKey()),
+            SyntheticSlots.SHRED_VERSION,
+            SlotLeaders.always(SyntheticSlots.leader().publicKey()),
             new Ed25519Verifier(),
             AssemblerOptions.live(BlockChecks.NONE),
             System::nanoTime,

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
-import org.vexor.bench.turbine.MadeSlots;
+import org.vexor.bench.turbine.SyntheticSlots;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
@@ -41,7 +41,8 @@ final class ShredPool {
     lengths = new int[blocks * BLOCK_SHREDS];
     memory = arena.allocate((long) lengths.length * ShredLayout.MAX_SHRED_BYTES);
     var shredder =
-        new BlockShredder(new Ed25519Signer(MadeSlots.leader())::sign, MadeSlots.SHRED_VERSION);
+        new BlockShredder(
+            new Ed25519Signer(SyntheticSlots.leader())::sign, SyntheticSlots.SHRED_VERSION);
     var chain = new EntryChain(Hash.ZERO);
     List<Transaction> transactions = Collections.nCopies(4, transaction());
     var footer =
@@ -49,7 +50,7 @@ final class ShredPool {
             Hash.ZERO, 0, "bench", Optional.empty(), Optional.empty(), Optional.empty());
     Hash parent = Hash.ZERO;
     byte[] root = new byte[ShredLayout.ROOT_BYTES];
-    for (long slot = MadeSlots.FIRST_SLOT; slot < MadeSlots.FIRST_SLOT + blocks; slot++) {
+    for (long slot = SyntheticSlots.FIRST_SLOT; slot < SyntheticSlots.FIRST_SLOT + blocks; slot++) {
       shredder.begin(slot, new BlockComponent.Header(slot - 1, parent), root, this::add);
       for (int batch = 0; batch < BATCHES; batch++) {
         shredder.entries(
@@ -72,7 +73,7 @@ final class ShredPool {
             1,
             0,
             1,
-            List.of(MadeSlots.leader().publicKey(), Pubkey.ZERO),
+            List.of(SyntheticSlots.leader().publicKey(), Pubkey.ZERO),
             Hash.ZERO,
             List.of(instruction),
             List.of(),

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.vexor.bench.process.MeasuredProcess;
-import org.vexor.bench.turbine.MadeSlots;
+import org.vexor.bench.turbine.SyntheticSlots;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -133,8 +133,8 @@ public final class TvuBench implements Callable<Integer> {
                 "run",
                 "--backend=" + backend,
                 "--tvu-bind=" + Load.TVU,
-                "--shred-version=" + MadeSlots.SHRED_VERSION,
-                "--leader=" + MadeSlots.leader().publicKey(),
+                "--shred-version=" + SyntheticSlots.SHRED_VERSION,
+                "--leader=" + SyntheticSlots.leader().publicKey(),
                 "--status-socket=none"));
     command.addAll(nodeOptions);
     return new ProcessBuilder(command)

@@ -21,12 +21,15 @@ import org.vexor.packet.TrafficCounters;
 /// it. Each frame must be rejected, or be read intact, once and in order, and be released once.
 @JCStressTest
 @Outcome(id = "1, 0, 1", expect = Expect.ACCEPTABLE, desc = "the second found the queue full")
-@Outcome(id = "0, 1, 1", expect = Expect.ACCEPTABLE, desc = "the second found the queue full; the first was drained last")
+@Outcome(
+    id = "0, 1, 1",
+    expect = Expect.ACCEPTABLE,
+    desc = "the second found the queue full; the first was drained last")
 @Outcome(id = "1, 2, 2", expect = Expect.ACCEPTABLE, desc = "the second after the first left")
 @Outcome(id = "12, 0, 2", expect = Expect.ACCEPTABLE, desc = "both were drained concurrently")
 @State
 public class FrameQueueStress {
-  private final Frames engine = new Frames();
+  private final CountingEngine engine = new CountingEngine();
   private final FrameQueue queue = new FrameQueue(engine, 1, -1);
   private final Frame first = new Frame(1);
   private final Frame second = new Frame(2);
@@ -35,9 +38,9 @@ public class FrameQueueStress {
   private int seen;
 
   private void take(MemorySegment segment, long offset, int length, long receivedNs) {
-    boolean whole =
+    boolean isIntact =
         segment.byteSize() == length && offset == 10L * length && receivedNs == 100L * length;
-    seen = 10 * seen + (whole ? length : 9);
+    seen = 10 * seen + (isIntact ? length : 9);
   }
 
   @Actor
@@ -55,7 +58,7 @@ public class FrameQueueStress {
   }
 
   @Arbiter
-  public void rest(III_Result result) {
+  public void drainRemaining(III_Result result) {
     int _ = queue.drain(this::take, 2);
     result.r2 = seen;
     result.r3 = engine.released;
@@ -111,7 +114,7 @@ public class FrameQueueStress {
   }
 
   /// Counts released frames. Used only by the consumer.
-  private static final class Frames implements PacketEngine {
+  private static final class CountingEngine implements PacketEngine {
     private int released;
 
     @Override

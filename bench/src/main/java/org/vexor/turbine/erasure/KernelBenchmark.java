@@ -41,7 +41,7 @@ public class KernelBenchmark {
   public String lost = "random";
 
   private final ShardTable table = new ShardTable();
-  private final byte[][] room = new byte[2 * BenchInput.DATA][ShredLayout.MAX_SHRED_BYTES];
+  private final byte[][] recovered = new byte[2 * BenchInput.DATA][ShredLayout.MAX_SHRED_BYTES];
   private ReedSolomon codec = new ReedSolomon();
   private byte[][][] shreds = {};
   private boolean[][] missing = {};
@@ -58,15 +58,15 @@ public class KernelBenchmark {
     missing = new boolean[shreds.length][2 * BenchInput.DATA];
     Random random = new Random(1);
     for (int set = 0; set < shreds.length; set++) {
-      List<Integer> places = new ArrayList<>();
-      for (int place = 0; place < 2 * BenchInput.DATA; place++) {
-        places.add(place);
+      List<Integer> positions = new ArrayList<>();
+      for (int position = 0; position < 2 * BenchInput.DATA; position++) {
+        positions.add(position);
       }
       if (lost.equals("random")) {
-        Collections.shuffle(places, random);
+        Collections.shuffle(positions, random);
       }
-      for (int place : places.subList(0, BenchInput.DATA)) {
-        missing[set][place] = true;
+      for (int position : positions.subList(0, BenchInput.DATA)) {
+        missing[set][position] = true;
       }
       recoverSet(set);
       check(set);
@@ -78,26 +78,26 @@ public class KernelBenchmark {
   }
 
   private void check(int set) {
-    for (int place = 0; place < shreds[set].length; place++) {
-      byte[] shred = shreds[set][place];
+    for (int position = 0; position < shreds[set].length; position++) {
+      byte[] shred = shreds[set][position];
       int at = ShredLayout.erasureOffset(variant(shred));
       int end = at + ShredLayout.erasureBytes(variant(shred));
-      if (missing[set][place] && !Arrays.equals(shred, at, end, room[place], at, end)) {
+      if (missing[set][position] && !Arrays.equals(shred, at, end, recovered[position], at, end)) {
         throw new IllegalStateException(
-            "shard " + place + " of set " + set + " was recovered incorrectly");
+            "shard " + position + " of set " + set + " was recovered incorrectly");
       }
     }
   }
 
   private void recoverSet(int set) {
     table.reset(BenchInput.DATA, BenchInput.DATA);
-    for (int place = 0; place < shreds[set].length; place++) {
-      byte[] shred = shreds[set][place];
+    for (int position = 0; position < shreds[set].length; position++) {
+      byte[] shred = shreds[set][position];
       int offset = ShredLayout.erasureOffset(variant(shred));
-      if (missing[set][place]) {
-        table.missing(place, room[place], offset);
+      if (missing[set][position]) {
+        table.missing(position, recovered[position], offset);
       } else {
-        table.present(place, shred, offset);
+        table.present(position, shred, offset);
       }
     }
     if (!codec.reconstruct(table, ShredLayout.erasureBytes(variant(shreds[set][0])))) {
@@ -112,6 +112,6 @@ public class KernelBenchmark {
     for (int set = 0; set < shreds.length; set++) {
       recoverSet(set);
     }
-    return room;
+    return recovered;
   }
 }

@@ -25,7 +25,7 @@ final class TvuText {
   }
 
   /// A note that AF_XDP bypasses the first of these firewall rules; empty if there are none.
-  static String unheeded(List<String> rules, int port) {
+  static String bypassedFirewallNote(List<String> rules, int port) {
     return rules.isEmpty()
         ? ""
         : "  %-13s firewall rule '%s' does not apply to port %d: AF_XDP bypasses netfilter%n"
@@ -50,33 +50,35 @@ final class TvuText {
   }
 
   /// The shutdown summary, which accounts for every datagram.
-  static String accounts(TvuReceiver receiver) {
+  static String shutdownSummary(TvuReceiver receiver) {
     IntakeCounters counters = receiver.counters();
-    Map<String, Long> lost = named(receiver.engine().counters().drops());
+    Map<String, Long> lost = byName(receiver.engine().counters().drops());
     return "datagrams %d = kept %d + duplicates %d + surplus of complete slots %d + dropped %s%n"
             .formatted(
                 counters.datagrams(),
                 counters.kept(),
                 counters.duplicates(),
                 counters.surplus(),
-                counted(counters.drops()))
+                totalWithParts(counters.drops()))
         + "blocks complete %d, slots abandoned %d%n"
             .formatted(receiver.finishedBlocks(), receiver.abandonedSlots())
-        + (lost.isEmpty() ? "" : "lost before that: " + counted(lost) + System.lineSeparator())
+        + (lost.isEmpty()
+            ? ""
+            : "lost before that: " + totalWithParts(lost) + System.lineSeparator())
         + receiver.standings().stream()
             .map(each -> "source %s: %s%n".formatted(each.name(), SourceText.of(each)))
             .collect(Collectors.joining());
   }
 
   /// Keys the drop counts by the lower-case names of their reasons.
-  static Map<String, Long> named(Map<DropReason, Long> drops) {
-    var named = new LinkedHashMap<String, Long>();
-    drops.forEach((reason, count) -> named.put(reason.name().toLowerCase(Locale.ROOT), count));
-    return named;
+  static Map<String, Long> byName(Map<DropReason, Long> drops) {
+    var byName = new LinkedHashMap<String, Long>();
+    drops.forEach((reason, count) -> byName.put(reason.name().toLowerCase(Locale.ROOT), count));
+    return byName;
   }
 
   /// The total, followed by its parts in parentheses.
-  static String counted(Map<String, Long> counts) {
+  static String totalWithParts(Map<String, Long> counts) {
     long sum = counts.values().stream().mapToLong(Long::longValue).sum();
     String parts =
         counts.entrySet().stream()

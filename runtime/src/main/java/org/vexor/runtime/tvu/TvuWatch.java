@@ -27,7 +27,7 @@ public final class TvuWatch {
   private final RateSampler rates;
   private final BackendWatch backend;
   private final ReceiveHealth hearing;
-  private String told = "";
+  private String lastLoggedAction = "";
   private long lineNs;
   private long received;
   private long receivedBytes;
@@ -64,7 +64,8 @@ public final class TvuWatch {
     print(TvuText.start(status));
     if (status.backend().backend() == Backend.AF_XDP) {
       int port = receiver.port().localEndpoint().port();
-      FirewallRules.read().ifPresent(rules -> print(TvuText.unheeded(rules.refusing(port), port)));
+      FirewallRules.read()
+          .ifPresent(rules -> print(TvuText.bypassedFirewallNote(rules.refusing(port), port)));
     }
   }
 
@@ -81,18 +82,18 @@ public final class TvuWatch {
     hearing.tick();
     Optional<ReceiveHealth.Trouble> trouble = hearing.trouble();
     String action = trouble.map(ReceiveHealth.Trouble::action).orElse("");
-    if (!action.equals(told)) {
-      told = action;
+    if (!action.equals(lastLoggedAction)) {
+      lastLoggedAction = action;
       trouble.ifPresent(now -> log.warn("TVU: " + now.why() + "; fix: " + now.action()));
     }
     long nowNs = clockNs.getAsLong();
     if (nowNs - lineNs >= LINE_NS) {
-      rateLine((nowNs - lineNs) / 1e9);
+      logRates((nowNs - lineNs) / 1e9);
       lineNs = nowNs;
     }
   }
 
-  private void rateLine(double seconds) {
+  private void logRates(double seconds) {
     TrafficCounters counters = receiver.engine().counters();
     long receivedNow = counters.received();
     long bytesNow = counters.receivedBytes();
@@ -110,7 +111,7 @@ public final class TvuWatch {
             .formatted(
                 (receivedNow - received) / seconds,
                 (bytesNow - receivedBytes) * Byte.SIZE / 1e6 / seconds,
-                TvuText.counted(since),
+                TvuText.totalWithParts(since),
                 seconds,
                 receiver.finishedBlocks()));
     received = receivedNow;
@@ -120,14 +121,14 @@ public final class TvuWatch {
 
   /// The drops of the engine and of the receiver, by reason.
   private Map<String, Long> lost() {
-    var all = new LinkedHashMap<>(TvuText.named(receiver.engine().counters().drops()));
+    var all = new LinkedHashMap<>(TvuText.byName(receiver.engine().counters().drops()));
     receiver.counters().drops().forEach((name, count) -> all.merge(name, count, Long::sum));
     return all;
   }
 
   /// Logs the shutdown summary, which accounts for every datagram.
   public void printAccounts() {
-    print(TvuText.accounts(receiver));
+    print(TvuText.shutdownSummary(receiver));
   }
 
   private void print(String lines) {

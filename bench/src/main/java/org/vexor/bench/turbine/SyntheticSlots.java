@@ -19,7 +19,7 @@ import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shredder.Shredder;
 
 /// Generates deterministic slots, each with 2,000 signed transfers and 64 ticks.
-public final class MadeSlots {
+public final class SyntheticSlots {
   /// The shred version of the generated shreds.
   public static final int SHRED_VERSION = 1234;
 
@@ -31,7 +31,7 @@ public final class MadeSlots {
   private static final int TICKS = 64;
   private static final int TRANSFERS = 2_000;
 
-  private MadeSlots() {}
+  private SyntheticSlots() {}
 
   /// A keypair whose seed repeats the given byte.
   static Keypair keypair(int number) {
@@ -46,14 +46,14 @@ public final class MadeSlots {
   }
 
   /// Four slots of four batches.
-  static BenchInput make() {
-    return BenchInput.of(leader().publicKey(), make(SLOTS, BATCHES));
+  static BenchInput generate() {
+    return BenchInput.of(leader().publicKey(), generate(SLOTS, BATCHES));
   }
 
   /// Generates the shreds of some slots, in the order in which a leader sends them.
   ///
   /// @param batches entry batches per slot; a power of two up to 64
-  public static List<byte[]> make(int slots, int batches) {
+  public static List<byte[]> generate(int slots, int batches) {
     List<byte[]> shreds = new ArrayList<>();
     Shredder shredder = new Shredder(new Ed25519Signer(leader())::sign, SHRED_VERSION);
     EntryChain chain = new EntryChain(Hash.of(new byte[Hash.LENGTH]));
@@ -83,13 +83,13 @@ public final class MadeSlots {
 
   /// Four entries of seven or eight transfers before each tick.
   private static List<Entry> batch(
-      EntryChain chain, Payer payer, int firstLamports, int ticks, int transfersInAll) {
+      EntryChain chain, Payer payer, int firstLamports, int ticks, int transferCount) {
     int perBatch = 4 * ticks;
     List<Entry> entries = new ArrayList<>();
     for (int i = 0; i < perBatch; i++) {
       List<Transaction> transfers = new ArrayList<>();
-      int end = transfersInAll * (i + 1) / perBatch;
-      for (int n = transfersInAll * i / perBatch; n < end; n++) {
+      int end = transferCount * (i + 1) / perBatch;
+      for (int n = transferCount * i / perBatch; n < end; n++) {
         transfers.add(payer.transfer(firstLamports + n));
       }
       entries.add(chain.record(1, transfers));

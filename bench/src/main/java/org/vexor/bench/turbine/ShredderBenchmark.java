@@ -35,15 +35,16 @@ import org.vexor.turbine.shredder.Shredder;
     jvmArgsAppend = {"--add-modules", "jdk.incubator.vector"})
 @Warmup(iterations = 3, time = 1)
 @Measurement(iterations = 3, time = 1)
-public class MakeBenchmark {
+public class ShredderBenchmark {
   private static final byte[] PARENT_ROOT = new byte[ShredLayout.ROOT_BYTES];
 
   private final Shredder shredder =
-      new Shredder(new Ed25519Signer(MadeSlots.keypair(1))::sign, MadeSlots.SHRED_VERSION);
+      new Shredder(
+          new Ed25519Signer(SyntheticSlots.keypair(1))::sign, SyntheticSlots.SHRED_VERSION);
   private final List<byte[]> batches = new ArrayList<>();
   private final List<List<Entry>> entries = new ArrayList<>();
-  private int made;
-  private final ShredOutput output = (bytes, offset, length) -> made++;
+  private int shredCount;
+  private final ShredOutput output = (bytes, offset, length) -> shredCount++;
 
   /// Extracts the batches from the input's shreds.
   @Setup
@@ -69,7 +70,7 @@ public class MakeBenchmark {
   public int makeFromEntries() {
     start();
     for (List<Entry> batch : entries) {
-      make(EntryBatches.serialize(batch));
+      shred(EntryBatches.serialize(batch));
     }
     return finish();
   }
@@ -80,25 +81,25 @@ public class MakeBenchmark {
   public int makeFromBytes() {
     start();
     for (byte[] batch : batches) {
-      make(batch);
+      shred(batch);
     }
     return finish();
   }
 
   private void start() {
-    made = 0;
+    shredCount = 0;
     shredder.startSlot(1, 0, PARENT_ROOT);
   }
 
-  private void make(byte[] batch) {
+  private void shred(byte[] batch) {
     shredder.shred(batch, 0, batch.length, 1, false, output);
   }
 
   private int finish() {
-    if (made != BenchInput.SHREDS) {
+    if (shredCount != BenchInput.SHREDS) {
       throw new IllegalStateException(
-          made + " shreds were produced, expected " + BenchInput.SHREDS);
+          shredCount + " shreds were produced, expected " + BenchInput.SHREDS);
     }
-    return made;
+    return shredCount;
   }
 }
