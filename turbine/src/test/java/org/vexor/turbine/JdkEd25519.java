@@ -11,11 +11,11 @@ import java.security.spec.EdECPrivateKeySpec;
 import java.security.spec.EdECPublicKeySpec;
 import java.security.spec.NamedParameterSpec;
 
-/// Ed25519 by the JDK: slow, but of another hand than what runs in production.
+/// The JDK's Ed25519, which is slow but independent of the production implementation.
 public final class JdkEd25519 {
   private JdkEd25519() {}
 
-  /// As `SignatureVerifier` wants it.
+  /// Matches `SignatureVerifier`.
   public static boolean verify(
       byte[] message,
       int messageOffset,
@@ -34,7 +34,7 @@ public final class JdkEd25519 {
     }
   }
 
-  /// As `RootSigner` wants it, but for the seed.
+  /// Matches `RootSigner`, with the seed as an additional parameter.
   public static void sign(
       byte[] seed, byte[] message, int offset, int length, byte[] target, int targetOffset) {
     try {

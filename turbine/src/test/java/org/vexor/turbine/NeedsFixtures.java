@@ -4,8 +4,8 @@ import net.jqwik.api.lifecycle.LifecycleContext;
 import net.jqwik.api.lifecycle.SkipExecutionHook;
 import org.vexor.testkit.Fixtures;
 
-/// Skips a property where there are no fixtures, with the reason: to jqwik an assumption that fails
-/// in every try is a failure.
+/// Skips a property, with the reason, if the fixtures are missing. An assumption would not do,
+/// because jqwik fails a property whose every try is rejected.
 public final class NeedsFixtures implements SkipExecutionHook {
   @Override
   public SkipResult shouldBeSkipped(LifecycleContext context) {

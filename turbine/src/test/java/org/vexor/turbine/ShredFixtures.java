@@ -11,18 +11,18 @@ import org.vexor.testkit.Fixtures;
 import org.vexor.turbine.capture.Capture;
 import org.vexor.turbine.capture.CaptureReader;
 
-/// Captured shreds and what is expected of them.
+/// Loads captured shreds and their expected values.
 public final class ShredFixtures {
   private ShredFixtures() {}
 
-  /// The datagrams of a capture file.
+  /// Returns the datagrams of a capture file.
   public static List<byte[]> datagrams(String name) {
     return assertInstanceOf(
             Capture.Recognised.class, CaptureReader.read(Fixtures.solanaBytes(name)))
         .datagrams();
   }
 
-  /// A JSON file of expected values.
+  /// Parses a JSON file of expected values.
   public static JsonNode json(String name) {
     try {
       return new ObjectMapper().readTree(Fixtures.solanaBytes(name));

@@ -38,7 +38,7 @@ final class BodyStream extends InputStream implements HttpResponse.BodySubscribe
 
   private record End(Optional<Throwable> failure) implements Item {}
 
-  /// @param received is told the size of each part of the body
+  /// @param received called with the size of each part of the body
   BodyStream(Duration timeout, LongConsumer received) {
     this.timeout = timeout;
     this.received = received;

@@ -9,14 +9,14 @@ import java.util.Optional;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.AddressSpace;
 
-/// A node as getClusterNodes lists it; what it does not say, or says as no address, is empty.
+/// A node from `getClusterNodes`. An address that is absent or malformed is empty.
 public record ClusterNode(
     Pubkey identity,
     Optional<InetSocketAddress> gossip,
     Optional<InetSocketAddress> tpuQuic,
     Optional<InetSocketAddress> tpuVote) {
 
-  /// Empty when there is no key.
+  /// Parses a node, or returns empty if its public key is invalid.
   static Optional<ClusterNode> read(JsonNode node) {
     Pubkey identity;
     try {
@@ -59,7 +59,7 @@ public record ClusterNode(
       return Optional.empty();
     }
     String host = text.substring(0, colon).replace("[", "").replace("]", "");
-    // Numbers only: a name in an answer must not send this host to its resolver.
+    // Accept only literals, so that a response cannot trigger a DNS lookup.
     if (!host.matches("[0-9.]+|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*")) {
       return Optional.empty();
     }

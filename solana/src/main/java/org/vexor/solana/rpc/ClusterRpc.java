@@ -20,13 +20,12 @@ import org.vexor.solana.cluster.StakesJson;
 import org.vexor.solana.transaction.AddressTable;
 import org.vexor.solana.transaction.WellKnownPrograms;
 
-/// The methods of a node's JSON-RPC that Vexor asks, with their types. Names and fields:
-/// solana.com/docs/rpc/http. Any thread; each call blocks as [RpcClient#call] does.
+/// Typed wrappers for the JSON-RPC methods that Vexor uses (solana.com/docs/rpc/http). Thread-safe.
+/// Each call blocks as [RpcClient#call] does.
 public final class ClusterRpc {
-  /// Signatures that one call of getSignatureStatuses takes.
+  /// The limit of one `getSignatureStatuses` call.
   private static final int MOST_SIGNATURES = 256;
 
-  /// The newest the node has, before the cluster agreed to it.
   private static final Map<String, String> PROCESSED = Map.of("commitment", "processed");
 
   private static final Map<String, String> CONFIRMED = Map.of("commitment", "confirmed");
@@ -43,12 +42,12 @@ public final class ClusterRpc {
     this.client = client;
   }
 
-  /// The client that asks.
+  /// Returns the underlying client.
   public RpcClient client() {
     return client;
   }
 
-  /// The slot whose block the node is at, agreed or not.
+  /// Returns the node's processed slot.
   public long slot() throws RpcException {
     return client.ask("getSlot", ClusterRpc::number, PROCESSED);
   }
@@ -62,24 +61,24 @@ public final class ClusterRpc {
     return client.pollSlot(expected, "getSlot", ClusterRpc::number, PROCESSED);
   }
 
-  /// The highest slot whose block has a commitment.
+  /// Returns the highest slot at a commitment level.
   ///
   /// @param commitment `processed`, `confirmed` or `finalized`
   public long slot(String commitment) throws RpcException {
     return client.ask("getSlot", ClusterRpc::number, Map.of("commitment", commitment));
   }
 
-  /// How many blocks lie below the node's newest; what a blockhash's life is counted in.
+  /// Returns the processed block height, in which blockhash expiry is measured.
   public long blockHeight() throws RpcException {
     return client.ask("getBlockHeight", ClusterRpc::number, PROCESSED);
   }
 
-  /// How many blocks lie below the highest with a commitment.
+  /// Returns the block height at a commitment level.
   public long blockHeight(String commitment) throws RpcException {
     return client.ask("getBlockHeight", ClusterRpc::number, Map.of("commitment", commitment));
   }
 
-  /// Nanoseconds that slots took of late; empty when the node does not say.
+  /// Returns the average slot duration of the latest performance sample, if there is one.
   public OptionalLong slotNs() throws RpcException {
     return client.ask(
         "getRecentPerformanceSamples",
@@ -94,7 +93,7 @@ public final class ClusterRpc {
         1);
   }
 
-  /// Which features have shortened slots, and since when.
+  /// Returns the activation slots of the features that shorten slots.
   public SlotGates slotGates() throws RpcException {
     return client.ask(
         "getMultipleAccounts",
@@ -103,27 +102,27 @@ public final class ClusterRpc {
         Map.of("commitment", "confirmed", "encoding", "base64"));
   }
 
-  /// Nanoseconds of a slot by the best source there is: what features have set, else what slots
-  /// took of late; empty when the node tells neither.
+  /// Returns the slot duration that feature gates set, or else the measured one. Empty if neither
+  /// is available.
   ///
-  /// @param slot of which it is wanted
-  /// @param epochs of the cluster
+  /// @param slot the slot in question
+  /// @param epochs the cluster's epoch schedule
   public OptionalLong slotNs(long slot, Epochs epochs) throws RpcException {
     OptionalLong gated = OptionalLong.empty();
     try {
       gated = slotGates().slotMs(slot, epochs);
     } catch (RpcException e) {
-      // Not every node tells accounts.
+      // Some nodes do not serve accounts.
     }
     return gated.isPresent() ? OptionalLong.of(gated.getAsLong() * NS_PER_MS) : slotNs();
   }
 
-  /// The cluster's genesis.
+  /// Returns the cluster's genesis hash.
   public Hash genesisHash() throws RpcException {
     return client.ask("getGenesisHash", answer -> Hash.fromBase58(answer.asText()));
   }
 
-  /// How slots make epochs.
+  /// Returns the cluster's epoch schedule.
   public Epochs epochs() throws RpcException {
     return client.ask(
         "getEpochSchedule",
@@ -131,9 +130,9 @@ public final class ClusterRpc {
             new Epochs(number(answer.path("slotsPerEpoch")), answer.path("warmup").asBoolean()));
   }
 
-  /// Who leads in the epoch of `slot`; empty when the node does not know that epoch.
+  /// Returns the leader schedule of the epoch of `slot`, or empty if no node has it.
   ///
-  /// @param epochs of the cluster
+  /// @param epochs the cluster's epoch schedule
   public Optional<LeaderSchedule> leaderSchedule(long slot, Epochs epochs) throws RpcException {
     long epoch = epochs.epoch(slot);
     return client.find(
@@ -147,13 +146,13 @@ public final class ClusterRpc {
         slot);
   }
 
-  /// Lamports staked behind each identity in this epoch, on all its vote accounts, delinquent or
-  /// not.
+  /// Returns each identity's active stake in lamports, summed over its current and delinquent vote
+  /// accounts.
   public Map<Pubkey, Long> stakes() throws RpcException {
     return client.ask("getVoteAccounts", StakesJson::parse, PROCESSED);
   }
 
-  /// Lamports staked on a vote account in this epoch; empty when the node knows no such vote
+  /// Returns a vote account's active stake in lamports, or empty if the node does not know the
   /// account.
   public OptionalLong voteAccountStake(Pubkey voteAccount) throws RpcException {
     return client.ask(
@@ -175,14 +174,14 @@ public final class ClusterRpc {
             true));
   }
 
-  /// Whether transactions with a blockhash can still get into blocks.
+  /// Returns whether a blockhash is still valid at the processed commitment level.
   public boolean isBlockhashValid(Hash blockhash) throws RpcException {
     return blockhashValidity(blockhash, "processed").isValid();
   }
 
-  /// The same, and at which slot the node said so.
+  /// Returns whether a blockhash is still valid, with the context slot.
   ///
-  /// @param commitment of the block whose view it is
+  /// @param commitment the commitment level to query at
   public Validity blockhashValidity(Hash blockhash, String commitment) throws RpcException {
     return client.ask(
         "isBlockhashValid",
@@ -196,9 +195,9 @@ public final class ClusterRpc {
         Map.of("commitment", commitment));
   }
 
-  /// Whether a nonce account still holds this nonce; the use of it puts another there.
+  /// Returns whether a nonce account still holds this nonce, which is replaced when it is used.
   ///
-  /// @param commitment of the block whose view it is
+  /// @param commitment the commitment level to query at
   public Validity nonceValidity(Pubkey account, Hash nonce, String commitment) throws RpcException {
     return client.ask(
         "getAccountInfo",
@@ -211,12 +210,13 @@ public final class ClusterRpc {
         Map.of("commitment", commitment, "encoding", "base64"));
   }
 
-  /// Whether transactions with a blockhash or a nonce can still land.
+  /// Whether a transaction with a given blockhash or nonce can still land.
   ///
-  /// @param slot at which it was so
+  /// @param slot the response's context slot
   public record Validity(boolean isValid, long slot) {}
 
-  /// Version u32, state u32 (1: in use), authority, nonce, fee u64 (solana-nonce, bincode).
+  /// Parses a nonce account: u32 version, u32 state (1 is initialized), authority, nonce, u64 fee
+  /// (solana-nonce, bincode).
   private static Optional<Hash> nonceOf(String base64) {
     byte[] data = Base64.getDecoder().decode(base64);
     return data.length < NONCE_AT + Hash.LENGTH || data[Integer.BYTES] != 1
@@ -224,8 +224,8 @@ public final class ClusterRpc {
         : Optional.of(Hash.of(data, NONCE_AT));
   }
 
-  /// The nodes that the node's gossip knows; entries without a key are left out, and so are private
-  /// addresses if most nodes have a public one.
+  /// Returns the nodes in the RPC node's gossip table. Entries without a valid key are omitted, and
+  /// so are private addresses if most nodes have a public one.
   public List<ClusterNode> clusterNodes() throws RpcException {
     return client.ask(
         "getClusterNodes",
@@ -239,12 +239,12 @@ public final class ClusterRpc {
         });
   }
 
-  /// A blockhash to put into transactions.
+  /// Returns the latest confirmed blockhash.
   public LatestBlockhash latestBlockhash() throws RpcException {
     return latestBlockhash("confirmed");
   }
 
-  /// The blockhash of the highest block with a commitment.
+  /// Returns the latest blockhash at a commitment level.
   public LatestBlockhash latestBlockhash(String commitment) throws RpcException {
     return client.ask(
         "getLatestBlockhash",
@@ -256,9 +256,9 @@ public final class ClusterRpc {
         Map.of("commitment", commitment));
   }
 
-  /// Has a signed transaction tried at the node's newest block, without sending it.
+  /// Simulates a signed transaction at the processed commitment level, without sending it.
   ///
-  /// @return what it would fail with, as the node's JSON: `err`, `logs`; empty when it would not
+  /// @return the result's JSON, with `err` and `logs`, if the transaction would fail
   public Optional<JsonNode> trial(byte[] transaction) throws RpcException {
     return client.ask(
         "simulateTransaction",
@@ -267,7 +267,7 @@ public final class ClusterRpc {
         Map.of("encoding", "base64", "commitment", "processed"));
   }
 
-  /// Hands over a signed transaction, without having it tried first.
+  /// Submits a signed transaction, skipping preflight checks.
   public Signature sendTransaction(byte[] transaction) throws RpcException {
     return client.ask(
         "sendTransaction",
@@ -276,8 +276,8 @@ public final class ClusterRpc {
         Map.of("encoding", "base64", "skipPreflight", true));
   }
 
-  /// What became of transactions, in their order; empty for those the node has not seen. In as many
-  /// calls as it takes.
+  /// Returns the statuses of transactions in order, with an empty one for each that the node does
+  /// not know. Makes one call per 256 signatures.
   public List<Optional<SignatureStatus>> signatureStatuses(List<Signature> signatures)
       throws RpcException {
     List<Optional<SignatureStatus>> statuses = new ArrayList<>();
@@ -285,9 +285,10 @@ public final class ClusterRpc {
     return List.copyOf(statuses);
   }
 
-  /// The same, for who can use the answers of the calls before one that fails.
+  /// Passes the statuses to a consumer as each call returns, so that a later failure does not lose
+  /// them.
   ///
-  /// @param told of each transaction, in their order, after each call
+  /// @param told called for each signature, in order
   public void signatureStatuses(
       List<Signature> signatures, BiConsumer<Signature, Optional<SignatureStatus>> told)
       throws RpcException {
@@ -301,16 +302,16 @@ public final class ClusterRpc {
     }
   }
 
-  /// What a node says of several transactions.
+  /// The result of one `getSignatureStatuses` call.
   ///
-  /// @param slot that it had got to
-  /// @param each in the order of the question; empty for those it does not know
+  /// @param slot the response's context slot
+  /// @param each the statuses in request order; empty for unknown transactions
   public record Statuses(long slot, List<Optional<SignatureStatus>> each) {}
 
-  /// What became of at most 256 transactions, by one call.
+  /// Fetches the statuses of at most 256 transactions in one call.
   ///
-  /// @param history whether those count that are older than the node's cache of some minutes: a
-  ///   node without a history refuses that by the code -32011
+  /// @param history whether to search beyond the node's status cache, which covers a few minutes. A
+  ///   node without transaction history then fails with code -32011
   public Statuses signatureStatuses(List<Signature> signatures, boolean history)
       throws RpcException {
     List<String> names = signatures.stream().map(Signature::toString).toList();
@@ -329,10 +330,10 @@ public final class ClusterRpc {
             : new Object[] {names});
   }
 
-  /// Address tables as they are on chain.
+  /// Fetches address lookup tables.
   ///
   /// @param keys at most 100
-  /// @return those that there are
+  /// @return the tables that exist
   public List<AddressTable> addressTables(List<Pubkey> keys) throws RpcException {
     return addressTablesAt(keys, 0).tables();
   }
@@ -373,7 +374,7 @@ public final class ClusterRpc {
         options);
   }
 
-  /// Lamports of an account.
+  /// Returns an account's confirmed balance in lamports.
   public long balance(Pubkey account) throws RpcException {
     return client.ask(
         "getBalance", answer -> number(answer.path("value")), account.toString(), CONFIRMED);
@@ -383,7 +384,7 @@ public final class ClusterRpc {
     return answer.path("context").path("slot").asLong();
   }
 
-  /// Some providers write numbers as texts.
+  /// Some providers encode numbers as strings.
   private static long number(JsonNode node) {
     if (node.isTextual()) {
       return Long.parseLong(node.textValue());

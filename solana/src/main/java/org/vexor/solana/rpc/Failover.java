@@ -63,7 +63,7 @@ final class Failover {
     Optional<RpcException> rejection = Optional.empty();
     for (RpcEndpoint endpoint : inOrder()) {
       if (endpoint.isDown() && (rejection.isPresent() || !inconclusive.isEmpty())) {
-        break; // a second opinion is not worth a timeout
+        break; // not worth risking a timeout once another node has responded
       }
       try {
         T value = send(endpoint, request);

@@ -2,8 +2,8 @@ package org.vexor.solana.rpc;
 
 import org.vexor.solana.Hash;
 
-/// A blockhash, and how long transactions with it can land.
+/// A recent blockhash and its expiry.
 ///
-/// @param lastValidBlockHeight the last block height at which they can
-/// @param slot at which the node said so
+/// @param lastValidBlockHeight the last block height at which a transaction with it can land
+/// @param slot the response's context slot
 public record LatestBlockhash(Hash blockhash, long lastValidBlockHeight, long slot) {}

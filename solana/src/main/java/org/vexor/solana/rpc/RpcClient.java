@@ -21,10 +21,10 @@ import org.vexor.base.net.Connector;
 /// node that has just failed or that lags behind another comes last. Thread-safe. A call blocks for
 /// at most the timeout of each URL, plus rate limit pauses and a second of retries.
 public final class RpcClient implements AutoCloseable {
-  /// How long a call waits for nodes that had too many requests.
+  /// The longest total time that a call waits out rate limits.
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  /// What passes soon, as a gateway that restarts, is tried again so often.
+  /// The number of attempts after transient failures, such as a restarting gateway.
   private static final int TRIES = 3;
 
   private static final long PASSING_NS = 300_000_000L;
@@ -37,20 +37,20 @@ public final class RpcClient implements AutoCloseable {
   private final JsonMapper mapper;
   private final AtomicLong ids;
 
-  /// What makes a value of an answer; throws [IllegalArgumentException] or [ArithmeticException]
-  /// when it is of another form.
+  /// Converts a JSON result to a value. Throws [IllegalArgumentException] or [ArithmeticException]
+  /// if it has an unexpected format.
   @FunctionalInterface
   public interface Reader<T> {
     T read(JsonNode result);
   }
 
-  /// @param url `http` or `https`
-  /// @param timeout of each call, connecting included
+  /// @param url an `http` or `https` URL
+  /// @param timeout for each call, including the connection
   public RpcClient(URI url, Duration timeout) {
     this(List.of(RpcUrl.of(url)), timeout);
   }
 
-  /// @param urls at least one, the best first
+  /// @param urls at least one, in order of preference
   /// @param timeout for a whole call to one URL, from connecting to the last byte
   public RpcClient(List<RpcUrl> urls, Duration timeout) {
     this(new RpcClients(urls, timeout, Optional.empty(), InstantSource.system()), false);
@@ -74,10 +74,10 @@ public final class RpcClient implements AutoCloseable {
     address = shared.targets().getFirst().url();
   }
 
-  /// Answers calls without a network.
+  /// Serves calls in process.
   @FunctionalInterface
   public interface Handler {
-    /// The result of a call with an array of parameters.
+    /// Returns the result of a call with an array of parameters.
     JsonNode call(String method, JsonNode parameters) throws RpcException;
   }
 
@@ -109,40 +109,41 @@ public final class RpcClient implements AutoCloseable {
     failover = like.failover;
   }
 
-  /// The same client for callers with something else to do: while the nodes want to be left alone,
-  /// its calls fail at once and say for how long. Closing one closes both.
+  /// Returns a view of this client that fails at once while rate-limited, with
+  /// [RpcException#retryAfter], instead of waiting. Closing either closes both.
   public RpcClient withoutWaiting() {
     return new RpcClient(this, Duration.ZERO);
   }
 
-  /// The first address, keys included: for asking, not for messages.
+  /// Returns the first URL, including API keys. Do not log it.
   public URI url() {
     return address.uri();
   }
 
-  /// The first address.
+  /// Returns the first URL.
   public RpcUrl address() {
     return address;
   }
 
-  /// Who is asked, for people.
+  /// Returns the first URL without secrets, for messages.
   public String name() {
     return address.toString();
   }
 
   /// Calls a method.
   ///
-  /// @param parameters by position: strings, numbers, booleans, [JsonNode]s, lists and maps
-  /// @return the `result`; a JSON null is a node too
-  /// @throws RpcException with what the node said, or why there was no answer
+  /// @param parameters positional: strings, numbers, booleans, [JsonNode]s, lists and maps
+  /// @return the `result`, which may be a JSON null node
+  /// @throws RpcException with the node's error, or the reason why there was no response
   public JsonNode call(String method, Object... parameters) throws RpcException {
     return ask(method, result -> result, parameters);
   }
 
-  /// Calls a method, and takes an answer of another form for none.
+  /// Calls a method and converts its result. A result that `reader` rejects counts as a failure of
+  /// that node.
   ///
-  /// @param parameters as of [#call]
-  /// @throws RpcException with what the last node said, or why there was no answer
+  /// @param parameters as for [#call]
+  /// @throws RpcException with the node's error, or the reason why there was no response
   public <T> T ask(String method, Reader<T> reader, Object... parameters) throws RpcException {
     return ask(method, reader, _ -> true, 0, parameters);
   }
@@ -240,7 +241,8 @@ public final class RpcClient implements AutoCloseable {
     }
   }
 
-  /// Somebody is there, and says nothing of use.
+  /// Returns whether a failure is worth retrying: the server is reachable, but unhealthy or
+  /// returned an invalid response.
   private static boolean isPassing(RpcException e) {
     boolean isAway =
         e.getCause() instanceof ConnectException
@@ -257,13 +259,14 @@ public final class RpcClient implements AutoCloseable {
     return !Thread.currentThread().isInterrupted();
   }
 
-  /// How far the local clock is ahead of the RPC node's (negative: behind), by the `Date` header of
-  /// its latest response; accurate to about a second. Empty if there was no such header.
+  /// Returns how far the local clock is ahead of the RPC node's (negative if behind), from the
+  /// `Date` header of its latest response. Accurate to about a second. Empty if there was no such
+  /// header.
   public Optional<Duration> clockOffset() {
     return failover.inOrder().stream().findFirst().flatMap(RpcEndpoint::clockOffset);
   }
 
-  /// The failure or the lag of each node that has one.
+  /// Describes the failure or lag of each node that has one.
   public List<String> troubles() {
     return failover.troubles();
   }

@@ -40,10 +40,10 @@ final class RpcEndpoint {
   private static final int UNAVAILABLE = 503;
   private static final int LONGEST_TEXT = 200;
 
-  /// More than the answers of a public node have.
+  /// Larger than any response of a public node.
   private static final long MOST_BYTES = 256L << 20;
 
-  /// Where the node does not say for how long (agave rpc-client/src/http_sender.rs).
+  /// The pause without a `Retry-After` header, as in Agave (rpc-client/src/http_sender.rs).
   private static final Duration USUAL_PAUSE = Duration.ofMillis(500);
 
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(2);
@@ -93,7 +93,7 @@ final class RpcEndpoint {
     return clockOffset;
   }
 
-  /// Whether it did not answer a short while ago, so that others are asked first.
+  /// Returns whether the node failed recently, so that others should be tried first.
   boolean isDown() {
     return downUntilNs - System.nanoTime() > 0;
   }
@@ -124,7 +124,7 @@ final class RpcEndpoint {
     }
   }
 
-  /// It gave an answer, or did not.
+  /// Records the outcome of a request.
   void answered(Optional<RpcException> failure) {
     trouble = failure.map(e -> String.valueOf(e.getMessage()));
     downUntilNs =
@@ -310,7 +310,7 @@ final class RpcEndpoint {
     return new RpcException(method + " of " + url + ": " + why, why, cause);
   }
 
-  /// Some providers answer an error as a text, or its code as one.
+  /// Converts a JSON-RPC error. Some providers send the error, or its code, as a string.
   private RpcException refused(String method, JsonNode error) {
     String said = error.isTextual() ? error.textValue() : error.path("message").asText();
     int code = error.path("code").asInt();
@@ -338,7 +338,7 @@ final class RpcEndpoint {
         pause);
   }
 
-  /// `Retry-After`, in seconds or as a date (RFC 9110 §10.2.3).
+  /// Parses `Retry-After`, which is in seconds or a date (RFC 9110 §10.2.3).
   private Optional<Duration> header(HttpResponse<?> response) {
     return response
         .headers()

@@ -6,11 +6,11 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The node refused, answered with something else than JSON-RPC, or could not be reached.
+/// A JSON-RPC error, an invalid response, or a failure to reach the node.
 public final class RpcException extends IOException {
   private static final long serialVersionUID = 2L;
 
-  /// The code where there was no answer of JSON-RPC at all.
+  /// The code if there was no valid JSON-RPC response.
   public static final int NO_ANSWER = 0;
 
   /// The code for a method that the node does not have (JSON-RPC 2.0 §5.1).
@@ -39,9 +39,9 @@ public final class RpcException extends IOException {
     this.retryAfter = Duration.ZERO;
   }
 
-  /// No answer that could be read.
+  /// Creates an exception for a missing or invalid response.
   ///
-  /// @param said why, without who was asked
+  /// @param said the reason, without the method and URL
   RpcException(String message, String said, @Nullable Throwable cause) {
     super(message, cause);
     this.code = NO_ANSWER;
@@ -50,10 +50,10 @@ public final class RpcException extends IOException {
     this.retryAfter = Duration.ZERO;
   }
 
-  /// An error of the node's own.
+  /// Creates an exception for a JSON-RPC error.
   ///
-  /// @param said its message, word for word
-  /// @param data JSON of what it added; empty for nothing
+  /// @param said the node's message, verbatim
+  /// @param data the error's `data` as JSON, or empty
   RpcException(String message, int code, String said, String data) {
     super(message);
     this.code = code;
@@ -62,10 +62,10 @@ public final class RpcException extends IOException {
     this.retryAfter = Duration.ZERO;
   }
 
-  /// An error as a node answered it.
+  /// Creates an exception from a JSON-RPC error.
   ///
-  /// @param who for people: the address without its secrets
-  /// @param error the object `error` of the answer
+  /// @param who the node's URL without secrets
+  /// @param error the response's `error` object
   public static RpcException of(String who, JsonNode error) {
     String said = error.path("message").asText("no reason given");
     JsonNode data = error.path("data");
@@ -76,7 +76,7 @@ public final class RpcException extends IOException {
         data.isMissingNode() ? "" : data.toString());
   }
 
-  /// The node wants to be left alone.
+  /// Creates an exception for a rate limit.
   RpcException(String message, Duration retryAfter) {
     super(message);
     this.code = NO_ANSWER;
@@ -85,22 +85,23 @@ public final class RpcException extends IOException {
     this.retryAfter = retryAfter;
   }
 
-  /// The `code` of the node's error (JSON-RPC 2.0 §5.1), or [#NO_ANSWER].
+  /// Returns the JSON-RPC error code (JSON-RPC 2.0 §5.1), or [#NO_ANSWER].
   public int code() {
     return code;
   }
 
-  /// The node's own message, or why there was none, without who was asked for what.
+  /// Returns the node's error message, or the reason why there was no response, without the method
+  /// and URL.
   public String said() {
     return said;
   }
 
-  /// JSON of the `data` that the node added to its error.
+  /// Returns the error's `data` as JSON, if present.
   public Optional<String> data() {
     return data.isEmpty() ? Optional.empty() : Optional.of(data);
   }
 
-  /// For how long the node is not to be asked, as it had too many requests (HTTP 429).
+  /// Returns how long to wait before the next request, if this one was rate-limited (HTTP 429).
   public Optional<Duration> retryAfter() {
     return retryAfter.isZero() ? Optional.empty() : Optional.of(retryAfter);
   }

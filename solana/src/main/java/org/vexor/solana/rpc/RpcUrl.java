@@ -13,10 +13,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Where a node answers JSON-RPC. Providers put keys into the address: [#toString] leaves them out,
-/// so that it may stand in any message; [#uri] and [#authorization] are for asking alone.
+/// The URL of a JSON-RPC endpoint. It may contain API keys: [#toString] redacts them and is safe to
+/// log, while [#uri] and [#authorization] are only for requests.
 public final class RpcUrl {
-  /// The clusters and their letters, as Solana's tools know them (`solana config set --url`).
+  /// The cluster monikers of `solana config set --url`.
   private static final Map<String, String> CLUSTERS =
       Map.of(
           "mainnet-beta", "https://api.mainnet-beta.solana.com",
@@ -24,7 +24,8 @@ public final class RpcUrl {
           "devnet", "https://api.devnet.solana.com",
           "localhost", "http://127.0.0.1:8899");
 
-  /// Names in paths are shorter (`v2`, `solana-mainnet`), keys are not.
+  /// Path segments of this length are treated as keys. Names such as `v2` and `solana-mainnet` are
+  /// shorter.
   private static final int SHORTEST_KEY = 16;
 
   private static final int MIN_SECRET_LENGTH = 4;
@@ -38,10 +39,10 @@ public final class RpcUrl {
     this.authorization = authorization;
   }
 
-  /// Reads what people give: `http` or `https`, HOST:PORT without either, or the name of a cluster
-  /// (`mainnet-beta`, `testnet`, `devnet`, `localhost`, or its first letter).
+  /// Parses an `http` or `https` URL, HOST:PORT, or a cluster moniker (`mainnet-beta`, `testnet`,
+  /// `devnet`, `localhost`, or its first letter).
   ///
-  /// @throws IllegalArgumentException naming the fault, without the secrets
+  /// @throws IllegalArgumentException with a message that contains no secrets
   public static RpcUrl parse(String text) {
     String given = text.strip();
     for (Map.Entry<String, String> cluster : CLUSTERS.entrySet()) {
@@ -57,9 +58,9 @@ public final class RpcUrl {
     }
   }
 
-  /// An address as it is.
+  /// Wraps a URI.
   ///
-  /// @throws IllegalArgumentException when it is neither http nor https, or names no host
+  /// @throws IllegalArgumentException if its scheme is not http or https, or it has no host
   public static RpcUrl of(URI url) {
     String scheme = String.valueOf(url.getScheme()).toLowerCase(Locale.ROOT);
     if (!(scheme.equals("http") || scheme.equals("https"))) {
@@ -85,12 +86,12 @@ public final class RpcUrl {
     return URI.create(scheme + "://" + like.getHost() + port + path + query);
   }
 
-  /// Where to ask, keys included, without user and password.
+  /// Returns the request URI, with API keys but without user and password.
   public URI uri() {
     return uri;
   }
 
-  /// Whether this is one of Solana's rate-limited public endpoints.
+  /// Returns whether this is one of Solana's rate-limited public endpoints.
   boolean isPublicEndpoint() {
     return String.valueOf(uri.getHost())
         .toLowerCase(Locale.ROOT)
@@ -124,25 +125,25 @@ public final class RpcUrl {
     return redacted;
   }
 
-  /// Whether it is asked by TLS.
+  /// Returns whether the scheme is https.
   boolean isEncrypted() {
     return "https".equalsIgnoreCase(uri.getScheme());
   }
 
-  /// What user and password make of the header `Authorization`.
+  /// Returns the Basic `Authorization` header for the URL's user and password, if it has them.
   public Optional<String> authorization() {
     return authorization;
   }
 
-  /// Where the WebSocket of a node is by default: on the port after that of its JSON-RPC where one
-  /// is named, else on the same.
+  /// Returns the node's default WebSocket URL: the next port if the URL has an explicit one, and
+  /// otherwise the default port.
   public URI webSocket() {
     String scheme = isEncrypted() ? "wss" : "ws";
     return url(scheme, uri, uri.getPort() < 0 ? "" : ":" + (uri.getPort() + 1));
   }
 
-  /// An address for people: without user and password, values of the query, and parts of the path
-  /// that may be keys.
+  /// Formats a URL for display, without user, password, query values, and path segments that may be
+  /// keys.
   public static String shown(URI url) {
     if (url.getHost() == null) {
       return url.getScheme() == null ? HIDDEN : url.getScheme() + ":" + HIDDEN;
@@ -167,7 +168,7 @@ public final class RpcUrl {
     return part.length() >= SHORTEST_KEY;
   }
 
-  /// Without what is secret.
+  /// Returns the URL without secrets.
   @Override
   public String toString() {
     return shown(uri);

@@ -3,12 +3,12 @@ package org.vexor.solana.rpc;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 
-/// What a node says of a transaction it has seen in a block.
+/// The status of a transaction that is in a block.
 ///
-/// @param slot of the block
-/// @param error what the transaction failed with, as JSON; empty when it succeeded
+/// @param slot the block's slot
+/// @param error the transaction's error as JSON; empty if it succeeded
 /// @param commitment `processed`, `confirmed` or `finalized`
-/// @param confirmations blocks on top of it; 0 once finalized, where the node counts no more
+/// @param confirmations the number of blocks on top of it; 0 once it is finalized
 public record SignatureStatus(
     long slot, Optional<String> error, String commitment, long confirmations) {
   static Optional<SignatureStatus> parse(JsonNode node) {

@@ -16,21 +16,20 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.base.ExponentialBackoff;
 import org.vexor.base.net.Connector;
 
-/// Hears from a node's WebSocket of each slot that begins there (slotSubscribe), and connects again
-/// when it falls silent. [#doWork] may be called by any thread; what was heard is told on the
-/// socket's threads.
+/// A `slotSubscribe` WebSocket subscription that reconnects with backoff when it fails or goes
+/// silent. Thread-safe. Slots are delivered on the HTTP client's threads.
 public final class SlotFeed implements AutoCloseable {
   private static final String SUBSCRIBE =
       "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"slotSubscribe\"}";
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-  /// Slots come every 0.4 s, a skipped window or two in between.
+  /// Far longer than a slot (0.4 s), even with a few skipped leader windows.
   private static final long SILENT_NS = 10_000_000_000L;
 
   private static final long FIRST_PAUSE_NS = 1_000_000_000L;
   private static final long LONGEST_PAUSE_NS = 30_000_000_000L;
 
-  /// A notification has some 150 bytes.
+  /// A notification is about 150 bytes.
   private static final int LONGEST_MESSAGE = 16 * 1024;
 
   private final URI url;
@@ -49,10 +48,10 @@ public final class SlotFeed implements AutoCloseable {
   private volatile Optional<String> trouble = Optional.empty();
   private volatile boolean ended;
 
-  /// Connects at the first [#doWork].
+  /// Creates a feed, which connects in the first [#doWork].
   ///
-  /// @param url `ws` or `wss`
-  /// @param slots is told each slot as it is heard, on the socket's threads; must not block
+  /// @param url a `ws` or `wss` URL
+  /// @param slots receives each slot on the HTTP client's threads; must not block
   public SlotFeed(URI url, LongConsumer slots) {
     String scheme = url.getScheme();
     if (scheme == null || !(scheme.equals("ws") || scheme.equals("wss"))) {
@@ -64,15 +63,14 @@ public final class SlotFeed implements AutoCloseable {
     this.slots = slots;
   }
 
-  /// Where the WebSocket of a node is by default: on the port after that of its JSON-RPC where one
-  /// is named, else on the same.
+  /// Returns the default WebSocket URL for a JSON-RPC URL; see [RpcUrl#webSocket].
   public static URI besides(URI rpc) {
     return RpcUrl.of(rpc).webSocket();
   }
 
-  /// Connects and looks whether the feed still lives. Never blocks.
+  /// Connects if necessary and checks liveness. Never blocks.
   ///
-  /// @return changes of state
+  /// @return the number of state changes
   public synchronized int doWork(long nowNs) {
     if (closed) {
       return 0;
@@ -118,7 +116,7 @@ public final class SlotFeed implements AutoCloseable {
     WebSocket socket = done.join();
     open = socket;
     lastNs = nowNs;
-    // A send that fails ends the connection, which the listener is told.
+    // A failed send closes the connection, which the listener reports.
     CompletableFuture<WebSocket> _ = socket.sendText(SUBSCRIBE, true);
     return 1;
   }
@@ -129,17 +127,17 @@ public final class SlotFeed implements AutoCloseable {
     pauseNs = ExponentialBackoff.next(pauseNs, LONGEST_PAUSE_NS);
   }
 
-  /// Slots heard so far. Any thread.
+  /// Returns the number of slot notifications received.
   public long heard() {
     return heard.get();
   }
 
-  /// Why nothing is heard; empty while it is, or nobody knows yet. Any thread.
+  /// Returns the reason for the latest disconnect, until notifications resume.
   public Optional<String> trouble() {
     return trouble;
   }
 
-  /// Ends the connection.
+  /// Closes the connection.
   @Override
   public synchronized void close() {
     closed = true;
@@ -160,7 +158,7 @@ public final class SlotFeed implements AutoCloseable {
         slots.accept(slot.longValue());
       }
     } catch (JacksonException e) {
-      ended = true; // whoever talks like this is no node
+      ended = true; // not a Solana node
     }
   }
 
@@ -171,7 +169,7 @@ public final class SlotFeed implements AutoCloseable {
     public @Nullable CompletionStage<?> onText(WebSocket socket, CharSequence data, boolean last) {
       if (parts.length() + data.length() > LONGEST_MESSAGE) {
         ended = true;
-        return null; // asks for no more
+        return null; // requests no further messages
       }
       parts.append(data);
       if (last) {

@@ -25,7 +25,7 @@ import org.vexor.solana.Epochs;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 
-/// The answers have the form of Agave's.
+/// The stubbed responses have Agave's format.
 final class ClusterRpcTest {
   private static final String KEY = "9QzsJf7LPLj8GkXbYT3LFDKqsj2hHG7TA3xinJHu8epQ";
 
@@ -76,7 +76,7 @@ final class ClusterRpcTest {
   @Test
   void readsWhichFeaturesShortenSlots() throws RpcException {
     var epochs = new Epochs(64, false);
-    String gate = "{\"owner\":\"%s\",\"data\":[\"AUAAAAAAAAAA\",\"base64\"]}"; // on since slot 64
+    String gate = "{\"owner\":\"%s\",\"data\":[\"AUAAAAAAAAAA\",\"base64\"]}"; // activated in slot 64
     result =
         "{\"value\":[%s,null,%s,null]}"
             .formatted(

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What providers answer at times, and one behind them that answers.
+/// Tests failover and retries on invalid responses that providers sometimes send.
 final class MisbehavingNodesTest {
   private final List<HttpServer> servers = new ArrayList<>();
 
@@ -27,7 +27,7 @@ final class MisbehavingNodesTest {
     servers.forEach(server -> server.stop(0));
   }
 
-  /// Answers the first time so, then with a slot.
+  /// Starts a node that sends the given response first, and a valid slot afterwards.
   private RpcUrl node(int status, String body, AtomicInteger calls) throws IOException {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

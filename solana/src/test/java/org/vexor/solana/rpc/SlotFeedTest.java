@@ -11,7 +11,7 @@ import java.net.URI;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
-/// What needs no node; that slots are heard is tested against a localnet's JSON-RPC.
+/// The tests that need no node. Notifications are tested against the localnet's JSON-RPC server.
 final class SlotFeedTest {
   private static final long PATIENCE_NS = 20_000_000_000L;
 

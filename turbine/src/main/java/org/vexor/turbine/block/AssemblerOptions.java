@@ -3,18 +3,17 @@ package org.vexor.turbine.block;
 import org.vexor.turbine.fec.FecSets.CodeRebuild;
 import org.vexor.turbine.fec.FecSets.Geometry;
 
-/// How a [BlockAssembler] works.
+/// The options of a [BlockAssembler].
 ///
-/// @param geometry which FEC sets are accepted
-/// @param codeRebuild when missing code shreds are made
-/// @param maxSlots most slots in flight; the lowest gives way to a higher one
-/// @param maxBytes most memory for shreds of all slots in flight
-/// @param maxAgeNs how long after its first shred a slot is given up; checked by
-///   [BlockAssembler#expire]
-/// @param keepComplete whether complete slots are kept, to count the shreds still to come, until
-///   [BlockAssembler#finish], as decoding a file wants it; else a slot is finished with its last
-///   missing data shred
-/// @param checks what to find out about blocks
+/// @param geometry which FEC set sizes are accepted
+/// @param codeRebuild when missing coding shreds are recovered
+/// @param maxSlots the maximum number of open slots; beyond it, one is evicted
+/// @param maxBytes the maximum memory for the shreds of all open slots
+/// @param maxAgeNs the time from a slot's first shred until [BlockAssembler#expire] abandons it
+/// @param keepComplete whether complete slots stay open until [BlockAssembler#finish], so that
+///   later shreds are counted, as for a capture file. Otherwise a slot is finished as soon as it
+///   has all data shreds
+/// @param checks what to verify and compute for each block
 public record AssemblerOptions(
     Geometry geometry,
     CodeRebuild codeRebuild,
@@ -23,10 +22,10 @@ public record AssemblerOptions(
     long maxAgeNs,
     boolean keepComplete,
     BlockChecks checks) {
-  /// Two slabs of a set are the least that lets a slot grow.
+  /// Leaves room for a few FEC sets, which need two slabs each.
   private static final long MIN_BYTES = 1 << 20;
 
-  /// Refuses limits that nothing could work with.
+  /// Validates the limits.
   public AssemblerOptions {
     if (maxSlots < 1 || maxBytes < MIN_BYTES || maxAgeNs < 1) {
       throw new IllegalArgumentException(
@@ -35,8 +34,8 @@ public record AssemblerOptions(
     }
   }
 
-  /// For a live node: 128 slots and 256 MiB of shreds, which is 100 slots of 68 sets; a minute for
-  /// turbine and repair to bring a slot.
+  /// Returns the options for a live node: 128 slots, 256 MiB (100 slots of 68 FEC sets), and one
+  /// minute for Turbine and repair to complete a slot.
   public static AssemblerOptions live(BlockChecks checks) {
     return new AssemblerOptions(
         Geometry.LIVE,
@@ -48,8 +47,8 @@ public record AssemblerOptions(
         checks);
   }
 
-  /// For captured files of any age: everything is kept until the end, within 1 GiB or a third of
-  /// the memory that Java has.
+  /// Returns the options for captures of any shred format. Slots stay open until the end, within 1
+  /// GiB or a third of the heap, whichever is less.
   public static AssemblerOptions offline(BlockChecks checks) {
     long most = Math.clamp(Runtime.getRuntime().maxMemory() / 3, MIN_BYTES, 1L << 30);
     return new AssemblerOptions(

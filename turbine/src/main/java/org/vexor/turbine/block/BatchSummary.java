@@ -2,13 +2,13 @@ package org.vexor.turbine.block;
 
 import org.vexor.solana.entry.EntryRefusal;
 
-/// One batch of entries.
+/// A summary of one entry batch.
 ///
-/// @param lastIndex data shred that ends it
-/// @param bytes payload of its shreds
-/// @param consumed how much of that the entries take; the rest is padding
-/// @param entries entries in it; 0 if it is a block marker
-/// @param transactions transactions in its entries
-/// @param refusal why the batch is unreadable from `consumed` on; [EntryRefusal#NONE] if it is not
+/// @param lastIndex the index of the data shred that ends it
+/// @param bytes the total payload of its shreds
+/// @param consumed the bytes that the entries occupy; the rest is padding
+/// @param entries the number of entries; 0 for a block marker
+/// @param transactions the number of transactions
+/// @param refusal the parse error at offset `consumed`, or [EntryRefusal#NONE]
 public record BatchSummary(
     int lastIndex, int bytes, int consumed, int entries, int transactions, EntryRefusal refusal) {}

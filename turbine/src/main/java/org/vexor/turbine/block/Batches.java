@@ -6,23 +6,23 @@ import org.vexor.solana.entry.BlockComponent.UpdateParent;
 import org.vexor.turbine.erasure.ReedSolomon;
 import org.vexor.turbine.fec.FecSet;
 
-/// Cuts the data shreds of a slot into its batches. Scratch memory, one owner.
+/// Splits the data shreds of a slot into entry batches. Reusable; not thread-safe.
 final class Batches {
   private final Deshredder deshredder = new Deshredder();
 
-  /// Takes a batch whose every shred is there.
+  /// Receives each complete batch.
   @FunctionalInterface
   interface Sink {
-    /// One batch.
+    /// Handles a batch.
     ///
-    /// @param lastIndex the shred that ends it
-    /// @param bytes lent until this returns, `length` of them count
+    /// @param lastIndex the index of the shred that ends it
+    /// @param bytes its first `length` bytes are the batch; valid until this method returns
     void batch(int lastIndex, byte[] bytes, int length);
   }
 
-  /// Shows each whole batch in order.
+  /// Passes each complete batch to `sink`, in order.
   ///
-  /// @param gap told of shreds that are missing before what comes next
+  /// @param gap called where shreds are missing
   void walk(List<FecSet> sets, Runnable gap, Sink sink) {
     walk(sets, gap, sink, false);
   }
@@ -32,7 +32,7 @@ final class Batches {
   private void walk(List<FecSet> sets, Runnable gap, Sink sink, boolean skipsEntries) {
     deshredder.clear();
     int next = 0;
-    boolean inBatch = true; // whether all of the batch so far was there
+    boolean inBatch = true; // whether the current batch has no gap so far
     boolean isFirstShred = true;
     boolean isSkipped = false;
     for (FecSet set : sets) {
@@ -66,9 +66,10 @@ final class Batches {
     }
   }
 
-  /// How many batches come before the last update of the parent, and are void; 0 if there is none.
+  /// Returns the number of batches before the last `UpdateParent`, which discards them, or 0 if
+  /// there is none.
   int beforeUpdateOfParent(List<FecSet> sets) {
-    int[] counts = new int[2]; // all so far, those before the update
+    int[] counts = new int[2]; // the total so far, and the count at the last update
     walk(
         sets,
         () -> {},

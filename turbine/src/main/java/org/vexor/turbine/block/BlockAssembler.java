@@ -15,15 +15,15 @@ import org.vexor.turbine.fec.ShredFate;
 import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shred.ShredView;
 
-/// Assembles the blocks of all slots in flight. One thread calls everything but [#count],
-/// [#progress], [#finishedBlocks] and [#abandonedSlots], which any may.
+/// Reassembles blocks from shreds. Not thread-safe, except for [#count], [#progress],
+/// [#finishedBlocks] and [#abandonedSlots].
 ///
-/// A shred is offered parsed, with the Merkle root computed from it, and verified if there is a
-/// leader's key to verify it by; it is copied at most once. Nothing is allocated per shred; slots
-/// and summaries are. When places or memory run out a slot ahead of the cluster is given up, or
-/// else the lowest; the memory held exceeds the bound by less than one set, and not after the call.
+/// The caller parses each shred, computes its Merkle root and, if the leader is known, verifies it.
+/// A shred is copied at most once. Only slots and summaries are allocated. When the slot or memory
+/// limit is reached, a slot ahead of the cluster is evicted, or else the lowest. During a call,
+/// memory can exceed its limit by less than one FEC set.
 public final class BlockAssembler {
-  /// How often old slots are looked for, as a part of their longest age.
+  /// How many times per maximum age the open slots are checked for expiry.
   private static final int EXPIRY_PARTS = 16;
 
   private static final byte[] NO_LEAF = {};
@@ -38,7 +38,7 @@ public final class BlockAssembler {
   private final SlotProgress progress = new SlotProgress();
   private final OpenSlots slots = new OpenSlots();
 
-  /// By fate, then finished and abandoned slots. Written by the owner with release, read by others
+  /// The counters: one per fate, then finished and abandoned slots. Written with release and read
   /// with acquire.
   private final AtomicLongArray counts = new AtomicLongArray(ShredFate.values().length + 2);
 
@@ -46,20 +46,21 @@ public final class BlockAssembler {
   private static final int ABANDONED = FINISHED + 1;
   private long nextExpiryNs;
 
-  /// Parents of blocks, of which no shred came. Of slots below all that were seen nobody asks.
+  /// Parents of finished blocks for which no shred has arrived. Slots below the lowest one seen are
+  /// excluded.
   private final NavigableSet<Long> unseenParents = new TreeSet<>();
 
   private long lowestSlot = Long.MAX_VALUE;
   private long head = Long.MAX_VALUE;
 
-  /// Whether the shred offered last was neither received nor recovered before.
+  /// Whether the last offered shred had been neither received nor recovered before.
   private boolean wasNew;
 
-  /// An assembler without slots.
+  /// Creates an assembler.
   ///
-  /// @param clockNs monotonic nanoseconds, as `System::nanoTime`
-  /// @param listener hears of each slot once, during a call of this class; must not call back
-  /// @param recovered takes each rebuilt shred
+  /// @param clockNs a monotonic clock, such as `System::nanoTime`
+  /// @param listener notified once per slot, from within this class's methods; must not call back
+  /// @param recovered receives each recovered shred
   public BlockAssembler(
       AssemblerOptions options, LongSupplier clockNs, BlockListener listener, ShredSink recovered) {
     this.options = options;
@@ -70,19 +71,18 @@ public final class BlockAssembler {
     nextExpiryNs = clockNs.getAsLong();
   }
 
-  /// Takes one shred.
+  /// Adds a shred.
   ///
-  /// @param shred parsed; its bytes are lent until this returns
-  /// @param root the Merkle root computed from the shred, 32 bytes at `rootOffset`; not read for a
-  ///   legacy shred
-  /// @return its fate, counted already
+  /// @param shred a parsed shred, which is not retained
+  /// @param root its 32-byte Merkle root at `rootOffset`; ignored for a legacy shred
+  /// @return its fate, which has been counted
   public ShredFate offer(ShredView shred, byte[] root, int rootOffset) {
     return offer(shred, root, rootOffset, ShredSink.NONE);
   }
 
-  /// Takes one shred, and passes it on before its block is looked at, which takes milliseconds.
+  /// Adds a shred, passing it to `kept` before its block is decoded, which takes milliseconds.
   ///
-  /// @param kept takes the shred if it is kept, unless the `recovered` sink already had it
+  /// @param kept receives the shred if it is kept and was not recovered before
   public ShredFate offer(ShredView shred, byte[] root, int rootOffset, ShredSink kept) {
     ShredFate fate = decide(shred, root, rootOffset, NO_LEAF, kept);
     increment(fate.ordinal());
@@ -179,8 +179,8 @@ public final class BlockAssembler {
     }
   }
 
-  /// Begins a slot anew, whatever came of it, for a block that has a certificate, all of whose
-  /// shreds are offered next.
+  /// Discards the state of a slot, whatever its outcome, so that the shreds of a certified block
+  /// can be offered next.
   public void reopen(BlockRef block) {
     SlotAssembler held = slots.remove(block.slot());
     if (held != null) {
@@ -196,9 +196,9 @@ public final class BlockAssembler {
     return victim <= head && slot < victim;
   }
 
-  /// Gives up slots whose time has passed; to be called every now and then.
+  /// Abandons the slots that have exceeded the maximum age. Call it periodically.
   ///
-  /// @return how many
+  /// @return the number of slots abandoned
   public int expire() {
     long now = clockNs.getAsLong();
     if (now - nextExpiryNs < 0) {
@@ -223,17 +223,18 @@ public final class BlockAssembler {
     }
   }
 
-  /// Whether the slot is in flight or was closed recently.
+  /// Returns whether the slot is open or was closed recently.
   public boolean hasSeen(long slot) {
     return slots.get(slot) != null || closed.judge(slot) != ShredFate.KEPT;
   }
 
-  /// Whether exactly this block was finished recently.
+  /// Returns whether exactly this block was finished recently.
   public boolean hasFinished(BlockRef block) {
     return closed.isFinished(block.slot(), block.id());
   }
 
-  /// Whether more shreds can still complete the slot: it is not closed, and its shreds agree.
+  /// Returns whether more shreds can still complete the slot: it is not closed, and its shreds
+  /// agree.
   public boolean canComplete(long slot) {
     SlotAssembler open = slots.get(slot);
     return open == null ? !hasSeen(slot) : open.fates(ShredFate.ROOT_CONFLICT) == 0;
@@ -246,7 +247,7 @@ public final class BlockAssembler {
     closed.retainFrom(first);
   }
 
-  /// Abandons a slot in flight that the finalized chain has passed.
+  /// Abandons an open slot that the finalized chain has passed.
   public void skip(long slot) {
     SlotAssembler open = slots.get(slot);
     if (open != null) {
@@ -254,18 +255,18 @@ public final class BlockAssembler {
     }
   }
 
-  /// The slots in flight, lowest first.
+  /// Returns the open slots in ascending order.
   public long[] openSlots() {
     return slots.inOrder().stream().mapToLong(SlotAssembler::slot).toArray();
   }
 
-  /// Parents of finished blocks of which no shred has arrived, lowest first.
+  /// Returns the parents of finished blocks for which no shred has arrived, in ascending order.
   public List<Long> unseenParents() {
     unseenParents.removeIf(this::hasSeen);
     return List.copyOf(unseenParents);
   }
 
-  /// Reports the overdue shreds of one slot in flight.
+  /// Reports the overdue shreds of one open slot.
   ///
   /// @param expectedBeforeNs on the assembler's clock
   public void missing(long slot, long expectedBeforeNs, MissingSink sink) {
@@ -275,9 +276,8 @@ public final class BlockAssembler {
     }
   }
 
-  /// Tells which data shreds should have come by now: of sets that were begun, or followed by later
-  /// ones, before the time given, and of parents that nothing was seen of. Costs a look at every
-  /// slot in flight.
+  /// Reports the overdue data shreds of all open slots, and unseen parents. An FEC set is overdue
+  /// if it, or a later set, was first seen before the given time.
   ///
   /// @param expectedBeforeNs on the assembler's clock
   public void missing(long expectedBeforeNs, MissingSink sink) {
@@ -287,7 +287,7 @@ public final class BlockAssembler {
     }
   }
 
-  /// Closes all slots, lowest first: the complete ones as finished, the others as abandoned.
+  /// Closes all slots in ascending order, finishing the complete ones and abandoning the others.
   public void finish() {
     for (SlotAssembler slot : slots.inOrder()) {
       if (slot.isComplete()) {
@@ -330,43 +330,43 @@ public final class BlockAssembler {
     counts.setRelease(counter, counts.getPlain(counter) + 1); // pairs with the acquire in count
   }
 
-  /// Shreds of one fate; the sum over all fates is the number of shreds offered.
+  /// Returns the number of shreds with a fate. The counts of all fates sum to the number offered.
   public long count(ShredFate fate) {
     return counts.getAcquire(fate.ordinal());
   }
 
-  /// Slots reported as finished.
+  /// Returns the number of finished slots.
   public long finishedBlocks() {
     return counts.getAcquire(FINISHED);
   }
 
-  /// Slots reported as abandoned.
+  /// Returns the number of abandoned slots.
   public long abandonedSlots() {
     return counts.getAcquire(ABANDONED);
   }
 
-  /// How far the last slots have come. Any thread.
+  /// Returns the progress of recent slots. Thread-safe.
   public SlotProgress progress() {
     return progress;
   }
 
-  /// Slots of which some shreds are here.
+  /// Returns the number of open slots.
   public int slotsInFlight() {
     return slots.size();
   }
 
-  /// Memory held for shreds of all slots in flight.
+  /// Returns the memory that holds the shreds of all open slots, in bytes.
   public long heldBytes() {
     return sets.heldBytes();
   }
 
-  /// Highest slot in flight, which a node takes for the tip of the chain; none without slots.
+  /// Returns the highest open slot, which a node uses as the tip of the chain.
   public OptionalLong highestSlot() {
     long highest = slots.highest();
     return highest < 0 ? OptionalLong.empty() : OptionalLong.of(highest);
   }
 
-  /// What the recovery runs on, for reports.
+  /// Returns the name of the Reed-Solomon kernel, for reports.
   public String kernelName() {
     return sets.kernelName();
   }

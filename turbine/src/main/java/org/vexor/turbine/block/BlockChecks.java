@@ -4,25 +4,25 @@ import java.util.Optional;
 import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.solana.transaction.SignatureCheck;
 
-/// What to find out about a block beyond its entries and transactions.
+/// The optional checks and computations for each block.
 ///
-/// @param digests whether to compute the SHA-256 digests: about 2 us a shred
-/// @param maxPohHashes most hashes of one entry of a Tower block to verify; 0 for no check of their
-///   chain, which is millions of hashes a block. That of an Alpenglow block is always checked
-/// @param signatures how to check the signatures of transactions one by one, if at all
-/// @param visitor is shown each transaction, if anybody wants to see them
-/// @param verifier checks the signatures of a batch of entries together, in place of `signatures`
+/// @param digests whether to compute SHA-256 digests, which costs about 2 µs per shred
+/// @param maxPohHashes the most PoH hashes to verify per entry of a Tower block, which has millions
+///   in total; 0 disables the check. Alpenglow blocks are always checked
+/// @param signatures verifies transaction signatures individually, if present
+/// @param visitor receives each transaction, if present
+/// @param verifier verifies the signatures of each entry batch together, instead of `signatures`
 public record BlockChecks(
     boolean digests,
     long maxPohHashes,
     Optional<SignatureCheck> signatures,
     Optional<TransactionVisitor> visitor,
     Optional<SignatureVerifier> verifier) {
-  /// Entries and transactions only.
+  /// No optional checks.
   public static final BlockChecks NONE =
       new BlockChecks(false, 0, Optional.empty(), Optional.empty());
 
-  /// Refuses a negative limit.
+  /// Rejects a negative `maxPohHashes`.
   public BlockChecks {
     if (maxPohHashes < 0) {
       throw new IllegalArgumentException(
@@ -30,7 +30,7 @@ public record BlockChecks(
     }
   }
 
-  /// Signatures are checked one by one, if at all.
+  /// Creates checks without a batch verifier.
   public BlockChecks(
       boolean digests,
       long maxPohHashes,
@@ -39,19 +39,19 @@ public record BlockChecks(
     this(digests, maxPohHashes, signatures, visitor, Optional.empty());
   }
 
-  /// Nobody is shown the transactions.
+  /// Creates checks without a visitor or a batch verifier.
   public BlockChecks(boolean digests, long maxPohHashes, Optional<SignatureCheck> signatures) {
     this(digests, maxPohHashes, signatures, Optional.empty());
   }
 
-  /// The same, and the transactions shown.
+  /// Returns a copy with a transaction visitor.
   public BlockChecks withVisitor(TransactionVisitor shown) {
     return new BlockChecks(digests, maxPohHashes, signatures, Optional.of(shown), verifier);
   }
 
-  /// The same, and the signatures of transactions checked, as many at once as the verifier can.
+  /// Returns a copy that verifies transaction signatures in batches.
   ///
-  /// @param by owned by the assembler's thread from then on
+  /// @param by used only by the assembler's thread from then on
   public BlockChecks withSignatures(SignatureVerifier by) {
     return new BlockChecks(digests, maxPohHashes, Optional.empty(), visitor, Optional.of(by));
   }

@@ -14,13 +14,13 @@ import org.vexor.solana.transaction.TransactionView;
 import org.vexor.turbine.block.BlockSummary.Content;
 import org.vexor.turbine.block.BlockSummary.Digests;
 
-/// Walks the batches of one block after another and sums them up. One owner; allocates per block,
-/// not per entry or transaction.
+/// Decodes the entry batches of a block and summarizes them. Reusable; not thread-safe. It
+/// allocates per block, not per entry or transaction.
 ///
 /// ```
 /// begin(parent's last hash) -> batch(...) for each, gap() where one is missing -> finish()
 /// ```
-@SuppressWarnings("deprecation") // markers, for who reads them already
+@SuppressWarnings("deprecation") // Content.markers is kept for compatibility
 public final class BlockDecoder {
   private static final int FIRST_SIGNATURES = 3;
 
@@ -51,26 +51,26 @@ public final class BlockDecoder {
   private boolean hasVoid;
   private long hashes;
 
-  /// A decoder that finds out the same about each block.
+  /// Creates a decoder that applies `checks` to each block.
   public BlockDecoder(BlockChecks checks) {
     this.checks = checks;
     chain = new ChainCheck(checks.maxPohHashes());
     signatures = checks.verifier().map(SignatureBatch::new);
   }
 
-  /// Starts on a block.
+  /// Begins a block.
   ///
-  /// @param parentLastHash hash of the last entry of the parent block, if known
+  /// @param parentLastHash the hash of the parent's last entry, if known
   public void begin(Optional<Hash> parentLastHash) {
     begin(parentLastHash, (slot, blockId) -> parentLastHash, 0);
   }
 
-  /// Starts on a block of which it is known what an update of the parent voids.
+  /// Begins a block whose `UpdateParent` position is known.
   ///
-  /// @param towerStart where the chain of a Tower block starts, which names its parent by slot
-  ///   alone
-  /// @param parentHashes where those of Alpenglow blocks start
-  /// @param voidUntil batches before the last update of the parent; 0 if there is none
+  /// @param towerStart the PoH start hash for a Tower block, which identifies its parent by slot
+  ///   only
+  /// @param parentHashes supplies the PoH start hash for an Alpenglow block
+  /// @param voidUntil the number of batches before the last `UpdateParent`, or 0
   void begin(Optional<Hash> towerStart, ParentHashes parentHashes, int voidUntil) {
     firstSignatures = new ArrayList<>();
     components = new ArrayList<>();
@@ -91,14 +91,14 @@ public final class BlockDecoder {
     chain.begin(towerStart, false);
   }
 
-  /// Says that something before the next batch is missing.
+  /// Records that shreds are missing before the next batch.
   public void gap() {
     chain.gap();
   }
 
-  /// Takes the next batch: `length` bytes from the start of `bytes`, lent until this returns.
+  /// Decodes the next batch from the first `length` bytes of `bytes`, which are not retained.
   ///
-  /// @param lastIndex data shred that ends the batch
+  /// @param lastIndex the index of the data shred that ends the batch
   public BatchSummary batch(int lastIndex, byte[] bytes, int length) {
     int entriesBefore = entries;
     int transactionsBefore = transactions;
@@ -198,9 +198,9 @@ public final class BlockDecoder {
     }
   }
 
-  /// Sums up the block.
+  /// Ends the block and returns its totals.
   ///
-  /// @param complete whether nothing was missing behind the last batch
+  /// @param complete whether nothing is missing after the last batch
   public Content finish(boolean complete) {
     return new Content(
         entries,

@@ -12,20 +12,19 @@ import org.vexor.turbine.merkle.BlockIdTree;
 import org.vexor.turbine.shred.ShredFilter;
 import org.vexor.turbine.shred.ShredLayout;
 
-/// Finds out which block an assembled slot is and which one it builds on. Scratch memory, one
-/// owner.
+/// Computes the block ID and the parent of an assembled slot. Reusable; not thread-safe.
 final class BlockIdentity {
   private static final int MAX_SETS = ShredFilter.DEFAULT_INDEX_LIMIT / ShredLayout.SET_SHREDS;
 
   private final BlockIdTree tree = new BlockIdTree(MAX_SETS);
 
-  /// The block that another names as its parent.
+  /// A block's parent.
   ///
-  /// @param slot none while nothing told it
-  /// @param blockId none if only shreds told the slot
+  /// @param slot empty if unknown
+  /// @param blockId empty if the block does not state it
   record Parent(OptionalLong slot, Optional<Hash> blockId) {}
 
-  /// The parent that counts: of the last marker that names one, else that of the shreds.
+  /// Returns the parent from the last marker that names one, or else from the shred headers.
   Parent parent(SlotAssembler slot, List<FecSet> sets, List<BlockComponent> components) {
     for (BlockComponent component : components.reversed()) {
       if (component instanceof UpdateParent(long parent, Hash id) && isBefore(parent, slot)) {
@@ -47,7 +46,7 @@ final class BlockIdentity {
     return parent >= 0 && parent < slot.slot();
   }
 
-  /// A Tower block names its parent by the root that its first set continues.
+  /// A Tower block's parent ID is the chained Merkle root of its first FEC set.
   private static Optional<Hash> chainedTo(List<FecSet> sets) {
     return sets.stream()
         .findFirst()
@@ -56,7 +55,7 @@ final class BlockIdentity {
         .filter(root -> !root.equals(Hash.ZERO));
   }
 
-  /// The id of a complete block; none where it has none, as before sets were chained.
+  /// Returns the ID of a complete block, or empty if it has none, as with unchained FEC sets.
   Optional<Hash> blockId(List<FecSet> sets, List<BlockComponent> components, Parent parent) {
     if (components.stream().allMatch(BlockComponent.Entries.class::isInstance)) {
       return Optional.of(sets.getLast())

@@ -2,34 +2,34 @@ package org.vexor.turbine.block;
 
 import org.vexor.solana.certificate.BlockRef;
 
-/// Hears of slots that are done with, on the assembler's thread. Of each slot that had a shred kept
-/// one of the two is called, once; and [#replaced] and [#finished] when another block of the slot,
-/// or one that was given up, was brought since validators agreed on it.
+/// Notified on the assembler's thread when a slot is closed. For each slot with a kept shred,
+/// either [#finished] or [#abandoned] is called once. If a certified block is later fetched for the
+/// slot, [#replaced] and [#finished] follow.
 public interface BlockListener {
-  /// All data shreds of the slot were here.
+  /// Called when all data shreds of a slot are present.
   void finished(BlockSummary block);
 
-  /// The slot was given up before that.
+  /// Called when an incomplete slot is given up.
   ///
-  /// @param partial what came of it
+  /// @param partial a summary of what was received
   void abandoned(BlockSummary partial, AbandonReason reason);
 
-  /// What came of a slot does not count: the shreds of the block on which validators agreed come
-  /// next, all of them anew.
+  /// Called when a slot's earlier outcome is void, before the shreds of the certified block are
+  /// offered.
   default void replaced(BlockRef by) {}
 
-  /// Why a slot was given up.
+  /// The reason why a slot was abandoned.
   enum AbandonReason {
-    /// It had its time.
+    /// The slot exceeded the maximum age.
     TOO_OLD,
-    /// A newer slot needed its place.
+    /// The slot was evicted by the limit on open slots.
     TOO_MANY_SLOTS,
-    /// Memory was needed.
+    /// The slot was evicted by the memory limit.
     TOO_MUCH_MEMORY,
-    /// What was recovered contradicts what was received, or what the leader signed: this can be no
-    /// block.
+    /// Recovered shreds contradict the received ones or the signed Merkle root, so the block is
+    /// invalid.
     CONTRADICTORY,
-    /// The shreds ended with the slot unfinished.
+    /// The input ended before the slot was complete.
     END_OF_INPUT,
     /// The finalized chain has moved past the slot without it.
     SKIPPED

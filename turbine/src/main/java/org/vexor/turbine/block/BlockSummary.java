@@ -96,7 +96,7 @@ public record BlockSummary(
   /// @param components the contents of the batches, in order
   /// @param liveEntries the entries after `UpdateParent`, or all if there is none
   /// @param liveTransactions the transactions of those entries
-  @SuppressWarnings("deprecation") // markers, for who reads them already
+  @SuppressWarnings("deprecation") // `markers` is kept for compatibility
   public record Content(
       int entries,
       int ticks,

@@ -5,8 +5,9 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.entry.EntryBatchReader;
 import org.vexor.solana.entry.PohVerifier;
 
-/// Follows the hash chain of a block. In an Alpenglow block every entry is one hash and the last is
-/// the only tick, so it is always checked; in a Tower block as far as was asked for. One owner.
+/// Verifies the PoH chain of a block. In an Alpenglow block, each entry is one hash and the last
+/// entry is the only tick, so verification is cheap and always done. For a Tower block it is
+/// optional. Not thread-safe.
 final class ChainCheck {
   private final boolean checksTower;
   private final PohVerifier verifier;
@@ -18,13 +19,14 @@ final class ChainCheck {
   private boolean contradicted;
   private boolean unknown;
 
-  /// @param maxTowerHashes most hashes of an entry of a Tower block; 0 to leave those unchecked
+  /// @param maxTowerHashes the most hashes to verify per entry of a Tower block; 0 disables the
+  ///   check
   ChainCheck(long maxTowerHashes) {
     checksTower = maxTowerHashes > 0;
     verifier = new PohVerifier(Math.max(1, maxTowerHashes));
   }
 
-  /// Starts behind the last entry of the parent, which may be unknown.
+  /// Begins a chain at the hash of the parent's last entry, if it is known.
   void begin(Optional<Hash> previous, boolean ofAlpenglow) {
     isAlpenglow = ofAlpenglow;
     following = 0;
@@ -35,13 +37,13 @@ final class ChainCheck {
     previous.ifPresentOrElse(verifier::start, verifier::startUnknown);
   }
 
-  /// Something before the next batch is missing.
+  /// Records that shreds are missing before the next batch.
   void gap() {
     unknown = true;
     verifier.startUnknown();
   }
 
-  /// Takes a batch that can be read to its end.
+  /// Verifies a well-formed batch.
   void batch(byte[] bytes, int length) {
     if (!isAlpenglow && !checksTower) {
       unknown = true;
@@ -64,12 +66,12 @@ final class ChainCheck {
     }
   }
 
-  /// Entries found to follow from the one before.
+  /// Returns the number of entries that were verified against their predecessor.
   int following() {
     return following;
   }
 
-  /// @param complete whether nothing was missing behind the last batch
+  /// @param complete whether nothing is missing after the last batch
   PohResult result(boolean complete) {
     boolean isWithoutItsTick = isAlpenglow && complete && !(ticks == 1 && endsWithTick);
     if (contradicted || isWithoutItsTick) {

@@ -9,7 +9,7 @@ import org.vexor.turbine.fec.ShredFate;
 /// The outcome of recently closed slots, for late shreds and for blocks that build on them. Slots
 /// are evicted in the order in which they closed, so a distant slot does not affect any other.
 final class ClosedSlots implements ParentHashes {
-  /// A quarter of an hour of mainnet, and far more than are in flight.
+  /// About 15 minutes of mainnet, and far more than the number of open slots.
   private static final int CAPACITY = 4_096;
 
   /// The bound while a backfill retains slots.
@@ -21,8 +21,8 @@ final class ClosedSlots implements ParentHashes {
   private final ArrayDeque<Closed> order = new ArrayDeque<>();
   private long retainFrom = Long.MAX_VALUE;
 
-  /// @param lastHash of its last entry
-  /// @param blockId all zero where it is not known
+  /// @param lastHash the hash of the slot's last entry
+  /// @param blockId all zeros if unknown
   void close(long slot, boolean isFinished, Optional<Hash> lastHash, Hash blockId) {
     var closed = new Closed(slot, isFinished, lastHash, blockId);
     slots.put(slot, closed);
@@ -47,7 +47,7 @@ final class ClosedSlots implements ParentHashes {
     slots.remove(slot);
   }
 
-  /// Why a shred of the slot is too late; [ShredFate#KEPT] if it is not.
+  /// Returns the fate of a shred for a closed slot, or [ShredFate#KEPT] if the slot is not closed.
   ShredFate judge(long slot) {
     Closed closed = slots.get(slot);
     if (closed == null) {
@@ -56,13 +56,13 @@ final class ClosedSlots implements ParentHashes {
     return closed.isFinished() ? ShredFate.SLOT_FINISHED : ShredFate.SLOT_ABANDONED;
   }
 
-  /// Whether the slot finished as this block.
+  /// Returns whether the slot finished as this block.
   boolean isFinished(long slot, Hash blockId) {
     Closed closed = slots.get(slot);
     return closed != null && closed.isFinished() && closed.blockId().equals(blockId);
   }
 
-  /// Hash of the last entry of a finished slot.
+  /// Returns the hash of the last entry of a finished slot.
   Optional<Hash> lastHash(long slot) {
     Closed closed = slots.get(slot);
     return closed != null && closed.isFinished() ? closed.lastHash() : Optional.empty();

@@ -7,29 +7,29 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
-/// Joins the payloads of data shreds, given in order of index, into batches. The room for a batch
-/// grows to the largest seen and is kept. One owner.
+/// Concatenates the payloads of data shreds, in index order, into entry batches. Its buffer grows
+/// to the largest batch and is reused. Not thread-safe.
 public final class Deshredder {
   private static final VarHandle SHORT =
       MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
 
-  /// Room of one full set, the size of most batches.
+  /// The payload of one full FEC set, which fits most batches.
   private static final int FIRST_BATCH_BYTES = 32 * 1024;
 
   private byte[] batch = new byte[FIRST_BATCH_BYTES];
   private int length;
   private boolean ended;
 
-  /// Forgets what was joined so far.
+  /// Discards the current batch.
   public void clear() {
     length = 0;
     ended = false;
   }
 
-  /// Appends the payload of a data shred, whose `size` must be sound as a
-  /// [org.vexor.turbine.shred.ShredView] checks it; begins a new batch if the last shred ended one.
+  /// Appends the payload of a data shred that [org.vexor.turbine.shred.ShredView] has validated.
+  /// Begins a new batch if the previous shred ended one.
   ///
-  /// @return whether the batch ends with this shred
+  /// @return whether this shred ends the batch
   public boolean add(byte[] bytes, int base) {
     if (ended) {
       clear();
@@ -58,12 +58,13 @@ public final class Deshredder {
     return ((short) SHORT.get(bytes, base + SIZE_OFFSET) & 0xffff) - DATA_HEADER_BYTES;
   }
 
-  /// The bytes joined so far, lent until the next call; `length()` of them count.
+  /// Returns the buffer, whose first [#length] bytes are the current batch. Valid until the next
+  /// [#add].
   public byte[] bytes() {
     return batch;
   }
 
-  /// Bytes joined so far.
+  /// Returns the length of the current batch.
   public int length() {
     return length;
   }

@@ -1,12 +1,12 @@
 package org.vexor.turbine.block;
 
-/// Is told of data shreds that should have come by now.
+/// Receives the data shreds that are overdue.
 @FunctionalInterface
 public interface MissingSink {
-  /// One shred.
+  /// Reports a missing shred.
   ///
-  /// @param orLater whether any shred of the slot from this index on would help, since nobody knows
-  ///   where the slot ends
+  /// @param orLater whether any shred from this index on would help, because the end of the slot is
+  ///   unknown
   void missing(long slot, int index, boolean orLater);
 
   /// An FEC set that cannot be recovered yet. The default reports its first `needed` missing

@@ -3,9 +3,10 @@ package org.vexor.turbine.block;
 import java.util.Optional;
 import org.vexor.solana.Hash;
 
-/// Knows where the hash chains of earlier blocks ended.
+/// Supplies the last entry hashes of earlier blocks.
 @FunctionalInterface
 interface ParentHashes {
-  /// Hash of the last entry of a block; none if it is not known, or if the slot had another block.
+  /// Returns the hash of a block's last entry, or empty if it is unknown or the slot finished as
+  /// another block.
   Optional<Hash> lastHash(long slot, Hash blockId);
 }

@@ -1,12 +1,12 @@
 package org.vexor.turbine.block;
 
-/// What is known of a block's chain of hashes.
+/// The result of verifying a block's PoH chain.
 public enum PohResult {
-  /// Every entry follows from the one before, the first from the last of the parent block.
+  /// Every entry follows from its predecessor, and the first from the parent's last entry.
   VALID,
-  /// Some entry does not follow from the one before.
+  /// An entry does not follow from its predecessor.
   INVALID,
-  /// Nothing contradicts, but the parent's last hash is not known, data is missing or unreadable,
-  /// or the check was not asked for.
+  /// No error was found, but the parent's last hash is unknown, data is missing or malformed, or
+  /// the check is disabled.
   UNKNOWN
 }

@@ -3,15 +3,15 @@ package org.vexor.turbine.block;
 import java.util.Optional;
 import org.vexor.solana.Hash;
 
-/// One FEC set of a slot.
+/// A summary of one FEC set.
 ///
-/// @param fecSetIndex index of its first data shred
-/// @param merkleRoot what its leader signed
-/// @param chainedRoot what it names as the root of the set before; none in unchained sets
-/// @param data data shreds received, each once
-/// @param code code shreds received, each once
-/// @param resigned whether the shreds end with a retransmitter signature
-/// @param discarded whether recovery contradicted the root, so that none of it was used
+/// @param fecSetIndex the index of its first data shred
+/// @param merkleRoot the root that the leader signed
+/// @param chainedRoot the root of the previous set; empty for an unchained set
+/// @param data the number of distinct data shreds received
+/// @param code the number of distinct coding shreds received
+/// @param resigned whether its shreds end with a retransmitter signature
+/// @param discarded whether the set was discarded because recovery contradicted its root
 public record SetSummary(
     int fecSetIndex,
     Hash merkleRoot,

@@ -4,7 +4,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import org.vexor.solana.Hash;
 
-/// SHA-256 of the JDK, over and over.
+/// A reusable SHA-256 digest.
 final class Sha256 {
   private final MessageDigest digest;
 

@@ -8,13 +8,13 @@ import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.solana.crypto.SignedMessage;
 import org.vexor.solana.transaction.TransactionView;
 
-/// Collects the signatures of a batch's transactions, to be judged together, which costs less than
-/// one by one. One owner.
+/// Collects the transaction signatures of an entry batch for batch verification, which is cheaper
+/// than verifying each. Not thread-safe.
 final class SignatureBatch {
   private final SignatureVerifier verifier;
   private final List<SignedMessage> signed = new ArrayList<>();
 
-  /// For each of `signed` the transaction it belongs to.
+  /// The transaction index of each element of `signed`.
   private final IntArrayList owners = new IntArrayList();
 
   private int transactions;
@@ -23,7 +23,7 @@ final class SignatureBatch {
     this.verifier = verifier;
   }
 
-  /// Takes a transaction whose bytes stay where they are until [#countValid].
+  /// Adds a transaction, whose bytes must stay unchanged until [#countValid].
   void add(TransactionView transaction) {
     boolean isWhole =
         transaction.verify(
@@ -35,7 +35,7 @@ final class SignatureBatch {
     transactions += isWhole ? 1 : 0;
   }
 
-  /// Transactions whose every signature holds; begins anew.
+  /// Returns the number of transactions whose signatures are all valid, and clears the batch.
   int countValid() {
     BitSet invalid = new BitSet(transactions);
     verifier.verifyMany(signed).stream().forEach(i -> invalid.set(owners.getInt(i)));

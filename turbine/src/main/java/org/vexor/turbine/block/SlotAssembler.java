@@ -17,7 +17,7 @@ import org.vexor.turbine.fec.ShredFate;
 import org.vexor.turbine.shred.ShredFilter;
 import org.vexor.turbine.shred.ShredView;
 
-/// One slot while its shreds come in: its sets, which data shreds are there, and where it ends.
+/// The state of one open slot: its FEC sets, the data shreds that are present, and its last index.
 final class SlotAssembler {
   private static final int UNKNOWN = -1;
   private static final int MAX_SHREDS = ShredFilter.DEFAULT_INDEX_LIMIT;
@@ -39,8 +39,8 @@ final class SlotAssembler {
   private int dataReceived;
   private boolean contradictory;
 
-  /// For each set the time at which it or a later one was first seen, which tells when the rest of
-  /// it is late.
+  /// For each FEC set, when it or a later set was first seen. Its missing shreds are overdue
+  /// relative to that time.
   private long[] expectedSinceNs = new long[FIRST_SETS];
 
   private int expectedSets;
@@ -139,8 +139,8 @@ final class SlotAssembler {
     expectedSets = set + 1;
   }
 
-  /// Tells what is missing of sets that were expected long enough ago, as many shreds as recovery
-  /// needs. For the geometry of live sets.
+  /// Reports the missing shreds of FEC sets that were expected before the given time. Assumes 32:32
+  /// sets.
   void missing(long expectedBeforeNs, MissingSink sink) {
     int late = 0;
     while (late < expectedSets && expectedSinceNs[late] - expectedBeforeNs <= 0) {
@@ -205,7 +205,7 @@ final class SlotAssembler {
     }
   }
 
-  /// What a set brings that was just completed, or discarded.
+  /// Records the data shreds of a set that has just been completed or discarded.
   private void learn(FecSet set) {
     if (set.state() == FecSet.State.DISCARDED) {
       contradictory = true;
@@ -242,7 +242,7 @@ final class SlotAssembler {
   }
 
   private boolean isPresent(int index) {
-    return (present[index / Long.SIZE] >>> index & 1) != 0; // shifts count modulo 64
+    return (present[index / Long.SIZE] >>> index & 1) != 0; // the shift distance is taken modulo 64
   }
 
   long slot() {
@@ -261,17 +261,17 @@ final class SlotAssembler {
     return parentOffset;
   }
 
-  /// Data shreds that came, those among them that were rebuilt before.
+  /// Returns the number of data shreds received, including those that had already been recovered.
   int dataReceived() {
     return dataReceived;
   }
 
-  /// Data shreds that are here, however they came.
+  /// Returns the number of data shreds present, whether received or recovered.
   int dataHere() {
     return dataHere;
   }
 
-  /// Data shreds that the slot has, as far as it is known.
+  /// Returns the number of data shreds that the slot is known to have.
   int dataExpected() {
     return Math.max(lastIndex, highest) + 1;
   }
@@ -284,12 +284,12 @@ final class SlotAssembler {
     return fates[fate.ordinal()];
   }
 
-  /// Whether all data shreds up to the last are here and nothing speaks against them.
+  /// Returns whether all data shreds up to the last are present and consistent.
   boolean isComplete() {
     return lastIndex != UNKNOWN && contiguous > lastIndex && !contradictory;
   }
 
-  /// Whether this can be no block any more.
+  /// Returns whether the slot's shreds are inconsistent, so that it cannot become a block.
   boolean isContradictory() {
     return contradictory;
   }
@@ -305,7 +305,7 @@ final class SlotAssembler {
     byIndex.values().forEach(sets::releaseShreds);
   }
 
-  /// Gives all memory back; nothing may be asked after.
+  /// Releases all FEC sets. The object must not be used afterwards.
   void release() {
     byIndex.values().forEach(sets::release);
     byIndex.clear();

@@ -5,10 +5,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/// How far the last slots have come, for who watches them fill. The assembler's thread writes, any
-/// reads; the figures of a slot that fills may be a shred apart.
+/// The progress of recent slots, for monitoring. The assembler's thread writes and any thread may
+/// read; the counts of an open slot may be inconsistent by one shred.
 public final class SlotProgress {
-  /// Slots that are remembered, a power of two.
+  /// The number of slots that are tracked, a power of two.
   public static final int SLOTS = 128;
 
   private static final int FIELDS = 8;
@@ -29,22 +29,22 @@ public final class SlotProgress {
     }
   }
 
-  /// What a slot has come to.
+  /// The state of a slot.
   public enum State {
     /// Data shreds are missing.
     FILLING,
-    /// All of them were here.
+    /// All data shreds are present.
     COMPLETE,
-    /// It was given up before that.
+    /// The slot was abandoned while incomplete.
     ABANDONED
   }
 
-  /// One slot.
+  /// The progress of one slot.
   ///
-  /// @param received data shreds that came by themselves
-  /// @param recovered data shreds that were rebuilt
-  /// @param missing data shreds that are not here, up to the last that is known of
-  /// @param tookNs from the first shred until it was complete or given up; 0 while it fills
+  /// @param received the number of data shreds received
+  /// @param recovered the number of data shreds recovered
+  /// @param missing the number of data shreds missing, up to the highest known index
+  /// @param tookNs the time from the first shred until the slot was closed; 0 while it is open
   public record Slot(
       long slot, int received, int recovered, int missing, State state, long tookNs) {}
 
@@ -69,7 +69,7 @@ public final class SlotProgress {
     figures.setRelease(at + STATE, state.ordinal()); // pairs with the acquire in slots
   }
 
-  /// The last slots of which shreds came, lowest first.
+  /// Returns the recent slots in ascending order.
   public List<Slot> slots() {
     var slots = new ArrayList<Slot>();
     for (int at = 0; at < SLOTS * FIELDS; at += FIELDS) {

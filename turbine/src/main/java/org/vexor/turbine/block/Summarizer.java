@@ -12,7 +12,7 @@ import org.vexor.turbine.erasure.ReedSolomon;
 import org.vexor.turbine.fec.FecSet;
 import org.vexor.turbine.fec.ShredFate;
 
-/// Turns an assembled slot, whole or not, into its summary. Scratch memory, one owner.
+/// Builds the [BlockSummary] of a complete or partial slot. Reusable; not thread-safe.
 final class Summarizer {
   private final Batches batches = new Batches();
   private final BlockIdentity identity = new BlockIdentity();

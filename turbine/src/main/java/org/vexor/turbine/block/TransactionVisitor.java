@@ -2,19 +2,18 @@ package org.vexor.turbine.block;
 
 import org.vexor.solana.transaction.TransactionView;
 
-/// Is shown the transactions of a block that count, in order, on the assembler's thread, before
-/// [BlockListener] hears that the block is finished or abandoned; nothing of another block comes in
-/// between.
+/// Receives the transactions of a block in order, on the assembler's thread, just before
+/// [BlockListener] is notified of that block. Blocks are never interleaved.
 @FunctionalInterface
 public interface TransactionVisitor {
-  /// One transaction.
+  /// Handles a transaction.
   ///
-  /// @param transaction lent until this returns
+  /// @param transaction valid until this method returns
   void transaction(TransactionView transaction);
 
-  /// One transaction that does not count, because the leader gave its block another parent after
-  /// it; it may come again behind that.
+  /// Handles a transaction that a later `UpdateParent` discards. The leader may include it again
+  /// after the marker.
   ///
-  /// @param transaction lent until this returns
+  /// @param transaction valid until this method returns
   default void voided(TransactionView transaction) {}
 }

@@ -1,22 +1,17 @@
-/// Blocks out of shreds: slots assembled in bounded memory, batches of entries cut out of them,
-/// checked and summed up.
+/// Reassembles blocks from shreds in bounded memory, and decodes, verifies and summarizes their
+/// entries. Start with [BlockAssembler], for both live traffic and captures.
 ///
 /// ```
-/// ShredView + root -> BlockAssembler -> SlotAssembler -> FecSets        one slot: which shreds, which end
-///                          |                 |
-///                          |        all data shreds 0..last here
-///                          |                 |
+/// ShredView + root -> BlockAssembler -> SlotAssembler -> FecSets
+///                          |                 | all data shreds 0..last present
 ///                          |   Deshredder (payloads -> batches) -> BlockDecoder (entries, PoH, digests)
 ///                          |                                            |
-///                          +-- too old, too many, too large --> BlockListener.finished | abandoned (BlockSummary)
+///                          +-- expired or evicted ----------> BlockListener.abandoned | finished
 /// ```
 ///
-/// Invariants: every shred offered has exactly one [org.vexor.turbine.fec.ShredFate], counted here;
-/// the memory held is below the bound given, whatever comes; the summary of a complete block
-/// depends on the block alone, except for the counts of what was received and rebuilt.
-///
-/// Entry type: [BlockAssembler], for live turbine and for files alike. One thread. Does no I/O,
-/// checks no signature of shreds, and lets a clock be given to it.
+/// Every offered shred is counted under exactly one [org.vexor.turbine.fec.ShredFate]. Apart from
+/// reception counts, a complete block's summary depends only on the block. The package is
+/// single-threaded, does no I/O, and does not verify shred signatures.
 @NullMarked
 package org.vexor.turbine.block;
 

@@ -5,7 +5,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Unix `ar` archives: 8 bytes of magic, then members with a header of 60 bytes, at even offsets.
+/// Reads Unix `ar` archives: an 8-byte magic number, then members at even offsets, each with a
+/// 60-byte header.
 final class ArReader {
   private static final byte[] MAGIC = "!<arch>\n".getBytes(StandardCharsets.US_ASCII);
   private static final int HEADER_BYTES = 60;
@@ -32,7 +33,7 @@ final class ArReader {
       if (size < 0 || size > content.length - at - HEADER_BYTES) {
         return new Reading.Not("the member at byte " + at + " has an invalid size");
       }
-      // Names that start with a slash are the archive's own tables, not data.
+      // Names that start with a slash are the archive's symbol and name tables.
       if (content[at] != '/') {
         members.add(Arrays.copyOfRange(content, at + HEADER_BYTES, at + HEADER_BYTES + (int) size));
       }

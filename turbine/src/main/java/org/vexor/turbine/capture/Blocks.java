@@ -5,21 +5,21 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/// A stream, taken in pieces of known length, so that a file may be longer than memory.
+/// Reads a stream in chunks of known length, so that a file need not fit in memory.
 final class Blocks {
-  /// Far more than any frame; what claims to be longer is no frame.
+  /// Far larger than any frame. A greater length indicates corruption.
   private static final int MAX_BYTES = 16 << 20;
 
   private final InputStream in;
   private byte[] bytes = new byte[64 * 1024];
   private long position;
 
-  /// @param in must support marks
+  /// @param in must support `mark`
   Blocks(InputStream in) {
     this.in = in;
   }
 
-  /// Bytes taken so far.
+  /// Returns the number of bytes consumed.
   long position() {
     return position;
   }
@@ -33,9 +33,9 @@ final class Blocks {
     return false;
   }
 
-  /// The next `length` bytes in network order, lent until the next call.
+  /// Returns the next `length` bytes as a big-endian buffer, which is valid until the next call.
   ///
-  /// @throws ShortFileException when they are not there
+  /// @throws ShortFileException if the length is invalid or the stream ends first
   ByteBuffer next(int length, String what) throws IOException {
     if (length < 0 || length > MAX_BYTES) {
       throw new ShortFileException(

@@ -6,17 +6,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// What came of reading a capture file.
+/// The result of reading a capture file.
 public sealed interface Capture {
 
-  /// The file was read to its last byte, a pcap as far as it goes.
+  /// The file was read completely or, for a truncated pcap, up to its last complete record.
   ///
   /// @param datagrams in file order
-  /// @param framesSkipped frames of a pcap that hold no whole UDP datagram
-  /// @param gzipped whether the content was compressed
-  /// @param framesCut frames of a pcap whose end was not captured: it was taken with a snapshot
-  ///   length
-  /// @param endsShort where and how a pcap ends inside a record, as when its writer was killed
+  /// @param framesSkipped the pcap frames without a complete UDP datagram
+  /// @param gzipped whether the file was compressed
+  /// @param framesCut the pcap frames that the snapshot length truncated
+  /// @param endsShort where and how the pcap is truncated, if it is
   record Recognised(
       CaptureFormat format,
       List<byte[]> datagrams,
@@ -29,7 +28,7 @@ public sealed interface Capture {
       datagrams = List.copyOf(datagrams);
     }
 
-    /// A file that is whole, as are its frames.
+    /// Creates the result for a file without truncation.
     public Recognised(
         CaptureFormat format, List<byte[]> datagrams, int framesSkipped, boolean gzipped) {
       this(format, datagrams, framesSkipped, gzipped, 0, Optional.empty());
@@ -40,15 +39,15 @@ public sealed interface Capture {
     }
   }
 
-  /// The file is in none of the formats.
+  /// The file matches no format.
   ///
-  /// @param reasons for each format asked for, why it is not that
+  /// @param reasons why each format was ruled out
   record NotRecognised(Map<CaptureFormat, String> reasons) implements Capture {
     public NotRecognised {
       reasons = Map.copyOf(reasons);
     }
 
-    /// All the reasons in one line.
+    /// Returns the reasons as one line.
     public String message() {
       Set<String> different = Set.copyOf(reasons.values());
       if (different.size() == 1) {

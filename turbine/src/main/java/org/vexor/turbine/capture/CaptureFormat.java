@@ -1,20 +1,21 @@
 package org.vexor.turbine.capture;
 
-/// The formats [CaptureReader] knows, in the order it asks for them.
+/// The formats that [CaptureReader] supports, in the order in which it tries them.
 public enum CaptureFormat {
-  /// Classic pcap of either byte order, or pcapng; the UDP payloads in it, joined shreds apart.
+  /// Classic pcap in either byte order, or pcapng. UDP payloads are extracted, and coalesced shreds
+  /// are split.
   PCAP("pcap"),
-  /// Unix `ar` archive, a member is a shred.
+  /// A Unix `ar` archive with one shred per member.
   AR("ar archive"),
-  /// JSON: an array of arrays of byte values.
+  /// A JSON array of arrays of byte values.
   JSON("JSON array of byte arrays"),
-  /// Repeated u64 little-endian length and bytes.
+  /// Datagrams, each preceded by a little-endian u64 length.
   U64_LIST("list with u64 lengths"),
-  /// Repeated u32 little-endian length and bytes.
+  /// Datagrams, each preceded by a little-endian u32 length.
   U32_LIST("list with u32 lengths"),
-  /// Repeated u16 little-endian length and bytes.
+  /// Datagrams, each preceded by a little-endian u16 length.
   U16_LIST("list with u16 lengths"),
-  /// One shred and nothing else.
+  /// A single shred.
   SHRED("single shred");
 
   private final String title;
@@ -23,7 +24,7 @@ public enum CaptureFormat {
     this.title = title;
   }
 
-  /// What to call it in a message.
+  /// Returns the display name.
   public String title() {
     return title;
   }

@@ -17,11 +17,11 @@ import java.util.Optional;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// Reads capture files, recognising the format by content; gzip or xz around any of them is taken
-/// off. A pcap or pcapng may be of any length, the other formats as long as memory allows.
-/// Stateless.
+/// Reads capture files, detecting the format and gzip or xz compression from the content. A pcap or
+/// pcapng file is streamed; the other formats must fit in memory. Stateless.
 public final class CaptureReader {
-  /// Longest content of a format that is read as a whole: a mainnet block as JSON is a tenth of it.
+  /// The size limit for formats that are read into memory. A mainnet block as JSON is a tenth of
+  /// it.
   private static final int MAX_WHOLE_BYTES = 256 << 20;
 
   private static final int REPAIR_NONCE_BYTES = 4;
@@ -30,24 +30,24 @@ public final class CaptureReader {
 
   /// Reads a file into memory.
   ///
-  /// @throws IOException if the file cannot be read; its content never throws
+  /// @throws IOException if the file cannot be read. Malformed content never throws
   public static Capture read(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       return collect(in);
     }
   }
 
-  /// Reads a file that may be longer than memory.
+  /// Streams a file to a sink.
   ///
-  /// @param datagrams takes each datagram, instead of the list in what is returned, which is empty
-  /// @throws IOException if the file cannot be read; its content never throws
+  /// @param datagrams receives each datagram; the list in the result is empty
+  /// @throws IOException if the file cannot be read. Malformed content never throws
   public static Capture read(Path file, DatagramSink datagrams) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       return read(in, datagrams);
     }
   }
 
-  /// Reads the content of a file.
+  /// Parses the content of a capture file.
   public static Capture read(byte[] content) {
     try {
       return collect(new ByteArrayInputStream(content));

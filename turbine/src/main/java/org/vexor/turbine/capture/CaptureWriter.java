@@ -6,8 +6,8 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/// Writes datagrams to a stream as [CaptureReader] reads them, each in full before the next. Not
-/// thread-safe; closes the stream it was given.
+/// Writes datagrams to a stream in a format that [CaptureReader] reads. Not thread-safe. Closing it
+/// closes the stream.
 public abstract sealed class CaptureWriter implements Closeable {
   private static final int MAX_DATAGRAM_BYTES = 65_507;
 
@@ -17,12 +17,13 @@ public abstract sealed class CaptureWriter implements Closeable {
     this.out = out;
   }
 
-  /// A list with u16 lengths.
+  /// Returns a writer for [CaptureFormat#U16_LIST].
   public static CaptureWriter u16List(OutputStream out) {
     return new U16List(out);
   }
 
-  /// A pcap of bare IPv4 frames from and to 127.0.0.1 at the given UDP ports.
+  /// Returns a writer for a pcap of raw IPv4 packets from and to 127.0.0.1, with the given UDP
+  /// ports.
   ///
   /// @throws IOException if the file header cannot be written
   public static CaptureWriter pcap(OutputStream out, int sourcePort, int destinationPort)
@@ -30,10 +31,10 @@ public abstract sealed class CaptureWriter implements Closeable {
     return new Pcap(out, sourcePort, destinationPort);
   }
 
-  /// Appends one datagram.
+  /// Appends a datagram.
   ///
-  /// @param timeNs of arrival, since 1970; formats without times ignore it
-  /// @throws IllegalArgumentException for a length no UDP datagram has
+  /// @param timeNs the arrival time since the Unix epoch; ignored by formats without timestamps
+  /// @throws IllegalArgumentException if the length is not between 1 and 65507
   public final void write(long timeNs, byte[] bytes, int offset, int length) throws IOException {
     if (length <= 0 || length > MAX_DATAGRAM_BYTES) {
       throw new IllegalArgumentException(
@@ -87,7 +88,7 @@ public abstract sealed class CaptureWriter implements Closeable {
       record.putShort((short) 0x4500).putShort((short) (length + HEADERS));
       record.putInt(0).put((byte) 64).put((byte) 17);
       record.putShort(ipChecksum(length + HEADERS)).putInt(LOOPBACK).putInt(LOOPBACK);
-      // A UDP checksum of zero says that there is none, which IPv4 allows (RFC 768).
+      // A UDP checksum of zero means none, which IPv4 allows (RFC 768).
       record.putShort((short) sourcePort).putShort((short) destinationPort);
       record.putShort((short) (length + 8)).putShort((short) 0);
       out.write(record.array());

@@ -1,13 +1,13 @@
 package org.vexor.turbine.capture;
 
-/// Takes the datagrams of a capture, one after another.
+/// Receives the datagrams of a capture in order.
 @FunctionalInterface
 public interface DatagramSink {
-  /// One datagram; the array is the taker's.
+  /// Handles a datagram. The sink may keep the array.
   void datagram(byte[] bytes);
 
-  /// When the datagrams that come next were captured; not told by formats that do not know.
+  /// Reports the capture time of the following datagrams, in formats that have timestamps.
   ///
-  /// @param sinceEpochNs nanoseconds since 1970
+  /// @param sinceEpochNs nanoseconds since the Unix epoch
   default void captured(long sinceEpochNs) {}
 }

@@ -4,11 +4,10 @@ import java.util.Arrays;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// Takes joined datagrams apart. Where the kernel or the NIC cuts up what a program sends at once
-/// (UDP segmentation offload), or joins what arrives, a capture shows one datagram of many shreds:
-/// all of one length but the last, which may be shorter.
+/// Splits coalesced datagrams. With UDP GSO or GRO, a capture shows one datagram that holds many
+/// shreds of equal length, of which the last may be shorter.
 final class JoinedShreds implements DatagramSink {
-  /// The longest datagram of a cluster; what is longer was joined.
+  /// The largest datagram that a cluster sends. Anything longer was coalesced.
   private static final int MAX_DATAGRAM_BYTES = 1232;
 
   private final DatagramSink sink;
@@ -35,7 +34,8 @@ final class JoinedShreds implements DatagramSink {
     }
   }
 
-  /// The least length at which a second shred of the same slot begins; all bytes if there is none.
+  /// Returns the smallest offset at which a second shred of the same slot begins, or the total
+  /// length if there is none.
   private int segmentBytes(byte[] bytes) {
     if (view.parse(bytes, 0, MAX_DATAGRAM_BYTES) != ShredRefusal.NONE) {
       return bytes.length;

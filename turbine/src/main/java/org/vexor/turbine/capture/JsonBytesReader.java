@@ -4,8 +4,8 @@ import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The JSON of captured shreds: `[[163,7,…],[…],…]`, nothing but arrays of numbers from 0 to 255 in
-/// one array. Read without a JSON library, which would make an object of every byte.
+/// Parses `[[163,7,…],[…],…]`: one array of arrays of numbers from 0 to 255. It avoids a JSON
+/// library, which would allocate an object per byte.
 final class JsonBytesReader {
   private final byte[] text;
   private int at;
@@ -15,7 +15,7 @@ final class JsonBytesReader {
     at = hasByteOrderMark(text) ? 3 : 0;
   }
 
-  /// Editors of Windows write one; RFC 8259, section 8.1, lets parsers step over it.
+  /// Some Windows editors write one, and RFC 8259 §8.1 allows parsers to ignore it.
   private static boolean hasByteOrderMark(byte[] text) {
     return text.length >= 3
         && text[0] == (byte) 0xef
@@ -69,7 +69,7 @@ final class JsonBytesReader {
     return false;
   }
 
-  /// The number here, or -1.
+  /// Parses a byte value, or returns -1.
   private int number() {
     skipSpace();
     int start = at;

@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Lists of a little-endian length and so many bytes.
+/// Reads a list of datagrams with little-endian length prefixes.
 final class ListReader {
-  /// Most a UDP datagram can carry.
+  /// An upper bound on the size of a UDP datagram.
   private static final int MAX_ITEM_BYTES = 65_535;
 
   private ListReader() {}
 
-  /// Reads a whole list whose lengths take `width` bytes.
+  /// Parses a list whose length prefixes are `width` bytes long.
   static Reading read(byte[] content, int width) {
     List<byte[]> items = new ArrayList<>();
     int at = 0;

@@ -7,27 +7,27 @@ import java.nio.charset.StandardCharsets;
 import java.util.zip.GZIPInputStream;
 import org.tukaani.xz.XZInputStream;
 
-/// How a file is compressed, known by its first bytes.
+/// A compression format, identified by its magic number.
 enum Packing {
   NONE(""),
   GZIP("\u001f\u008b"),
   XZ("\u00fd7zXZ\0"),
-  /// No library here unpacks it.
+  /// Recognized, but not supported.
   ZSTD("(\u00b5/\u00fd");
 
   private static final int MAX_MAGIC_BYTES = 6;
 
-  /// Most memory for the window of xz, in KiB; its strongest preset takes 65 MiB.
+  /// The memory limit of the xz decoder. The strongest preset needs 65 MiB.
   private static final int XZ_MEMORY_KIB = 128 << 10;
 
-  /// A character for each byte.
+  /// One character per byte.
   private final String magic;
 
   Packing(String magic) {
     this.magic = magic;
   }
 
-  /// The packing of a stream, which stays where it is.
+  /// Detects the compression of a stream without consuming it.
   static Packing of(BufferedInputStream in) throws IOException {
     in.mark(MAX_MAGIC_BYTES);
     byte[] start = in.readNBytes(MAX_MAGIC_BYTES);
@@ -41,7 +41,7 @@ enum Packing {
     return NONE;
   }
 
-  /// The content of a packed stream.
+  /// Returns the decompressed stream.
   BufferedInputStream unpack(BufferedInputStream in) throws IOException {
     InputStream unpacked =
         switch (this) {

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.concurrent.TimeUnit;
 
-/// Classic pcap files (tcpdump.org, `pcap-savefile(5)`): a header of 24 bytes, then records of 16
-/// bytes and a frame.
+/// Reads classic pcap files (`pcap-savefile(5)`): a 24-byte file header, then a 16-byte header
+/// before each frame.
 final class PcapReader {
   private static final int MAGIC_MICROSECONDS = 0xa1b2c3d4;
   private static final int MAGIC_NANOSECONDS = 0xa1b23c4d;
@@ -17,7 +17,7 @@ final class PcapReader {
 
   private PcapReader() {}
 
-  /// Whether the first four bytes of a file, taken as little-endian, are those of a pcap.
+  /// Returns whether a file's first four bytes, read as little-endian, are a pcap magic number.
   static boolean recognises(int magic) {
     return isMagic(magic) || isMagic(Integer.reverseBytes(magic));
   }
@@ -26,9 +26,9 @@ final class PcapReader {
     return magic == MAGIC_MICROSECONDS || magic == MAGIC_NANOSECONDS;
   }
 
-  /// Reads to the end, which may come early.
+  /// Reads all records.
   ///
-  /// @throws ShortFileException where the file ends inside a record, or goes on with none
+  /// @throws ShortFileException at a truncated or corrupt record
   static void read(InputStream in, UdpFrames frames) throws IOException {
     Blocks blocks = new Blocks(in);
     ByteBuffer header = blocks.next(FILE_HEADER_BYTES, "the file header");

@@ -7,8 +7,8 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Pcapng files, as Wireshark and dumpcap write them (draft-ietf-opsawg-pcapng): blocks of type,
-/// length, body, length again. Sections may differ in byte order and have interfaces of their own.
+/// Reads pcapng files (draft-ietf-opsawg-pcapng), which consist of blocks with a type, a length, a
+/// body and the length again. Each section has its own byte order and interfaces.
 final class PcapngReader {
   private static final int SECTION = 0x0a0d0d0a;
   private static final int BYTE_ORDER_MAGIC = 0x1a2b3c4d;
@@ -17,18 +17,18 @@ final class PcapngReader {
   private static final int SIMPLE_PACKET = 3;
   private static final int PACKET = 6;
 
-  /// Type, length, and the length behind the body.
+  /// The type and the two length fields.
   private static final int FRAME_BYTES = 12;
 
-  /// Interface, time, captured and original length.
+  /// The interface ID, the timestamp, and the captured and original lengths.
   private static final int PACKET_HEADER_BYTES = 20;
 
-  /// The option that says what a second is divided into (if_tsresol).
+  /// `if_tsresol`, the timestamp resolution.
   private static final int RESOLUTION_OPTION = 9;
 
   private static final double NS_PER_SECOND = 1e9;
 
-  /// @param tickNs what its times count
+  /// @param tickNs the unit of its timestamps
   private record Interface(int linkType, int snapLength, double tickNs) {
     static Interface read(ByteBuffer body, int bodyBytes) {
       int at = 8;
@@ -51,14 +51,15 @@ final class PcapngReader {
     this.frames = frames;
   }
 
-  /// Whether the first four bytes of a file are those of a section, alike in both byte orders.
+  /// Returns whether a file's first four bytes are the section block type, which is the same in
+  /// both byte orders.
   static boolean recognises(int magic) {
     return magic == SECTION;
   }
 
-  /// Reads to the end, which may come early.
+  /// Reads all blocks.
   ///
-  /// @throws ShortFileException where the file ends inside a block, or goes on with none
+  /// @throws ShortFileException at a truncated or corrupt block
   static void read(InputStream in, UdpFrames frames) throws IOException {
     PcapngReader reader = new PcapngReader(in, frames);
     while (!reader.blocks.atEnd()) {
@@ -97,7 +98,7 @@ final class PcapngReader {
       case OBSOLETE_PACKET ->
           packet(body, bodyBytes, bodyBytes < 4 ? 0 : body.getShort(0) & 0xffff);
       case SIMPLE_PACKET -> simplePacket(body, bodyBytes);
-      default -> {} // names, statistics, secrets
+      default -> {} // name resolution, statistics, secrets
     }
   }
 

@@ -2,7 +2,7 @@ package org.vexor.turbine.capture;
 
 import java.util.List;
 
-/// What one format's reader says of some bytes.
+/// The result of parsing a file as one format.
 sealed interface Reading {
   record Read(List<byte[]> datagrams, int framesSkipped) implements Reading {}
 

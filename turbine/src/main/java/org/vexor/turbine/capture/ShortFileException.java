@@ -2,7 +2,7 @@ package org.vexor.turbine.capture;
 
 import java.io.IOException;
 
-/// A capture has no more records, though it should.
+/// Thrown at a truncated or corrupt record of a capture.
 final class ShortFileException extends IOException {
   private static final long serialVersionUID = 1;
 

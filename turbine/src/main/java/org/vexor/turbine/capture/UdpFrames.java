@@ -2,8 +2,8 @@ package org.vexor.turbine.capture;
 
 import java.nio.ByteBuffer;
 
-/// Follows captured frames to the UDP datagrams in them, and counts those that hold none. Frames of
-/// Ethernet with VLAN tags, Linux cooked, BSD loopback, and bare IP; fragments are skipped.
+/// Extracts UDP datagrams from captured frames, and counts the frames without one. Supports
+/// Ethernet with VLAN tags, Linux cooked captures, BSD loopback and raw IP. Fragments are skipped.
 final class UdpFrames {
   private static final int LINKTYPE_NULL = 0;
   private static final int LINKTYPE_ETHERNET = 1;
@@ -22,7 +22,7 @@ final class UdpFrames {
   private static final int IPV4_HEADER_BYTES = 20;
   private static final int IPV6_HEADER_BYTES = 40;
 
-  /// More fragments bit and fragment offset: any of them set is a fragment.
+  /// The MF flag and the fragment offset, which are all zero unless the packet is a fragment.
   private static final int IPV4_FRAGMENT_MASK = 0x3fff;
 
   private final JoinedShreds output;
@@ -34,12 +34,12 @@ final class UdpFrames {
     output = new JoinedShreds(sink);
   }
 
-  /// The next frames were captured then, in nanoseconds since 1970.
+  /// Sets the capture time of the following frames, in nanoseconds since the Unix epoch.
   void at(long sinceEpochNs) {
     output.captured(sinceEpochNs);
   }
 
-  /// Takes a frame of which `original` bytes were on the wire.
+  /// Processes a frame whose length on the wire was `original`.
   void take(int linkType, ByteBuffer frame, long original) {
     taken++;
     if (!takeUdp(linkType, frame)) {
@@ -50,17 +50,17 @@ final class UdpFrames {
     }
   }
 
-  /// All frames so far.
+  /// Returns the number of frames processed.
   int taken() {
     return taken;
   }
 
-  /// Frames without a whole UDP datagram.
+  /// Returns the number of frames without a complete UDP datagram.
   int skipped() {
     return skipped;
   }
 
-  /// How many of them because their end was not captured.
+  /// Returns the number of skipped frames that the snapshot length had truncated.
   int cut() {
     return cut;
   }

@@ -1,8 +1,8 @@
 package org.vexor.turbine.erasure;
 
-/// GF(2^8) modulo x^8+x^4+x^3+x^2+1 with generator 2, by logarithms.
+/// Arithmetic in GF(2^8) modulo x^8+x^4+x^3+x^2+1 with generator 2, using logarithm tables.
 final class GaloisField {
-  /// The field polynomial without its x^8: what doubling adds when the top bit falls out.
+  /// The field polynomial without its x^8 term, which is added when doubling overflows.
   static final int REDUCTION = 0x1d;
 
   /// Order of the multiplicative group.
@@ -25,12 +25,12 @@ final class GaloisField {
 
   private GaloisField() {}
 
-  /// Logarithm of 1..255; there is none of 0.
+  /// Returns the logarithm of a value in 1..255.
   static int log(int value) {
     return LOG[value] & 0xff;
   }
 
-  /// 2 to a power of 0..254.
+  /// Returns 2 to a power in 0..254.
   static int exp(int power) {
     return EXP[power] & 0xff;
   }

@@ -6,12 +6,13 @@ import static org.vexor.turbine.erasure.GaloisField.log;
 
 import java.util.Arrays;
 
-/// Coefficients that give the value of a polynomial at some points (missing shards) from its values
-/// at others (present shards): `c(y, x) = A(y) / ((y - x) A'(x))`, A the product of all `t - x`.
+/// Computes the Lagrange coefficients that give a polynomial's values at the missing shards' points
+/// from those at the present ones: `c(y, x) = A(y) / ((y - x) A'(x))`, where `A(t)` is the product
+/// of all `t - x`.
 ///
-/// The coefficients of the last pattern are kept, which is what an encoder asks for over and over.
-/// More are not: random losses hardly ever repeat one of the 10^18 patterns of 32 in 64, and the
-/// coefficients of one cost 1/14 of the multiplication that follows.
+/// Only the last erasure pattern is cached, which is the one that an encoder repeats. Random losses
+/// rarely repeat one of the 10^18 patterns of 32 in 64, and the coefficients cost only 1/14 of the
+/// multiplication that follows.
 final class Interpolation {
   private final int[] from = new int[ReedSolomon.MAX_DATA];
   private final int[] to = new int[ReedSolomon.MAX_SHARDS];
@@ -20,12 +21,11 @@ final class Interpolation {
   private final int[] logDerivative = new int[ReedSolomon.MAX_DATA];
   private final byte[] coefficients = new byte[ReedSolomon.MAX_DATA * ReedSolomon.MAX_SHARDS];
 
-  /// The coefficients of one pattern.
+  /// Returns the coefficients for an erasure pattern.
   ///
-  /// @param newFrom points whose values are known, each once
-  /// @param newTo points whose values are wanted, none of them among `newFrom`
-  /// @return row by row, one row of `newFromCount` for each point of `newTo`; valid until the next
-  ///   call
+  /// @param newFrom the distinct points whose values are known
+  /// @param newTo the points whose values are wanted, disjoint from `newFrom`
+  /// @return one row of `newFromCount` coefficients per point of `newTo`; valid until the next call
   byte[] coefficients(int[] newFrom, int newFromCount, int[] newTo, int newToCount) {
     if (!Arrays.equals(from, 0, fromCount, newFrom, 0, newFromCount)
         || !Arrays.equals(to, 0, toCount, newTo, 0, newToCount)) {
@@ -54,7 +54,7 @@ final class Interpolation {
       for (int i = 0; i < fromCount; i++) {
         sum += log(point ^ from[i]);
       }
-      int logProduct = sum % ORDER + 2 * ORDER; // so that no difference below is negative
+      int logProduct = sum % ORDER + 2 * ORDER; // keeps the differences below non-negative
       for (int i = 0; i < fromCount; i++) {
         int logQuotient = logProduct - log(point ^ from[i]) - logDerivative[i];
         coefficients[row * fromCount + i] = (byte) exp(logQuotient % ORDER);

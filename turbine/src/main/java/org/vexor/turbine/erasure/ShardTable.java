@@ -3,9 +3,8 @@ package org.vexor.turbine.erasure;
 import java.util.Arrays;
 import java.util.Objects;
 
-/// Which shards of a set are here, which are missing, and where each lies or is to be written.
-/// Shards 0..dataCount-1 are the data, the code follows. Reusable, one owner; the arrays stay the
-/// caller's and are only touched by [ReedSolomon#reconstruct].
+/// The locations of an FEC set's present and missing shards, with the data shards first. Reusable;
+/// not thread-safe. The caller owns the arrays, which only [ReedSolomon#reconstruct] accesses.
 public final class ShardTable {
   private static final byte[] NOWHERE = {};
 
@@ -15,12 +14,12 @@ public final class ShardTable {
   private int dataCount;
   private int shardCount;
 
-  /// A table without shards; [#reset] gives it some.
+  /// Creates an empty table. Call [#reset] before using it.
   public ShardTable() {
     Arrays.fill(arrays, NOWHERE);
   }
 
-  /// Forgets all shards and takes a new geometry.
+  /// Clears the table and sets the shard counts.
   ///
   /// @throws IllegalArgumentException unless both counts are 1..67
   public void reset(int dataCount, int codeCount) {
@@ -38,12 +37,12 @@ public final class ShardTable {
     Arrays.fill(present, 0, shardCount, false);
   }
 
-  /// Says where a shard lies that is here.
+  /// Sets the location of a present shard.
   public void present(int shard, byte[] array, int offset) {
     place(shard, array, offset, true);
   }
 
-  /// Says where a shard that is missing is to be written.
+  /// Sets where a missing shard is to be written.
   public void missing(int shard, byte[] array, int offset) {
     place(shard, array, offset, false);
   }
@@ -55,17 +54,17 @@ public final class ShardTable {
     present[shard] = isPresent;
   }
 
-  /// Data shards of the set.
+  /// Returns the number of data shards.
   public int dataCount() {
     return dataCount;
   }
 
-  /// Data and code shards of the set.
+  /// Returns the number of data and coding shards.
   public int shardCount() {
     return shardCount;
   }
 
-  /// Whether the shard is here.
+  /// Returns whether a shard is present.
   public boolean isPresent(int shard) {
     return present[Objects.checkIndex(shard, shardCount)];
   }

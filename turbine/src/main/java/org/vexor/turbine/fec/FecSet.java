@@ -7,34 +7,35 @@ import org.vexor.turbine.erasure.ReedSolomon;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredView;
 
-/// One FEC set while it is collected, and its data shreds until its slot is done with them. Made,
-/// fed and recycled by [FecSets], whose thread owns it; nothing may be kept of it after
+/// An FEC set that is being collected, which then holds its data shreds until its slot is closed.
+/// [FecSets] creates, fills and recycles it on one thread. It must not be used after
 /// [FecSets#release].
 ///
 /// A set is identified by its Merkle root, which fixes the content of every leaf: a second shred
 /// with the same root and position is a duplicate, even if it carries another valid signature.
 /// Recovered shreds get the signature of the first shred.
 public final class FecSet {
-  /// How far the set is.
+  /// The state of a set.
   public enum State {
-    /// Too few shreds yet.
+    /// There are too few shreds for recovery.
     COLLECTING,
-    /// All data shreds are here, received or recovered.
+    /// All data shreds are present, whether received or recovered.
     COMPLETE,
-    /// Recovery gave something other than what the leader signed, so that no shred of it can be
-    /// trusted to be a block: [FecSet#discardReason].
+    /// Recovery contradicted what the leader signed, so none of the shreds can be used. See
+    /// [FecSet#discardReason].
     DISCARDED
   }
 
-  /// Why a set was discarded.
+  /// The reason why a set was discarded.
   public enum DiscardReason {
-    /// It was not.
+    /// The set was not discarded.
     NONE,
-    /// The recovered shreds have another Merkle root than the signed one.
+    /// The recovered shreds do not hash to the signed Merkle root.
     RECOVERED_ROOT_DIFFERS,
-    /// The shreds' proofs are longer or shorter than a tree of this many leaves needs.
+    /// The proof length does not match the number of leaves.
     PROOF_LENGTH,
-    /// A recovered data shred is no sound shred of this set, though its root is the signed one.
+    /// The root matches, but a recovered data shred is malformed or its headers do not match the
+    /// set.
     RECOVERED_SHRED_UNSOUND
   }
 
@@ -47,12 +48,12 @@ public final class FecSet {
   /// Leaf hashes from verification and from proofs, so that recovery need not compute them again.
   final LeafHashes leaves = new LeafHashes();
 
-  /// Which data and code shreds came from outside.
+  /// The data and coding shreds that were received.
   final ShredBits receivedData = new ShredBits();
 
   final ShredBits receivedCode = new ShredBits();
 
-  /// Which data shreds lie in the slab, received or recovered.
+  /// The data shreds in the slab, whether received or recovered.
   final ShredBits data = new ShredBits();
 
   byte[] dataSlab = NOTHING;
@@ -91,7 +92,8 @@ public final class FecSet {
     discardReason = DiscardReason.NONE;
   }
 
-  /// Whether the shred belongs here; [ShredFate#KEPT] if it does and is new.
+  /// Returns [ShredFate#KEPT] if the shred is new and consistent with the set, or else why it is
+  /// not.
   ShredFate judge(ShredView shred, byte[] shredRoot, int rootOffset) {
     if (shred.isLegacy()) {
       return ShredFate.LEGACY;
@@ -121,8 +123,8 @@ public final class FecSet {
         : ShredFate.KEPT;
   }
 
-  /// Whether the shred's position was filled by recovery, and no copy has been received since.
-  /// Reads only the headers.
+  /// Returns whether the shred's position was filled by recovery, and no copy has been received
+  /// since. Reads only the headers.
   public boolean isRecovered(ShredView shred) {
     if (!rebuilt) {
       return false;
@@ -182,7 +184,7 @@ public final class FecSet {
     return receivedCode.has(shred.position()) ? ShredFate.DUPLICATE : ShredFate.KEPT;
   }
 
-  /// Takes over what a shred judged to belong here says of the set.
+  /// Records the set's properties from a shred that passed [#check].
   void learn(ShredView shred, byte[] shredRoot, int rootOffset) {
     if (isEmpty()) {
       System.arraycopy(shredRoot, rootOffset, root, 0, ROOT_BYTES);
@@ -236,7 +238,7 @@ public final class FecSet {
     return slot;
   }
 
-  /// Index of the first data shred.
+  /// Returns the index of the first data shred.
   public int fecSetIndex() {
     return fecSetIndex;
   }
@@ -245,72 +247,72 @@ public final class FecSet {
     return state;
   }
 
-  /// Why the set is [State#DISCARDED]; [DiscardReason#NONE] if it is not.
+  /// Returns why the set is [State#DISCARDED], or [DiscardReason#NONE].
   public DiscardReason discardReason() {
     return discardReason;
   }
 
-  /// Shred version of all shreds; -1 before the first.
+  /// Returns the shred version, or -1 before the first shred.
   public int version() {
     return version;
   }
 
-  /// Parent offset of all data shreds; -1 while none is here.
+  /// Returns the parent offset, or -1 before the first data shred.
   public int parentOffset() {
     return parentOffset;
   }
 
-  /// Whether a Merkle root of the set before is part of the shreds.
+  /// Returns whether the shreds contain the Merkle root of the previous set.
   public boolean isChained() {
     return !isEmpty() && ShredLayout.isChained(dataVariant);
   }
 
-  /// Whether the shreds end with a retransmitter signature.
+  /// Returns whether the shreds end with a retransmitter signature.
   public boolean isResigned() {
     return !isEmpty() && ShredLayout.isResigned(dataVariant);
   }
 
-  /// The Merkle root, 32 bytes, lent; defined once a shred was kept.
+  /// Returns the 32-byte Merkle root, without copying it. Defined once a shred has been kept.
   public byte[] root() {
     return root;
   }
 
-  /// The root of the set before, 32 bytes, lent; defined if [#isChained].
+  /// Returns the previous set's 32-byte root, without copying it. Defined if [#isChained].
   public byte[] chainedRoot() {
     return chainedRoot;
   }
 
-  /// Data shreds received from outside, each counted once.
+  /// Returns the number of distinct data shreds received.
   public int receivedData() {
     return receivedData.count();
   }
 
-  /// Code shreds received from outside, each counted once.
+  /// Returns the number of distinct coding shreds received.
   public int receivedCode() {
     return receivedCode.count();
   }
 
-  /// Data and code shreds that are here by recovery alone: rebuilt, and not received since.
+  /// Returns the number of data and coding shreds that were recovered and not received afterwards.
   public int recovered() {
     return rebuilt ? dataCount + codeCount - receivedData() - receivedCode() : 0;
   }
 
-  /// Data shreds of the whole set; -1 while no code shred has told.
+  /// Returns the set's number of data shreds, or -1 if it is not known yet.
   public int dataCount() {
     return dataCount;
   }
 
-  /// Whether data shred `place` of the set is here, received or recovered.
+  /// Returns whether the data shred at position `place` is present, whether received or recovered.
   public boolean hasData(int place) {
     return data.has(place);
   }
 
-  /// Where data shreds lie, lent: shred `place` at [#dataOffset].
+  /// Returns the array that holds the data shreds, without copying it. See [#dataOffset].
   public byte[] dataBytes() {
     return dataSlab;
   }
 
-  /// Where data shred `place` starts in [#dataBytes].
+  /// Returns the offset in [#dataBytes] of the data shred at position `place`.
   public int dataOffset(int place) {
     return rowOffset(place);
   }

@@ -6,29 +6,29 @@ import java.util.ArrayDeque;
 import org.vexor.turbine.erasure.ReedSolomon;
 import org.vexor.turbine.shred.ShredView;
 
-/// Makes, feeds, completes and recycles [FecSet]s. One thread. A set whose shreds all came costs a
-/// copy of each; one that must be recovered is, as soon as as many shreds are here as it has data.
+/// Creates, fills, recovers and recycles [FecSet]s. A set is recovered as soon as it has as many
+/// shreds as it has data shreds. Not thread-safe.
 ///
-/// Memory: up to two slabs of 39,296 bytes a set while it collects (each taken when its first shred
-/// comes), one for the data after that. Slabs and sets are used again.
+/// A collecting set holds up to two pooled slabs of 39,296 bytes, each taken with its first shred.
+/// A complete set keeps only the data slab.
 public final class FecSets {
-  /// Which sets are accepted.
+  /// The FEC set sizes that are accepted.
   public enum Geometry {
-    /// 32 data and 32 code shreds, all that a live cluster takes (SIMD-0317).
+    /// 32 data and 32 coding shreds, the only size that current clusters accept (SIMD-0317).
     LIVE,
-    /// Whatever the code shreds say, up to 67:67, as old captures have it.
+    /// Any size that the coding shreds declare, up to 67:67, as in old captures.
     ANY
   }
 
-  /// When missing code shreds are made.
+  /// When missing coding shreds are recovered.
   public enum CodeRebuild {
-    /// When data is missing, too, as a by-product of proving its recovery.
+    /// Only if data shreds are missing too, because verifying their recovery needs all leaves.
     WITH_MISSING_DATA,
-    /// Also when all data came, so that the sink sees all 64 shreds of each set.
+    /// Even if all data shreds were received, so that all 64 shreds of each set are available.
     ALWAYS
   }
 
-  /// Free slabs kept: what the sets of one large mainnet slot need while they collect.
+  /// The number of free slabs to pool: enough for the collecting sets of one large mainnet slot.
   private static final int FREE_SLABS = 128;
 
   private final Geometry geometry;
@@ -38,26 +38,26 @@ public final class FecSets {
   private final ArrayDeque<FecSet> free = new ArrayDeque<>(FREE_SLABS);
   private final SetRebuilder rebuilder = new SetRebuilder();
 
-  /// Sets of one kind.
+  /// Creates an empty pool.
   ///
-  /// @param sink takes every rebuilt shred
+  /// @param sink receives every recovered shred
   public FecSets(Geometry geometry, CodeRebuild codeRebuild, ShredSink sink) {
     this.geometry = geometry;
     this.codeRebuild = codeRebuild;
     this.sink = sink;
   }
 
-  /// What the recovery runs on, for reports.
+  /// Returns the name of the Reed-Solomon kernel, for reports.
   public String kernelName() {
     return rebuilder.kernelName();
   }
 
-  /// Bytes of shreds held by all sets that are open.
+  /// Returns the slab memory that all open sets hold, in bytes.
   public long heldBytes() {
     return slabs.lentBytes();
   }
 
-  /// A new, empty set; give it back with [#release].
+  /// Returns an empty set, which must be passed to [#release] later.
   public FecSet open(long slot, int fecSetIndex) {
     FecSet used = free.pollLast();
     FecSet set = used == null ? new FecSet() : used;
@@ -66,7 +66,7 @@ public final class FecSets {
     return set;
   }
 
-  /// Takes the set and its memory back; it must not be used after.
+  /// Recycles a set and its memory. It must not be used afterwards.
   public void release(FecSet set) {
     releaseShreds(set);
     if (free.size() < FREE_SLABS) {
@@ -81,12 +81,12 @@ public final class FecSets {
     releaseCode(set);
   }
 
-  /// Offers a parsed shred of the set's slot and FEC set index. The shred is copied if it is kept
-  /// and needed.
+  /// Offers a parsed shred with the set's slot and FEC set index. The shred is copied if it is
+  /// needed.
   ///
-  /// @param root the Merkle root computed from the shred (32 bytes at `rootOffset`), whose
-  ///   signature was checked if there is a leader to check it by
-  /// @return the shred's fate; the set may have been completed or discarded by it
+  /// @param root the shred's 32-byte Merkle root at `rootOffset`. The caller has verified its
+  ///   signature, if the leader is known
+  /// @return the shred's fate. The set may have become complete or discarded
   public ShredFate offer(FecSet set, ShredView shred, byte[] root, int rootOffset) {
     return offer(set, shred, root, rootOffset, FecSet.NOTHING);
   }

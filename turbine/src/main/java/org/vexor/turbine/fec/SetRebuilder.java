@@ -15,8 +15,8 @@ import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// Makes the missing shreds of a set from those that are here, byte for byte as the leader made
-/// them, and holds the result against the signed root. Scratch memory, one owner, no allocation.
+/// Recovers the missing shreds of an FEC set, byte for byte as the leader created them, and
+/// verifies them against the signed root. Reusable; not thread-safe. Does not allocate.
 final class SetRebuilder {
   private static final VarHandle SHORT =
       MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
@@ -36,7 +36,8 @@ final class SetRebuilder {
     return reedSolomon.kernelName();
   }
 
-  /// Rebuilds into the set's slabs, which must both be there, from k or more shreds.
+  /// Recovers into the set's slabs, which must both be allocated. Requires at least `dataCount`
+  /// shreds.
   DiscardReason rebuild(FecSet set) {
     int count = set.dataCount + set.codeCount;
     shards.reset(set.dataCount, set.codeCount);
@@ -81,7 +82,8 @@ final class SetRebuilder {
       System.arraycopy(set.chainedRoot, 0, bytes, base + bodyEnd(variant), ROOT_BYTES);
     }
     if (ShredLayout.isResigned(variant)) {
-      // Not part of what the leader signed; agave, too, takes that of a shred it received.
+      // The retransmitter signature is not covered by the leader's. Like Agave, copy it from a
+      // received shred.
       int donor =
           set.receivedData.first() >= 0
               ? set.receivedData.first()
@@ -125,7 +127,7 @@ final class SetRebuilder {
     return DiscardReason.NONE;
   }
 
-  /// A leader can sign parity of anything, so what comes out of it is parsed like what comes in.
+  /// A leader can sign arbitrary parity, so a recovered shred is validated like a received one.
   private boolean isSound(FecSet set, int place) {
     int length = shredBytes(set.dataVariant);
     if (view.parse(set.dataSlab, FecSet.rowOffset(place), length) != ShredRefusal.NONE
@@ -142,7 +144,7 @@ final class SetRebuilder {
     return view.parentOffset() == set.parentOffset;
   }
 
-  /// Hands on every shred that was not received.
+  /// Passes every recovered shred to the sink.
   void emit(FecSet set, ShredSink sink) {
     int count = set.dataCount + set.codeCount;
     for (int shard = 0; shard < count; shard++) {

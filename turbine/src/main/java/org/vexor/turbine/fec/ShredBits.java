@@ -1,6 +1,6 @@
 package org.vexor.turbine.fec;
 
-/// Which of up to 128 shreds.
+/// A bit set of up to 128 shred positions.
 final class ShredBits {
   private long low;
   private long high;
@@ -11,7 +11,7 @@ final class ShredBits {
   }
 
   boolean has(int shred) {
-    return ((shred < 64 ? low : high) >>> shred & 1) != 0; // shifts count modulo 64
+    return ((shred < 64 ? low : high) >>> shred & 1) != 0; // the shift distance is taken modulo 64
   }
 
   void add(int shred) {
@@ -26,7 +26,7 @@ final class ShredBits {
     return Long.bitCount(low) + Long.bitCount(high);
   }
 
-  /// The lowest shred that is in; -1 if none.
+  /// Returns the lowest position in the set, or -1 if it is empty.
   int first() {
     if (low != 0) {
       return Long.numberOfTrailingZeros(low);
@@ -34,10 +34,10 @@ final class ShredBits {
     return high == 0 ? -1 : 64 + Long.numberOfTrailingZeros(high);
   }
 
-  /// The highest shred that is in; -1 if none.
+  /// Returns the highest position in the set, or -1 if it is empty.
   int last() {
     return high != 0
         ? 127 - Long.numberOfLeadingZeros(high)
-        : 63 - Long.numberOfLeadingZeros(low); // 63 - 64 if none
+        : 63 - Long.numberOfLeadingZeros(low); // -1 if empty
   }
 }

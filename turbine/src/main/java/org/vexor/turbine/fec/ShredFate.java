@@ -1,47 +1,46 @@
 package org.vexor.turbine.fec;
 
-/// What became of a sound shred that was offered: kept, a copy of one already kept, or dropped for
-/// a reason. Each shred offered has exactly one fate, so the counts by fate add up to the shreds
-/// offered.
+/// The outcome of offering a well-formed shred: kept, duplicate, or dropped for a reason. Each
+/// shred has exactly one fate, so the counts sum to the number of shreds offered.
 public enum ShredFate {
-  /// New, and of a block still wanted.
+  /// The shred is new, and its slot is open.
   KEPT,
-  /// The same piece of the same set came before.
+  /// The same position of the same FEC set was received before.
   DUPLICATE,
-  /// A legacy shred, which has no Merkle root to belong to a set by.
+  /// The shred is a legacy shred, which has no Merkle root.
   LEGACY,
-  /// Its Merkle root is not that of the set: the leader signed two sets for one place.
+  /// Its Merkle root differs from the set's: the leader signed two sets with the same index.
   ROOT_CONFLICT,
   /// No longer returned: a set is identified by its root, whichever valid signature a shred has.
   SIGNATURE_CONFLICT,
-  /// It names another root as that of the set before.
+  /// Its chained Merkle root differs from the set's.
   CHAINED_ROOT_CONFLICT,
-  /// Another shred version than the rest of the set or slot.
+  /// Its shred version differs from that of the set or slot.
   VERSION_CONFLICT,
-  /// Another parent slot than the rest of the set or slot.
+  /// Its parent slot differs from that of the set or slot.
   PARENT_CONFLICT,
-  /// Other numbers of data or code shreds, or another first code index, than the rest of the set.
+  /// Its shred counts or first coding index differ from the set's.
   GEOMETRY_CONFLICT,
-  /// Another proof length, chaining or resigning than the rest of the set.
+  /// Its proof length, chained flag or resigned flag differs from the set's.
   LAYOUT_CONFLICT,
-  /// Its place is outside the set, or inside another one.
+  /// Its index is outside its set, or belongs to another set.
   OUTSIDE_SET,
-  /// A set of more than 67 data or 67 code shreds, which no leader makes.
+  /// Its set has more than 67 data or 67 coding shreds.
   SET_TOO_LARGE,
-  /// The set was given up: see [FecSet.State#DISCARDED].
+  /// Its set is [FecSet.State#DISCARDED].
   SET_DISCARDED,
-  /// A second, different end of the slot, or data behind the end.
+  /// It declares a different last index for the slot, or lies beyond the last index.
   LAST_INDEX_CONFLICT,
-  /// The slot is finished already.
+  /// The slot is already finished.
   SLOT_FINISHED,
-  /// The slot was given up before.
+  /// The slot was abandoned.
   SLOT_ABANDONED,
-  /// The slot is older than all for which there is room.
+  /// The limit on open slots is reached, and this slot is older than all of them.
   SLOT_TOO_OLD,
-  /// The slot would grow beyond its share of memory.
+  /// Its index exceeds the maximum number of shreds per slot.
   SLOT_TOO_LARGE;
 
-  /// Whether the shred was dropped for a reason.
+  /// Returns whether the shred was dropped, that is, neither kept nor a duplicate.
   public boolean isDropped() {
     return this != KEPT && this != DUPLICATE;
   }

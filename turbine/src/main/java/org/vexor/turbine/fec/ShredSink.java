@@ -1,16 +1,16 @@
 package org.vexor.turbine.fec;
 
-/// Takes shreds that were rebuilt, for forwarding and storing: on the wire they are
-/// indistinguishable from received ones.
+/// Receives complete shreds for forwarding or storage. A recovered shred is indistinguishable from
+/// a received one.
 @FunctionalInterface
 public interface ShredSink {
-  /// Drops everything.
+  /// A sink that discards everything.
   ShredSink NONE = (bytes, offset, length) -> {};
 
-  /// Takes one whole shred; the bytes are lent until this returns.
+  /// Handles a shred, whose bytes are valid until this method returns.
   void accept(byte[] bytes, int offset, int length);
 
-  /// Gives each shred to this one and then to another one.
+  /// Returns a sink that passes each shred to this one and then to `other`.
   default ShredSink and(ShredSink other) {
     return (bytes, offset, length) -> {
       accept(bytes, offset, length);

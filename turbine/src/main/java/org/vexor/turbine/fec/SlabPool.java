@@ -5,10 +5,10 @@ import static org.vexor.turbine.shred.ShredLayout.SET_SHREDS;
 
 import java.util.ArrayDeque;
 
-/// Memory of shreds: arrays that hold 32 shreds of either kind, lent and taken back. Larger ones,
-/// for the odd sets of old clusters, are made when asked for and not kept. One owner.
+/// A pool of slabs, which are arrays that hold 32 shreds. Larger slabs, for the FEC sets of old
+/// clusters, are allocated on demand and not pooled. Not thread-safe.
 final class SlabPool {
-  /// Bytes of each shred in a slab.
+  /// The space for each shred in a slab.
   static final int ROW_BYTES = CODE_SHRED_BYTES;
 
   static final int SLAB_BYTES = SET_SHREDS * ROW_BYTES;
@@ -17,9 +17,9 @@ final class SlabPool {
   private final int keep;
   private long lentBytes;
 
-  /// A pool without slabs.
+  /// Creates an empty pool.
   ///
-  /// @param keep most free slabs kept for later; more are left to the garbage collector
+  /// @param maxFree the maximum number of free slabs to keep
   SlabPool(int keep) {
     this.keep = keep;
     free = new ArrayDeque<>(keep);

@@ -1,21 +1,15 @@
-/// FEC sets: collect what comes of one, make what does not.
+/// Collects the shreds of FEC sets and recovers the missing ones. Start with [FecSets].
 ///
 /// ```
-/// ShredView + its root -> FecSets.offer -> FecSet.judge -> kept (copied into the set's slab) | ShredFate
-///                                             |
-///             as many shreds as the set has data, some of it missing
-///                                             |
-///        SetRebuilder: erasure -> headers -> MerkleTree -> root equal? -> proofs -> ShredSink
-///                                                           | no
-///                                                       DISCARDED
+/// ShredView + root -> FecSets.offer -> copied into the set's slab | ShredFate
+///                                         | enough shreds, and data is missing
+///     SetRebuilder: Reed-Solomon -> headers -> MerkleTree -> root matches? -> proofs -> ShredSink
+///                                                               | no
+///                                                           DISCARDED
 /// ```
 ///
-/// Invariants: every shred offered has exactly one [ShredFate]; a set that is COMPLETE holds all
-/// its data shreds byte for byte as the leader signed them; a rebuilt shred leaves only after the
-/// root of the whole set was found equal to the signed one; nothing is allocated in a steady state.
-///
-/// Entry type: [FecSets]. Knows the shred's layout, its Merkle tree and the erasure code; nothing
-/// of slots, entries or signatures.
+/// A complete set holds all its data shreds exactly as the leader signed them. A recovered shred is
+/// emitted only after the set's root has been verified. Nothing is allocated in the steady state.
 @NullMarked
 package org.vexor.turbine.fec;
 

@@ -5,15 +5,15 @@ import static org.vexor.turbine.shred.ShredLayout.ROOT_BYTES;
 
 import org.vexor.solana.Hash;
 
-/// Checks what others say of an Alpenglow block against its id. One owner.
+/// Verifies Merkle proofs against an Alpenglow block ID. Not thread-safe.
 ///
-/// A proof is 20 bytes a level of the [BlockIdTree], lowest first; of another length it proves
-/// nothing.
+/// A proof has 20 bytes per level of the [BlockIdTree], lowest level first. Any other length is
+/// invalid.
 public final class BlockIdProof {
   private final MerkleHasher hasher = new MerkleHasher();
   private final byte[] node = new byte[ROOT_BYTES];
 
-  /// Whether a block has this parent and so many sets.
+  /// Returns whether the proof shows that a block has this parent and this number of FEC sets.
   public boolean isParent(
       Hash blockId, long parentSlot, Hash parentBlockId, int sets, byte[] proof) {
     byte[] parent = BlockIdTree.parent(parentSlot, parentBlockId, sets);
@@ -21,9 +21,10 @@ public final class BlockIdProof {
     return leadsTo(blockId, sets, sets, proof);
   }
 
-  /// Whether a set of a block has a Merkle root with these first 20 bytes.
+  /// Returns whether the proof shows that the Merkle root of a block's FEC set starts with these 20
+  /// bytes.
   ///
-  /// @param sets of the block, as [#isParent] has shown
+  /// @param sets the block's number of FEC sets, as verified by [#isParent]
   public boolean isSet(Hash blockId, int set, int sets, byte[] root, byte[] proof) {
     System.arraycopy(root, 0, node, 0, PROOF_ENTRY_BYTES);
     return leadsTo(blockId, set, sets, proof);

@@ -7,12 +7,11 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import org.vexor.solana.Hash;
 
-/// The tree above the trees: its leaves are the roots of a block's FEC sets and, last, the parent;
-/// its root is the id of an Alpenglow block. Reusable, one owner; the memory is taken at
-/// construction.
+/// The Merkle tree whose root is an Alpenglow block's ID. Its leaves are the roots of the block's
+/// FEC sets, followed by the parent. Reusable; not thread-safe.
 ///
-/// Votes, certificates and repair by block name a block by this id. The id of a Tower block is the
-/// root of its last set. Source: agave ledger/src/blockstore.rs.
+/// Votes, certificates and repair identify a block by this ID. The ID of a Tower block is the root
+/// of its last FEC set. Source: Agave, ledger/src/blockstore.rs.
 public final class BlockIdTree {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -26,25 +25,25 @@ public final class BlockIdTree {
   private final MerkleTree tree;
   private int sets;
 
-  /// @param maxSets the most FEC sets a block may have
+  /// @param maxSets the maximum number of FEC sets per block
   public BlockIdTree(int maxSets) {
     tree = new MerkleTree(hasher, maxSets + 1);
   }
 
-  /// Begins another block.
+  /// Begins a new block.
   public void clear() {
     sets = 0;
   }
 
-  /// Takes the root of the next FEC set: 32 bytes at `offset`.
+  /// Appends the 32-byte root of the next FEC set.
   public void add(byte[] root, int offset) {
     System.arraycopy(root, offset, tree.bytes(), tree.leafAt(sets++), ROOT_BYTES);
   }
 
-  /// The id of the block of these sets; the tree holds its proofs until [#clear].
+  /// Builds the tree and returns the block ID. Proofs are available until [#clear].
   ///
-  /// @param parentSlot slot of the parent that counts, after an update of the parent the new one
-  /// @throws IllegalArgumentException when there are no sets, or more than there is room for
+  /// @param parentSlot the parent slot, after any `UpdateParent`
+  /// @throws IllegalArgumentException if there are no sets, or more than `maxSets`
   public Hash blockId(long parentSlot, Hash parentBlockId) {
     if (sets == 0) {
       throw new IllegalArgumentException("a block id needs at least one FEC set");
@@ -55,7 +54,7 @@ public final class BlockIdTree {
     return Hash.of(tree.bytes(), tree.rootAt());
   }
 
-  /// What the last leaf is the hash of.
+  /// Returns the preimage of the last leaf.
   static byte[] parent(long slot, Hash blockId, int sets) {
     byte[] parent = new byte[PARENT_BYTES];
     LONG.set(parent, 0, slot);
@@ -64,7 +63,7 @@ public final class BlockIdTree {
     return parent;
   }
 
-  /// The tree, for proofs of a set's root or, as the last leaf, of the parent.
+  /// Returns the tree, for proofs of a set's root or of the parent, which is the last leaf.
   public MerkleTree tree() {
     return tree;
   }

@@ -7,15 +7,15 @@ import static org.vexor.turbine.shred.ShredLayout.SET_PROOF_ENTRIES;
 import java.util.Arrays;
 import org.vexor.turbine.shred.ShredView;
 
-/// The nodes of one live set's tree that are known to lie under its verified root.
+/// A cache of the verified Merkle nodes of one 32:32 FEC set, which shortens the verification of
+/// its later shreds.
 ///
-/// A shred that hashed to the root shows the nodes on its path and their siblings. The next shred
-/// climbs only to the first of these, and the rest of its proof is compared with what is known.
-/// That is as strict as climbing to the root: above a known node every sibling is known too, so
-/// equal proof bytes would make the same root, and different ones another.
+/// A verified shred reveals the nodes on its path and their siblings. The next shred is hashed only
+/// up to the first known node, and the rest of its proof is compared with the cache. That is as
+/// strict as hashing to the root, because all siblings above a known node are known too.
 ///
-/// Nodes are kept in heap order: 1 is the root, the children of n are 2n and 2n+1. Reusable, one
-/// owner.
+/// Nodes are stored in heap order: 1 is the root, and the children of n are 2n and 2n+1. Reusable;
+/// not thread-safe.
 public final class KnownNodes {
   private static final int LEAVES = 1 << SET_PROOF_ENTRIES;
 
@@ -23,7 +23,7 @@ public final class KnownNodes {
   private final byte[] nodes = new byte[2 * LEAVES * PROOF_ENTRY_BYTES];
   private final byte[] path = new byte[(SET_PROOF_ENTRIES + 1) * ROOT_BYTES];
   private final byte[] root = new byte[ROOT_BYTES];
-  // Bit n of the two words: node n is known.
+  // Bit n of the two words is set if node n is known.
   private long knownLow;
   private long knownHigh;
 
@@ -31,9 +31,8 @@ public final class KnownNodes {
     this.hasher = hasher;
   }
 
-  /// Forgets everything, hashes the shred to its root, and takes that root and the shred's nodes
-  /// for known. Whether the root is right is for the caller to find out, and to drop this object if
-  /// not.
+  /// Resets the cache to the root and the nodes of this shred. The caller must verify the root's
+  /// signature, and discard the cache if that fails.
   public void begin(ShredView shred) {
     knownLow = 0;
     knownHigh = 0;
@@ -42,7 +41,7 @@ public final class KnownNodes {
     learnPath(shred, SET_PROOF_ENTRIES);
   }
 
-  /// The 32 bytes of the root; to be read only.
+  /// Returns the 32-byte root, which must not be modified.
   public byte[] root() {
     return root;
   }
@@ -52,8 +51,8 @@ public final class KnownNodes {
     System.arraycopy(path, 0, target, 0, ROOT_BYTES);
   }
 
-  /// Whether the shred hashes to the verified root; if so its nodes become known. Only for shreds
-  /// with the proof length of live sets.
+  /// Returns whether the shred hashes to the root, and caches its nodes if so. Requires the proof
+  /// length of a 32:32 set.
   public boolean accepts(ShredView shred) {
     int position = LEAVES + shred.leafIndex();
     int level = climb(position, shred);
@@ -68,7 +67,7 @@ public final class KnownNodes {
     return same;
   }
 
-  /// Hashes from the leaf to the first known node or the root, and says at which level that is.
+  /// Hashes from the leaf up to the first known node or the root, and returns that level.
   private int climb(int position, ShredView shred) {
     int proofAt = shred.base() + shred.proofOffset();
     byte[] bytes = shred.bytes();

@@ -11,15 +11,15 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import org.vexor.turbine.shred.ShredView;
 
-/// The hashes of the tree, and the climb from a shred along its proof to the root. One owner; all
-/// results are written where the caller says and nothing is allocated.
+/// Computes the leaf, node and root hashes of a shred's Merkle tree into the caller's arrays. Not
+/// thread-safe. Does not allocate.
 public final class MerkleHasher {
   private static final byte[] LEAF_PREFIX =
       "\0SOLANA_MERKLE_SHREDS_LEAF".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] NODE_PREFIX =
       "\1SOLANA_MERKLE_SHREDS_NODE".getBytes(StandardCharsets.US_ASCII);
 
-  // The JDK's provider by name: its SHA-256 is an intrinsic, and faster than that of Corretto.
+  // The JDK's own SHA-256 is an intrinsic, and is faster than the Corretto provider's.
   private static final String PROVIDER = "SUN";
 
   private final MessageDigest sha256;
@@ -52,13 +52,13 @@ public final class MerkleHasher {
     digest(out, at);
   }
 
-  /// Writes the SHA-256 of some bytes, without a prefix.
+  /// Writes the SHA-256 hash of some bytes, without a prefix.
   void plain(byte[] content, int offset, int length, byte[] out, int at) {
     sha256.update(content, offset, length);
     digest(out, at);
   }
 
-  /// Writes the 32-byte hash of two nodes, of which the first 20 bytes count. `out` may be an
+  /// Writes the 32-byte parent of two nodes, using the first 20 bytes of each. `out` may overlap an
   /// input.
   public void node(byte[] left, int leftAt, byte[] right, int rightAt, byte[] out, int at) {
     System.arraycopy(left, leftAt, node, NODE_PREFIX.length, PROOF_ENTRY_BYTES);
@@ -68,8 +68,8 @@ public final class MerkleHasher {
     digest(out, at);
   }
 
-  /// Writes the 32-byte root that a shred and its proof make. The view must be of a Merkle shred;
-  /// its parse has made sure that the proof is long enough for its place.
+  /// Writes the 32-byte root that a Merkle shred's leaf and proof hash to. Parsing has checked that
+  /// the proof is long enough for the leaf index.
   public void root(ShredView shred, byte[] out, int at) {
     leaf(shred, out, at);
     climb(
@@ -81,9 +81,9 @@ public final class MerkleHasher {
         at);
   }
 
-  /// Replaces the node at `out[at]` by the one `levels` above it.
+  /// Replaces the node at `out[at]` with its ancestor `levels` levels up.
   ///
-  /// @param index of the node within its level; an even one is a left child
+  /// @param index the node's index within its level; an even one is a left child
   void climb(int index, byte[] proof, int proofAt, int levels, byte[] out, int at) {
     for (int level = 0; level < levels; level++) {
       int sibling = proofAt + level * PROOF_ENTRY_BYTES;

@@ -3,22 +3,22 @@ package org.vexor.turbine.merkle;
 import static org.vexor.turbine.shred.ShredLayout.PROOF_ENTRY_BYTES;
 import static org.vexor.turbine.shred.ShredLayout.ROOT_BYTES;
 
-/// A whole tree, for who makes shreds or rebuilds lost ones: put the leaves, build, read root and
-/// proofs. Reusable, one owner; the memory is taken at construction.
+/// A complete Merkle tree, for creating or recovering shreds: write the leaves, call [#build], then
+/// read the root and the proofs. Reusable; not thread-safe. Allocates only at construction.
 public final class MerkleTree {
   private final MerkleHasher hasher;
   private final int maxLeaves;
   private final byte[] nodes;
   private int leaves;
 
-  /// @param maxLeaves the most leaves any tree built here will have, at least 1
+  /// @param maxLeaves the maximum number of leaves, at least 1
   public MerkleTree(MerkleHasher hasher, int maxLeaves) {
     this.hasher = hasher;
     this.maxLeaves = maxLeaves;
     this.nodes = new byte[nodeCount(maxLeaves) * ROOT_BYTES];
   }
 
-  /// Nodes of a tree, all levels together (agave `get_merkle_tree_size`).
+  /// Returns the total number of nodes in a tree (Agave's `get_merkle_tree_size`).
   public static int nodeCount(int leaves) {
     int count = 0;
     for (int level = leaves; level > 0; level = level == 1 ? 0 : (level + 1) / 2) {
@@ -27,13 +27,12 @@ public final class MerkleTree {
     return count;
   }
 
-  /// Proof entries of each leaf (agave `get_proof_size`).
+  /// Returns the number of proof entries per leaf (Agave's `get_proof_size`).
   public static int proofEntries(int leaves) {
     return leaves <= 1 ? 0 : Integer.SIZE - Integer.numberOfLeadingZeros(leaves - 1);
   }
 
-  /// The array and, for leaf `index`, the place where its 32-byte hash has to be put before
-  /// [#build].
+  /// Returns the node array. Write each 32-byte leaf hash at [#leafAt] before calling [#build].
   public byte[] bytes() {
     return nodes;
   }
@@ -42,9 +41,9 @@ public final class MerkleTree {
     return index * ROOT_BYTES;
   }
 
-  /// Hashes all levels above the first `leafCount` leaves.
+  /// Computes all levels above the first `leafCount` leaves.
   ///
-  /// @throws IllegalArgumentException if there is room for fewer, or none is given
+  /// @throws IllegalArgumentException unless `leafCount` is between 1 and `maxLeaves`
   public void build(int leafCount) {
     if (leafCount < 1 || leafCount > maxLeaves) {
       throw new IllegalArgumentException(
@@ -64,12 +63,12 @@ public final class MerkleTree {
     }
   }
 
-  /// Where in [#bytes] the 32-byte root lies.
+  /// Returns the offset of the 32-byte root in [#bytes].
   public int rootAt() {
     return (nodeCount(leaves) - 1) * ROOT_BYTES;
   }
 
-  /// Writes the proof of a leaf, lowest level first, 20 bytes a level.
+  /// Writes the proof of a leaf: 20 bytes per level, lowest level first.
   public void writeProof(int leaf, byte[] out, int at) {
     int index = leaf;
     int start = 0;

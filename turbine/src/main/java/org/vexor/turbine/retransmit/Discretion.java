@@ -5,15 +5,15 @@ import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// Lets shreds leave this node, and keeps back those that came on condition that they stay: until
-/// somebody else brings the same, and with them what was rebuilt with their help.
+/// Decides which shreds may be forwarded. A shred from a source that forbids forwarding is withheld
+/// until another source delivers it, and so is every shred that was recovered from its FEC set.
 ///
-/// One owner, the thread that verifies; allocates nothing after construction.
+/// Used only by the verifying thread. Does not allocate after construction.
 public final class Discretion {
-  /// Ten seconds of mainnet; what is forgotten is kept back for ever.
+  /// Ten seconds of mainnet. An evicted shred is never forwarded.
   private static final int SHREDS = 1 << 17;
 
-  /// Ten minutes of mainnet, which is longer than any set is worked on.
+  /// Ten minutes of mainnet, which is longer than any set stays open.
   private static final int SETS = 1 << 16;
 
   private final ShredSink forward;
@@ -24,9 +24,10 @@ public final class Discretion {
   private final ShredView rebuilt = new ShredView();
   private boolean isOfferingHeld;
 
-  /// @param forward takes each shred that may leave, once
-  /// @param retransmit takes rebuilt ones that may; received ones it gets elsewhere
-  /// @param isNeeded whether any will come that must stay
+  /// @param forward receives each shred that may be forwarded, once
+  /// @param retransmit receives the recovered shreds that may be forwarded; received ones reach it
+  ///   by another path
+  /// @param isNeeded whether any source forbids forwarding
   public Discretion(ShredSink forward, ShredSink retransmit, boolean isNeeded) {
     this.forward = forward;
     this.retransmit = retransmit;
@@ -35,14 +36,14 @@ public final class Discretion {
     heldSets = new RecentKeys(isNeeded ? SETS : 1);
   }
 
-  /// A received shred is about to be offered to its block.
+  /// Called before a received shred is offered to the assembler.
   ///
-  /// @param staysHere whether it came on condition that it does
+  /// @param staysHere whether its source forbids forwarding
   public void offering(boolean staysHere) {
     isOfferingHeld = staysHere;
   }
 
-  /// The shred was offered.
+  /// Called after the shred was offered.
   public void offered(ShredView shred, ShredFate fate) {
     if (!isOfferingHeld) {
       if (fate == ShredFate.KEPT || (isNeeded && heldShreds.remove(place(shred)))) {
@@ -55,7 +56,7 @@ public final class Discretion {
     isOfferingHeld = false;
   }
 
-  /// Takes each rebuilt shred.
+  /// Called with each recovered shred.
   public void rebuilt(byte[] bytes, int offset, int length) {
     if (isNeeded) {
       if (rebuilt.parse(bytes, offset, length) != ShredRefusal.NONE) {
@@ -74,7 +75,7 @@ public final class Discretion {
     return shred.slot() << Short.SIZE | shred.fecSetIndex();
   }
 
-  /// Data and code are counted apart.
+  /// Data and coding shreds have separate indexes.
   private static long place(ShredView shred) {
     return (shred.slot() << Short.SIZE | shred.index()) << 1 | (shred.isData() ? 1 : 0);
   }

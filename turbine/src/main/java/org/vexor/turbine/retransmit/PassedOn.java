@@ -2,25 +2,25 @@ package org.vexor.turbine.retransmit;
 
 import org.vexor.turbine.shred.ShredView;
 
-/// Which shreds went out already, as far as the last hundred thousand go. One owner; allocates
-/// nothing after construction.
+/// Deduplicates retransmission over about the last 100,000 shreds. Not thread-safe. Does not
+/// allocate after construction.
 final class PassedOn {
-  /// Two a shred; half a minute of mainnet until the older half is forgotten.
+  /// Two keys per shred, which covers half a minute of mainnet per generation.
   private static final int PLACES = 1 << 18;
 
   private final long seed;
   private final RecentKeys keys = new RecentKeys(PLACES);
 
-  /// @param seed that nobody else knows, so that nobody makes shreds which look alike
+  /// @param seed a secret, so that an attacker cannot craft collisions
   PassedOn(long seed) {
     this.seed = seed;
   }
 
-  /// Whether a shred is to go out: not the same one twice, and of one index no more than two, which
-  /// is what shows others that a leader made two blocks.
+  /// Records a shred and returns whether to retransmit it. Each is sent once, and at most two
+  /// different shreds per index, which is enough for others to detect a duplicate block.
   boolean add(ShredView shred) {
     long place = mix(mix(seed, shred.slot()), 2L * shred.index() + (shred.isData() ? 1 : 0));
-    long same = mix(place, shred.longAt(0)); // of the signature, which is over the whole set
+    long same = mix(place, shred.longAt(0)); // the start of the signature, which covers the whole set
     if (keys.has(same)) {
       return false;
     }

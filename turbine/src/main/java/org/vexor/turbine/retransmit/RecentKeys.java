@@ -2,8 +2,8 @@ package org.vexor.turbine.retransmit;
 
 import org.agrona.collections.LongHashSet;
 
-/// The last numbers that were added, at least as many as there are places. One owner; allocates
-/// nothing after construction.
+/// A set of at least the last `capacity` keys that were added, in two generations. Not thread-safe.
+/// Does not allocate after construction.
 final class RecentKeys {
   private static final float LOAD = 0.5f;
 
@@ -21,7 +21,7 @@ final class RecentKeys {
     return young.contains(key) || old.contains(key);
   }
 
-  /// When the young ones are as many as there are places, the older half is forgotten.
+  /// Adds a key. If the young generation is full, the old one is discarded first.
   void add(long key) {
     if (young.size() >= places) {
       LongHashSet emptied = old;
@@ -32,7 +32,7 @@ final class RecentKeys {
     young.add(key);
   }
 
-  /// Says whether it was there.
+  /// Removes a key, and returns whether it was present.
   boolean remove(long key) {
     boolean wasYoung = young.remove(key);
     return old.remove(key) || wasYoung;

@@ -6,10 +6,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.vexor.packet.frame.ByteRing;
 import org.vexor.turbine.fec.ShredSink;
 
-/// Shreds on their way from the thread that verifies to the one that passes them on. What finds no
-/// room is dropped and counted.
+/// A queue of shreds from the verifying thread to the retransmitter. If it is full, shreds are
+/// dropped and counted.
 public final class RetransmitQueue implements ShredSink {
-  /// Room for 6,000 shreds: a second of mainnet.
+  /// Holds 6,000 shreds, which is one second of mainnet.
   private static final int RING_BYTES = 8 << 20;
 
   private final ByteRing ring = new ByteRing(RING_BYTES);
@@ -32,19 +32,19 @@ public final class RetransmitQueue implements ShredSink {
     ring.await(timeoutNs);
   }
 
-  /// Hands on what is there, in order. One thread, always the same.
+  /// Passes queued shreds to `reader` in order. Consumer thread only.
   ///
-  /// @return how many
+  /// @return the number of shreds
   public int read(ByteRing.Reader reader, int most) {
     return ring.read(reader, most);
   }
 
-  /// Copies a shred that is being read to the beginning of an array.
+  /// Copies the shred that is being read to the start of an array.
   public void copy(int at, int length, byte[] to) {
     MemorySegment.copy(ring.memory(), ValueLayout.JAVA_BYTE, at, to, 0, length);
   }
 
-  /// Shreds that found no room. Any thread.
+  /// Returns the number of shreds dropped because the queue was full. Thread-safe.
   public long dropped() {
     return dropped.get();
   }

@@ -23,23 +23,23 @@ import org.vexor.turbine.shred.ShredView;
 import org.vexor.turbine.tree.TurbineTree;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// Sends shreds to this node's children in their trees. An agent for a thread of its own, which
-/// drives and closes the engine; the counters are for any thread.
+/// Retransmits shreds to this node's children in the Turbine tree. It is an agent for a dedicated
+/// thread, and drives and closes its engine. The counters are thread-safe.
 public final class Retransmitter implements Agent {
   private static final int MOST_AT_ONCE = 64;
   private static final int MAX_TREES = 8;
   private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 
-  /// As often as Agave looks who is there.
+  /// Agave refreshes its cluster nodes at the same interval.
   private static final long TREE_NS = TimeUnit.SECONDS.toNanos(5);
 
-  /// What it needs of its surroundings.
+  /// The dependencies of a retransmitter.
   ///
-  /// @param signer of this node's identity, used by this thread alone
+  /// @param signer signs with this node's identity; used only by the retransmitter's thread
   /// @param topology provides the tree of each epoch
-  /// @param bytesPerSecond the most that it sends
-  /// @param clockNs monotonic nanoseconds
-  /// @param seed that others do not know
+  /// @param bytesPerSecond the send rate limit
+  /// @param clockNs a monotonic clock
+  /// @param seed a secret for the deduplication hash
   public record Wiring(
       PacketEngine engine,
       PortOptions port,
@@ -50,9 +50,9 @@ public final class Retransmitter implements Agent {
       long bytesPerSecond,
       LongSupplier clockNs,
       long seed) {
-    /// With the same stakes in all epochs.
+    /// Creates a wiring with the same stakes in all epochs.
     ///
-    /// @param tree of the currently known nodes; called every five seconds
+    /// @param tree supplies the tree of the currently known nodes; called every five seconds
     public Wiring(
         PacketEngine engine,
         PortOptions port,
@@ -117,7 +117,7 @@ public final class Retransmitter implements Agent {
   private long budgetEndsNs;
   private long budget;
 
-  /// @throws org.vexor.packet.PortException when the port cannot be bound
+  /// @throws org.vexor.packet.PortException if the port cannot be bound
   public Retransmitter(Wiring wiring) {
     this.wiring = wiring;
     passedOn = new PassedOn(wiring.seed());
@@ -207,7 +207,7 @@ public final class Retransmitter implements Agent {
     }
     boolean isSent = budget >= length && port.send(segment, 0, length, to);
     if (!isSent && budget >= length) {
-      port.flush(); // makes room
+      port.flush(); // frees space in the send queue
       isSent = port.send(segment, 0, length, to);
     }
     if (isSent) {
@@ -228,12 +228,12 @@ public final class Retransmitter implements Agent {
     return "retransmit";
   }
 
-  /// Shreds that were sent to somebody. Any thread.
+  /// Returns the number of shreds that had children to send to. Thread-safe.
   public long shreds() {
     return shreds.get();
   }
 
-  /// Packets sent. Any thread.
+  /// Returns the number of packets sent. Thread-safe.
   public long packets() {
     return packets.get();
   }

@@ -1,17 +1,12 @@
-/// Passes shreds on, as each node of turbine does.
+/// Turbine retransmission. Start with [Retransmitter].
 ///
 /// ```
-/// thread that verifies: received by turbine, or rebuilt ──▶ RetransmitQueue ──▶ Retransmitter: a thread and a port of its own
-///                                                                              │ at most two different shreds an index
-///                                                                              ▼ within the budget
-///                                                                              children in the shred's tree
+/// verifying thread ──▶ RetransmitQueue ──▶ Retransmitter (own thread and port) ──▶ children in the tree
 /// ```
 ///
-/// What came on condition that it stays here is kept back by [Discretion].
-///
-/// Invariants: what came by repair is never passed on; the thread that verifies never waits; no
-/// more bytes a second leave than the budget allows. Entry type: [Retransmitter]. Who the nodes
-/// are, its user says. Source: agave turbine/src/retransmit_stage.rs.
+/// Shreds from Turbine and recovered shreds are retransmitted, within a rate limit; repaired shreds
+/// never are. [Discretion] withholds shreds from sources that forbid forwarding. The verifying
+/// thread never blocks. Source: Agave, turbine/src/retransmit_stage.rs.
 @NullMarked
 package org.vexor.turbine.retransmit;
 

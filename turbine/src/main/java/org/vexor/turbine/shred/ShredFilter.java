@@ -5,11 +5,11 @@ import static org.vexor.turbine.shred.ShredLayout.*;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
-/// What a node of today keeps of the sound shreds: SIMD-0504, in the order of agave
-/// `ledger/src/shred/filter.rs`. [#check] belongs to one thread; the root may be moved on by
-/// another.
+/// Applies the shred filter of current validators to parsed shreds: SIMD-0504, in the order of
+/// Agave's `ledger/src/shred/filter.rs`. One thread calls [#check]; another may advance the root.
 public final class ShredFilter {
-  /// Shreds of one kind in the longest slots; see [SlotLimits].
+  /// The maximum number of data or coding shreds in a slot of the longest duration; see
+  /// [SlotLimits].
   public static final int DEFAULT_INDEX_LIMIT = 32_768;
 
   private static final VarHandle ROOT;
@@ -29,10 +29,10 @@ public final class ShredFilter {
   @SuppressWarnings("FieldMayBeFinal") // written through ROOT
   private long root;
 
-  /// @param shredVersion of the cluster
-  /// @param rootSlot newest slot that is final; nothing before it is kept
-  /// @param slotsAhead how far before the root a slot may be: agave takes max(500, half an epoch)
-  /// @param indexLimit shreds of one kind a slot may have
+  /// @param shredVersion the cluster's shred version
+  /// @param rootSlot the latest finalized slot; only later slots are accepted
+  /// @param slotsAhead how far beyond the root a slot may be; Agave uses max(500, half an epoch)
+  /// @param indexLimit the maximum number of data or coding shreds per slot
   public ShredFilter(int shredVersion, long rootSlot, long slotsAhead, int indexLimit) {
     this.shredVersion = shredVersion;
     this.slotsAhead = slotsAhead;
@@ -40,22 +40,22 @@ public final class ShredFilter {
     this.root = rootSlot;
   }
 
-  /// A filter with the index limit of the longest slots.
+  /// Creates a filter with [#DEFAULT_INDEX_LIMIT].
   public ShredFilter(int shredVersion, long rootSlot, long slotsAhead) {
     this(shredVersion, rootSlot, slotsAhead, DEFAULT_INDEX_LIMIT);
   }
 
-  /// Moves the root on; to be called by any one thread.
+  /// Sets the root slot. Only one thread may call it.
   public void advanceRoot(long slot) {
     ROOT.setRelease(this, slot);
   }
 
-  /// Changes how many shreds a slot may have; to be called by any one thread.
+  /// Sets the maximum number of shreds per slot. Only one thread may call it.
   public void limit(SlotLimits limits) {
     indexLimit = limits.shreds();
   }
 
-  /// Whether a soundly parsed shred is one to keep.
+  /// Returns [ShredRefusal#NONE] if a parsed shred passes the filter, or else the reason why not.
   public ShredRefusal check(ShredView shred) {
     if (shred.version() != shredVersion) {
       return ShredRefusal.WRONG_VERSION;

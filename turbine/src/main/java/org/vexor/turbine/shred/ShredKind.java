@@ -1,6 +1,6 @@
 package org.vexor.turbine.shred;
 
-/// The two kinds of shred: pieces of the block, and Reed-Solomon parity over them.
+/// The shred type: data, or Reed-Solomon parity (coding).
 public enum ShredKind {
   DATA((byte) 0xa5),
   CODE((byte) 0x5a);
@@ -11,8 +11,8 @@ public enum ShredKind {
     this.tag = tag;
   }
 
-  /// The byte that stands for this kind in the seed of the turbine tree (agave
-  /// `ledger/src/shred.rs`, `ShredType`); it is also the variant byte of the legacy shreds.
+  /// Returns the byte that represents this type in the seed of the Turbine tree (`ShredType` in
+  /// Agave's `ledger/src/shred.rs`). It is also the variant byte of legacy shreds.
   public byte tag() {
     return tag;
   }

@@ -1,7 +1,7 @@
 package org.vexor.turbine.shred;
 
-/// Where things lie in a shred, by its variant byte (agave `ledger/src/shred.rs` and
-/// `ledger/src/shred/merkle.rs`; firedancer `src/ballet/shred/fd_shred.h`).
+/// The field offsets of each shred variant (Agave, `ledger/src/shred.rs` and
+/// `ledger/src/shred/merkle.rs`; Firedancer, `src/ballet/shred/fd_shred.h`).
 ///
 /// ```
 /// 0          64      65    73     77       79         83       88 | 89
@@ -9,10 +9,10 @@ package org.vexor.turbine.shred;
 ///   64         1       8     4      2        4          5 | 6            32 if chained  20·p    64 if resigned
 /// ```
 ///
-/// The high nibble of the variant is the type, the low nibble the number p of proof entries; the
-/// two legacy variants are whole bytes. All numbers are little-endian, all offsets count from the
-/// first byte of the shred. The methods take a variant byte as 0..255 and are defined for known
-/// variants only.
+/// The high nibble of the variant is the type, and the low nibble is the number p of proof entries;
+/// the two legacy variants use the whole byte. Numbers are little-endian, and offsets are relative
+/// to the start of the shred. The methods take a variant in 0..255, and are defined only for known
+/// variants.
 public final class ShredLayout {
   /// The leader's Ed25519 signature over the Merkle root of the FEC set.
   public static final int SIGNATURE_OFFSET = 0;
@@ -24,7 +24,7 @@ public final class ShredLayout {
   public static final int VERSION_OFFSET = 77;
   public static final int FEC_SET_INDEX_OFFSET = 79;
 
-  /// End of the header that both kinds share.
+  /// The size of the header that data and coding shreds share.
   public static final int COMMON_HEADER_BYTES = 83;
 
   public static final int PARENT_OFFSET_OFFSET = 83;
@@ -37,42 +37,43 @@ public final class ShredLayout {
   public static final int POSITION_OFFSET = 87;
   public static final int CODE_HEADER_BYTES = 89;
 
-  /// Length of a Merkle data shred on the wire.
+  /// The size of a Merkle data shred.
   public static final int DATA_SHRED_BYTES = 1203;
 
-  /// Length of a coding shred, and of every legacy shred: a packet of 1,232 bytes without the
-  /// 4-byte repair nonce.
+  /// The size of a coding shred and of every legacy shred: a 1,232-byte packet minus the 4-byte
+  /// repair nonce.
   public static final int CODE_SHRED_BYTES = 1228;
 
   public static final int MAX_SHRED_BYTES = CODE_SHRED_BYTES;
 
-  /// A root or a leaf: a whole SHA-256.
+  /// The size of a Merkle root or leaf hash, which is a full SHA-256 hash.
   public static final int ROOT_BYTES = 32;
 
-  /// One entry of a proof: the first 20 bytes of a SHA-256.
+  /// The size of a proof entry, which is a truncated SHA-256 hash.
   public static final int PROOF_ENTRY_BYTES = 20;
 
-  /// Data shreds of a live FEC set, and coding shreds as many (SIMD-0317).
+  /// The number of data shreds, and of coding shreds, in an FEC set on current clusters
+  /// (SIMD-0317).
   public static final int SET_SHREDS = 32;
 
-  /// Proof entries of a live shred: 64 leaves are 6 levels.
+  /// The number of proof entries for a 32:32 set, whose 64 leaves make 6 levels.
   public static final int SET_PROOF_ENTRIES = 6;
 
-  /// Bits 0 to 5 of the flags: the PoH tick of the slot at which the shred was made, saturating.
+  /// Bits 0 to 5 of the flags: the slot's PoH tick when the shred was created, saturating at 63.
   public static final int REFERENCE_TICK_MASK = 0x3f;
 
-  /// The shred ends a batch of entries.
+  /// The shred ends an entry batch.
   public static final int FLAG_DATA_COMPLETE = 0x40;
 
-  /// The shred ends the slot; a pattern of two bits that includes [#FLAG_DATA_COMPLETE].
+  /// The shred ends the slot. These two bits include [#FLAG_DATA_COMPLETE].
   public static final int FLAG_LAST_IN_SLOT = 0xc0;
 
-  /// Whole variant bytes of the legacy shreds, which carry no Merkle proof (removed in agave v3.0).
+  /// The variant bytes of legacy shreds, which have no Merkle proof (removed in Agave 3.0).
   public static final int VARIANT_LEGACY_CODE = 0x5a;
 
   public static final int VARIANT_LEGACY_DATA = 0xa5;
 
-  /// High nibbles.
+  /// The types of Merkle shreds, in the high nibble of the variant.
   public static final int TYPE_CODE = 0x40;
 
   public static final int TYPE_CODE_CHAINED = 0x60;
@@ -83,7 +84,7 @@ public final class ShredLayout {
 
   private ShredLayout() {}
 
-  /// Whether the byte is a variant that ever was on the wire.
+  /// Returns whether the byte is a current or former shred variant.
   public static boolean isKnown(int variant) {
     return switch (variant & 0xf0) {
       case TYPE_CODE,
@@ -97,55 +98,56 @@ public final class ShredLayout {
     };
   }
 
-  /// Whether the variant is one without a Merkle proof.
+  /// Returns whether the variant is a legacy one, without a Merkle proof.
   public static boolean isLegacy(int variant) {
     return variant == VARIANT_LEGACY_CODE || variant == VARIANT_LEGACY_DATA;
   }
 
-  /// Whether the variant is one of data; every known variant that is not is one of code.
+  /// Returns whether a known variant is that of a data shred rather than a coding shred.
   public static boolean isData(int variant) {
-    // 0x8., 0x9., 0xb. and the legacy 0xa5 have the top bit; 0x4., 0x6., 0x7. and 0x5a have not.
+    // The top bit is set in 0x8_, 0x9_, 0xb_ and 0xa5, and clear in 0x4_, 0x6_, 0x7_ and 0x5a.
     return (variant & 0x80) != 0;
   }
 
-  /// Whether the shred carries the Merkle root of the set before its own.
+  /// Returns whether the shred contains the Merkle root of the previous FEC set.
   public static boolean isChained(int variant) {
     int type = variant & 0xf0;
     return type == TYPE_CODE_CHAINED || type == TYPE_DATA_CHAINED || isResigned(variant);
   }
 
-  /// Whether the shred ends with the signature of the node that sent it on.
+  /// Returns whether the shred ends with a retransmitter signature.
   public static boolean isResigned(int variant) {
     int type = variant & 0xf0;
     return type == TYPE_CODE_CHAINED_RESIGNED || type == TYPE_DATA_CHAINED_RESIGNED;
   }
 
-  /// Number of entries of the Merkle proof, 0 for legacy.
+  /// Returns the number of Merkle proof entries, or 0 for a legacy shred.
   public static int proofEntries(int variant) {
     return isLegacy(variant) ? 0 : variant & 0x0f;
   }
 
-  /// Length of the whole shred; a longer datagram is cut to it.
+  /// Returns the size of the shred. Any further bytes of its datagram are ignored.
   public static int shredBytes(int variant) {
     return isData(variant) && !isLegacy(variant) ? DATA_SHRED_BYTES : CODE_SHRED_BYTES;
   }
 
-  /// Length of the headers, where the body starts.
+  /// Returns the size of the headers, which is the offset of the body.
   public static int headerBytes(int variant) {
     return isData(variant) ? DATA_HEADER_BYTES : CODE_HEADER_BYTES;
   }
 
-  /// Where the proof ends: at the retransmitter signature, or at the end of the shred.
+  /// Returns the end offset of the proof, where the retransmitter signature starts, if there is
+  /// one.
   public static int proofEnd(int variant) {
     return shredBytes(variant) - (isResigned(variant) ? SIGNATURE_BYTES : 0);
   }
 
-  /// Where the proof starts, which is also where the bytes hashed into the leaf end.
+  /// Returns the offset of the proof, where the bytes covered by the leaf hash end.
   public static int proofOffset(int variant) {
     return proofEnd(variant) - proofEntries(variant) * PROOF_ENTRY_BYTES;
   }
 
-  /// End of the body; a chained root, if there is one, starts here.
+  /// Returns the end offset of the body, where the chained root starts, if there is one.
   public static int bodyEnd(int variant) {
     if (variant == VARIANT_LEGACY_DATA) {
       return CODE_SHRED_BYTES - CODE_HEADER_BYTES;
@@ -153,8 +155,8 @@ public final class ShredLayout {
     return proofOffset(variant) - (isChained(variant) ? ROOT_BYTES : 0);
   }
 
-  /// Where the part that erasure coding covers starts: behind the signature in data shreds (in
-  /// legacy ones at the signature), at the body in coding shreds.
+  /// Returns the offset of the erasure-coded part: after the signature in a data shred (at 0 in a
+  /// legacy one), and at the body in a coding shred.
   public static int erasureOffset(int variant) {
     if (!isData(variant)) {
       return CODE_HEADER_BYTES;
@@ -162,12 +164,13 @@ public final class ShredLayout {
     return isLegacy(variant) ? 0 : VARIANT_OFFSET;
   }
 
-  /// Length of the part that erasure coding covers, equal for the data and coding shreds of a set.
+  /// Returns the size of the erasure-coded part, which is the same for all shreds of a set.
   public static int erasureBytes(int variant) {
     return bodyEnd(variant) - erasureOffset(variant);
   }
 
-  /// The variant byte of a chained Merkle shred, the only kind a live cluster takes.
+  /// Returns the variant byte of a chained Merkle shred, the only format that current clusters
+  /// accept.
   public static int chainedVariant(ShredKind kind, boolean resigned, int proofEntries) {
     int type =
         switch (kind) {

@@ -1,52 +1,52 @@
 package org.vexor.turbine.shred;
 
-/// Why a datagram is not kept as a shred. [#NONE] is the answer for one that is. Each constant says
-/// who gives it: *structure* is [ShredView], *live* is [ShredFilter#check].
+/// The reason why a datagram is rejected as a shred. *Parser* errors come from [ShredView], and
+/// *filter* errors from [ShredFilter#check].
 public enum ShredRefusal {
-  /// Not refused.
+  /// The shred is accepted.
   NONE,
-  /// structure: shorter than the shred its variant byte announces, or too short to have one.
+  /// Parser: the datagram is shorter than its variant requires, or has no variant byte.
   TOO_SHORT,
-  /// structure: the variant byte never was one.
+  /// Parser: the variant byte is unknown.
   UNKNOWN_VARIANT,
-  /// structure: the slot does not fit 63 bits, which no slot will ever need.
+  /// Parser: the slot does not fit in 63 bits.
   SLOT_OUT_OF_RANGE,
-  /// structure: the place in the set, by index or position, is not a leaf of a tree with so short a
-  /// proof.
+  /// Parser: the leaf index is too large for the length of the proof.
   LEAF_OUT_OF_TREE,
-  /// structure: the index lies before the set it claims to belong to.
+  /// Parser: the index is below the FEC set index.
   INDEX_BEFORE_SET,
-  /// structure: `size` ends before the headers or behind the body.
+  /// Parser: `size` ends inside the headers or beyond the body.
   SIZE_OUT_OF_RANGE,
-  /// structure: the parent would be before slot 0. live: a slot that is its own parent, or slot 0
-  /// that is not.
+  /// Parser: the parent would precede slot 0. Filter: the parent offset is 0 outside slot 0, or
+  /// non-zero in it.
   PARENT_OFFSET,
-  /// structure: LAST_IN_SLOT without DATA_COMPLETE.
+  /// Parser: LAST_IN_SLOT is set without DATA_COMPLETE.
   FLAGS,
-  /// structure: a coding shred of a set without data or code, or of more than 256 shreds. live: not
-  /// 32:32.
+  /// Parser: the set has no data shreds, no coding shreds, or more than 256 in total. Filter: it is
+  /// not 32:32.
   GEOMETRY,
-  /// structure: position not below the number of coding shreds, or above the index. live: position
-  /// is not index minus set.
+  /// Parser: the position is not below the number of coding shreds, or exceeds the index. Filter:
+  /// it differs from the index minus the FEC set index.
   POSITION,
-  /// live: of another cluster, or of this one before its last restart.
+  /// Filter: the shred version is that of another cluster, or from before a restart.
   WRONG_VERSION,
-  /// live: a legacy variant.
+  /// Filter: the variant is a legacy one.
   LEGACY,
-  /// live: a Merkle variant without chained root.
+  /// Filter: the variant has no chained Merkle root.
   UNCHAINED,
-  /// live: the proof has not the six entries of a tree of 64.
+  /// Filter: the proof does not have six entries.
   PROOF_LENGTH,
-  /// live: index not below the bound of shreds in a slot.
+  /// Parser: an index does not fit in 31 bits. Filter: the index is not below the limit per slot.
   INDEX_OUT_OF_BOUNDS,
-  /// live: the set does not start at a multiple of 32, or the index lies outside its 32.
+  /// Filter: the FEC set index is not a multiple of 32 within the limit, or the index is outside
+  /// that set.
   FEC_SET_INDEX,
-  /// live: at or before the root (slot 0 alone is kept while it is the root).
+  /// Filter: the slot is not above the root. Slot 0 is accepted while it is the root.
   SLOT_TOO_OLD,
-  /// live: farther ahead of the root than any honest leader can be.
+  /// Filter: the slot is too far ahead of the root.
   SLOT_TOO_FAR_AHEAD,
-  /// live: the parent lies before the root.
+  /// Filter: the parent slot is below the root.
   PARENT_TOO_OLD,
-  /// live: DATA_COMPLETE on a shred that is not the last of its set.
+  /// Filter: DATA_COMPLETE is set on a shred that is not the last of its set.
   DATA_COMPLETE_INSIDE_SET
 }

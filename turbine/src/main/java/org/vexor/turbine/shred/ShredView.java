@@ -8,17 +8,16 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/// A reusable window on one shred. Parse, read, parse the next; nothing is allocated after
-/// construction. Not thread-safe, one owner.
+/// A reusable flyweight for parsing one shred at a time. Not thread-safe. Does not allocate after
+/// construction.
 ///
-/// After [#parse(byte[], int, int)] the view lies on the caller's array and is valid as long as
-/// that does not change. After [#parse(MemorySegment, long, int)] the shred was copied into the
-/// view's own array, once it was found sound: hashing reads arrays, and the frame it came in can go
-/// back at once.
+/// After [#parse(byte[], int, int)], the view reads the caller's array, and is valid while that is
+/// unchanged. [#parse(MemorySegment, long, int)] copies a well-formed shred into the view's own
+/// array, because hashing needs an array; the frame can then be released at once.
 ///
-/// The accessors are meaningful only after a parse that answered [ShredRefusal#NONE]; those of one
-/// kind of shred only for that kind. All offsets count from the first byte of the shred, which is
-/// [#bytes] at [#base].
+/// The accessors are defined only after a parse that returned [ShredRefusal#NONE], and some only
+/// for data or for coding shreds. Offsets are relative to the start of the shred, which is at
+/// [#base] in [#bytes].
 public final class ShredView {
   private static final VarHandle SHORT =
       MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
@@ -27,7 +26,7 @@ public final class ShredView {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-  /// Reed-Solomon over GF(2^8) has 256 places.
+  /// The limit of Reed-Solomon over GF(2^8).
   private static final int MAX_SET_SHREDS = 256;
 
   private final byte[] own = new byte[MAX_SHRED_BYTES];
@@ -39,17 +38,17 @@ public final class ShredView {
   private int index;
   private int fecSetIndex;
 
-  /// Reads the shred at the start of a datagram of `length` bytes. Bytes behind the shred (a repair
-  /// nonce, padding of old senders) are not part of it.
+  /// Parses the shred at the start of a datagram of `length` bytes. Trailing bytes, such as a
+  /// repair nonce or padding, are ignored.
   ///
-  /// @return [ShredRefusal#NONE], or why these bytes are no shred; never throws for any content
+  /// @return [ShredRefusal#NONE], or why the shred is malformed. Malformed content never throws
   public ShredRefusal parse(byte[] datagram, int offset, int length) {
     bytes = datagram;
     base = offset;
     return readHeaders(length);
   }
 
-  /// Like [#parse(byte[], int, int)], for a datagram in memory outside the heap; copies it.
+  /// Like [#parse(byte[], int, int)], but copies the shred from a segment.
   public ShredRefusal parse(MemorySegment datagram, long offset, int length) {
     ShredRefusal refusal = parseHeaders(datagram, offset, length);
     if (refusal == ShredRefusal.NONE) {
@@ -60,8 +59,8 @@ public final class ShredView {
     return refusal;
   }
 
-  /// Like [#parse(MemorySegment, long, int)], but copies no more than the headers: enough for
-  /// [ShredFilter], not for hashing.
+  /// Like [#parse(MemorySegment, long, int)], but copies only the headers, which is enough for
+  /// [ShredFilter] but not for hashing.
   public ShredRefusal parseHeaders(MemorySegment datagram, long offset, int length) {
     bytes = own;
     base = 0;
@@ -102,7 +101,7 @@ public final class ShredView {
     if (index < fecSetIndex) {
       return ShredRefusal.INDEX_BEFORE_SET;
     }
-    // The legacy shreds of the first clusters have payload where later ones have their size.
+    // The earliest legacy shreds have no size field.
     if (!isLegacy() && (size() < DATA_HEADER_BYTES || size() > bodyEnd())) {
       return ShredRefusal.SIZE_OUT_OF_RANGE;
     }
@@ -123,27 +122,27 @@ public final class ShredView {
         : ShredRefusal.POSITION;
   }
 
-  /// The array the shred lies in.
+  /// Returns the array that holds the shred.
   public byte[] bytes() {
     return bytes;
   }
 
-  /// Where in [#bytes] the shred starts.
+  /// Returns the offset of the shred in [#bytes].
   public int base() {
     return base;
   }
 
-  /// Length of the shred, without what follows it in its datagram.
+  /// Returns the size of the shred, without trailing bytes.
   public int length() {
     return shredBytes(variant);
   }
 
-  /// Length of the datagram that was parsed.
+  /// Returns the size of the parsed datagram.
   public int datagramBytes() {
     return datagramBytes;
   }
 
-  /// The variant byte, 0..255.
+  /// Returns the variant byte, 0..255.
   public int variant() {
     return variant;
   }
@@ -156,7 +155,7 @@ public final class ShredView {
     return ShredLayout.isData(variant);
   }
 
-  /// Whether the shred has no Merkle proof, and so no root of its own.
+  /// Returns whether this is a legacy shred, which has no Merkle proof.
   public boolean isLegacy() {
     return ShredLayout.isLegacy(variant);
   }
@@ -173,78 +172,78 @@ public final class ShredView {
     return slot;
   }
 
-  /// Index among the shreds of this kind in the slot.
+  /// Returns the index among the slot's shreds of the same type.
   public int index() {
     return index;
   }
 
-  /// Shred version of the cluster, 0..65535.
+  /// Returns the shred version, 0..65535.
   public int version() {
     return unsignedShort(VERSION_OFFSET);
   }
 
-  /// Index of the first data shred of the set; names the set within the slot, for both kinds.
+  /// Returns the index of the FEC set's first data shred, which identifies the set within the slot.
   public int fecSetIndex() {
     return fecSetIndex;
   }
 
-  /// Data: how many slots before this one its parent lies.
+  /// Returns the distance to the parent slot. Data shreds only.
   public int parentOffset() {
     return unsignedShort(PARENT_OFFSET_OFFSET);
   }
 
-  /// Data: the slot this block builds on.
+  /// Returns the parent slot. Data shreds only.
   public long parentSlot() {
     return slot - parentOffset();
   }
 
-  /// Data: the flags byte, 0..255.
+  /// Returns the flags byte, 0..255. Data shreds only.
   public int flags() {
     return bytes[base + FLAGS_OFFSET] & 0xff;
   }
 
-  /// Data: PoH tick within the slot, saturating at 63.
+  /// Returns the PoH tick within the slot, saturating at 63. Data shreds only.
   public int referenceTick() {
     return flags() & REFERENCE_TICK_MASK;
   }
 
-  /// Data: whether a batch of entries ends here.
+  /// Returns whether the shred ends an entry batch. Data shreds only.
   public boolean isDataComplete() {
     return (flags() & FLAG_DATA_COMPLETE) != 0;
   }
 
-  /// Data: whether the slot ends here.
+  /// Returns whether the shred ends the slot. Data shreds only.
   public boolean isLastInSlot() {
     return (flags() & FLAG_LAST_IN_SLOT) == FLAG_LAST_IN_SLOT;
   }
 
-  /// Data: where the payload ends, which starts at [ShredLayout#DATA_HEADER_BYTES]. Of a legacy
-  /// shred it is any number, since the oldest of them have no such field.
+  /// Returns the end offset of the payload, which starts at [ShredLayout#DATA_HEADER_BYTES]. Data
+  /// shreds only; unreliable in legacy ones, the earliest of which lack the field.
   public int size() {
     return unsignedShort(SIZE_OFFSET);
   }
 
-  /// Data, not legacy: bytes of payload; 0 in shreds that only fill a set.
+  /// Returns the payload size, which is 0 in shreds that only pad a set. Merkle data shreds only.
   public int payloadBytes() {
     return size() - DATA_HEADER_BYTES;
   }
 
-  /// Code: data shreds of the set.
+  /// Returns the number of data shreds in the set. Coding shreds only.
   public int dataCount() {
     return unsignedShort(DATA_COUNT_OFFSET);
   }
 
-  /// Code: coding shreds of the set.
+  /// Returns the number of coding shreds in the set. Coding shreds only.
   public int codeCount() {
     return unsignedShort(CODE_COUNT_OFFSET);
   }
 
-  /// Code: place among the coding shreds of the set.
+  /// Returns the position among the set's coding shreds. Coding shreds only.
   public int position() {
     return unsignedShort(POSITION_OFFSET);
   }
 
-  /// Place among the leaves of the set's Merkle tree: data first, then code.
+  /// Returns the leaf index in the set's Merkle tree, in which the data shreds come first.
   public int leafIndex() {
     return isData() ? index - fecSetIndex : dataCount() + position();
   }
@@ -253,17 +252,17 @@ public final class ShredView {
     return ShredLayout.proofEntries(variant);
   }
 
-  /// Where the Merkle proof starts and the bytes hashed into the leaf end.
+  /// Returns the offset of the Merkle proof, where the bytes covered by the leaf hash end.
   public int proofOffset() {
     return ShredLayout.proofOffset(variant);
   }
 
-  /// End of the body; of a chained shred also the offset of its chained root.
+  /// Returns the end offset of the body, which is also the offset of the chained root.
   public int bodyEnd() {
     return ShredLayout.bodyEnd(variant);
   }
 
-  /// Resigned: where the retransmitter signature starts; else the end of the shred.
+  /// Returns the offset of the retransmitter signature, or the shred's size if it is not resigned.
   public int retransmitterSignatureOffset() {
     return ShredLayout.proofEnd(variant);
   }
@@ -276,7 +275,7 @@ public final class ShredView {
     return ShredLayout.erasureBytes(variant);
   }
 
-  /// Eight bytes of the shred as a little-endian number, for comparing and hashing without a copy.
+  /// Reads eight bytes of the shred as a little-endian number, for comparing and hashing in place.
   public long longAt(int offset) {
     return (long) LONG.get(bytes, base + offset);
   }

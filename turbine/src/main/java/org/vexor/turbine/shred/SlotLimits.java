@@ -1,23 +1,21 @@
 package org.vexor.turbine.shred;
 
-/// How much a slot may hold: less where slots are shorter, since features that shorten them lower
-/// it alike (agave `runtime/src/slot_params.rs`).
+/// The size limits of a slot, which scale with its duration (Agave, `runtime/src/slot_params.rs`).
 ///
-/// @param shreds data shreds, and coding shreds as many
-/// @param entryBytes bytes of all components
+/// @param shreds the maximum number of data shreds, and of coding shreds
+/// @param entryBytes the maximum total size of the block's components
 public record SlotLimits(int shreds, int entryBytes) {
   private static final int LONGEST_MS = 400;
   private static final int SHORTEST_MS = 200;
   private static final int STEP_MS = 50;
   private static final int LONGEST_ENTRY_BYTES = 20 << 20;
 
-  /// Of the longest slots, and so safe for all.
+  /// The limits of the longest slots, which are an upper bound for every cluster.
   public static final SlotLimits LONGEST = ofSlotTime(LONGEST_MS);
 
-  /// The limits of a cluster whose slots last so long; of a measured time, those of the next longer
-  /// slots that there are.
+  /// Returns the limits for a slot duration, rounded up to the next one that a cluster can have.
   ///
-  /// @param slotMs milliseconds of a slot
+  /// @param slotMs the configured or measured slot duration
   public static SlotLimits ofSlotTime(long slotMs) {
     long steps = Math.ceilDiv(Math.clamp(slotMs, SHORTEST_MS, LONGEST_MS), STEP_MS);
     int share = (int) steps * STEP_MS;

@@ -1,17 +1,9 @@
-/// What a shred is: the bytes of every variant, a view that reads them, and the rules that say no.
+/// The shred wire format ([ShredLayout]), its parser ([ShredView]) and the validator's filter
+/// ([ShredFilter]).
 ///
-/// ```
-/// datagram -> ShredView.parse -> structure sound? -> ShredFilter.check -> live rules kept? -> verify
-///                    |                                      |
-///                    +---------- ShredRefusal --------------+      one named reason for each no
-/// ```
-///
-/// `parse` takes everything whose Merkle root and payload can be read, also variants that no live
-/// cluster sends any more; [ShredFilter] knows what a node of today keeps. Neither allocates, and a
-/// bad datagram is refused from its first 89 bytes, so it costs less than a good one.
-///
-/// Invariant: after a successful parse every offset of the view lies inside the shred. Entry type:
-/// [ShredView]. Offsets: [ShredLayout]. Knows nothing of hashing, signatures or sets.
+/// The parser accepts every well-formed variant, including obsolete ones; the filter accepts only
+/// what current validators do. Both return a [ShredRefusal], decide from the first 89 bytes, and do
+/// not allocate. After a successful parse, every offset of the view is within the shred.
 @NullMarked
 package org.vexor.turbine.shred;
 

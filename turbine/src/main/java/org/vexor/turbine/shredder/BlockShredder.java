@@ -12,21 +12,21 @@ import org.vexor.turbine.merkle.BlockIdTree;
 import org.vexor.turbine.shred.ShredFilter;
 import org.vexor.turbine.shred.ShredLayout;
 
-/// Makes the shreds of Alpenglow blocks, block after block, as they come into being. One owner.
+/// Shreds Alpenglow blocks incrementally, one after another. Not thread-safe.
 ///
 /// ```
 /// shredder.begin(slot, new Header(parentSlot, parentBlockId), parentRoot, output);
-/// shredder.entries(List.of(chain.record(1, transactions)), output);            // as often as needed
-/// Hash blockId = shredder.end(footer, chain.tick(1), output);                  // names the block to its children
-/// byte[] root = shredder.lastRoot();                                           // parentRoot of the next
+/// shredder.entries(List.of(chain.record(1, transactions)), output);  // any number of times
+/// Hash blockId = shredder.end(footer, chain.tick(1), output);
+/// byte[] root = shredder.lastRoot();                                 // the next block's parentRoot
 /// ```
 ///
-/// Every entry is one hash of its chain; the tick at the end is the block's only one. Each call
-/// makes whole FEC sets, so that header, footer and tick have one each.
+/// Each entry is one PoH hash, and the final tick is the block's only one. Each call emits whole
+/// FEC sets, so the header, the footer and the tick take one each.
 public final class BlockShredder {
   private static final int MAX_SETS = ShredFilter.DEFAULT_INDEX_LIMIT / ShredLayout.SET_SHREDS;
 
-  /// What leaders write: the clock of ticks stands still until the block ends.
+  /// As in Agave, the reference tick stays at 0 until the block ends.
   private static final int FIRST_TICK = 0;
 
   private static final int LAST_TICK = ShredLayout.REFERENCE_TICK_MASK;
@@ -35,17 +35,17 @@ public final class BlockShredder {
   private final BlockIdTree tree = new BlockIdTree(MAX_SETS);
   private Header parent = new Header(0, Hash.ZERO);
 
-  /// A shredder that must be told to begin a block first.
+  /// Creates a shredder. Call [#begin] first.
   ///
-  /// @param shredVersion of the cluster, 0 to 65535
+  /// @param shredVersion the cluster's shred version, 0 to 65535
   public BlockShredder(RootSigner signer, int shredVersion) {
     shredder = new Shredder(signer, shredVersion);
   }
 
-  /// Begins a block; what an unfinished one lacks is never made.
+  /// Begins a block, abandoning an unfinished one.
   ///
-  /// @param header the parent, in a slot before
-  /// @param parentRoot Merkle root of the parent's last set, 32 bytes
+  /// @param header identifies the parent, which must be in an earlier slot
+  /// @param parentRoot the 32-byte Merkle root of the parent's last FEC set
   public void begin(long slot, Header header, byte[] parentRoot, ShredOutput output) {
     shredder.startSlot(slot, header.parentSlot(), parentRoot);
     parent = header;
@@ -53,41 +53,42 @@ public final class BlockShredder {
     component(header.serialize(), FIRST_TICK, false, output);
   }
 
-  /// Adds entries.
+  /// Appends an entry batch.
   ///
-  /// @throws IllegalArgumentException when there are none
+  /// @throws IllegalArgumentException if it is empty
   public void entries(List<Entry> entries, ShredOutput output) {
     component(EntryBatches.serialize(entries), FIRST_TICK, false, output);
   }
 
-  /// Gives the block another parent: the entries so far are void, and the next one follows from the
-  /// last of that parent.
+  /// Switches the block to another parent. The entries so far are discarded, and the next one must
+  /// follow that parent's last entry.
   public void update(UpdateParent update, ShredOutput output) {
     parent = new Header(update.parentSlot(), update.parentBlockId());
     marker(update, output);
   }
 
-  /// Adds another marker, such as the certificate that the first block of Alpenglow carries.
+  /// Appends another marker, such as the genesis certificate of the first Alpenglow block.
   public void marker(Marker marker, ShredOutput output) {
     component(marker.serialize(), FIRST_TICK, false, output);
   }
 
   /// Ends the block.
   ///
-  /// @param tick the last entry, without transactions
-  /// @return the id of the block
+  /// @param tick the last entry, which has no transactions
+  /// @return the block ID
   public Hash end(Footer footer, Entry tick, ShredOutput output) {
     component(footer.serialize(), LAST_TICK, false, output);
     component(EntryBatches.serialize(List.of(tick)), LAST_TICK, true, output);
     return tree.blockId(parent.parentSlot(), parent.parentBlockId());
   }
 
-  /// The Merkle root of the last set made: a copy of 32 bytes.
+  /// Returns a copy of the 32-byte Merkle root of the last FEC set.
   public byte[] lastRoot() {
     return shredder.lastRoot();
   }
 
-  /// Data shreds made in this slot, and coding shreds as many.
+  /// Returns the number of data shreds in this slot so far, which equals the number of coding
+  /// shreds.
   public int nextIndex() {
     return shredder.nextIndex();
   }

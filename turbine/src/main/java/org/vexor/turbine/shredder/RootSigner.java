@@ -1,6 +1,6 @@
 package org.vexor.turbine.shredder;
 
-/// The leader's key, as the shredder needs it; `Ed25519Signer::sign` of the module solana is one.
+/// Signs Merkle roots with the leader's key, for example `Ed25519Signer::sign`.
 @FunctionalInterface
 public interface RootSigner {
   /// Writes the 64-byte Ed25519 signature of the message to `target` at `targetOffset`.

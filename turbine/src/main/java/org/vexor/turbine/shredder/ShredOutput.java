@@ -1,8 +1,8 @@
 package org.vexor.turbine.shredder;
 
-/// Takes shreds as they are made: the 32 data shreds of a set in order, then its 32 coding shreds.
+/// Receives shreds in order: the 32 data shreds of an FEC set, then its 32 coding shreds.
 @FunctionalInterface
 public interface ShredOutput {
-  /// One shred; the bytes are lent until this returns.
+  /// Handles a shred, whose bytes are valid until this method returns.
   void shred(byte[] bytes, int offset, int length);
 }

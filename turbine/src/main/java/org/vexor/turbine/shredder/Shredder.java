@@ -13,9 +13,8 @@ import org.vexor.turbine.merkle.MerkleHasher;
 import org.vexor.turbine.merkle.MerkleTree;
 import org.vexor.turbine.shred.ShredKind;
 
-/// Makes the shreds of one leader of a Tower cluster, batch by batch while the slot goes on, slot
-/// after slot; [BlockShredder] makes those of Alpenglow blocks. One owner; its buffers are used
-/// again and nothing is allocated but what the [RootSigner] does.
+/// Shreds the entry batches of a Tower leader incrementally, slot after slot. For Alpenglow blocks,
+/// use [BlockShredder]. Not thread-safe. Only the [RootSigner] may allocate.
 public final class Shredder {
   private static final VarHandle SHORT =
       MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
@@ -24,7 +23,7 @@ public final class Shredder {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-  /// Each shred of the set at a stride of its own, data first.
+  /// The spacing of a set's shreds in the buffer, in which the data shreds come first.
   private static final int STRIDE = 1280;
 
   private static final int SHREDS = 2 * SET_SHREDS;
@@ -45,9 +44,9 @@ public final class Shredder {
   private int nextIndex;
   private boolean inSlot;
 
-  /// A shredder that must be given a slot before a batch.
+  /// Creates a shredder. Call [#startSlot] first.
   ///
-  /// @param shredVersion of the cluster, 0 to 65535
+  /// @param shredVersion the cluster's shred version, 0 to 65535
   public Shredder(RootSigner signer, int shredVersion) {
     if (shredVersion != (shredVersion & 0xffff)) {
       throw new IllegalArgumentException(
@@ -57,10 +56,10 @@ public final class Shredder {
     this.shredVersion = shredVersion;
   }
 
-  /// Begins a slot; what an unfinished one lacks is never made.
+  /// Begins a slot, abandoning an unfinished one.
   ///
-  /// @param parentSlot before `slot`; the same only for slot 0
-  /// @param parentRoot Merkle root of the parent's last set, 32 bytes
+  /// @param parentSlot below `slot`, or equal to it for slot 0
+  /// @param parentRoot the 32-byte Merkle root of the parent's last FEC set
   public void startSlot(long slot, long parentSlot, byte[] parentRoot) {
     long distance = slot - parentSlot;
     if (parentSlot < 0 || distance < 0 || distance > 0xffff || (distance == 0) != (slot == 0)) {
@@ -78,13 +77,13 @@ public final class Shredder {
     System.arraycopy(parentRoot, 0, chainedRoot, 0, ROOT_BYTES);
   }
 
-  /// Shreds one batch of entries: one set or more, the last of them ending with DATA_COMPLETE.
+  /// Shreds an entry batch into one or more FEC sets, the last of which ends with DATA_COMPLETE.
   ///
-  /// @param batch the serialized batch, at `[offset, offset + length)`
-  /// @param referenceTick PoH tick of the slot, 0 or more, saturating at 63
-  /// @param lastInSlot whether the slot ends with this batch; its last 28,768 bytes make a resigned
-  ///   set then, and what is before them plain sets, of which the last is the one that is padded
-  /// @throws IllegalStateException if no slot was started, or the last one has ended
+  /// @param batch holds the serialized batch at `[offset, offset + length)`
+  /// @param referenceTick the slot's PoH tick; non-negative, saturating at 63
+  /// @param lastInSlot whether the batch ends the slot. If so, its last 28,768 bytes form a
+  ///   resigned set, and any padding goes into the set before that
+  /// @throws IllegalStateException if no slot is in progress
   public void shred(
       byte[] batch,
       int offset,
@@ -109,9 +108,9 @@ public final class Shredder {
     }
   }
 
-  /// As [#shred], with plain sets to the end of the slot, as leaders of Alpenglow blocks make them.
+  /// Like [#shred], but without a resigned last set, as Alpenglow leaders do.
   ///
-  /// @param roots takes the Merkle root of each set
+  /// @param roots receives the Merkle root of each set
   void shredPlain(
       byte[] batch, int tick, boolean lastInSlot, BlockIdTree roots, ShredOutput output) {
     take(lastInSlot);
@@ -131,17 +130,19 @@ public final class Shredder {
     inSlot = !lastInSlot;
   }
 
-  /// Bytes of entries that one data shred of a type carries.
+  /// Returns the payload capacity of a data shred of the given type.
   private static int capacity(int type) {
     return bodyEnd(type | SET_PROOF_ENTRIES) - DATA_HEADER_BYTES;
   }
 
-  /// The Merkle root of the last set made, or the parent's: a copy of 32 bytes.
+  /// Returns a copy of the 32-byte Merkle root of the last FEC set, or of the parent's if there is
+  /// none yet.
   public byte[] lastRoot() {
     return chainedRoot.clone();
   }
 
-  /// Data shreds made in this slot, and coding shreds as many.
+  /// Returns the number of data shreds in this slot so far, which equals the number of coding
+  /// shreds.
   public int nextIndex() {
     return nextIndex;
   }
@@ -171,7 +172,7 @@ public final class Shredder {
       int at = i * STRIDE;
       System.arraycopy(signature, 0, set, at, SIGNATURE_BYTES);
       tree.writeProof(i, set, at + proofOffset(variant));
-      // The retransmitter signature is not the leader's to make.
+      // The leader leaves the retransmitter signature zeroed.
       Arrays.fill(set, at + proofEnd(variant), at + shredBytes(variant), (byte) 0);
       output.shred(set, at, shredBytes(variant));
     }

@@ -2,8 +2,8 @@ package org.vexor.turbine.source;
 
 import org.vexor.turbine.shred.ShredView;
 
-/// Who brought each shred first. It remembers as many as there are places, and forgets one when
-/// another needs its place. One owner; allocates nothing after construction.
+/// Records which source delivered each shred first, in a direct-mapped cache. Not thread-safe. Does
+/// not allocate after construction.
 final class CopyRace {
   /// Ten seconds of mainnet.
   private static final int PLACE_BITS = 17;
@@ -13,14 +13,14 @@ final class CopyRace {
   private final long[] shreds = new long[1 << PLACE_BITS];
   private final long[] firstNs = new long[1 << PLACE_BITS];
 
-  /// Who brought it, a bit for each way.
+  /// A bit mask of the sources that have delivered each shred.
   private final long[] broughtBy = new long[1 << PLACE_BITS];
 
   private final Standing[] first = new Standing[1 << PLACE_BITS];
 
-  /// A copy came.
+  /// Records the arrival of a copy.
   void came(ShredView shred, Standing by, long receivedNs) {
-    // Never 0: data and code are 2 and 3.
+    // Never 0, because the low bits are 2 for data and 3 for coding shreds.
     long which = (shred.slot() << Short.SIZE | shred.index()) << 2 | (shred.isData() ? 2 : 3);
     int place = (int) ((which * GOLDEN) >>> (Long.SIZE - PLACE_BITS));
     long bit = 1L << by.number();

@@ -3,7 +3,8 @@ package org.vexor.turbine.source;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/// Times, counted in steps of an eighth of their size. One thread adds, any may ask.
+/// A log-linear histogram of durations, with eight buckets per power of two. One thread writes; any
+/// may read.
 final class Leads {
   private static final int STEPS_BITS = 3;
   private static final int STEPS = 1 << STEPS_BITS;
@@ -23,7 +24,7 @@ final class Leads {
     return (shift + 1) * STEPS + (int) (ns >>> shift) - STEPS;
   }
 
-  /// The middle of a step.
+  /// Returns the midpoint of a bucket.
   private static long middle(int step) {
     if (step < STEPS) {
       return step;
@@ -32,7 +33,7 @@ final class Leads {
     return ((long) (step % STEPS + STEPS) << shift) + (1L << shift) / 2;
   }
 
-  /// Half of the times are no longer than this; empty without any.
+  /// Returns the median, or empty if there are no samples.
   OptionalLong median() {
     long all = 0;
     for (int step = 0; step < counts.length(); step++) {

@@ -6,13 +6,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.vexor.packet.frame.ByteRing;
 import org.vexor.packet.frame.FrameQueue;
 
-/// One further way by which shreds come. A thread of the user's offers datagrams, whatever they
-/// are; the thread that verifies takes them.
+/// An additional source of shreds, besides Turbine and repair. One application thread offers
+/// unvalidated datagrams, and the verifying thread consumes them.
 public final class ShredSource {
-  /// Room for 3,000 shreds, a third of a second of mainnet.
+  /// Holds 3,000 shreds, which is a third of a second of mainnet.
   private static final int RING_BYTES = 4 << 20;
 
-  /// No shred is longer, also with what some put behind it.
+  /// Longer than any shred, including trailing bytes.
   private static final int MAX_DATAGRAM_BYTES = 1500;
 
   private final String name;
@@ -22,8 +22,8 @@ public final class ShredSource {
   private final ByteRing.Reader give = this::give;
   private FrameQueue.Taker taker = (_, _, _, _) -> {};
 
-  /// @param name what people call it
-  /// @param staysHere whether its shreds must not be passed on
+  /// @param name the display name
+  /// @param staysHere whether its shreds must not be forwarded
   public ShredSource(String name, boolean staysHere) {
     this.name = name;
     this.staysHere = staysHere;
@@ -33,15 +33,15 @@ public final class ShredSource {
     return name;
   }
 
-  /// Whether its shreds must not be passed on.
+  /// Returns whether its shreds must not be forwarded.
   public boolean staysHere() {
     return staysHere;
   }
 
-  /// Takes a copy of a datagram. One thread, always the same.
+  /// Copies a datagram into the queue. Must always be called on the same thread.
   ///
-  /// @param receivedNs as `System.nanoTime`
-  /// @return false when there is no room
+  /// @param receivedNs from `System.nanoTime`
+  /// @return false if the queue is full
   public boolean offer(MemorySegment from, long offset, int length, long receivedNs) {
     int taken = Math.min(length, MAX_DATAGRAM_BYTES);
     int at = ring.claim(Long.BYTES + taken);
@@ -54,19 +54,19 @@ public final class ShredSource {
     return true;
   }
 
-  /// Counts a datagram that was not taken and will not be offered again. Any thread.
+  /// Counts a rejected datagram that the caller will not offer again. Thread-safe.
   public void lose() {
     lost.incrementAndGet();
   }
 
-  /// Datagrams that found no room. Any thread.
+  /// Returns the number of datagrams dropped because the queue was full. Thread-safe.
   public long lost() {
     return lost.get();
   }
 
-  /// Gives the oldest datagrams to `to`. The thread that verifies.
+  /// Passes queued datagrams to `to` in order. Verifying thread only.
   ///
-  /// @return how many
+  /// @return their number
   int drain(FrameQueue.Taker to, int most) {
     taker = to;
     return ring.read(give, most);

@@ -9,13 +9,13 @@ import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.retransmit.Discretion;
 import org.vexor.turbine.shred.ShredView;
 
-/// All ways by which shreds come to a receiver, and what of them may leave again. The thread that
-/// verifies owns it; [#standings] is for any.
+/// A receiver's shred sources, with their statistics and forwarding policy. Used by the verifying
+/// thread; [#standings] is thread-safe.
 public final class ShredSources {
-  /// How many there may be besides turbine and repair.
+  /// The maximum number of additional sources.
   public static final int MOST = 16;
 
-  /// Datagrams of each between two looks at what else there is to do.
+  /// The maximum number of datagrams per source and duty cycle.
   private static final int LIMIT = 64;
 
   private final List<ShredSource> sources;
@@ -23,8 +23,9 @@ public final class ShredSources {
   private final Discretion discretion;
   private final Optional<CopyRace> race;
 
-  /// @param forward takes each shred that may leave this node, once: received, repaired or rebuilt
-  /// @param retransmit takes rebuilt ones that may; received ones the receiver gives it itself
+  /// @param forward receives each received, repaired or recovered shred that may be forwarded, once
+  /// @param retransmit receives the recovered shreds that may be forwarded; the receiver passes it
+  ///   the received ones directly
   public ShredSources(List<ShredSource> sources, ShredSink forward, ShredSink retransmit) {
     if (sources.size() > MOST) {
       throw new IllegalArgumentException(
@@ -41,12 +42,12 @@ public final class ShredSources {
     race = sources.isEmpty() ? Optional.empty() : Optional.of(new CopyRace());
   }
 
-  /// Turbine and repair alone; nothing leaves.
+  /// Returns an instance without additional sources or forwarding.
   public static ShredSources none() {
     return new ShredSources(List.of(), ShredSink.NONE, ShredSink.NONE);
   }
 
-  /// How many there are besides turbine and repair.
+  /// Returns the number of additional sources.
   public int size() {
     return sources.size();
   }
@@ -55,9 +56,9 @@ public final class ShredSources {
     return sources.get(index);
   }
 
-  /// Gives what a source brought to a taker, the oldest first.
+  /// Passes the queued datagrams of an additional source to `taker`, in order.
   ///
-  /// @return how many
+  /// @return their number
   public int drain(int index, FrameQueue.Taker taker) {
     return sources.get(index).drain(taker, LIMIT);
   }
@@ -70,25 +71,25 @@ public final class ShredSources {
     return standings.get(1);
   }
 
-  /// Of a source.
+  /// Returns the statistics of an additional source.
   public Standing standing(int index) {
     return standings.get(2 + index);
   }
 
-  /// Turbine's, repair's, and that of each source; empty if there are no sources, since nobody
-  /// counts then.
+  /// Returns the statistics of Turbine, repair and each additional source. Empty without additional
+  /// sources, because nothing is tracked then.
   public List<Standing> standings() {
     return sources.isEmpty() ? List.of() : List.copyOf(standings);
   }
 
-  /// A verified shred is about to be offered to its block.
+  /// Called before a verified shred is offered to the assembler.
   ///
-  /// @param staysHere whether it must not be passed on
+  /// @param staysHere whether its source forbids forwarding
   public void offering(boolean staysHere) {
     discretion.offering(staysHere);
   }
 
-  /// It was offered.
+  /// Called after the shred was offered.
   public void offered(ShredView shred, ShredFate fate, Standing by, long receivedNs) {
     discretion.offered(shred, fate);
     if (race.isPresent()) {
@@ -96,7 +97,7 @@ public final class ShredSources {
     }
   }
 
-  /// Takes each rebuilt shred, and lets it leave if it may.
+  /// Returns the sink for recovered shreds, which forwards them if that is allowed.
   public ShredSink rebuilt() {
     return discretion::rebuilt;
   }

@@ -4,7 +4,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
-/// How one way by which shreds come does beside the others. Any thread.
+/// The statistics of one shred source, relative to the others. Thread-safe.
 public final class Standing {
   private final String name;
   private final int number;
@@ -13,15 +13,15 @@ public final class Standing {
   private final AtomicLong first = new AtomicLong();
   private final Leads leads = new Leads();
 
-  /// @param number its own among the ways of a receiver
-  /// @param lost datagrams that found no room
+  /// @param number the source's index within its receiver
+  /// @param lost supplies the number of datagrams dropped because its queue was full
   Standing(String name, int number, LongSupplier lost) {
     this.name = name;
     this.number = number;
     this.lost = lost;
   }
 
-  /// What people call it.
+  /// Returns the display name.
   public String name() {
     return name;
   }
@@ -31,7 +31,7 @@ public final class Standing {
   }
 
   void brought(boolean wasFirst) {
-    shreds.setRelease(shreds.getPlain() + 1); // one thread writes
+    shreds.setRelease(shreds.getPlain() + 1); // single writer
     if (wasFirst) {
       first.setRelease(first.getPlain() + 1);
     }
@@ -41,22 +41,22 @@ public final class Standing {
     leads.add(ns);
   }
 
-  /// Different shreds that it brought, all of them verified.
+  /// Returns the number of distinct, verified shreds that it delivered.
   public long shreds() {
     return shreds.getAcquire();
   }
 
-  /// Those of them that nobody had brought before.
+  /// Returns the number of shreds that it delivered before any other source.
   public long first() {
     return first.getAcquire();
   }
 
-  /// Datagrams that it brought while there was no room for them.
+  /// Returns the number of datagrams dropped because its queue was full.
   public long lost() {
     return lost.getAsLong();
   }
 
-  /// By how much it was first, where another one brought the same later; the median.
+  /// Returns its median lead over the second source, for the shreds that it delivered first.
   public OptionalLong medianLeadNs() {
     return leads.median();
   }

@@ -1,13 +1,9 @@
-/// Further ways by which shreds come, besides turbine and repair, and how each does.
+/// Additional shred sources besides Turbine and repair, and statistics on which is fastest. Start
+/// with [ShredSources].
 ///
-/// ```
-/// a thread of its own: ShredSource.offer ══ring══▶ the thread that verifies: ShredSources.drain ─▶ as turbine's
-///                                                  CopyRace ─▶ a Standing for each way: shreds, how often first, by how much
-/// ```
-///
-/// Invariants: neither side waits for the other; nothing is allocated for a shred; the first sound
-/// copy is the one that counts, whoever brought it. Entry type: [ShredSources]. Knows nothing of
-/// addresses and files.
+/// Each source's thread offers datagrams to a ring, which the verifying thread drains. Neither
+/// blocks, and nothing is allocated per shred. The first valid copy of a shred is used, whatever
+/// its source.
 @NullMarked
 package org.vexor.turbine.source;
 

@@ -4,10 +4,10 @@ import java.util.Optional;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.Pubkey;
 
-/// A node as turbine knows it.
+/// A node of the Turbine tree.
 ///
-/// @param stake of its identity in the shred's epoch, lamports
-/// @param tvu where it takes shreds; none if gossip does not tell
+/// @param stake its identity's stake in the shred's epoch, in lamports
+/// @param tvu its TVU address, if gossip has one
 public record TreeNode(Pubkey identity, long stake, Optional<Endpoint> tvu) {
   TreeNode withoutAddress() {
     return new TreeNode(identity, stake, Optional.empty());

@@ -22,8 +22,8 @@ import org.vexor.solana.random.ChaCha;
 import org.vexor.solana.random.WeightedShuffle;
 import org.vexor.turbine.shred.ShredKind;
 
-/// The trees of a set of nodes. Make one when the set changes, at most every few seconds; ask it
-/// for each shred. One owner; asking allocates nothing.
+/// Computes the Turbine tree of each shred for a set of nodes. Create an instance when the set
+/// changes, at most every few seconds. Not thread-safe. Queries do not allocate.
 ///
 /// ```
 /// if (tree.find(self, leader, slot, index, kind)) {
@@ -31,7 +31,7 @@ import org.vexor.turbine.shred.ShredKind;
 /// }
 /// ```
 public final class TurbineTree {
-  /// Children of a node on public clusters.
+  /// The number of children per node on public clusters.
   public static final int FANOUT = 200;
 
   private static final VarHandle LONG =
@@ -54,26 +54,26 @@ public final class TurbineTree {
   private final byte[] seed = new byte[SEED_BYTES];
   private final byte[] hash = new byte[Hash.LENGTH];
 
-  /// The nodes in the order drawn so far.
+  /// The node indexes in shuffle order, as far as they have been drawn.
   private final int[] order;
 
-  /// How many of the first nodes of each order have children.
+  /// The number of leading positions that have children.
   private final int senders;
 
   private int drawn;
   private int position;
 
-  /// Trees with the fan-out of public clusters, and one node for each IP address.
+  /// Creates trees with the fanout of public clusters, and one recipient per IP address.
   ///
-  /// @param nodes all that have stake or an address, this one included
+  /// @param nodes all nodes that have stake or an address, including this one
   public TurbineTree(Collection<TreeNode> nodes) {
     this(nodes, FANOUT, true);
   }
 
-  /// Trees of any cluster.
+  /// Creates trees with a custom fanout.
   ///
-  /// @param oneForAnAddress whether, of nodes with one IP address, only that with the most stake is
-  ///   sent to; development clusters send to all
+  /// @param oneForAnAddress whether only the highest-staked node of each IP address receives
+  ///   shreds. Development clusters send to all
   public TurbineTree(Collection<TreeNode> nodes, int fanout, boolean oneForAnAddress) {
     this.nodes = arrange(nodes, oneForAnAddress);
     this.fanout = fanout;
@@ -95,8 +95,8 @@ public final class TurbineTree {
     }
   }
 
-  /// Most stake first. Nodes with stake stay without an address too, since everybody's shuffle has
-  /// them.
+  /// Sorts by descending stake. Staked nodes without an address stay, because every node's shuffle
+  /// includes them.
   private static List<TreeNode> arrange(Collection<TreeNode> nodes, boolean oneForAnAddress) {
     List<TreeNode> sorted = new ArrayList<>(nodes);
     sorted.sort(
@@ -120,9 +120,9 @@ public final class TurbineTree {
     return new Endpoint(address.high(), address.low(), 0);
   }
 
-  /// Draws the tree of a shred as far as the node's children.
+  /// Computes a shred's tree as far as the node's children.
   ///
-  /// @return whether the node has a place in it; the leader has none
+  /// @return whether the node is in the tree, which the leader is not
   public boolean find(Pubkey node, Pubkey leader, long slot, int index, ShredKind kind) {
     begin(leader, slot, index, kind);
     Integer wanted = places.get(node);
@@ -141,8 +141,7 @@ public final class TurbineTree {
     return position >= 0;
   }
 
-  /// As [#find], for a node that only wants to know whom to send a shred to: ends as soon as it is
-  /// sure that there is nobody, which is mostly so.
+  /// Like [#find], but stops as soon as the node is known to be a leaf, which it usually is.
   ///
   /// @return whether the node has children
   public boolean findChildren(Pubkey node, Pubkey leader, long slot, int index, ShredKind kind) {
@@ -161,8 +160,8 @@ public final class TurbineTree {
     return false;
   }
 
-  /// Whether the node has children in the tree of any shred. Unstaked nodes are drawn after all
-  /// staked ones, so they have none if the staked nodes other than the leader fill the inner
+  /// Returns whether the node has children in the tree of any shred. Unstaked nodes are drawn after
+  /// all staked ones, so they have none if the staked nodes other than the leader fill the inner
   /// positions.
   public boolean canHaveChildren(Pubkey node) {
     Integer place = places.get(node);
@@ -171,7 +170,8 @@ public final class TurbineTree {
         && (nodes.get(place).stake() != 0 || nodes.get(senders).stake() == 0);
   }
 
-  /// Whom the leader sends a shred to; none if there is nobody else.
+  /// Returns the root of a shred's tree, to which the leader sends it, or empty if there is no
+  /// other node.
   public Optional<TreeNode> root(Pubkey leader, long slot, int index, ShredKind kind) {
     begin(leader, slot, index, kind);
     position = 0;
@@ -207,18 +207,18 @@ public final class TurbineTree {
     return true;
   }
 
-  /// How many children the node found last has; they may be without an address.
+  /// Returns the number of children of the node last found, including those without an address.
   public int children() {
     int first = childAt(0);
     return first >= drawn ? 0 : Math.min(fanout, (drawn - 1 - first) / childStep() + 1);
   }
 
-  /// A child of the node found last.
+  /// Returns a child of the node last found.
   public TreeNode child(int number) {
     return nodes.get(order[childAt(number)]);
   }
 
-  /// The parent of the node found last; none for the root, which the leader sends to.
+  /// Returns the parent of the node last found, or empty for the root.
   public Optional<TreeNode> parent() {
     if (position <= 0) {
       return Optional.empty();
@@ -232,7 +232,7 @@ public final class TurbineTree {
     return Optional.of(nodes.get(order[firstAbove + offset]));
   }
 
-  /// How many shreds must be passed on until the node found last has this one: 0 for the root.
+  /// Returns the depth of the node last found: 0 for the root.
   public int distance() {
     int distance = 0;
     for (long end = 1, layer = fanout; position >= end; layer *= fanout) {
@@ -242,7 +242,8 @@ public final class TurbineTree {
     return distance;
   }
 
-  /// Neighbours of one layer interleave their children, so that all are served alike.
+  /// Returns the position of a child. Siblings interleave their children, which spreads the load
+  /// evenly.
   private int childAt(int number) {
     if (position == 0) {
       return number + 1;

@@ -1,14 +1,12 @@
-/// Who sends which shred to whom.
+/// The Turbine tree, which determines who sends each shred to whom. Start with [TurbineTree].
 ///
 /// ```
-/// leader ─▶ root ─▶ 200 nodes ─▶ up to 200 each ─▶ …      another tree for each shred
+/// leader ─▶ root ─▶ 200 nodes ─▶ up to 200 each ─▶ …
 /// ```
 ///
-/// The order of the nodes is a weighted shuffle that the shred seeds, so each node finds its place
-/// by itself, and those with more stake stand nearer to the root. Whoever has a list that differs
-/// from the others' sends some shreds in vain.
-///
-/// Entry type: [TurbineTree]. Sends nothing. Source: agave turbine/src/cluster_nodes.rs.
+/// Each shred seeds a stake-weighted shuffle of the nodes, so every node computes the same tree
+/// independently, and higher stakes tend to be nearer the root. A node with a different node list
+/// sends some shreds to the wrong peers. Source: Agave, turbine/src/cluster_nodes.rs.
 @NullMarked
 package org.vexor.turbine.tree;
 

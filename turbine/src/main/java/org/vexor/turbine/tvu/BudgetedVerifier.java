@@ -43,9 +43,9 @@ final class BudgetedVerifier {
     deferred = new DeferredShreds(nowNs, this::shed);
   }
 
-  /// Takes a whole shred that passed the filter.
+  /// Verifies or defers a complete shred that passed the filter.
   ///
-  /// @param source a [org.vexor.packet.overload.SourceKey]; for other inputs than turbine, the
+  /// @param source a [org.vexor.packet.overload.SourceKey] or, for inputs other than Turbine, the
   ///   input
   void offer(ShredView shred, long source, int input, long receivedNs) {
     if (verifier.knowsSetOf(shred)) {

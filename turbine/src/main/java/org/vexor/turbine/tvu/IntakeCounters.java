@@ -14,7 +14,8 @@ import org.vexor.turbine.fec.ShredFate;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.verify.VerifyOutcome;
 
-/// What became of every datagram that came in. Each stage counts its own; readable from any thread.
+/// Counts the outcome of every received datagram. Each stage has its own counters, and any thread
+/// may read the totals.
 public final class IntakeCounters {
   private static final ShredRefusal[] REFUSALS = ShredRefusal.values();
   private static final VerifyOutcome[] OUTCOMES = VerifyOutcome.values();
@@ -102,56 +103,57 @@ public final class IntakeCounters {
     return sum;
   }
 
-  /// Datagrams that the XDP program dropped; they are included in [#datagrams] and [#refused].
+  /// Returns the number of datagrams that the XDP program dropped. They are included in
+  /// [#datagrams] and [#refused].
   public long droppedInXdp() {
     return filtered(ShredRefusal.TOO_SHORT) + filtered(ShredRefusal.WRONG_VERSION);
   }
 
-  /// The addresses that sent the most rejected datagrams, highest first; counts are lower bounds.
+  /// Returns the addresses that sent the most rejected datagrams, highest first. The counts are
+  /// lower bounds.
   public Map<String, Long> topRejectedSources(int limit) {
     return TopSources.top(
         Stream.concat(Stream.of(this), others.stream()).map(each -> each.blamed).toList(), limit);
   }
 
-  /// Datagrams that came in, whatever way.
+  /// Returns the number of datagrams received from all sources.
   public long datagrams() {
     return sum(RECEIVED) + droppedInXdp() + repairedShreds() + sourcedDatagrams();
   }
 
-  /// Those of them that came neither by turbine nor by repair.
+  /// Returns the number of datagrams from additional sources.
   public long sourcedDatagrams() {
     return sum(SOURCED);
   }
 
-  /// Those of them that were missing and asked for.
+  /// Returns the number of shreds from repair.
   public long repairedShreds() {
     return sum(REPAIRED);
   }
 
-  /// First copies of the shreds of open slots. They are verified, except for late copies of
-  /// recovered shreds, which are discarded.
+  /// Returns the number of first copies of shreds of open slots. They are verified, except for late
+  /// copies of recovered shreds, which are discarded.
   public long kept() {
     return assembler.count(ShredFate.KEPT);
   }
 
-  /// Shreds that were kept before.
+  /// Returns the number of duplicate shreds.
   public long duplicates() {
     return assembler.count(ShredFate.DUPLICATE);
   }
 
-  /// Datagrams refused as no shreds, or none of today.
+  /// Returns the number of datagrams that the parser or the filter rejected for a reason.
   public long refused(ShredRefusal refusal) {
     return sum(REFUSED + refusal.ordinal()) + filtered(refusal);
   }
 
-  /// Shreds that found no way to the thread that verifies.
+  /// Returns the number of shreds that were shed before verification for a reason.
   public long shedCount(ShedReason reason) {
     return sum(SHED + reason.ordinal());
   }
 
-  /// Every reason for which a datagram was dropped, with its count, in the order of the checks;
-  /// names in lower case. Duplicates, and shreds of slots that were complete already, are not among
-  /// them.
+  /// Returns the non-zero drop counts by lower-case reason, in the order of the checks. Duplicates
+  /// and shreds of finished slots are not included.
   public Map<String, Long> drops() {
     var drops = new LinkedHashMap<String, Long>();
     for (ShredRefusal refusal : REFUSALS) {
@@ -171,13 +173,13 @@ public final class IntakeCounters {
     return drops;
   }
 
-  /// Shreds of slots that were complete without them.
+  /// Returns the number of shreds that arrived after their slot had finished.
   public long surplus() {
     return assembler.count(ShredFate.SLOT_FINISHED);
   }
 
-  /// Datagrams less everything that became of them: 0 whenever the stages are idle, otherwise at
-  /// most what is on its way between them.
+  /// Returns the number of datagrams without a recorded outcome. These are in transit between
+  /// stages, so it is 0 when all stages are idle.
   public long unaccounted() {
     long known = kept() + duplicates() + surplus();
     for (long count : drops().values()) {

@@ -13,7 +13,7 @@ import org.vexor.turbine.verify.ShredVerifier;
 
 /// Connects a receiver's stages and opens its ports.
 final class Pipeline {
-  /// Shreds that can wait for verification: 80 ms at 100,000 a second.
+  /// The capacity of the verification queue: 80 ms at 100,000 shreds per second.
   static final int QUEUE_PLACES = 8192;
 
   private final TvuReceiver.Wiring wiring;

@@ -12,7 +12,7 @@ record SharedAgent(ReceiveAgent receive, VerifyStage verify) implements Stage {
     return "tvu";
   }
 
-  /// Abandons every slot in flight and closes the engine.
+  /// Abandons all open slots and closes the engine.
   @Override
   public void onClose() {
     try {

@@ -2,17 +2,18 @@ package org.vexor.turbine.tvu;
 
 import java.util.Locale;
 
-/// Why a sound shred was dropped unverified. Turbine sends each shred's set with as much redundancy
-/// again, and repair asks for what is still missing.
+/// The reason why a well-formed shred was dropped before verification. FEC recovery and repair make
+/// up for the loss.
 public enum ShedReason {
-  /// Verification does not keep up.
+  /// The verification queue was full.
   VERIFY_QUEUE_FULL,
-  /// The engine had no frame that could wait.
+  /// The engine had no spare frame to retain the shred in.
   NO_FRAME_TO_SPARE,
-  /// Invalid shreds had used up the signature checks, and no other shred proved its FEC set.
+  /// Invalid shreds had exhausted the signature verification budget, and no other shred verified
+  /// its FEC set.
   SIGNATURE_BUDGET;
 
-  /// Its name in counts: `verify_queue_full`.
+  /// Returns the name used in counters, such as `verify_queue_full`.
   public String label() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -53,7 +53,7 @@ final class SlotWindow {
     return isStalled ? open : narrow;
   }
 
-  /// Changes how many shreds a slot may have. Thread-safe.
+  /// Sets the maximum number of shreds per slot. Thread-safe.
   void limit(SlotLimits limits) {
     narrow.limit(limits);
     open.limit(limits);

@@ -2,7 +2,7 @@ package org.vexor.turbine.tvu;
 
 import org.agrona.concurrent.Agent;
 
-/// An agent whose work throws nothing that has to be declared.
+/// An agent whose `doWork` throws no checked exception.
 interface Stage extends Agent {
   @Override
   int doWork();

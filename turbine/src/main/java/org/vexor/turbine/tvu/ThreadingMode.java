@@ -1,10 +1,10 @@
 package org.vexor.turbine.tvu;
 
-/// How a receiver's stages are spread over threads; the words are Aeron's.
+/// How a receiver's stages are assigned to threads. The terms are Aeron's.
 public enum ThreadingMode {
-  /// All on one.
+  /// All stages run on one thread.
   SHARED,
-  /// Reception and filter on one, verification and assembly on another: a burst that takes long to
-  /// verify waits in frames of ours, which are many, instead of the kernel's buffers.
+  /// One thread receives and filters, and another verifies and assembles. A burst then waits in the
+  /// engine's many frames instead of the kernel's buffer.
   DEDICATED
 }

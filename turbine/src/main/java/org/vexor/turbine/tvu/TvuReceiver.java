@@ -21,15 +21,13 @@ import org.vexor.turbine.source.Standing;
 import org.vexor.turbine.verify.ShredVerifier;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// Receives turbine on one port and tells a listener of blocks. Drive it with any runner and idle
-/// strategy: as the one agent that it is, or by the agents of its stages ([#stages]) on a thread
-/// each.
+/// Receives Turbine shreds on one port and reports blocks to a listener. Run it as a single agent,
+/// or run each of its [#stages] on its own thread.
 ///
-/// It owns its engine and drives all ports that are open on it.
+/// It owns its engine, and so drives all ports that are open on it.
 public final class TvuReceiver implements Agent {
-  /// Frames that the engine receives into: with those of AF_XDP half of them hold what came and is
-  /// not looked at yet, 80 ms of a mainnet burst of 100,000 shreds a second, which is longer than a
-  /// pause of the collector.
+  /// With AF_XDP, half of these frames can hold unprocessed packets. That is 80 ms of a mainnet
+  /// burst of 100,000 shreds per second, which outlasts a GC pause.
   private static final int RECEIVE_FRAMES = 16_384;
 
   private final PacketEngine engine;
@@ -40,18 +38,18 @@ public final class TvuReceiver implements Agent {
   private final List<Stage> stages;
   private final ShredSources sources;
 
-  /// What a receiver needs of its surroundings.
+  /// The dependencies of a receiver.
   ///
-  /// @param engine driven and closed by the receiver; for [ThreadingMode#DEDICATED] with the frames
-  ///   of [#engineOptions]
-  /// @param clockNs monotonic nanoseconds
-  /// @param recovered takes every rebuilt shred, on the thread that verifies
-  /// @param kept takes every verified shred of an open slot that was neither received nor recovered
-  ///   before, on the same thread
-  /// @param repair where missing shreds are reported and come back
-  /// @param turbine takes every verified shred that did not come by repair, on the same thread. It
-  ///   may get duplicates, and may not get a shred that `recovered` already had
-  /// @param sources further ways by which shreds come; the receiver's from then on
+  /// @param engine driven and closed by the receiver. For [ThreadingMode#DEDICATED], size it with
+  ///   [#engineOptions]
+  /// @param clockNs a monotonic clock
+  /// @param recovered receives every recovered shred, on the verifying thread
+  /// @param kept receives every verified shred of an open slot that was neither received nor
+  ///   recovered before, on the same thread
+  /// @param repair exchanges repair plans and repaired shreds with the repair client
+  /// @param turbine receives every verified shred that did not come from repair, on the same
+  ///   thread. It may get duplicates, and may miss a shred that `recovered` already had
+  /// @param sources additional shred sources, which the receiver takes over
   public record Wiring(
       PacketEngine engine,
       PortOptions port,
@@ -66,7 +64,7 @@ public final class TvuReceiver implements Agent {
       Optional<RepairDesk> repair,
       ShredSink turbine,
       ShredSources sources) {
-    /// Shreds come by turbine and repair alone.
+    /// Creates a wiring without additional sources.
     public Wiring(
         PacketEngine engine,
         PortOptions port,
@@ -96,7 +94,7 @@ public final class TvuReceiver implements Agent {
           ShredSources.none());
     }
 
-    /// Nobody passes shreds on.
+    /// Creates a wiring without additional sources or retransmission.
     public Wiring(
         PacketEngine engine,
         PortOptions port,
@@ -124,7 +122,7 @@ public final class TvuReceiver implements Agent {
           ShredSink.NONE);
     }
 
-    /// Nobody takes what is received, and nothing is repaired.
+    /// Creates a wiring that also has no repair and no sink for kept shreds.
     public Wiring(
         PacketEngine engine,
         PortOptions port,
@@ -150,16 +148,16 @@ public final class TvuReceiver implements Agent {
     }
   }
 
-  /// Opens the port; all stages share a thread.
+  /// Opens the port, with all stages on one thread.
   ///
-  /// @throws org.vexor.packet.PortException when the port cannot be bound
+  /// @throws org.vexor.packet.PortException if the port cannot be bound
   public TvuReceiver(Wiring wiring) {
     this(wiring, ThreadingMode.SHARED);
   }
 
   /// Opens the port.
   ///
-  /// @throws org.vexor.packet.PortException when the port cannot be bound
+  /// @throws org.vexor.packet.PortException if the port cannot be bound
   public TvuReceiver(Wiring wiring, ThreadingMode threading) {
     this(wiring, threading, Parallelism.NONE);
   }
@@ -188,7 +186,8 @@ public final class TvuReceiver implements Agent {
     wiring.repair().ifPresent(desk -> desk.onRepaired(this::wakeup));
   }
 
-  /// Memory of an engine that serves these threads: frames for reception, and for what waits.
+  /// Returns engine options with enough frames for reception and, in this threading mode, for the
+  /// verification queue.
   public static EngineOptions engineOptions(ThreadingMode threading) {
     EngineOptions options = EngineOptions.DEFAULT;
     int waiting =
@@ -199,14 +198,13 @@ public final class TvuReceiver implements Agent {
     return options.withFrames(RECEIVE_FRAMES + waiting, options.sendFrames());
   }
 
-  /// The agents of its stages, in the order in which datagrams pass; the first drives the engine.
-  /// Each belongs to one thread, and they are closed in this order, one after another. Who drives
-  /// them does not drive the receiver itself.
+  /// Returns the agents of the stages in pipeline order; the first drives the engine. Run each on
+  /// one thread instead of running the receiver, and close them in this order.
   public List<Agent> stages() {
     return List.copyOf(stages);
   }
 
-  /// Drives all stages.
+  /// Runs one duty cycle of every stage.
   @Override
   public int doWork() {
     int work = 0;
@@ -221,7 +219,7 @@ public final class TvuReceiver implements Agent {
     return "tvu";
   }
 
-  /// Gives up every slot in flight, so that the listener hears of each, and closes the engine.
+  /// Abandons all open slots, notifying the listener, and closes the engine.
   @Override
   public void onClose() {
     try {
@@ -239,37 +237,37 @@ public final class TvuReceiver implements Agent {
     return engine;
   }
 
-  /// Says that a source has brought something, in case the thread that verifies sleeps in the
-  /// engine. Any thread.
+  /// Wakes the verifying thread if it is waiting in the engine. Call it after offering to a source.
+  /// Thread-safe.
   public void wakeup() {
     if (stages.size() == 1) {
       engine.wakeup();
     }
   }
 
-  /// How each way by which shreds come does. Any thread.
+  /// Returns the statistics of each shred source. Thread-safe.
   public List<Standing> standings() {
     return sources.standings();
   }
 
-  /// Any thread.
+  /// Returns the datagram counters. Thread-safe.
   public IntakeCounters counters() {
     return counters;
   }
 
-  /// Refuses slots larger than the cluster allows at its slot time; until then those of the longest
-  /// slots pass. Any thread.
+  /// Sets the cluster's slot duration, which determines the maximum size of a slot. Until then, the
+  /// limits of the longest slots apply. Thread-safe.
   public void slotTime(long slotMs) {
     window.limit(SlotLimits.ofSlotTime(slotMs));
   }
 
-  /// Blocks reported as complete. Any thread.
+  /// Returns the number of finished blocks. Thread-safe.
   public long finishedBlocks() {
     return assembler.finishedBlocks();
   }
 
-  /// The cluster's current slot according to verified shreds, ignoring isolated distant ones;
-  /// negative before the first. Thread-safe.
+  /// Returns the cluster's current slot according to verified shreds, ignoring isolated distant
+  /// ones; negative before the first. Thread-safe.
   public long newestSlot() {
     return window.head();
   }
@@ -280,12 +278,12 @@ public final class TvuReceiver implements Agent {
     window.follow(progress);
   }
 
-  /// How far the last slots have come. Any thread.
+  /// Returns the progress of recent slots. Thread-safe.
   public SlotProgress progress() {
     return assembler.progress();
   }
 
-  /// Slots given up. Any thread.
+  /// Returns the number of abandoned slots. Thread-safe.
   public long abandonedSlots() {
     return assembler.abandonedSlots();
   }

@@ -5,9 +5,10 @@ import org.vexor.packet.frame.FrameQueue;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// The second stage on a thread of its own: verifies what passed the filter and assembles blocks.
+/// The second stage on a dedicated thread: verifies the shreds that passed the filter, and
+/// assembles blocks.
 final class VerifyAgent implements Stage, FrameQueue.Taker {
-  /// Frames between two looks at what else there is to do; each takes a few microseconds.
+  /// The maximum number of frames per duty cycle. Each takes a few microseconds.
   private static final int LIMIT = 64;
 
   private final FrameQueue queue;
@@ -27,7 +28,7 @@ final class VerifyAgent implements Stage, FrameQueue.Taker {
   public void onFrame(MemorySegment segment, long offset, int length, long receivedNs) {
     ShredRefusal refusal = headers.parseHeaders(segment, offset, length);
     if (refusal == ShredRefusal.NONE) {
-      // What was verified since the first stage looked may have moved the window on.
+      // Filter again, because the window may have moved while the shred was queued.
       refusal = window.filter().check(headers);
     }
     if (refusal == ShredRefusal.NONE) {
@@ -47,13 +48,12 @@ final class VerifyAgent implements Stage, FrameQueue.Taker {
     return "tvu-verify";
   }
 
-  /// Verifies what is queued and gives up every slot in flight. To be closed after the stage
-  /// before.
+  /// Verifies the queued shreds and abandons all open slots. Close the previous stage first.
   @Override
   public void onClose() {
     queue.close();
     while (queue.drain(this, LIMIT) > 0) {
-      // Bounded: nothing is offered any more.
+      // Terminates, because the queue is closed.
     }
     stage.finish();
   }

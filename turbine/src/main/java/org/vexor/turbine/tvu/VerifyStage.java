@@ -16,8 +16,7 @@ import org.vexor.turbine.source.ShredSources;
 import org.vexor.turbine.source.Standing;
 import org.vexor.turbine.verify.ShredVerifier;
 
-/// What happens to a shred that passed the filter: its root, its leader's signature, its block. One
-/// owner.
+/// Verifies the shreds that passed the filter, and adds them to their blocks. Not thread-safe.
 final class VerifyStage {
   private static final long PLAN_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -95,8 +94,8 @@ final class VerifyStage {
     return isNew;
   }
 
-  /// Takes what other sources brought, gives up slots whose time has passed, and repairs the
-  /// others.
+  /// Does the periodic work: drains additional sources and repair, expires old slots, and plans
+  /// repair.
   int expire() {
     int taken = 0;
     for (source = 0; source < sources.size(); source++) {
@@ -163,7 +162,7 @@ final class VerifyStage {
     }
   }
 
-  /// Gives up every slot in flight, so that the listener hears of each.
+  /// Abandons all open slots, notifying the listener.
   void finish() {
     verifier.finish();
     assembler.finish();

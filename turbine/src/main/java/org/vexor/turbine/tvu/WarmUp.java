@@ -22,13 +22,12 @@ import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shredder.Shredder;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// Shows the JVM the way of a shred before the first real one comes: shreds of our own run through
-/// receivers of their own, over memory, until the code on the way is compiled. A receiver that has
-/// to verify its first shreds in the interpreter loses most of a burst.
+/// Warms up the JIT compiler by running synthetic shreds through temporary receivers on a simulated
+/// network. A receiver that verifies its first shreds in the interpreter loses most of a burst.
 ///
-/// Touches no network and nothing of a receiver that runs; meant for a thread of its own.
+/// It does no network I/O and shares nothing with a running receiver. Run it on its own thread.
 public final class WarmUp {
-  /// Some 10,000 shreds: what the JVM wants to have seen of code before it compiles it for good.
+  /// About 10,000 shreds, which is enough for C2 to compile the hot path.
   private static final int ROUNDS = 16;
 
   private static final int SLOTS = 4;
@@ -38,7 +37,7 @@ public final class WarmUp {
   /// Every round opens two engines, and clearing their memory would take longer than the shreds.
   private static final EngineOptions MEMORY = EngineOptions.DEFAULT.withFrames(256, 128);
 
-  /// One of so many shreds stays away, so that recovery has something to do.
+  /// Every fifth shred is dropped, to exercise recovery.
   private static final int MISSING = 5;
 
   private static final Endpoint FROM = Endpoint.parse("192.0.2.1:1");
@@ -65,11 +64,11 @@ public final class WarmUp {
     }
   }
 
-  /// Runs until the code is warm, which takes about a second, or it is told to stop.
+  /// Runs the warm-up, which takes about a second.
   ///
-  /// @param threading of the receiver that is to profit
-  /// @param stop asked now and then
-  /// @return blocks that came out whole
+  /// @param threading the mode of the real receiver
+  /// @param stop polled between rounds
+  /// @return the number of blocks completed
   public static long run(ThreadingMode threading, BooleanSupplier stop) {
     var warmUp = new WarmUp();
     long blocks = 0;
@@ -96,7 +95,7 @@ public final class WarmUp {
       }
       int _ = sender.doWork();
       while (receiver.doWork() > 0) {
-        // What is queued between the stages.
+        // Drains the queues between the stages.
       }
     } finally {
       receiver.onClose();

@@ -1,24 +1,18 @@
-/// The TVU's receiving side: datagrams in, blocks out, in stages that are agents.
+/// The receive pipeline of the TVU, from datagrams to blocks. Start with [TvuReceiver], and run
+/// [WarmUp] before the first burst.
 ///
 /// ```
-///  SHARED     PacketPort -> SharedAgent: parse -> ShredFilter -> VerifyStage: ShredVerifier -> BlockAssembler -> BlockListener
-///
-///  DEDICATED  PacketPort -> ReceiveAgent: headers -> ShredFilter ==FrameQueue==> VerifyAgent: parse -> VerifyStage ...
-///             one thread                                   | frames, retained |            another thread
-///                                                          full: shed, counted
-///
-///  parallel   ReceiveAgent (N) ==by FEC set==> VerifyWorker (M) ==> AssembleAgent: VerifyStage ...
+///  SHARED     PacketPort -> parse -> ShredFilter -> ShredVerifier -> BlockAssembler -> BlockListener
+///  DEDICATED  ReceiveAgent (headers, filter) ==FrameQueue==> VerifyAgent (verify, assemble)
+///  parallel   ReceiveAgent (N) ==by FEC set==> VerifyWorker (M) ==> AssembleAgent
 /// ```
 ///
-/// Where somebody repairs, the verifying stage reports what is missing to a
-/// [org.vexor.turbine.repair.RepairDesk], and takes what comes back as if it had been received;
-/// only who passes shreds on is not shown it.
+/// With repair, the verifying stage publishes what is missing to a
+/// [org.vexor.turbine.repair.RepairDesk]. Repaired shreds are treated like received ones, but are
+/// not retransmitted.
 ///
-/// Each stage counts under a name what ends with it; the verified slots move the filter's
-/// [SlotWindow] on. Invariant: datagrams received = refused + shed + unverified + the assembler's
-/// fates + those queued or deferred by [BudgetedVerifier], at any time that no stage is inside a
-/// call. Entry type: [TvuReceiver]; [WarmUp] before the first burst. Knows nothing of who sends
-/// shreds, nor what becomes of blocks.
+/// Every datagram is counted exactly once in [IntakeCounters]: as rejected, shed, unverified, or
+/// under a fate of the assembler.
 @NullMarked
 package org.vexor.turbine.tvu;
 

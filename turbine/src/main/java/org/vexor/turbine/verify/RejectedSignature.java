@@ -7,7 +7,7 @@ import java.util.Arrays;
 import org.vexor.solana.Pubkey;
 import org.vexor.turbine.shred.ShredView;
 
-/// One (leader, root, signature) that was found not to hold.
+/// A cache entry for a (leader, root, signature) triple that failed verification.
 final class RejectedSignature {
   private final byte[] leader = new byte[Pubkey.LENGTH];
   private final byte[] root = new byte[ROOT_BYTES];

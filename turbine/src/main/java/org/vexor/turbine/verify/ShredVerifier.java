@@ -9,11 +9,11 @@ import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.turbine.merkle.MerkleHasher;
 import org.vexor.turbine.shred.ShredView;
 
-/// Checks shreds against their leader's signature. One owner; allocates nothing after construction
-/// but what the [SignatureVerifier] does. The sets verified last are remembered, as many as there
-/// is room for, and so are signatures found bad: the same bytes again cost no second check.
+/// Verifies the leader's signature on shreds. It caches recently verified FEC sets and recently
+/// rejected signatures, so that neither costs a second Ed25519 check. Not thread-safe. Only the
+/// [SignatureVerifier] may allocate.
 public final class ShredVerifier {
-  /// A mainnet slot has about 40 sets, so some 25 slots in flight; about 3 MB.
+  /// About 25 mainnet slots of 40 FEC sets each, which takes about 3 MB.
   public static final int DEFAULT_SETS = 1024;
 
   private static final int REJECTED = 256;
@@ -27,17 +27,17 @@ public final class ShredVerifier {
   private final byte[] root = new byte[ROOT_BYTES];
   private final byte[] leaf = new byte[ROOT_BYTES];
 
-  /// Takes the next set to verify; changes places with the table's entry once it is.
+  /// Scratch space for the set being verified. On success it is swapped with the cache entry.
   private VerifiedSet candidate = new VerifiedSet(hasher);
 
   private long signatureChecks;
 
-  /// A verifier that remembers [#DEFAULT_SETS].
+  /// Creates a verifier that caches [#DEFAULT_SETS] sets.
   public ShredVerifier(SlotLeaders leaders, SignatureVerifier signatures) {
     this(leaders, signatures, DEFAULT_SETS);
   }
 
-  /// @param sets how many verified sets to remember, a power of two
+  /// @param sets the number of verified sets to cache, a power of two
   public ShredVerifier(SlotLeaders leaders, SignatureVerifier signatures, int sets) {
     if (Integer.bitCount(sets) != 1) {
       throw new IllegalArgumentException(
@@ -50,7 +50,7 @@ public final class ShredVerifier {
     Arrays.setAll(rejected, i -> new RejectedSignature());
   }
 
-  /// Checks one shred, which was parsed and found sound.
+  /// Verifies a successfully parsed shred.
   public VerifyOutcome verify(ShredView shred) {
     if (shred.isLegacy()) {
       return VerifyOutcome.NO_ROOT;
@@ -72,8 +72,8 @@ public final class ShredVerifier {
     return VerifyOutcome.VERIFIED;
   }
 
-  /// Whether the shred carries the verified signature of its FEC set, so that [#verify] needs no
-  /// signature check. Reads only the headers.
+  /// Returns whether the shred carries the verified signature of its FEC set, so that [#verify]
+  /// needs no signature check. Reads only the headers.
   public boolean knowsSetOf(ShredView shred) {
     return verified[place(shred)].isOf(shred);
   }
@@ -105,25 +105,26 @@ public final class ShredVerifier {
     return VerifyOutcome.VERIFIED;
   }
 
-  /// The 32-byte root of the last shred, if that was VERIFIED; overwritten by the next check.
+  /// Returns the 32-byte root of the last shred, if it was VERIFIED. The next call overwrites it.
   public byte[] root() {
     return root;
   }
 
-  /// The 32-byte leaf hash of the last shred, if that was VERIFIED and has the proof length of a
-  /// 32:32 set; overwritten by the next check.
+  /// Returns the 32-byte leaf hash of the last shred, if it was VERIFIED and has the proof length
+  /// of a 32:32 set. The next call overwrites it.
   public byte[] leaf() {
     return leaf;
   }
 
-  /// How many Ed25519 checks were made.
+  /// Returns the number of Ed25519 verifications.
   public long signatureChecks() {
     return signatureChecks;
   }
 
   private int place(ShredView shred) {
-    // Sets of a slot take neighbouring places. Slots start a golden section of the table apart, so
-    // that the newest rarely overlap even when they are large. A clash costs one more check.
+    // A slot's sets take consecutive entries, and consecutive slots start a golden ratio of the
+    // table apart, so that even large recent slots rarely overlap. A collision costs one more
+    // check.
     long mixed = shred.slot() * (verified.length * 618L / 1000 | 1) + shred.fecSetIndex() / 32L;
     return (int) mixed & (verified.length - 1);
   }

@@ -9,11 +9,11 @@ import org.vexor.turbine.merkle.KnownNodes;
 import org.vexor.turbine.merkle.MerkleHasher;
 import org.vexor.turbine.shred.ShredView;
 
-/// One set whose root carries the leader's signature, or is about to be checked for it.
+/// A cache entry for an FEC set whose root signature has been, or is about to be, verified.
 final class VerifiedSet {
   final KnownNodes nodes;
 
-  /// Whether `nodes` are this set's: only sets with live geometry have any.
+  /// Whether `nodes` is in use, which it is only for 32:32 sets.
   boolean hasNodes;
 
   private final byte[] oddRoot = new byte[ROOT_BYTES];
@@ -25,7 +25,7 @@ final class VerifiedSet {
     nodes = new KnownNodes(hasher);
   }
 
-  /// Becomes the set of this shred, with the root that the shred makes.
+  /// Resets the entry to this shred's set, signature and root.
   void begin(ShredView shred, MerkleHasher hasher) {
     slot = shred.slot();
     fecSetIndex = shred.fecSetIndex();
@@ -42,7 +42,7 @@ final class VerifiedSet {
     return hasNodes ? nodes.root() : oddRoot;
   }
 
-  /// Whether the shred says to be of this set and carries its signature.
+  /// Returns whether the shred has this set's slot, FEC set index and signature.
   boolean isOf(ShredView shred) {
     int at = shred.base();
     return slot == shred.slot()

@@ -1,16 +1,16 @@
 package org.vexor.turbine.verify;
 
-/// What came of checking a shred's origin.
+/// The result of verifying a shred.
 public enum VerifyOutcome {
   /// It hashes to a root that the leader signed.
   VERIFIED,
-  /// It carries the verified signature of its set but hashes to another root: damaged or forged.
-  /// That a signature is good for one root proves that it is for no other, so none is checked.
+  /// It has the verified signature of its set, but hashes to another root, so it is corrupt or
+  /// forged. The signature is not checked again, because it cannot be valid for two roots.
   OTHER_ROOT,
-  /// Its signature over its root is not the leader's.
+  /// Its signature is not the leader's signature of its root.
   BAD_SIGNATURE,
-  /// Who leads the slot is not known.
+  /// The slot's leader is unknown.
   UNKNOWN_LEADER,
-  /// A legacy shred, which has no root.
+  /// It is a legacy shred, which has no Merkle root.
   NO_ROOT
 }

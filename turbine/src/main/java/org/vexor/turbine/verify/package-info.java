@@ -1,16 +1,13 @@
-/// Is a shred really the leader's?
+/// Verifies the leader's signature on shreds. Start with [ShredVerifier].
 ///
 /// ```
-/// ShredView -> set verified before, same signature? -- yes -> KnownNodes.accepts -> VERIFIED | OTHER_ROOT
+/// ShredView -> set cached with this signature? -- yes -> KnownNodes.accepts -> VERIFIED | OTHER_ROOT
 ///                       | no
-///              root of the shred -> Ed25519(leader of the slot, root) -> VERIFIED, set remembered
-///                                                                     -> BAD_SIGNATURE, remembered too
+///              Merkle root -> Ed25519 with the slot's leader -> VERIFIED | BAD_SIGNATURE, both cached
 /// ```
 ///
-/// One Ed25519 check for each distinct (leader, root, signature) in the tables; every shred is
-/// hashed all the same. Invariant: what is VERIFIED hashes to a root over which the signature of
-/// the slot's leader was checked. The retransmitter signature plays no part. Entry type:
-/// [ShredVerifier]. Knows nothing of sets beyond their place in the slot.
+/// Every shred is hashed, but each distinct (leader, root, signature) costs one Ed25519 check while
+/// it is cached. The retransmitter signature is ignored.
 @NullMarked
 package org.vexor.turbine.verify;
 

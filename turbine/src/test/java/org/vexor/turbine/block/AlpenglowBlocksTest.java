@@ -25,7 +25,7 @@ import org.vexor.solana.transaction.TransactionView;
 import org.vexor.turbine.ShredFixtures;
 import org.vexor.turbine.fec.ShredSink;
 
-/// Blocks that Agave's code made, against what it says of them.
+/// Compares decoded blocks with the values that Agave's code reported when it created them.
 final class AlpenglowBlocksTest {
   private final Recorder recorder = new Recorder();
 
@@ -80,7 +80,7 @@ final class AlpenglowBlocksTest {
     assertEquals(
         expected.get("last_entry_hash").textValue(),
         content.lastEntryHash().orElseThrow().toString());
-    // Nothing in the shreds tells where the chain of the first block starts.
+    // The shreds do not contain the PoH start hash of the first block.
     assertEquals(isFirst ? PohResult.UNKNOWN : PohResult.VALID, content.poh());
     JsonNode components = expected.get("components");
     assertEquals(components.size(), content.components().size());
@@ -147,7 +147,7 @@ final class AlpenglowBlocksTest {
     return HexFormat.of().formatHex(hash.bytes());
   }
 
-  /// The chain of an Alpenglow block costs little, so it is followed without being asked for.
+  /// An Alpenglow block's PoH chain is cheap to verify, so that is not optional.
   @Test
   void theHashChainIsAlwaysChecked() {
     decode(ShredFixtures.datagrams("alpenglow/update-parent.shreds.gz"), BlockChecks.NONE);

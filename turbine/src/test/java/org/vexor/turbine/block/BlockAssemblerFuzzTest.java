@@ -16,11 +16,11 @@ import org.vexor.turbine.fec.FecSets.Geometry;
 import org.vexor.turbine.fec.SetMaker;
 import org.vexor.turbine.fec.ShredSink;
 
-/// Targets for Jazzer; without it each runs its seeds.
+/// Jazzer targets. Without Jazzer, each runs its seeds.
 final class BlockAssemblerFuzzTest {
   private static final BlockChecks CHECKS = new BlockChecks(true, 100, Optional.empty());
 
-  /// Shreds of 1,228 bytes each, one after another, the last may be shorter.
+  /// The input is a sequence of 1,228-byte shreds, of which the last may be shorter.
   @MethodSource("shreds")
   @FuzzTest
   void assemblesOrNamesWhyNot(byte[] input) {
@@ -35,7 +35,7 @@ final class BlockAssemblerFuzzTest {
     }
   }
 
-  /// The payload of one batch.
+  /// The input is the payload of one batch.
   @MethodSource("batches")
   @FuzzTest
   void decodesAnyBatch(byte[] input) {

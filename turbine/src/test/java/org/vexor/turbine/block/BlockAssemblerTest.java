@@ -77,7 +77,7 @@ final class BlockAssemblerTest {
         List.of(new SlotProgress.Slot(9, 2, 0, 1, SlotProgress.State.FILLING, 0)),
         assembler.progress().slots());
     nowNs = 12;
-    // The first data shred but one is never sent: the set's code brings it.
+    // The second data shred is never sent, so it must be recovered.
     for (int i = 0; i < block.shreds.size(); i++) {
       if (i != 1) {
         MadeBlock.offer(assembler, block.shreds.get(i));
@@ -98,7 +98,7 @@ final class BlockAssemblerTest {
       MadeBlock.offer(assembler, shred);
     }
     assertEquals(1, recorder.finished.size());
-    assertEquals(32, assembler.count(ShredFate.SLOT_FINISHED)); // the code of the last set
+    assertEquals(32, assembler.count(ShredFate.SLOT_FINISHED)); // the coding shreds of the last set
     assertEquals(1, assembler.finishedBlocks());
     assertEquals(0, assembler.slotsInFlight());
     assertEquals(ShredFate.SLOT_FINISHED, MadeBlock.offer(assembler, block.shreds.getFirst()));
@@ -195,7 +195,7 @@ final class BlockAssemblerTest {
     assertAccountsClose(assembler, 7);
   }
 
-  /// Code shreds give data behind an end that was received.
+  /// Recovery yields data shreds beyond the last index that was received.
   @Test
   void givesUpASlotWhoseRecoveredShredsContradictReceivedOnes() {
     BlockAssembler assembler = live(128, 256 << 20);
@@ -228,7 +228,7 @@ final class BlockAssemblerTest {
     assertFalse(partial.lastInSlot());
   }
 
-  /// What is no shred of a block at all keeps no slot alive.
+  /// Corrupted shreds must not throw, leak memory or go uncounted.
   @Property(tries = 40)
   void survivesAnyShred(
       @ForAll long seed, @ForAll @IntRange(min = 1, max = 300) int count, @ForAll boolean offline) {

@@ -24,7 +24,7 @@ import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// Captured blocks against what independent programs say of them, field by field.
+/// Compares captured blocks, field by field, with the output of independent decoders.
 final class CapturedBlocksTest {
   private final Ed25519Verifier verifier = new Ed25519Verifier();
   private final BlockChecks all =
@@ -120,7 +120,7 @@ final class CapturedBlocksTest {
     BlockSummary.Content content = block.content();
     String actual =
         switch (name) {
-          case "leader" -> text(expected); // who signed is not known here
+          case "leader" -> text(expected); // the assembler does not know the leader
           case "slot" -> "" + block.slot();
           case "shred_version" -> "" + block.shredVersion();
           case "shreds" -> "" + block.shreds();

@@ -4,7 +4,8 @@ import org.vexor.turbine.fec.Roots;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// Offers whatever parses, under the one root that lets shreds of different content meet in a set.
+/// Offers every shred that parses. Half get a constant root, so that shreds with different content
+/// can land in one set.
 final class FuzzFeed {
   private static final byte[] SAME_ROOT = new byte[32];
 
@@ -16,7 +17,7 @@ final class FuzzFeed {
     this.assembler = assembler;
   }
 
-  /// Every second shred comes with its own root.
+  /// Every second shred is offered with its real root.
   void offer(byte[] shred) {
     if (view.parse(shred, 0, shred.length) != ShredRefusal.NONE) {
       return;

@@ -13,7 +13,7 @@ import org.vexor.turbine.fec.SetMaker;
 import org.vexor.turbine.fec.ShredFate;
 import org.vexor.turbine.shred.ShredView;
 
-/// A block of ticks made for a test, in one to three batches of one to three sets.
+/// A synthetic block of ticks, with one to three batches of one to three FEC sets.
 final class MadeBlock {
   static final int VERSION = 7;
 
@@ -39,7 +39,8 @@ final class MadeBlock {
     lastHash = chain.current();
   }
 
-  /// As many shreds of each set as can be lost taken away, at most, some doubled, and shuffled.
+  /// Returns the shreds with a recoverable number of each set removed and some duplicated, in
+  /// random order.
   List<byte[]> damaged(Random random) {
     List<byte[]> damaged = new ArrayList<>();
     for (int set = 0; set < shreds.size() / 64; set++) {

@@ -3,7 +3,7 @@ package org.vexor.turbine.block;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Remembers what an assembler says.
+/// Records an assembler's notifications.
 final class Recorder implements BlockListener {
   final List<BlockSummary> finished = new ArrayList<>();
   final List<BlockSummary> abandoned = new ArrayList<>();

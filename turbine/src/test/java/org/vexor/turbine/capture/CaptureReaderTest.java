@@ -106,14 +106,14 @@ final class CaptureReaderTest {
     assertEquals(List.of(), times(written(List.of(new byte[40]), false)));
     ByteBuffer finer = ByteBuffer.allocate(256).order(ByteOrder.LITTLE_ENDIAN);
     finer.putInt(0x0a0d0d0a).putInt(28).putInt(0x1a2b3c4d).putInt(1).putLong(-1).putInt(28);
-    finer.putInt(1).putInt(36).putInt(101).putInt(0); // an interface that counts in nanoseconds
+    finer.putInt(1).putInt(36).putInt(101).putInt(0); // an interface with nanosecond resolution
     finer.putShort((short) 2).putShort((short) 1).putInt('v');
     finer.putShort((short) 9).putShort((short) 1).putInt(9).putInt(36);
     finer.putInt(6).putInt(32).putInt(0).putInt(1).putInt(7).putInt(0).putInt(0).putInt(32);
     assertEquals(List.of((1L << 32) + 7), times(Arrays.copyOf(finer.array(), finer.position())));
   }
 
-  /// Each time that differs from the one before.
+  /// Returns the capture times, without consecutive duplicates.
   private static List<Long> times(byte[] content) throws IOException {
     var times = new ArrayList<Long>();
     Path file = Files.createTempFile("capture", ".bin");
@@ -139,7 +139,7 @@ final class CaptureReaderTest {
     return times;
   }
 
-  /// As a writer leaves it that was killed, or whose disk is full.
+  /// As after the writer was killed, or its disk filled up.
   @Test
   void aPcapThatEndsShortGivesWhatItHas() throws IOException {
     byte[] pcap = written(List.of(new byte[40], new byte[50]), true);
@@ -162,7 +162,7 @@ final class CaptureReaderTest {
     assertEquals(50, read.datagrams().getFirst().length);
   }
 
-  /// What a capture shows where segmentation offload is on.
+  /// As in a capture with UDP GSO or GRO.
   @Test
   void takesJoinedShredsApart() throws IOException {
     List<byte[]> shreds = madeShreds();
@@ -191,7 +191,7 @@ final class CaptureReaderTest {
     ByteBuffer file = ByteBuffer.allocate(4096).order(order);
     file.putInt(0x0a0d0d0a).putInt(28).putInt(0x1a2b3c4d).putInt(1).putLong(-1).putInt(28);
     file.putInt(1).putInt(20).putInt(101 << (littleEndian ? 0 : 16)).putInt(0).putInt(20);
-    file.putInt(5).putInt(16).putInt(7).putInt(16); // statistics, of no interest
+    file.putInt(5).putInt(16).putInt(7).putInt(16); // a statistics block, which is ignored
     file.putInt(6).putInt(104).putInt(0).putLong(5).putInt(69).putInt(69);
     file.put(frame).position(file.position() + 3).putInt(104);
     file.putInt(3).putInt(88).putInt(69).put(frame).position(file.position() + 3).putInt(88);
@@ -200,7 +200,7 @@ final class CaptureReaderTest {
         .putInt(9)
         .putLong(5)
         .putInt(69)
-        .putInt(69); // interface 9 is not there
+        .putInt(69); // interface 9 does not exist
     file.put(frame).position(file.position() + 3).putInt(104);
     Capture.Recognised read = read(Arrays.copyOf(file.array(), file.position()));
     assertEquals(2, read.datagrams().size());

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.vexor.testkit.Fixtures;
 
 final class GaloisFieldTest {
-  /// i16 log[256], then u8 antilog[-512..511], which is 0 below 0 as log 0 is -256.
+  /// The fixture holds i16 log[256], then u8 antilog[-512..511].
   @Test
   void hasTheLogarithmsOfFiredancer() {
     ByteBuffer tables =

@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// The kernel follows the modules the JVM was started with.
+/// The kernel is chosen by the JVM's module options.
 final class KernelChoiceTest {
   @Test
   void isTheVectorKernelWhereTheIncubatorModuleWasResolved() throws Exception {
@@ -47,7 +47,7 @@ final class KernelChoiceTest {
     return output.lines().toArray(String[]::new);
   }
 
-  /// Runs in the JVM under test: the kernel's name, and a hash of what it encodes.
+  /// Runs in the child JVM, and prints the kernel's name and a hash of its output.
   public static void main(String[] arguments) {
     GaloisKernel kernel = GaloisKernel.best();
     System.out.println(kernel.name());

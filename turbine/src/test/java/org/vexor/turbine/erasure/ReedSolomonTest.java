@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.vexor.testkit.Fixtures;
 
 final class ReedSolomonTest {
-  /// Unit vectors as data give the columns of the parity matrix as code.
+  /// Encoding unit vectors yields the columns of the parity matrix.
   @Test
   void encodesWithTheMatrixOfFiredancer() {
     byte[] constants = Fixtures.solanaBytes("firedancer/generic_constants.bin");
@@ -38,8 +38,8 @@ final class ReedSolomonTest {
     }
   }
 
-  /// A mainnet set of 7:21 unchained shreds, of which 11 were received; the rest as agave's
-  /// blockstore recovered them.
+  /// An unchained 7:21 mainnet set of which 11 shreds were received. The expected shreds were
+  /// recovered by Agave's blockstore.
   @Test
   void recoversTheErasureShardsOfAMainnetSet() {
     List<byte[]> received = u32List("sig/mainnet_recovery_284737905.received.bin");
@@ -232,7 +232,7 @@ final class ReedSolomonTest {
         : fields.getShort(83) + fields.getShort(87);
   }
 
-  /// Both kinds of unchained shred: from their start of coding to the proof.
+  /// Returns the size of the erasure-coded part of an unchained shred.
   private static int erasureLength(List<byte[]> shreds) {
     byte[] shred = shreds.getFirst();
     int proof = (shred[64] & 0x0f) * 20;

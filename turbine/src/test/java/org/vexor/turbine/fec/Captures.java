@@ -7,11 +7,11 @@ import org.vexor.testkit.Fixtures;
 import org.vexor.turbine.capture.Capture;
 import org.vexor.turbine.capture.CaptureReader;
 
-/// The shreds of the captured files.
+/// Loads the shreds of capture fixtures.
 public final class Captures {
   private Captures() {}
 
-  /// All datagrams of a file below `solana/`; skips the calling test when there is no such file.
+  /// Returns the datagrams of a Solana fixture, or skips the calling test if it is missing.
   public static List<byte[]> read(String name) {
     try {
       return switch (CaptureReader.read(Fixtures.solana(name))) {

@@ -30,7 +30,7 @@ final class FecSetsTest {
   private final ShredView view = new ShredView();
   private FecSets sets = sets(Geometry.LIVE, CodeRebuild.WITH_MISSING_DATA);
 
-  /// 11 shreds of an unchained 7:21 set of mainnet, and the 17 that agave recovered from them.
+  /// 11 shreds of an unchained 7:21 mainnet set, and the 17 that Agave recovered from them.
   @Test
   void recoversAMainnetSetByteForByte() {
     sets = sets(Geometry.ANY, CodeRebuild.WITH_MISSING_DATA);
@@ -42,7 +42,7 @@ final class FecSetsTest {
     assertEquals(State.COMPLETE, set.state());
     assertEquals(7, set.dataCount());
     assertEquals(17, set.recovered());
-    // Recovery runs as soon as 7 are here, so it makes the last 4 that were received, too.
+    // Recovery runs after 7 shreds, so it also recovers the 4 that are received later.
     List<byte[]> expected =
         new ArrayList<>(Captures.read("sig/mainnet_recovery_284737905.recovered.bin"));
     assertEquals(17, expected.size());
@@ -84,7 +84,7 @@ final class FecSetsTest {
     }
   }
 
-  /// The sender's own signature is outside what the leader signed; recovery copies another's.
+  /// Ignores the retransmitter signature, which recovery copies from another shred.
   private static boolean sameButForRetransmitter(byte[] a, byte[] b) {
     if (a.length != b.length) {
       return false;
@@ -153,7 +153,7 @@ final class FecSetsTest {
     assertEquals(1, set.receivedCode());
   }
 
-  /// The three coding shreds hold one place twice under different roots.
+  /// Two of the three coding shreds have the same position and different roots.
   @Test
   void findsTheConflictInACapture() {
     sets = sets(Geometry.ANY, CodeRebuild.WITH_MISSING_DATA);
@@ -172,7 +172,7 @@ final class FecSetsTest {
   void discardsASetWhoseParityIsOfOtherData() {
     SetMaker maker = new SetMaker(5, 1, 1);
     List<byte[]> shreds = maker.set(new byte[100], false, true, false);
-    shreds.get(63)[500] ^= 1; // signed all the same
+    shreds.get(63)[500] ^= 1; // corrupt the parity before signing
     maker.sign(shreds);
     FecSet set = open(shreds.getFirst());
     List<byte[]> order = shreds.subList(32, 64);
@@ -189,7 +189,7 @@ final class FecSetsTest {
   void discardsASetThatHoldsAnUnsoundShred() {
     SetMaker maker = new SetMaker(5, 1, 1);
     List<byte[]> shreds = maker.set(new byte[100], false, true, false);
-    shreds.get(7)[73] ^= 1; // another's index
+    shreds.get(7)[73] ^= 1; // a wrong index
     SetMaker.encode(shreds);
     maker.sign(shreds);
     FecSet set = open(shreds.getFirst());

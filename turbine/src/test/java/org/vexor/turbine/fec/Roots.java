@@ -3,11 +3,11 @@ package org.vexor.turbine.fec;
 import org.vexor.turbine.merkle.MerkleHasher;
 import org.vexor.turbine.shred.ShredView;
 
-/// The Merkle root of a shred, in an array of its own.
+/// Computes Merkle roots for tests.
 public final class Roots {
   private Roots() {}
 
-  /// The root, 32 bytes.
+  /// Returns a shred's 32-byte root in a new array.
   public static byte[] of(ShredView shred) {
     byte[] root = new byte[32];
     new MerkleHasher().root(shred, root, 0);

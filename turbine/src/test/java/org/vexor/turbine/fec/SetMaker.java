@@ -12,8 +12,8 @@ import org.vexor.turbine.merkle.MerkleTree;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredView;
 
-/// Makes chained sets of 32:32 for tests. The signature is no signature: it is made of the root, so
-/// that it is the same in all shreds of a set and differs between sets.
+/// Builds chained 32:32 FEC sets for tests. The signature is a fake that is derived from the root,
+/// so it is the same within a set and differs between sets.
 public final class SetMaker {
   private static final int SET = ShredLayout.SET_SHREDS;
 
@@ -23,20 +23,20 @@ public final class SetMaker {
   private byte[] chainedRoot = new byte[32];
   private int nextIndex;
 
-  /// Makes sets of one slot, first set first.
+  /// Creates a builder for the consecutive sets of one slot.
   public SetMaker(long slot, int version, int parentOffset) {
     this.slot = slot;
     this.version = version;
     this.parentOffset = parentOffset;
   }
 
-  /// Bytes of payload that fit a data shred.
+  /// Returns the payload capacity of a data shred.
   public static int capacity(boolean resigned) {
     return resigned ? 899 : 963;
   }
 
-  /// The shreds of a slot whose batches are the given payloads, in order, data before code in each
-  /// set. Each batch starts a set, and the last set is resigned.
+  /// Returns the shreds of a slot with the given batch payloads, with each set's data shreds before
+  /// its coding shreds. Each batch starts a set, and the last set is resigned.
   public List<byte[]> block(List<byte[]> batches) {
     List<byte[]> shreds = new ArrayList<>();
     for (int batch = 0; batch < batches.size(); batch++) {
@@ -59,7 +59,7 @@ public final class SetMaker {
     return shreds;
   }
 
-  /// 32 data and 32 code shreds that carry a payload.
+  /// Returns the 32 data and 32 coding shreds for a payload.
   public List<byte[]> set(byte[] payload, boolean resigned, boolean dataComplete, boolean last) {
     int fecSetIndex = nextIndex;
     nextIndex += SET;
@@ -94,7 +94,7 @@ public final class SetMaker {
     return shred;
   }
 
-  /// Fills the code shreds in.
+  /// Computes the parity of the coding shreds.
   static void encode(List<byte[]> shreds) {
     ShardTable table = new ShardTable();
     table.reset(SET, SET);

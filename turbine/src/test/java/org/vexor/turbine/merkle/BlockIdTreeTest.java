@@ -18,7 +18,7 @@ final class BlockIdTreeTest {
     return bytes;
   }
 
-  /// Ids that another program made of the same roots.
+  /// The expected IDs were computed independently.
   @Test
   void namesBlocksOfOneToThreeSets() {
     BlockIdTree tree = new BlockIdTree(3);

@@ -149,7 +149,7 @@ final class MerkleFixturesTest {
     }
   }
 
-  /// Any order, any damage: the short climb and the long one must say the same.
+  /// For any order and corruption, the cache must agree with hashing to the root.
   @AddLifecycleHook(NeedsFixtures.class)
   @Property(tries = 40)
   void knownNodesAreAsStrictAsTheWholeClimb(@ForAll long seed) {

@@ -35,7 +35,7 @@ import org.vexor.turbine.tree.TurbineTree;
 import org.vexor.turbine.tvu.TvuReceiver;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// A cluster in which the leader sends each shred to one node.
+/// Simulates a cluster in which the leader sends each shred to the root of its tree.
 final class RetransmitterTest {
   private static final int NODES = 20;
   private static final int FANOUT = 3;
@@ -112,7 +112,7 @@ final class RetransmitterTest {
     return new TurbineTree(members, FANOUT, true);
   }
 
-  /// Sends some blocks of two sets each and waits until all is quiet.
+  /// Sends blocks of two FEC sets each, and runs the cluster until it is idle.
   private void run(long bytesPerSecond) {
     for (int i = 1; i <= NODES; i++) {
       nodes.add(new Node(i, bytesPerSecond));
@@ -178,7 +178,7 @@ final class RetransmitterTest {
     assertEquals((NODES - 1L) * SHREDS, packets());
   }
 
-  /// Over four hops, a third of the shreds does not reach the last ones: they rebuild them.
+  /// Over four hops, the last nodes miss a third of the shreds and must recover them.
   @Test
   void lossOnEveryHopIsMadeUpFor() {
     network.impair(Impairment.NONE.withLoss(0.1).withDelay(1_000_000, 3_000_000));

@@ -29,7 +29,7 @@ final class ShredRulesTest {
     }
   }
 
-  /// A sound live shred: slot 100, place 37 in the slot, set 32, version 7.
+  /// Returns a valid shred with slot 100, index 37, FEC set index 32 and version 7.
   private static byte[] live(int variant) {
     byte[] shred = new byte[ShredLayout.shredBytes(variant)];
     shred[64] = (byte) variant;

@@ -31,8 +31,8 @@ import org.vexor.turbine.shred.ShredView;
 final class BlockShredderTest {
   private final ShredView view = new ShredView();
 
-  /// Header, entries, footer and tick of a leader that runs Agave's code give its shreds again, to
-  /// the last bit of their signatures.
+  /// Reshredding the components of blocks from Agave's code must reproduce its shreds, including
+  /// the signatures.
   @ParameterizedTest
   @ValueSource(strings = {"alpenglow", "certificates", "update-parent"})
   void makesTheShredsOfAgave(String name) throws NoSuchAlgorithmException {

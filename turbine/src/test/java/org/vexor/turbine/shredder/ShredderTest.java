@@ -31,7 +31,7 @@ import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
 final class ShredderTest {
-  /// For tests of bytes that no signature is part of.
+  /// For tests that ignore signatures.
   private static final RootSigner UNSIGNED = (message, offset, length, target, at) -> {};
 
   private final ShredView view = new ShredView();
@@ -45,7 +45,7 @@ final class ShredderTest {
   void makesTheShredsOfFiredancerByteForByte() {
     byte[] batch = Fixtures.solanaBytes("firedancer/demo-shreds.bin");
     byte[] seed = Arrays.copyOf(Fixtures.solanaBytes("firedancer/demo-shreds.key"), 32);
-    // Given in firedancer's test as the bytes 1 to 15 and a 0, twice.
+    // Firedancer's test uses the bytes 1 to 15 and 0, twice.
     byte[] parentRoot = new byte[32];
     for (int i = 0; i < 32; i++) {
       parentRoot[i] = (byte) ((i + 1) % 16);
@@ -76,8 +76,8 @@ final class ShredderTest {
     return Arrays.copyOf(shred, view.retransmitterSignatureOffset());
   }
 
-  /// Whole blocks of real leaders: their batches, shredded again, give their bytes again. We have
-  /// not their keys, so all but the signature is compared.
+  /// Reshredding the batches of real blocks must reproduce their shreds. The leaders' keys are
+  /// unknown, so signatures are not compared.
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -143,7 +143,7 @@ final class ShredderTest {
     return made;
   }
 
-  /// Make, parse, judge, hash: what comes out is what went in.
+  /// The shreds must parse, pass the filter and reassemble to the input.
   @Property(tries = 12)
   void whatIsMadeIsSoundAndWhole(
       @ForAll @IntRange(min = 1, max = 100_000) int length,
@@ -232,7 +232,7 @@ final class ShredderTest {
     assertFalse(made.isEmpty());
   }
 
-  /// Starts from shreds of our own, which get a chosen byte overwritten: deeper than noise gets.
+  /// Mutates the headers of valid shreds, which reaches deeper code than random input.
   @FuzzTest(maxDuration = "30s")
   void damagedShredsOfOursNeverThrow(byte[] edits) {
     if (edits == null) {

@@ -104,7 +104,7 @@ final class ShredSourcesTest {
     bring(open, shreds, 5 * MS);
     turbine(shreds.subList(0, 100)); // a millisecond later
     bring(secret, shreds.subList(0, 50), 9 * MS);
-    bring(open, shreds.subList(0, 10), 9 * MS); // the same again
+    bring(open, shreds.subList(0, 10), 9 * MS); // duplicates
     assertEquals(1, finished.size());
     assertEquals(shreds.size(), standing("open").shreds());
     assertEquals(shreds.size(), standing("open").first());
@@ -125,7 +125,7 @@ final class ShredSourcesTest {
     List<byte[]> shreds = shreds(100);
     List<byte[]> some = new ArrayList<>();
     for (int i = 0; i < shreds.size(); i++) {
-      if (i % 64 >= 20 && i % 64 < 60) { // of 32 data and 32 code
+      if (i % 64 >= 20 && i % 64 < 60) { // 12 of the 32 data shreds and 28 of the coding shreds
         some.add(shreds.get(i));
       }
     }
@@ -179,7 +179,7 @@ final class ShredSourcesTest {
               MemorySegment.ofArray(bytes), 0, bytes.length, receiver.port().localEndpoint()));
       senderEngine.doWork();
     }
-    nowNs[0] += MS; // everything on its way is due
+    nowNs[0] += MS; // makes all datagrams in flight due
     drain();
   }
 
@@ -190,7 +190,7 @@ final class ShredSourcesTest {
     }
   }
 
-  /// Slot, index and kind: the first bytes behind the signature.
+  /// Identifies a shred by its size, variant, slot and index.
   private static String name(byte[] bytes, int at, int length) {
     return length + " " + Arrays.toString(Arrays.copyOfRange(bytes, at + 64, at + 77));
   }

@@ -33,7 +33,7 @@ final class TurbineTreeTest {
     return nodes;
   }
 
-  /// What each of 200 nodes must do by the answers of Agave's own code, asked from its own view.
+  /// The expected parents of 200 nodes were computed with Agave's code, from each node's own view.
   @Test
   void everyNodeHasTheParentThatAgaveGivesIt() {
     List<TreeNode> contacts = contacts();
@@ -97,7 +97,8 @@ final class TurbineTreeTest {
     for (int distance = 0; !layer.isEmpty(); distance++) {
       List<Pubkey> next = new ArrayList<>();
       for (Pubkey node : layer) {
-        // Only the first layers have children, and asking costs a draw of them all.
+        // Stop early, because each query shuffles all nodes and only the first layers have
+        // children.
         if ((long) reached.size() == count - 1) {
           break;
         }
@@ -132,7 +133,7 @@ final class TurbineTreeTest {
     assertEquals(List.of(1, 2, 3), reachable(new TurbineTree(nodes, 5, false), nodes));
   }
 
-  /// The numbers of the nodes that some shred goes to.
+  /// Returns the numbers of the nodes that receive any shred.
   private static List<Integer> reachable(TurbineTree tree, List<TreeNode> nodes) {
     Set<Pubkey> roots = new HashSet<>();
     for (int index = 0; index < 200; index++) {

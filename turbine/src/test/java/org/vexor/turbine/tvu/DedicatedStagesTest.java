@@ -45,7 +45,7 @@ import org.vexor.turbine.fec.ShredSink;
 import org.vexor.turbine.shredder.Shredder;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// The stages on threads of their own, over real sockets.
+/// Runs the stages on dedicated threads, over real sockets.
 final class DedicatedStagesTest {
   private static final int VERSION = 7;
   private static final Keypair LEADER = Keypair.fromSeed(new byte[32]);
@@ -54,7 +54,7 @@ final class DedicatedStagesTest {
   private final Arena arena = Arena.ofAuto();
   private final List<MemorySegment> shreds = new ArrayList<>();
 
-  /// Engines that run without privilege.
+  /// The unprivileged backends.
   enum Sockets {
     BATCH,
     URING;
@@ -90,7 +90,7 @@ final class DedicatedStagesTest {
         ThreadingMode.DEDICATED);
   }
 
-  /// 64 shreds a set, three sets a slot.
+  /// Generates slots of three FEC sets each.
   private void makeSlots(long first, int count) {
     var shredder = new Shredder(new Ed25519Signer(LEADER)::sign, VERSION);
     byte[] batch = new byte[80_000];
@@ -110,7 +110,7 @@ final class DedicatedStagesTest {
     }
   }
 
-  /// Sends one after another, waiting while too many are under way for the receiver's buffer.
+  /// Sends all shreds, with flow control so that the receiver's buffer cannot overflow.
   private long sendAll(PacketEngine engine, PacketPort from, TvuReceiver to) {
     long sent = 0;
     for (MemorySegment shred : shreds) {
@@ -166,7 +166,7 @@ final class DedicatedStagesTest {
     assertEquals(0, receiver.port().counters().dropped(DropReason.RECEIVE_NO_FRAME));
   }
 
-  /// Nobody verifies: what does not fit is shed under its name, and reception goes on.
+  /// Without a verifying thread, the overflow is counted as shed and reception continues.
   @ParameterizedTest
   @EnumSource(Sockets.class)
   void shedsWhatWaitsTooLong(Sockets sockets) {
@@ -190,7 +190,7 @@ final class DedicatedStagesTest {
     }
   }
 
-  /// From the kernel's socket through the filter into the queue, counted by the JVM.
+  /// Measures allocation from the socket through the filter to the queue.
   @ParameterizedTest
   @EnumSource(Sockets.class)
   void receptionAllocatesNothing(Sockets sockets) {
@@ -203,7 +203,7 @@ final class DedicatedStagesTest {
     }
   }
 
-  /// The same from the rings of AF_XDP.
+  /// Measures the same with AF_XDP.
   @Test
   @RequiresRoot
   void receptionFromAfXdpAllocatesNothing() {
@@ -241,7 +241,7 @@ final class DedicatedStagesTest {
     }
   }
 
-  /// Bytes allocated by the receiving stage over 3200 shreds, once its paths are compiled.
+  /// Returns the bytes that the receive stage allocates for 3200 shreds, once it is JIT-compiled.
   private static long allocatedByReception(
       TvuReceiver receiver, PacketEngine sender, PacketPort from, List<MemorySegment> shreds) {
     var beans = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -250,7 +250,7 @@ final class DedicatedStagesTest {
     long self = Thread.currentThread().threadId();
     long allocated = Long.MAX_VALUE;
     long sent = 0;
-    // Until the paths are compiled, the linker's own code allocates at each system call.
+    // Downcalls allocate until they are JIT-compiled.
     for (int attempt = 0; attempt < 100 && allocated > 0; attempt++) {
       allocated = 0;
       for (int round = 0; round < 200; round++) {

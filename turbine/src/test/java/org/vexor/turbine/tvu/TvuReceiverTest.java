@@ -165,7 +165,7 @@ final class TvuReceiverTest {
 
   private void drain() {
     senderEngine.doWork();
-    nowNs[0] += 1_000_000; // everything on its way is due
+    nowNs[0] += 1_000_000; // makes all datagrams in flight due
     int idle = 0;
     while (idle < 2) {
       idle = receiver.doWork() == 0 ? idle + 1 : 0;
@@ -181,7 +181,7 @@ final class TvuReceiverTest {
     }
   }
 
-  /// Three sets of one batch without entries' meaning: bytes are enough for a shredder.
+  /// Returns three FEC sets of a batch of zeros, which need not be valid entries.
   private static List<byte[]> shreds(long slot, Keypair leader) {
     var shreds = new ArrayList<byte[]>();
     var shredder = new Shredder(new Ed25519Signer(leader)::sign, VERSION);

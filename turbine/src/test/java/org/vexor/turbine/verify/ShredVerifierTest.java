@@ -152,7 +152,7 @@ final class ShredVerifierTest {
         () -> new ShredVerifier(SlotLeaders.always(anybody), JdkEd25519::verify, 12));
   }
 
-  /// The tables against no tables at all: any order, any damage, little room.
+  /// Compares a small cache with uncached verification, for any order and corruption.
   @AddLifecycleHook(NeedsFixtures.class)
   @Property(tries = 6)
   void remembersNothingWrong(@ForAll long seed) {
