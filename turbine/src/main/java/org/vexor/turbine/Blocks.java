@@ -55,7 +55,10 @@ public final class Blocks {
     var blocks = new ArrayList<BlockSummary>();
     var assembler =
         new BlockAssembler(
-            AssemblerOptions.offline(checks), System::nanoTime, all(blocks::add), ShredSink.NONE);
+            AssemblerOptions.offline(checks),
+            System::nanoTime,
+            completeAndPartial(blocks::add),
+            ShredSink.NONE);
     var shred = new ShredView();
     var hasher = new MerkleHasher();
     byte[] root = new byte[Hash.LENGTH];
@@ -70,8 +73,8 @@ public final class Blocks {
                 var _ = assembler.offer(shred, root, 0);
               }
             });
-    if (read instanceof Capture.NotRecognised nothing) {
-      throw new IOException(capture + " is not a shred capture: " + nothing.message());
+    if (read instanceof Capture.NotRecognised failure) {
+      throw new IOException(capture + " is not a shred capture: " + failure.message());
     }
     assembler.finish();
     blocks.sort(Comparator.comparingLong(BlockSummary::slot));
@@ -98,11 +101,11 @@ public final class Blocks {
             new Ed25519Verifier(),
             AssemblerOptions.live(BlockChecks.NONE),
             System::nanoTime,
-            whole(complete),
+            completeOnly(complete),
             ShredSink.NONE));
   }
 
-  private static BlockListener all(Consumer<BlockSummary> blocks) {
+  private static BlockListener completeAndPartial(Consumer<BlockSummary> blocks) {
     return new BlockListener() {
       @Override
       public void finished(BlockSummary block) {
@@ -116,7 +119,7 @@ public final class Blocks {
     };
   }
 
-  private static BlockListener whole(Consumer<BlockSummary> blocks) {
+  private static BlockListener completeOnly(Consumer<BlockSummary> blocks) {
     return new BlockListener() {
       @Override
       public void finished(BlockSummary block) {

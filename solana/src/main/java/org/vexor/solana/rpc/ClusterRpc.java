@@ -24,7 +24,7 @@ import org.vexor.solana.transaction.WellKnownPrograms;
 /// Each call blocks as [RpcClient#call] does.
 public final class ClusterRpc {
   /// The limit of one `getSignatureStatuses` call.
-  private static final int MOST_SIGNATURES = 256;
+  private static final int MAX_SIGNATURES = 256;
 
   private static final Map<String, String> PROCESSED = Map.of("commitment", "processed");
 
@@ -32,9 +32,10 @@ public final class ClusterRpc {
 
   private static final long NS_PER_SECOND = 1_000_000_000L;
   private static final long NS_PER_MS = 1_000_000L;
-  private static final int NONCE_AT = 2 * Integer.BYTES + Pubkey.LENGTH;
+  private static final int NONCE_OFFSET = 2 * Integer.BYTES + Pubkey.LENGTH;
 
-  private static final String TABLES = WellKnownPrograms.ADDRESS_LOOKUP_TABLE.toString();
+  private static final String LOOKUP_TABLE_PROGRAM =
+      WellKnownPrograms.ADDRESS_LOOKUP_TABLE.toString();
 
   private final RpcClient client;
 
@@ -119,15 +120,15 @@ public final class ClusterRpc {
 
   /// Returns the cluster's genesis hash.
   public Hash genesisHash() throws RpcException {
-    return client.ask("getGenesisHash", answer -> Hash.fromBase58(answer.asText()));
+    return client.ask("getGenesisHash", result -> Hash.fromBase58(result.asText()));
   }
 
   /// Returns the cluster's epoch schedule.
   public Epochs epochs() throws RpcException {
     return client.ask(
         "getEpochSchedule",
-        answer ->
-            new Epochs(number(answer.path("slotsPerEpoch")), answer.path("warmup").asBoolean()));
+        result ->
+            new Epochs(number(result.path("slotsPerEpoch")), result.path("warmup").asBoolean()));
   }
 
   /// Returns the leader schedule of the epoch of `slot`, or empty if no node has it.
@@ -137,12 +138,12 @@ public final class ClusterRpc {
     long epoch = epochs.epoch(slot);
     return client.find(
         "getLeaderSchedule",
-        answer ->
-            answer.isNull()
+        result ->
+            result.isNull()
                 ? Optional.empty()
                 : Optional.of(
                     LeaderScheduleJson.parse(
-                        answer, epochs.firstSlot(epoch), Math.toIntExact(epochs.slots(epoch)))),
+                        result, epochs.firstSlot(epoch), Math.toIntExact(epochs.slots(epoch)))),
         slot);
   }
 
@@ -157,9 +158,9 @@ public final class ClusterRpc {
   public OptionalLong voteAccountStake(Pubkey voteAccount) throws RpcException {
     return client.ask(
         "getVoteAccounts",
-        answer -> {
+        result -> {
           for (String list : List.of("current", "delinquent")) {
-            for (JsonNode account : answer.path(list)) {
+            for (JsonNode account : result.path(list)) {
               return OptionalLong.of(number(account.path("activatedStake")));
             }
           }
@@ -185,11 +186,11 @@ public final class ClusterRpc {
   public Validity blockhashValidity(Hash blockhash, String commitment) throws RpcException {
     return client.ask(
         "isBlockhashValid",
-        answer -> {
-          if (!answer.path("value").isBoolean()) {
+        result -> {
+          if (!result.path("value").isBoolean()) {
             throw new IllegalArgumentException("expected a boolean");
           }
-          return new Validity(answer.path("value").asBoolean(), contextSlot(answer));
+          return new Validity(result.path("value").asBoolean(), contextSlot(result));
         },
         blockhash.toString(),
         Map.of("commitment", commitment));
@@ -201,11 +202,11 @@ public final class ClusterRpc {
   public Validity nonceValidity(Pubkey account, Hash nonce, String commitment) throws RpcException {
     return client.ask(
         "getAccountInfo",
-        answer ->
+        result ->
             new Validity(
-                nonceOf(answer.path("value").path("data").path(0).asText())
+                nonceOf(result.path("value").path("data").path(0).asText())
                     .equals(Optional.of(nonce)),
-                contextSlot(answer)),
+                contextSlot(result)),
         account.toString(),
         Map.of("commitment", commitment, "encoding", "base64"));
   }
@@ -219,9 +220,9 @@ public final class ClusterRpc {
   /// (solana-nonce, bincode).
   private static Optional<Hash> nonceOf(String base64) {
     byte[] data = Base64.getDecoder().decode(base64);
-    return data.length < NONCE_AT + Hash.LENGTH || data[Integer.BYTES] != 1
+    return data.length < NONCE_OFFSET + Hash.LENGTH || data[Integer.BYTES] != 1
         ? Optional.empty()
-        : Optional.of(Hash.of(data, NONCE_AT));
+        : Optional.of(Hash.of(data, NONCE_OFFSET));
   }
 
   /// Returns the nodes in the RPC node's gossip table. Entries without a valid key are omitted, and
@@ -229,12 +230,12 @@ public final class ClusterRpc {
   public List<ClusterNode> clusterNodes() throws RpcException {
     return client.ask(
         "getClusterNodes",
-        answer -> {
-          if (!answer.isArray()) {
+        result -> {
+          if (!result.isArray()) {
             throw new IllegalArgumentException("expected an array");
           }
           List<ClusterNode> nodes = new ArrayList<>();
-          answer.forEach(node -> ClusterNode.read(node).ifPresent(nodes::add));
+          result.forEach(node -> ClusterNode.read(node).ifPresent(nodes::add));
           return ClusterNode.withoutPrivateAddresses(nodes);
         });
   }
@@ -248,11 +249,11 @@ public final class ClusterRpc {
   public LatestBlockhash latestBlockhash(String commitment) throws RpcException {
     return client.ask(
         "getLatestBlockhash",
-        answer ->
+        result ->
             new LatestBlockhash(
-                Hash.fromBase58(answer.path("value").path("blockhash").asText()),
-                number(answer.path("value").path("lastValidBlockHeight")),
-                contextSlot(answer)),
+                Hash.fromBase58(result.path("value").path("blockhash").asText()),
+                number(result.path("value").path("lastValidBlockHeight")),
+                contextSlot(result)),
         Map.of("commitment", commitment));
   }
 
@@ -262,7 +263,7 @@ public final class ClusterRpc {
   public Optional<JsonNode> trial(byte[] transaction) throws RpcException {
     return client.ask(
         "simulateTransaction",
-        answer -> Optional.of(answer.path("value")).filter(value -> value.hasNonNull("err")),
+        result -> Optional.of(result.path("value")).filter(value -> value.hasNonNull("err")),
         Base64.getEncoder().encodeToString(transaction),
         Map.of("encoding", "base64", "commitment", "processed"));
   }
@@ -271,7 +272,7 @@ public final class ClusterRpc {
   public Signature sendTransaction(byte[] transaction) throws RpcException {
     return client.ask(
         "sendTransaction",
-        answer -> Signature.fromBase58(answer.asText()),
+        result -> Signature.fromBase58(result.asText()),
         Base64.getEncoder().encodeToString(transaction),
         Map.of("encoding", "base64", "skipPreflight", true));
   }
@@ -292,12 +293,12 @@ public final class ClusterRpc {
   public void signatureStatuses(
       List<Signature> signatures, BiConsumer<Signature, Optional<SignatureStatus>> told)
       throws RpcException {
-    for (int from = 0; from < signatures.size(); from += MOST_SIGNATURES) {
-      List<Signature> asked =
-          signatures.subList(from, Math.min(signatures.size(), from + MOST_SIGNATURES));
-      List<Optional<SignatureStatus>> statuses = signatureStatuses(asked, false).each();
-      for (int i = 0; i < asked.size(); i++) {
-        told.accept(asked.get(i), statuses.get(i));
+    for (int from = 0; from < signatures.size(); from += MAX_SIGNATURES) {
+      List<Signature> batch =
+          signatures.subList(from, Math.min(signatures.size(), from + MAX_SIGNATURES));
+      List<Optional<SignatureStatus>> statuses = signatureStatuses(batch, false).each();
+      for (int i = 0; i < batch.size(); i++) {
+        told.accept(batch.get(i), statuses.get(i));
       }
     }
   }
@@ -317,13 +318,13 @@ public final class ClusterRpc {
     List<String> names = signatures.stream().map(Signature::toString).toList();
     return client.ask(
         "getSignatureStatuses",
-        answer -> {
+        result -> {
           List<Optional<SignatureStatus>> each = new ArrayList<>();
-          answer.path("value").forEach(status -> each.add(SignatureStatus.parse(status)));
+          result.path("value").forEach(status -> each.add(SignatureStatus.parse(status)));
           if (each.size() != signatures.size()) {
             throw new IllegalArgumentException("the number of results differs from the request");
           }
-          return new Statuses(contextSlot(answer), List.copyOf(each));
+          return new Statuses(contextSlot(result), List.copyOf(each));
         },
         history
             ? new Object[] {names, Map.of("searchTransactionHistory", true)}
@@ -359,16 +360,16 @@ public final class ClusterRpc {
     return client.askAtSlot(
         minContextSlot,
         "getMultipleAccounts",
-        answer -> {
+        result -> {
           List<AddressTable> tables = new ArrayList<>();
           for (int i = 0; i < keys.size(); i++) {
-            JsonNode account = answer.path("value").path(i);
-            if (account.path("owner").asText().equals(TABLES)) {
+            JsonNode account = result.path("value").path(i);
+            if (account.path("owner").asText().equals(LOOKUP_TABLE_PROGRAM)) {
               byte[] data = Base64.getDecoder().decode(account.path("data").path(0).asText());
               AddressTable.ofAccount(keys.get(i), data).ifPresent(tables::add);
             }
           }
-          return new Tables(contextSlot(answer), List.copyOf(tables));
+          return new Tables(contextSlot(result), List.copyOf(tables));
         },
         keys.stream().map(Pubkey::toString).toList(),
         options);
@@ -377,11 +378,11 @@ public final class ClusterRpc {
   /// Returns an account's confirmed balance in lamports.
   public long balance(Pubkey account) throws RpcException {
     return client.ask(
-        "getBalance", answer -> number(answer.path("value")), account.toString(), CONFIRMED);
+        "getBalance", result -> number(result.path("value")), account.toString(), CONFIRMED);
   }
 
-  private static long contextSlot(JsonNode answer) {
-    return answer.path("context").path("slot").asLong();
+  private static long contextSlot(JsonNode result) {
+    return result.path("context").path("slot").asLong();
   }
 
   /// Some providers encode numbers as strings.

@@ -135,7 +135,7 @@ final class Failover {
     if (expected.isEmpty() || other.genesis().map(expected.get()::equals).orElse(true)) {
       return true;
     }
-    other.answered(
+    other.recordOutcome(
         Optional.of(
             new RpcException(
                 other.url() + " serves another cluster than " + preferred.url(),
@@ -146,12 +146,12 @@ final class Failover {
   private static <T> T send(RpcEndpoint endpoint, Request<T> request) throws RpcException {
     try {
       T value = request.send(endpoint);
-      endpoint.answered(Optional.empty());
+      endpoint.recordOutcome(Optional.empty());
       return value;
     } catch (RpcException e) {
       boolean isOutage =
           e.code() == RpcException.NO_ANSWER || e.code() == RpcException.WRONG_CLUSTER;
-      endpoint.answered(isOutage ? Optional.of(e) : Optional.empty());
+      endpoint.recordOutcome(isOutage ? Optional.of(e) : Optional.empty());
       throw e;
     }
   }
@@ -159,7 +159,7 @@ final class Failover {
   /// Called once another node has served the request, which shows that the request was valid.
   private static void demoteIfUnhealthy(RpcEndpoint endpoint, RpcException failure) {
     if (!HEALTHY_ERRORS.contains(failure.code())) {
-      endpoint.answered(Optional.of(failure));
+      endpoint.recordOutcome(Optional.of(failure));
     }
   }
 

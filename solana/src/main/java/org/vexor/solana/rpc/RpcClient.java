@@ -22,18 +22,18 @@ import org.vexor.base.net.Connector;
 /// at most the timeout of each URL, plus rate limit pauses and a second of retries.
 public final class RpcClient implements AutoCloseable {
   /// The longest total time that a call waits out rate limits.
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
   /// The number of attempts after transient failures, such as a restarting gateway.
-  private static final int TRIES = 3;
+  private static final int MAX_ATTEMPTS = 3;
 
-  private static final long PASSING_NS = 300_000_000L;
+  private static final long RETRY_DELAY_NS = 300_000_000L;
 
   private final Failover failover;
   private final Optional<HttpClient> http;
   private final Optional<Handler> local;
   private final RpcUrl address;
-  private final Duration patience;
+  private final Duration maxWait;
   private final JsonMapper mapper;
   private final AtomicLong ids;
 
@@ -58,7 +58,7 @@ public final class RpcClient implements AutoCloseable {
 
   RpcClient(RpcClients shared, boolean hasPriority) {
     Duration timeout = shared.timeout();
-    patience = PATIENCE;
+    maxWait = MAX_WAIT;
     mapper = new JsonMapper();
     ids = new AtomicLong();
     HttpClient client =
@@ -94,19 +94,19 @@ public final class RpcClient implements AutoCloseable {
     local = Optional.of(handler);
     http = Optional.empty();
     failover = new Failover(List.of());
-    patience = Duration.ZERO;
+    maxWait = Duration.ZERO;
     mapper = new JsonMapper();
     ids = new AtomicLong();
   }
 
-  private RpcClient(RpcClient like, Duration patience) {
-    this.patience = patience;
-    mapper = like.mapper;
-    ids = like.ids;
-    http = like.http;
-    local = like.local;
-    address = like.address;
-    failover = like.failover;
+  private RpcClient(RpcClient original, Duration maxWait) {
+    this.maxWait = maxWait;
+    mapper = original.mapper;
+    ids = original.ids;
+    http = original.http;
+    local = original.local;
+    address = original.address;
+    failover = original.failover;
   }
 
   /// Returns a view of this client that fails at once while rate-limited, with
@@ -224,17 +224,17 @@ public final class RpcClient implements AutoCloseable {
   }
 
   private <T> T withRetries(Attempt<T> attempt) throws RpcException {
-    long untilNs = System.nanoTime() + patience.toNanos();
-    for (int passed = 1; ; ) {
+    long untilNs = System.nanoTime() + maxWait.toNanos();
+    for (int attempts = 1; ; ) {
       try {
         return attempt.run();
       } catch (RpcException e) {
         long pauseNs = e.retryAfter().orElse(Duration.ZERO).toNanos();
-        if (pauseNs == 0 && isPassing(e) && passed < TRIES) {
-          passed++;
-          pauseNs = PASSING_NS;
+        if (pauseNs == 0 && isTransient(e) && attempts < MAX_ATTEMPTS) {
+          attempts++;
+          pauseNs = RETRY_DELAY_NS;
         }
-        if (pauseNs == 0 || System.nanoTime() + pauseNs - untilNs > 0 || !waited(pauseNs)) {
+        if (pauseNs == 0 || System.nanoTime() + pauseNs - untilNs > 0 || !sleep(pauseNs)) {
           throw e;
         }
       }
@@ -243,15 +243,17 @@ public final class RpcClient implements AutoCloseable {
 
   /// Returns whether a failure is worth retrying: the server is reachable, but unhealthy or
   /// returned an invalid response.
-  private static boolean isPassing(RpcException e) {
-    boolean isAway =
+  private static boolean isTransient(RpcException e) {
+    boolean isUnreachable =
         e.getCause() instanceof ConnectException
             || e.getCause() instanceof HttpTimeoutException
             || e.getCause() instanceof InterruptedException;
-    return e.code() == RpcException.NO_ANSWER ? !isAway : e.code() == Failover.NODE_UNHEALTHY;
+    return e.code() == RpcException.NO_ANSWER
+        ? !isUnreachable
+        : e.code() == Failover.NODE_UNHEALTHY;
   }
 
-  private static boolean waited(long pauseNs) {
+  private static boolean sleep(long pauseNs) {
     long untilNs = System.nanoTime() + pauseNs;
     while (System.nanoTime() - untilNs < 0 && !Thread.currentThread().isInterrupted()) {
       LockSupport.parkNanos(untilNs - System.nanoTime());

@@ -36,17 +36,17 @@ final class RpcEndpoint {
 
   private static final int OK = 200;
 
-  private static final int TOO_MANY = 429;
+  private static final int TOO_MANY_REQUESTS = 429;
   private static final int UNAVAILABLE = 503;
-  private static final int LONGEST_TEXT = 200;
+  private static final int MAX_EXCERPT_LENGTH = 200;
 
   /// Larger than any response of a public node.
-  private static final long MOST_BYTES = 256L << 20;
+  private static final long MAX_RESPONSE_BYTES = 256L << 20;
 
   /// The pause without a `Retry-After` header, as in Agave (rpc-client/src/http_sender.rs).
-  private static final Duration USUAL_PAUSE = Duration.ofMillis(500);
+  private static final Duration DEFAULT_PAUSE = Duration.ofMillis(500);
 
-  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(2);
+  private static final Duration MAX_PAUSE = Duration.ofMinutes(2);
 
   private static final long DOWN_NS = Duration.ofSeconds(10).toNanos();
 
@@ -125,7 +125,7 @@ final class RpcEndpoint {
   }
 
   /// Records the outcome of a request.
-  void answered(Optional<RpcException> failure) {
+  void recordOutcome(Optional<RpcException> failure) {
     trouble = failure.map(e -> String.valueOf(e.getMessage()));
     downUntilNs =
         System.nanoTime()
@@ -153,7 +153,7 @@ final class RpcEndpoint {
     if (!isGenesisVerified && target.genesis().isPresent()) {
       String actual = post("getGenesisHash", GENESIS_REQUEST).asText("");
       if (actual.isEmpty()) {
-        throw unanswered("getGenesisHash", "the result is not a hash", null);
+        throw noResponse("getGenesisHash", "the result is not a hash", null);
       }
       if (!actual.equals(target.genesis().get().toString())) {
         throw new RpcException(
@@ -205,7 +205,7 @@ final class RpcEndpoint {
   private <T> T send(String method, String request, Exchange<T> exchange) throws RpcException {
     Duration pause = target.limiter().remainingPause();
     if (!pause.isZero()) {
-      throw tooMany(method, pause);
+      throw rateLimited(method, pause);
     }
     Duration wait = target.limiter().tryAcquire(method, hasPriority);
     if (!wait.isZero()) {
@@ -226,20 +226,22 @@ final class RpcEndpoint {
     } catch (RpcException e) {
       throw e;
     } catch (IOException e) {
-      throw unanswered(method, reason(e), e);
+      throw noResponse(method, reason(e), e);
     } catch (IllegalArgumentException e) {
       // The configured proxy is invalid.
-      throw unanswered(method, String.valueOf(e.getMessage()), e);
+      throw noResponse(method, String.valueOf(e.getMessage()), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw unanswered(method, "interrupted", e);
+      throw noResponse(method, "interrupted", e);
     }
   }
 
   /// The timeout of an [HttpRequest] ends with the response headers; this one covers the body too.
   private HttpResponse<String> exchange(HttpRequest request)
       throws IOException, InterruptedException {
-    var body = HttpResponse.BodyHandlers.limiting(HttpResponse.BodyHandlers.ofString(), MOST_BYTES);
+    var body =
+        HttpResponse.BodyHandlers.limiting(
+            HttpResponse.BodyHandlers.ofString(), MAX_RESPONSE_BYTES);
     Future<HttpResponse<String>> response =
         http.sendAsync(
             request,
@@ -278,60 +280,61 @@ final class RpcEndpoint {
   private JsonNode result(String method, HttpResponse<?> response, String body)
       throws RpcException {
     int status = response.statusCode();
-    if (status == TOO_MANY || (status == UNAVAILABLE && header(response).isPresent())) {
-      throw leftAlone(method, header(response).orElse(USUAL_PAUSE));
+    if (status == TOO_MANY_REQUESTS
+        || (status == UNAVAILABLE && retryAfter(response).isPresent())) {
+      throw backOff(method, retryAfter(response).orElse(DEFAULT_PAUSE));
     }
     if (status == Connector.PROXY_AUTHENTICATION_REQUIRED) {
-      throw unanswered(method, Connector.PROXY_AUTHENTICATION_FAILED, null);
+      throw noResponse(method, Connector.PROXY_AUTHENTICATION_FAILED, null);
     }
     JsonNode answer;
     try {
       answer = mapper.readTree(body);
     } catch (JacksonException e) {
       if (status == OK) {
-        throw unanswered(method, "not JSON: " + start(body), e);
+        throw noResponse(method, "not JSON: " + start(body), e);
       }
       answer = mapper.missingNode();
     }
     JsonNode error = answer.path("error");
     if (error.isObject() || error.isTextual()) {
-      throw refused(method, error);
+      throw errorResponse(method, error);
     }
     if (status != OK) {
-      throw unanswered(method, "HTTP status " + status + ": " + start(body), null);
+      throw noResponse(method, "HTTP status " + status + ": " + start(body), null);
     }
     if (!answer.has("result")) {
-      throw unanswered(method, "no result: " + start(body), null);
+      throw noResponse(method, "no result: " + start(body), null);
     }
     return answer.get("result");
   }
 
-  private RpcException unanswered(String method, String why, @Nullable Throwable cause) {
-    return new RpcException(method + " of " + url + ": " + why, why, cause);
+  private RpcException noResponse(String method, String reason, @Nullable Throwable cause) {
+    return new RpcException(method + " of " + url + ": " + reason, reason, cause);
   }
 
   /// Converts a JSON-RPC error. Some providers send the error, or its code, as a string.
-  private RpcException refused(String method, JsonNode error) {
-    String said = error.isTextual() ? error.textValue() : error.path("message").asText();
+  private RpcException errorResponse(String method, JsonNode error) {
+    String message = error.isTextual() ? error.textValue() : error.path("message").asText();
     int code = error.path("code").asInt();
-    if (Math.abs(code) % 1_000 == TOO_MANY) { // 429, -32429
-      return leftAlone(method, USUAL_PAUSE);
+    if (Math.abs(code) % 1_000 == TOO_MANY_REQUESTS) { // 429, -32429
+      return backOff(method, DEFAULT_PAUSE);
     }
     JsonNode data = error.path("data");
     return new RpcException(
-        "%s of %s: error %d: %s".formatted(method, url, code, start(said)),
+        "%s of %s: error %d: %s".formatted(method, url, code, start(message)),
         code,
-        said,
+        message,
         data.isMissingNode() ? "" : data.toString());
   }
 
-  private RpcException leftAlone(String method, Duration pause) {
-    Duration held = pause.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : pause;
-    target.limiter().pause(held);
-    return tooMany(method, held);
+  private RpcException backOff(String method, Duration pause) {
+    Duration capped = pause.compareTo(MAX_PAUSE) > 0 ? MAX_PAUSE : pause;
+    target.limiter().pause(capped);
+    return rateLimited(method, capped);
   }
 
-  private RpcException tooMany(String method, Duration pause) {
+  private RpcException rateLimited(String method, Duration pause) {
     return new RpcException(
         "%s of %s: rate limited (HTTP status 429); retrying in %d ms"
             .formatted(method, url, pause.toMillis()),
@@ -339,7 +342,7 @@ final class RpcEndpoint {
   }
 
   /// Parses `Retry-After`, which is in seconds or a date (RFC 9110 §10.2.3).
-  private Optional<Duration> header(HttpResponse<?> response) {
+  private Optional<Duration> retryAfter(HttpResponse<?> response) {
     return response
         .headers()
         .firstValue("Retry-After")
@@ -363,7 +366,9 @@ final class RpcEndpoint {
     String plain =
         quoted.stripLeading().startsWith("<") ? quoted.replaceAll("<[^<>]*>", " ") : quoted;
     String text = url.redact(plain.isBlank() ? quoted : plain).replaceAll("\\s+", " ").strip();
-    return text.length() <= LONGEST_TEXT ? text : text.substring(0, LONGEST_TEXT) + "...";
+    return text.length() <= MAX_EXCERPT_LENGTH
+        ? text
+        : text.substring(0, MAX_EXCERPT_LENGTH) + "...";
   }
 
   /// HttpClient leaves the message of most failures empty.

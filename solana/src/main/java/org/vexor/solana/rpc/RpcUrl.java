@@ -26,10 +26,10 @@ public final class RpcUrl {
 
   /// Path segments of this length are treated as keys. Names such as `v2` and `solana-mainnet` are
   /// shorter.
-  private static final int SHORTEST_KEY = 16;
+  private static final int MIN_KEY_LENGTH = 16;
 
   private static final int MIN_SECRET_LENGTH = 4;
-  private static final String HIDDEN = "...";
+  private static final String REDACTED = "...";
 
   private final URI uri;
   private final Optional<String> authorization;
@@ -80,10 +80,10 @@ public final class RpcUrl {
     return url.getPort() < 0 ? "" : ":" + url.getPort();
   }
 
-  private static URI url(String scheme, URI like, String port) {
-    String path = like.getRawPath() == null ? "" : like.getRawPath();
-    String query = like.getRawQuery() == null ? "" : "?" + like.getRawQuery();
-    return URI.create(scheme + "://" + like.getHost() + port + path + query);
+  private static URI url(String scheme, URI template, String port) {
+    String path = template.getRawPath() == null ? "" : template.getRawPath();
+    String query = template.getRawQuery() == null ? "" : "?" + template.getRawQuery();
+    return URI.create(scheme + "://" + template.getHost() + port + path + query);
   }
 
   /// Returns the request URI, with API keys but without user and password.
@@ -120,7 +120,8 @@ public final class RpcUrl {
     }
     String redacted = text;
     for (String secret : secrets) {
-      redacted = secret.length() < MIN_SECRET_LENGTH ? redacted : redacted.replace(secret, HIDDEN);
+      redacted =
+          secret.length() < MIN_SECRET_LENGTH ? redacted : redacted.replace(secret, REDACTED);
     }
     return redacted;
   }
@@ -146,26 +147,26 @@ public final class RpcUrl {
   /// keys.
   public static String shown(URI url) {
     if (url.getHost() == null) {
-      return url.getScheme() == null ? HIDDEN : url.getScheme() + ":" + HIDDEN;
+      return url.getScheme() == null ? REDACTED : url.getScheme() + ":" + REDACTED;
     }
     String path =
         url.getRawPath() == null
             ? ""
             : Arrays.stream(url.getRawPath().split("/", -1))
-                .map(part -> isKey(part) ? HIDDEN : part)
+                .map(part -> isKey(part) ? REDACTED : part)
                 .collect(Collectors.joining("/"));
     String query =
         url.getRawQuery() == null
             ? ""
             : Arrays.stream(url.getRawQuery().split("&", -1))
                 .map(part -> part.contains("=") ? part.substring(0, part.indexOf('=') + 1) : "")
-                .map(name -> name + HIDDEN)
+                .map(name -> name + REDACTED)
                 .collect(Collectors.joining("&", "?", ""));
     return url.getScheme() + "://" + url.getHost() + port(url) + path + query;
   }
 
   private static boolean isKey(String part) {
-    return part.length() >= SHORTEST_KEY;
+    return part.length() >= MIN_KEY_LENGTH;
   }
 
   /// Returns the URL without secrets.

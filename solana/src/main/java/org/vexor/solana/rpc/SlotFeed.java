@@ -24,23 +24,23 @@ public final class SlotFeed implements AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
   /// Far longer than a slot (0.4 s), even with a few skipped leader windows.
-  private static final long SILENT_NS = 10_000_000_000L;
+  private static final long IDLE_TIMEOUT_NS = 10_000_000_000L;
 
-  private static final long FIRST_PAUSE_NS = 1_000_000_000L;
-  private static final long LONGEST_PAUSE_NS = 30_000_000_000L;
+  private static final long INITIAL_BACKOFF_NS = 1_000_000_000L;
+  private static final long MAX_BACKOFF_NS = 30_000_000_000L;
 
   /// A notification is about 150 bytes.
-  private static final int LONGEST_MESSAGE = 16 * 1024;
+  private static final int MAX_MESSAGE_LENGTH = 16 * 1024;
 
   private final URI url;
   private final LongConsumer slots;
   private final HttpClient http;
   private final JsonMapper mapper = new JsonMapper();
   private final AtomicLong heard = new AtomicLong();
-  private long pauseNs = FIRST_PAUSE_NS;
-  private long nextNs;
-  private long lastNs;
-  private long heardBefore;
+  private long backoffNs = INITIAL_BACKOFF_NS;
+  private long nextAttemptNs;
+  private long lastNotificationNs;
+  private long previousCount;
   private boolean started;
   private boolean closed;
   private @Nullable CompletableFuture<WebSocket> connecting;
@@ -77,13 +77,13 @@ public final class SlotFeed implements AutoCloseable {
     }
     if (!started) {
       started = true;
-      nextNs = nowNs;
+      nextAttemptNs = nowNs;
     }
     if (connecting != null) {
       return connecting.isDone() ? connected(connecting, nowNs) : 0;
     }
     if (open == null) {
-      if (nowNs - nextNs < 0) {
+      if (nowNs - nextAttemptNs < 0) {
         return 0;
       }
       ended = false;
@@ -91,16 +91,16 @@ public final class SlotFeed implements AutoCloseable {
       return 1;
     }
     long now = heard.get();
-    if (now != heardBefore) {
-      heardBefore = now;
-      lastNs = nowNs;
-      pauseNs = FIRST_PAUSE_NS;
+    if (now != previousCount) {
+      previousCount = now;
+      lastNotificationNs = nowNs;
+      backoffNs = INITIAL_BACKOFF_NS;
       trouble = Optional.empty();
     }
-    if (ended || nowNs - lastNs > SILENT_NS) {
+    if (ended || nowNs - lastNotificationNs > IDLE_TIMEOUT_NS) {
       open.abort();
       open = null;
-      again(ended ? "the connection closed" : "no notification for 10 s", nowNs);
+      scheduleReconnect(ended ? "the connection closed" : "no notification for 10 s", nowNs);
       return 1;
     }
     return 0;
@@ -109,22 +109,24 @@ public final class SlotFeed implements AutoCloseable {
   private int connected(CompletableFuture<WebSocket> done, long nowNs) {
     connecting = null;
     if (done.isCompletedExceptionally()) {
-      Throwable why = done.exceptionNow();
-      again(why.getMessage() == null ? why.getClass().getSimpleName() : why.getMessage(), nowNs);
+      Throwable reason = done.exceptionNow();
+      scheduleReconnect(
+          reason.getMessage() == null ? reason.getClass().getSimpleName() : reason.getMessage(),
+          nowNs);
       return 1;
     }
     WebSocket socket = done.join();
     open = socket;
-    lastNs = nowNs;
+    lastNotificationNs = nowNs;
     // A failed send closes the connection, which the listener reports.
     CompletableFuture<WebSocket> _ = socket.sendText(SUBSCRIBE, true);
     return 1;
   }
 
-  private void again(String why, long nowNs) {
-    trouble = Optional.of(RpcUrl.shown(url) + ": " + why);
-    nextNs = nowNs + pauseNs;
-    pauseNs = ExponentialBackoff.next(pauseNs, LONGEST_PAUSE_NS);
+  private void scheduleReconnect(String reason, long nowNs) {
+    trouble = Optional.of(RpcUrl.shown(url) + ": " + reason);
+    nextAttemptNs = nowNs + backoffNs;
+    backoffNs = ExponentialBackoff.next(backoffNs, MAX_BACKOFF_NS);
   }
 
   /// Returns the number of slot notifications received.
@@ -167,7 +169,7 @@ public final class SlotFeed implements AutoCloseable {
 
     @Override
     public @Nullable CompletionStage<?> onText(WebSocket socket, CharSequence data, boolean last) {
-      if (parts.length() + data.length() > LONGEST_MESSAGE) {
+      if (parts.length() + data.length() > MAX_MESSAGE_LENGTH) {
         ended = true;
         return null; // requests no further messages
       }

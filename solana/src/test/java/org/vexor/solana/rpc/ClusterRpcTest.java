@@ -74,9 +74,10 @@ final class ClusterRpcTest {
   }
 
   @Test
-  void readsWhichFeaturesShortenSlots() throws RpcException {
+  void readsSlotDurationFeatureGates() throws RpcException {
     var epochs = new Epochs(64, false);
-    String gate = "{\"owner\":\"%s\",\"data\":[\"AUAAAAAAAAAA\",\"base64\"]}"; // activated in slot 64
+    String gate =
+        "{\"owner\":\"%s\",\"data\":[\"AUAAAAAAAAAA\",\"base64\"]}"; // activated in slot 64
     result =
         "{\"value\":[%s,null,%s,null]}"
             .formatted(
@@ -88,13 +89,13 @@ final class ClusterRpcTest {
   }
 
   @Test
-  void measuresOfANodeCountWhereItTellsNoFeatures() throws RpcException {
+  void fallsBackToPerformanceSamples() throws RpcException {
     result = "[{\"numSlots\":240,\"samplePeriodSecs\":60}]";
     assertEquals(OptionalLong.of(250_000_000), rpc.slotNs(128, new Epochs(64, false)));
   }
 
   @Test
-  void resolvesNoNames() throws RpcException {
+  void doesNotResolveHostNames() throws RpcException {
     result = "[{\"pubkey\":\"%s\",\"tpuQuic\":\"localhost:8009\"}]".formatted(KEY);
     assertEquals(Optional.empty(), rpc.clusterNodes().getFirst().tpuQuic());
   }
@@ -122,7 +123,7 @@ final class ClusterRpcTest {
   }
 
   @Test
-  void readsWhatBecameOfTransactions() throws RpcException {
+  void readsSignatureStatuses() throws RpcException {
     Signature signature = Signature.of(new byte[Signature.LENGTH]);
     result =
         "{\"context\":{\"slot\":9},\"value\":[null,{\"slot\":5,\"confirmations\":3,\"err\":"
@@ -136,24 +137,24 @@ final class ClusterRpcTest {
   }
 
   @Test
-  void asksForAsManyTransactionsAsThereAreInSeveralCalls() throws RpcException {
+  void splitsLargeStatusRequests() throws RpcException {
     Signature signature = Signature.of(new byte[Signature.LENGTH]);
     result = "{\"value\":[" + "null,".repeat(255) + "null]}";
     assertEquals(512, rpc.signatureStatuses(Collections.nCopies(512, signature)).size());
     assertEquals(2, calls.get());
     assertEquals(List.of(), rpc.signatureStatuses(List.of()));
     assertEquals(2, calls.get());
-    var told = new ArrayList<Signature>();
+    var reported = new ArrayList<Signature>();
     assertThrows(
         RpcException.class,
         () ->
             rpc.signatureStatuses(
-                Collections.nCopies(257, signature), (asked, _) -> told.add(asked)));
-    assertEquals(256, told.size(), "the first call's answers are told");
+                Collections.nCopies(257, signature), (requested, _) -> reported.add(requested)));
+    assertEquals(256, reported.size(), "the first call's answers are told");
   }
 
   @Test
-  void addsUpTheStakesOfAnIdentity() throws RpcException {
+  void sumsStakesPerIdentity() throws RpcException {
     String account = "{\"nodePubkey\":\"%s\",\"activatedStake\":7}".formatted(KEY);
     result = "{\"current\":[%s,%s],\"delinquent\":[%s]}".formatted(account, account, account);
     assertEquals(Map.of(Pubkey.fromBase58(KEY), 21L), rpc.stakes());
@@ -164,11 +165,11 @@ final class ClusterRpcTest {
   }
 
   @Test
-  void namesAnAnswerOfAnotherForm() {
+  void reportsUnexpectedResultFormat() {
     result = "\"soon\"";
-    RpcException refused = assertThrows(RpcException.class, () -> rpc.slot());
-    String said = String.valueOf(refused.getMessage());
-    assertTrue(said.contains("getSlot"), said);
-    assertTrue(said.contains("soon"), said);
+    RpcException error = assertThrows(RpcException.class, () -> rpc.slot());
+    String message = String.valueOf(error.getMessage());
+    assertTrue(message.contains("getSlot"), message);
+    assertTrue(message.contains("soon"), message);
   }
 }

@@ -92,7 +92,7 @@ final class FailoverTest {
   }
 
   @Test
-  void absenceIsBelievedOnlyFromANodeThatHasReachedTheSlot() throws RpcException {
+  void acceptsResultOnlyFromNodeAtMinContextSlot() throws RpcException {
     second.slot = 1_005;
     assertEquals(1_005, rpc.addressTablesAt(KEYS, 1_003).slot());
     assertTrue(first.requests.getFirst().contains("\"minContextSlot\":1003"));

@@ -35,11 +35,11 @@ final class MisbehavingNodesTest {
         "/",
         exchange -> {
           boolean isFirst = calls.getAndIncrement() == 0;
-          byte[] answer = (isFirst ? body : "{\"result\":7}").getBytes(StandardCharsets.UTF_8);
+          byte[] response = (isFirst ? body : "{\"result\":7}").getBytes(StandardCharsets.UTF_8);
           exchange.getRequestBody().readAllBytes();
           exchange.getResponseHeaders().add("Retry-After", "1");
-          exchange.sendResponseHeaders(isFirst ? status : 200, answer.length);
-          exchange.getResponseBody().write(answer);
+          exchange.sendResponseHeaders(isFirst ? status : 200, response.length);
+          exchange.getResponseBody().write(response);
           exchange.close();
         });
     server.start();
@@ -60,10 +60,10 @@ final class MisbehavingNodesTest {
         "{\"error\":{\"code\":-32005,\"message\":\"Node is behind\"}}",
         "{\"error\":{\"code\":429,\"message\":\"slow down\"}}"
       })
-  void anotherNodeIsAskedWhenOneMisbehaves(String answer) throws IOException {
+  void failsOverOnInvalidResponse(String response) throws IOException {
     AtomicInteger first = new AtomicInteger();
     AtomicInteger second = new AtomicInteger(1);
-    List<RpcUrl> urls = List.of(node(200, answer, first), node(200, "", second));
+    List<RpcUrl> urls = List.of(node(200, response, first), node(200, "", second));
     try (RpcClient client = new RpcClient(urls, Duration.ofSeconds(5))) {
       assertEquals(7, new ClusterRpc(client).slot());
       assertEquals(1, first.get());
@@ -72,7 +72,7 @@ final class MisbehavingNodesTest {
   }
 
   @Test
-  void aNodeThatHadTooManyRequestsIsAskedAgainWhenItSaid() throws IOException {
+  void honorsRetryAfter() throws IOException {
     AtomicInteger calls = new AtomicInteger();
     List<RpcUrl> urls = List.of(node(429, "busy", calls));
     try (RpcClient client = new RpcClient(urls, Duration.ofSeconds(5))) {
@@ -87,7 +87,7 @@ final class MisbehavingNodesTest {
   }
 
   @Test
-  void whatANodeSaysOfAnErrorIsKept() throws IOException {
+  void preservesErrorMessageAndData() throws IOException {
     String error =
         "{\"error\":{\"code\":-32016,\"message\":\"Minimum context slot has not been reached\","
             + "\"data\":{\"contextSlot\":5}}}";

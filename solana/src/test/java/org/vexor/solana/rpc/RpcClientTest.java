@@ -22,7 +22,7 @@ final class RpcClientTest {
   private final List<String> requests = new ArrayList<>();
   private HttpServer server;
   private RpcClient client;
-  private volatile String answer = "";
+  private volatile String response = "";
   private volatile int status = 200;
 
   @BeforeEach
@@ -33,7 +33,7 @@ final class RpcClientTest {
         exchange -> {
           requests.add(
               new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
-          byte[] body = answer.getBytes(StandardCharsets.UTF_8);
+          byte[] body = response.getBytes(StandardCharsets.UTF_8);
           exchange.sendResponseHeaders(status, body.length);
           exchange.getResponseBody().write(body);
           exchange.close();
@@ -51,8 +51,8 @@ final class RpcClientTest {
   }
 
   @Test
-  void sendsParametersByPositionAndGivesTheResult() throws RpcException {
-    answer = "{\"jsonrpc\":\"2.0\",\"id\":1,\"result\":{\"value\":7}}";
+  void sendsPositionalParametersAndReturnsResult() throws RpcException {
+    response = "{\"jsonrpc\":\"2.0\",\"id\":1,\"result\":{\"value\":7}}";
     assertEquals(
         7, client.call("getIt", "a", Map.of("commitment", "processed")).get("value").asInt());
     assertEquals(
@@ -61,14 +61,14 @@ final class RpcClientTest {
   }
 
   @Test
-  void aNullResultIsAResult() throws RpcException {
-    answer = "{\"jsonrpc\":\"2.0\",\"id\":1,\"result\":null}";
+  void returnsNullResult() throws RpcException {
+    response = "{\"jsonrpc\":\"2.0\",\"id\":1,\"result\":null}";
     assertTrue(client.call("getBlock", 5).isNull());
   }
 
   @Test
-  void theNodesErrorKeepsItsCode() {
-    answer =
+  void preservesErrorCode() {
+    response =
         "{\"jsonrpc\":\"2.0\",\"id\":1,\"error\":{\"code\":-32009,\"message\":\"Slot 5 was skipped\"}}";
     RpcException e = assertThrows(RpcException.class, () -> client.call("getBlock", 5));
     assertEquals(-32009, e.code());
@@ -76,22 +76,22 @@ final class RpcClientTest {
   }
 
   @Test
-  void whatIsNotJsonRpcIsNamed() {
-    answer = "<html>";
-    assertRefused("not JSON: <html>");
-    answer = "{}";
-    assertRefused("no result");
+  void reportsInvalidResponses() {
+    response = "<html>";
+    assertFailsWith("not JSON: <html>");
+    response = "{}";
+    assertFailsWith("no result");
     status = 500;
-    assertRefused("HTTP status 500");
+    assertFailsWith("HTTP status 500");
   }
 
-  private void assertRefused(String reason) {
+  private void assertFailsWith(String reason) {
     RpcException e = assertThrows(RpcException.class, () -> client.call("getSlot"));
     assertTrue(String.valueOf(e.getMessage()).contains(reason), e.getMessage());
   }
 
   @Test
-  void aNodeThatIsNotThereIsNamed() {
+  void reportsConnectionRefused() {
     server.stop(0);
     RpcException e = assertThrows(RpcException.class, () -> client.call("getSlot"));
     assertEquals(RpcException.NO_ANSWER, e.code());

@@ -20,7 +20,7 @@ final class RpcUrlTest {
     "http://127.0.0.1:8899, http://127.0.0.1:8899",
     "'http://[::1]:8899/', 'http://[::1]:8899/'"
   })
-  void isPrintedWithoutWhatIsSecret(String given, String shown) {
+  void toStringRedactsSecrets(String given, String shown) {
     assertEquals(shown, RpcUrl.parse(given).toString());
   }
 
@@ -32,7 +32,7 @@ final class RpcUrlTest {
     "127.0.0.1:8899, http://127.0.0.1:8899",
     "node.example:80/x, http://node.example:80/x"
   })
-  void isReadAsPeopleGiveIt(String given, String url) {
+  void parsesMonikersAndHostPort(String given, String url) {
     assertEquals(url, RpcUrl.parse(given).uri().toString());
   }
 
@@ -47,14 +47,14 @@ final class RpcUrlTest {
         "http://me:SECRET@ho_st:1/?SECRET",
         ""
       })
-  void whatIsNoneIsRefusedWithoutItsSecrets(String given) {
+  void rejectsInvalidUrlWithoutLeakingSecrets(String given) {
     IllegalArgumentException e =
         assertThrows(IllegalArgumentException.class, () -> RpcUrl.parse(given));
     assertFalse(String.valueOf(e.getMessage()).contains("SECRET"), e.getMessage());
   }
 
   @Test
-  void userAndPasswordAreForTheHeader() {
+  void movesCredentialsToAuthorizationHeader() {
     RpcUrl url = RpcUrl.parse("https://user:pa%20ss@rpc.example.com/x?a=b");
     assertEquals(Optional.of("Basic dXNlcjpwYSBzcw=="), url.authorization());
     assertEquals("https://rpc.example.com/x?a=b", url.uri().toString());

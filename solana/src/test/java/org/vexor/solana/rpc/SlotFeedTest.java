@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Test;
 
 /// The tests that need no node. Notifications are tested against the localnet's JSON-RPC server.
 final class SlotFeedTest {
-  private static final long PATIENCE_NS = 20_000_000_000L;
+  private static final long TIMEOUT_NS = 20_000_000_000L;
 
   @Test
-  void theWebSocketIsOnTheNextPortOrTheSameWhereNoneIsNamed() {
+  void derivesWebSocketUrl() {
     assertEquals(
         URI.create("ws://127.0.0.1:8900"), SlotFeed.besides(URI.create("http://127.0.0.1:8899")));
     assertEquals(
@@ -28,7 +28,7 @@ final class SlotFeedTest {
   }
 
   @Test
-  void aNodeThatDoesNotListenIsNamedAndTriedAgainAfterAPause() throws IOException {
+  void reportsConnectFailureAndRetriesAfterBackoff() throws IOException {
     int port;
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = taken.getLocalPort();
@@ -36,7 +36,7 @@ final class SlotFeedTest {
     try (SlotFeed feed = new SlotFeed(URI.create("ws://127.0.0.1:" + port), slot -> {})) {
       assertEquals(1, feed.doWork(0), "connects");
       long startNs = System.nanoTime();
-      while (feed.trouble().isEmpty() && System.nanoTime() - startNs < PATIENCE_NS) {
+      while (feed.trouble().isEmpty() && System.nanoTime() - startNs < TIMEOUT_NS) {
         feed.doWork(5);
         LockSupport.parkNanos(1_000_000);
       }

@@ -50,8 +50,8 @@ public record AssemblerOptions(
   /// Returns the options for captures of any shred format. Slots stay open until the end, within 1
   /// GiB or a third of the heap, whichever is less.
   public static AssemblerOptions offline(BlockChecks checks) {
-    long most = Math.clamp(Runtime.getRuntime().maxMemory() / 3, MIN_BYTES, 1L << 30);
+    long maxBytes = Math.clamp(Runtime.getRuntime().maxMemory() / 3, MIN_BYTES, 1L << 30);
     return new AssemblerOptions(
-        Geometry.ANY, CodeRebuild.WITH_MISSING_DATA, 4_096, most, Long.MAX_VALUE, true, checks);
+        Geometry.ANY, CodeRebuild.WITH_MISSING_DATA, 4_096, maxBytes, Long.MAX_VALUE, true, checks);
   }
 }

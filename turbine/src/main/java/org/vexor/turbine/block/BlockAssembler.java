@@ -24,7 +24,7 @@ import org.vexor.turbine.shred.ShredView;
 /// memory can exceed its limit by less than one FEC set.
 public final class BlockAssembler {
   /// How many times per maximum age the open slots are checked for expiry.
-  private static final int EXPIRY_PARTS = 16;
+  private static final int EXPIRY_CHECKS_PER_MAX_AGE = 16;
 
   private static final byte[] NO_LEAF = {};
 
@@ -84,7 +84,7 @@ public final class BlockAssembler {
   ///
   /// @param kept receives the shred if it is kept and was not recovered before
   public ShredFate offer(ShredView shred, byte[] root, int rootOffset, ShredSink kept) {
-    ShredFate fate = decide(shred, root, rootOffset, NO_LEAF, kept);
+    ShredFate fate = insert(shred, root, rootOffset, NO_LEAF, kept);
     increment(fate.ordinal());
     return fate;
   }
@@ -95,7 +95,7 @@ public final class BlockAssembler {
   /// @return whether the shred belongs to an open or just finished block, and was neither received
   ///   nor recovered before
   public boolean add(ShredView shred, byte[] root, byte[] leaf, ShredSink kept) {
-    increment(decide(shred, root, 0, leaf, kept).ordinal());
+    increment(insert(shred, root, 0, leaf, kept).ordinal());
     return wasNew;
   }
 
@@ -114,17 +114,17 @@ public final class BlockAssembler {
       increment(ShredFate.SLOT_FINISHED.ordinal());
     } else {
       increment(ShredFate.KEPT.ordinal());
-      progress.fills(open);
+      progress.update(open);
     }
     return true;
   }
 
-  private ShredFate decide(
+  private ShredFate insert(
       ShredView shred, byte[] root, int rootOffset, byte[] leaf, ShredSink kept) {
     wasNew = false;
     SlotAssembler slot = slots.get(shred.slot());
     if (slot == null) {
-      return decideNew(shred, root, rootOffset, leaf, kept);
+      return insertIntoNewSlot(shred, root, rootOffset, leaf, kept);
     }
     boolean isRecovered = slot.isRecovered(shred);
     ShredFate fate = slot.offer(shred, root, rootOffset, leaf);
@@ -138,9 +138,9 @@ public final class BlockAssembler {
     return fate;
   }
 
-  private ShredFate decideNew(
+  private ShredFate insertIntoNewSlot(
       ShredView shred, byte[] root, int rootOffset, byte[] leaf, ShredSink kept) {
-    ShredFate late = closed.judge(shred.slot());
+    ShredFate late = closed.fateOf(shred.slot());
     if (late != ShredFate.KEPT) {
       SlotAssembler recent = finished.get(shred.slot());
       wasNew = recent != null && recent.offerAfterFinish(shred, root, rootOffset);
@@ -166,7 +166,7 @@ public final class BlockAssembler {
   }
 
   private void advance(SlotAssembler slot) {
-    progress.fills(slot);
+    progress.update(slot);
     if (!options.keepComplete()) {
       if (slot.isComplete()) {
         finish(slot);
@@ -204,7 +204,7 @@ public final class BlockAssembler {
     if (now - nextExpiryNs < 0) {
       return 0;
     }
-    nextExpiryNs = now + options.maxAgeNs() / EXPIRY_PARTS;
+    nextExpiryNs = now + options.maxAgeNs() / EXPIRY_CHECKS_PER_MAX_AGE;
     List<SlotAssembler> old =
         slots.inOrder().stream()
             .filter(slot -> now - slot.firstSeenNs() > options.maxAgeNs())
@@ -213,7 +213,7 @@ public final class BlockAssembler {
     return old.size();
   }
 
-  private void wantParent(long parent) {
+  private void trackUnseenParent(long parent) {
     if (parent > lowestSlot && !hasSeen(parent)) {
       unseenParents.add(parent);
       if (unseenParents.size() > options.maxSlots()) {
@@ -225,7 +225,7 @@ public final class BlockAssembler {
 
   /// Returns whether the slot is open or was closed recently.
   public boolean hasSeen(long slot) {
-    return slots.get(slot) != null || closed.judge(slot) != ShredFate.KEPT;
+    return slots.get(slot) != null || closed.fateOf(slot) != ShredFate.KEPT;
   }
 
   /// Returns whether exactly this block was finished recently.
@@ -301,10 +301,10 @@ public final class BlockAssembler {
   }
 
   private void finish(SlotAssembler slot) {
-    progress.ended(slot, SlotProgress.State.COMPLETE, clockNs.getAsLong());
+    progress.close(slot, SlotProgress.State.COMPLETE, clockNs.getAsLong());
     BlockSummary block = close(slot);
     finished.add(slot);
-    block.parentSlot().ifPresent(this::wantParent);
+    block.parentSlot().ifPresent(this::trackUnseenParent);
     closed.close(
         slot.slot(), true, block.content().lastEntryHash(), block.blockId().orElse(Hash.ZERO));
     increment(FINISHED);
@@ -312,7 +312,7 @@ public final class BlockAssembler {
   }
 
   private void abandon(SlotAssembler slot, AbandonReason reason) {
-    progress.ended(slot, SlotProgress.State.ABANDONED, clockNs.getAsLong());
+    progress.close(slot, SlotProgress.State.ABANDONED, clockNs.getAsLong());
     BlockSummary partial = close(slot);
     slot.release();
     closed.close(slot.slot(), false, Optional.empty(), Hash.ZERO);

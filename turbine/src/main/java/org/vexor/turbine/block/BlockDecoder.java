@@ -26,7 +26,7 @@ public final class BlockDecoder {
 
   private final BlockChecks checks;
   private final EntryBatchReader reader = new EntryBatchReader();
-  private final ChainCheck chain;
+  private final PohCheck chain;
   private final Optional<SignatureBatch> signatures;
   private final Sha256 signaturesDigest = new Sha256();
   private final Sha256 entriesDigest = new Sha256();
@@ -44,7 +44,7 @@ public final class BlockDecoder {
   private int entries;
   private int ticks;
   private int transactions;
-  private int signed;
+  private int signedTransactions;
   private int signaturesValid;
   private int voidEntries;
   private int voidTransactions;
@@ -54,7 +54,7 @@ public final class BlockDecoder {
   /// Creates a decoder that applies `checks` to each block.
   public BlockDecoder(BlockChecks checks) {
     this.checks = checks;
-    chain = new ChainCheck(checks.maxPohHashes());
+    chain = new PohCheck(checks.maxPohHashes());
     signatures = checks.verifier().map(SignatureBatch::new);
   }
 
@@ -82,7 +82,7 @@ public final class BlockDecoder {
     transactions = 0;
     voidEntries = 0;
     voidTransactions = 0;
-    signed = 0;
+    signedTransactions = 0;
     signaturesValid = 0;
     hashes = 0;
     signaturesDigest.clear();
@@ -106,7 +106,7 @@ public final class BlockDecoder {
     reader.wrap(bytes, 0, length);
     boolean isMarker = reader.isBlockMarker();
     while (reader.nextEntry()) {
-      takeEntry();
+      onEntry();
     }
     if (signatures.isPresent()) {
       signaturesValid += signatures.get().countValid();
@@ -119,7 +119,7 @@ public final class BlockDecoder {
       components.add(new BlockComponent.Refused(refusal));
       gap();
     } else if (isMarker) {
-      takeMarker(BlockComponent.readMarker(bytes, 0, length));
+      onMarker(BlockComponent.readMarker(bytes, 0, length));
     } else {
       components.add(new BlockComponent.Entries(newEntries, newTransactions));
       digestEntries(bytes, consumed);
@@ -128,7 +128,7 @@ public final class BlockDecoder {
     return new BatchSummary(lastIndex, length, consumed, newEntries, newTransactions, refusal);
   }
 
-  private void takeMarker(BlockComponent marker) {
+  private void onMarker(BlockComponent marker) {
     components.add(marker);
     if (marker instanceof BlockComponent.Header(long slot, Hash blockId)) {
       chain.begin(parents.lastHash(slot, blockId), true);
@@ -150,7 +150,7 @@ public final class BlockDecoder {
     }
   }
 
-  private void takeEntry() {
+  private void onEntry() {
     hashes += reader.numHashes();
     if (entries++ == 0) {
       System.arraycopy(reader.bytes(), reader.hashOffset(), firstHash, 0, Hash.LENGTH);
@@ -160,16 +160,16 @@ public final class BlockDecoder {
       ticks++;
     }
     while (reader.nextTransaction()) {
-      takeTransaction(reader.transaction());
+      onTransaction(reader.transaction());
     }
   }
 
-  private void takeTransaction(TransactionView transaction) {
+  private void onTransaction(TransactionView transaction) {
     transactions++;
     byte[] bytes = transaction.bytes();
     if (transaction.signatureCount() > 0) {
       int signature = transaction.signatureOffset(0);
-      if (signed++ < FIRST_SIGNATURES) {
+      if (signedTransactions++ < FIRST_SIGNATURES) {
         firstSignatures.add(Signature.of(bytes, signature));
       }
       System.arraycopy(bytes, signature, lastSignature, 0, Signature.LENGTH);
@@ -186,11 +186,11 @@ public final class BlockDecoder {
       signaturesValid++;
     }
     if (checks.visitor().isPresent()) {
-      show(checks.visitor().get(), transaction);
+      visit(checks.visitor().get(), transaction);
     }
   }
 
-  private void show(TransactionVisitor visitor, TransactionView transaction) {
+  private void visit(TransactionVisitor visitor, TransactionView transaction) {
     if (isVoid) {
       visitor.voided(transaction);
     } else {
@@ -213,7 +213,7 @@ public final class BlockDecoder {
         entries == 0 ? Optional.empty() : Optional.of(Hash.of(firstHash)),
         entries == 0 ? Optional.empty() : Optional.of(Hash.of(lastHash)),
         List.copyOf(firstSignatures),
-        signed == 0 ? Optional.empty() : Optional.of(Signature.of(lastSignature)),
+        signedTransactions == 0 ? Optional.empty() : Optional.of(Signature.of(lastSignature)),
         entries == 0 ? PohResult.UNKNOWN : chain.result(complete),
         chain.following(),
         markers(),

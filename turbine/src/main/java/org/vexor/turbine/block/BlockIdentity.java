@@ -34,12 +34,12 @@ final class BlockIdentity {
         return new Parent(OptionalLong.of(parent), Optional.of(id));
       }
     }
-    OptionalLong ofShreds =
+    OptionalLong fromShreds =
         slot.parentOffset() < 0
             ? OptionalLong.empty()
             : OptionalLong.of(slot.slot() - slot.parentOffset());
     boolean isAlpenglow = components.stream().anyMatch(c -> !(c instanceof BlockComponent.Entries));
-    return new Parent(ofShreds, isAlpenglow ? Optional.empty() : chainedTo(sets));
+    return new Parent(fromShreds, isAlpenglow ? Optional.empty() : chainedTo(sets));
   }
 
   private static boolean isBefore(long parent, SlotAssembler slot) {

@@ -48,7 +48,7 @@ final class ClosedSlots implements ParentHashes {
   }
 
   /// Returns the fate of a shred for a closed slot, or [ShredFate#KEPT] if the slot is not closed.
-  ShredFate judge(long slot) {
+  ShredFate fateOf(long slot) {
     Closed closed = slots.get(slot);
     if (closed == null) {
       return ShredFate.KEPT;

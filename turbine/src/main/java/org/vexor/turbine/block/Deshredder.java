@@ -14,9 +14,9 @@ public final class Deshredder {
       MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
 
   /// The payload of one full FEC set, which fits most batches.
-  private static final int FIRST_BATCH_BYTES = 32 * 1024;
+  private static final int INITIAL_CAPACITY = 32 * 1024;
 
-  private byte[] batch = new byte[FIRST_BATCH_BYTES];
+  private byte[] batch = new byte[INITIAL_CAPACITY];
   private int length;
   private boolean ended;
 

@@ -15,7 +15,7 @@ final class SignatureBatch {
   private final List<SignedMessage> signed = new ArrayList<>();
 
   /// The transaction index of each element of `signed`.
-  private final IntArrayList owners = new IntArrayList();
+  private final IntArrayList transactionIndexes = new IntArrayList();
 
   private int transactions;
 
@@ -25,23 +25,23 @@ final class SignatureBatch {
 
   /// Adds a transaction, whose bytes must stay unchanged until [#countValid].
   void add(TransactionView transaction) {
-    boolean isWhole =
+    boolean isWellFormed =
         transaction.verify(
             (bytes, key, signature, message, length) -> {
               signed.add(new SignedMessage(bytes, message, length, bytes, signature, bytes, key));
-              owners.addInt(transactions);
+              transactionIndexes.addInt(transactions);
               return true;
             });
-    transactions += isWhole ? 1 : 0;
+    transactions += isWellFormed ? 1 : 0;
   }
 
   /// Returns the number of transactions whose signatures are all valid, and clears the batch.
   int countValid() {
     BitSet invalid = new BitSet(transactions);
-    verifier.verifyMany(signed).stream().forEach(i -> invalid.set(owners.getInt(i)));
+    verifier.verifyMany(signed).stream().forEach(i -> invalid.set(transactionIndexes.getInt(i)));
     int valid = transactions - invalid.cardinality();
     signed.clear();
-    owners.clear();
+    transactionIndexes.clear();
     transactions = 0;
     return valid;
   }

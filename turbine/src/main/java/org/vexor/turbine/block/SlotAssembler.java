@@ -21,7 +21,7 @@ import org.vexor.turbine.shred.ShredView;
 final class SlotAssembler {
   private static final int UNKNOWN = -1;
   private static final int MAX_SHREDS = ShredFilter.DEFAULT_INDEX_LIMIT;
-  private static final int FIRST_SETS = 64;
+  private static final int INITIAL_SETS = 64;
 
   private final FecSets sets;
   private final long slot;
@@ -35,13 +35,13 @@ final class SlotAssembler {
   private int highest = UNKNOWN;
   private int lastIndex = UNKNOWN;
   private int contiguous;
-  private int dataHere;
+  private int dataPresent;
   private int dataReceived;
   private boolean contradictory;
 
   /// For each FEC set, when it or a later set was first seen. Its missing shreds are overdue
   /// relative to that time.
-  private long[] expectedSinceNs = new long[FIRST_SETS];
+  private long[] expectedSinceNs = new long[INITIAL_SETS];
 
   private int expectedSets;
 
@@ -53,7 +53,7 @@ final class SlotAssembler {
   }
 
   ShredFate offer(ShredView shred, byte[] root, int rootOffset, byte[] leaf) {
-    ShredFate fate = decide(shred, root, rootOffset, leaf);
+    ShredFate fate = insert(shred, root, rootOffset, leaf);
     fates[fate.ordinal()]++;
     return fate;
   }
@@ -88,7 +88,7 @@ final class SlotAssembler {
         && sets.offer(set, shred, root, rootOffset) == ShredFate.KEPT;
   }
 
-  private ShredFate decide(ShredView shred, byte[] root, int rootOffset, byte[] leaf) {
+  private ShredFate insert(ShredView shred, byte[] root, int rootOffset, byte[] leaf) {
     if (shred.isLegacy()) {
       return ShredFate.LEGACY;
     }
@@ -99,14 +99,14 @@ final class SlotAssembler {
       return ShredFate.VERSION_CONFLICT;
     }
     if (shred.isData()) {
-      ShredFate fate = decideData(shred);
+      ShredFate fate = checkData(shred);
       if (fate != ShredFate.KEPT) {
         return fate;
       }
     }
     FecSet known = byIndex.get(shred.fecSetIndex());
     FecSet set = known == null ? sets.open(slot, shred.fecSetIndex()) : known;
-    if (shred.isData() && isOfAnotherSet(shred, set)) {
+    if (shred.isData() && belongsToAnotherSet(shred, set)) {
       releaseUnless(known != null, set);
       return ShredFate.OUTSIDE_SET;
     }
@@ -121,9 +121,9 @@ final class SlotAssembler {
     }
     version = shred.version();
     expect(shred.fecSetIndex() / SET_SHREDS);
-    learn(shred);
+    record(shred);
     if (wasCollecting && set.state() != FecSet.State.COLLECTING) {
-      learn(set);
+      record(set);
     }
     return ShredFate.KEPT;
   }
@@ -159,9 +159,9 @@ final class SlotAssembler {
     }
     int needed = SET_SHREDS - (set == null ? 0 : set.receivedData() + set.receivedCode());
     int absent = 0;
-    for (int place = 0; place < SET_SHREDS; place++) {
-      if (set == null || !set.hasData(place)) {
-        absent |= 1 << place;
+    for (int position = 0; position < SET_SHREDS; position++) {
+      if (set == null || !set.hasData(position)) {
+        absent |= 1 << position;
       }
     }
     sink.missingSet(slot, fecSetIndex, absent, needed);
@@ -173,31 +173,31 @@ final class SlotAssembler {
     }
   }
 
-  private ShredFate decideData(ShredView shred) {
+  private ShredFate checkData(ShredView shred) {
     if (parentOffset != UNKNOWN && shred.parentOffset() != parentOffset) {
       return ShredFate.PARENT_CONFLICT;
     }
-    return contradictsEnd(shred.index(), shred.isLastInSlot())
+    return conflictsWithLastIndex(shred.index(), shred.isLastInSlot())
         ? ShredFate.LAST_INDEX_CONFLICT
         : ShredFate.KEPT;
   }
 
-  private boolean contradictsEnd(int index, boolean isLast) {
+  private boolean conflictsWithLastIndex(int index, boolean isLast) {
     if (lastIndex != UNKNOWN && (isLast ? index != lastIndex : index > lastIndex)) {
       return true;
     }
     return isLast && highest > index;
   }
 
-  private boolean isOfAnotherSet(ShredView shred, FecSet set) {
-    int place = shred.index() - set.fecSetIndex();
+  private boolean belongsToAnotherSet(ShredView shred, FecSet set) {
+    int position = shred.index() - set.fecSetIndex();
     return isPresent(shred.index())
         && set.state() != FecSet.State.DISCARDED
-        && place < ReedSolomon.MAX_DATA
-        && !set.hasData(place);
+        && position < ReedSolomon.MAX_DATA
+        && !set.hasData(position);
   }
 
-  private void learn(ShredView shred) {
+  private void record(ShredView shred) {
     if (shred.isData()) {
       dataReceived++;
       parentOffset = shred.parentOffset();
@@ -206,7 +206,7 @@ final class SlotAssembler {
   }
 
   /// Records the data shreds of a set that has just been completed or discarded.
-  private void learn(FecSet set) {
+  private void record(FecSet set) {
     if (set.state() == FecSet.State.DISCARDED) {
       contradictory = true;
       return;
@@ -215,11 +215,11 @@ final class SlotAssembler {
       parentOffset = set.parentOffset();
     }
     contradictory |= set.parentOffset() != parentOffset;
-    for (int place = 0; place < set.dataCount(); place++) {
-      int index = set.fecSetIndex() + place;
-      int flags = set.dataBytes()[set.dataOffset(place) + FLAGS_OFFSET];
+    for (int position = 0; position < set.dataCount(); position++) {
+      int index = set.fecSetIndex() + position;
+      int flags = set.dataBytes()[set.dataOffset(position) + FLAGS_OFFSET];
       boolean isLast = (flags & FLAG_LAST_IN_SLOT) == FLAG_LAST_IN_SLOT;
-      if (index >= MAX_SHREDS || contradictsEnd(index, isLast)) {
+      if (index >= MAX_SHREDS || conflictsWithLastIndex(index, isLast)) {
         contradictory = true;
         return;
       }
@@ -230,7 +230,7 @@ final class SlotAssembler {
   private void addData(int index, boolean isLast) {
     if (!isPresent(index)) {
       present[index / Long.SIZE] |= 1L << index;
-      dataHere++;
+      dataPresent++;
     }
     highest = Math.max(highest, index);
     if (isLast) {
@@ -267,8 +267,8 @@ final class SlotAssembler {
   }
 
   /// Returns the number of data shreds present, whether received or recovered.
-  int dataHere() {
-    return dataHere;
+  int dataPresent() {
+    return dataPresent;
   }
 
   /// Returns the number of data shreds that the slot is known to have.

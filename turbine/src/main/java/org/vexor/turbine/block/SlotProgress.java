@@ -14,18 +14,18 @@ public final class SlotProgress {
   private static final int FIELDS = 8;
   private static final int SLOT = 0;
   private static final int RECEIVED = 1;
-  private static final int HERE = 2;
+  private static final int PRESENT = 2;
   private static final int EXPECTED = 3;
   private static final int STATE = 4;
   private static final int TOOK_NS = 5;
 
   private static final State[] STATES = State.values();
 
-  private final AtomicLongArray figures = new AtomicLongArray(SLOTS * FIELDS);
+  private final AtomicLongArray values = new AtomicLongArray(SLOTS * FIELDS);
 
   SlotProgress() {
-    for (int place = 0; place < SLOTS; place++) {
-      figures.setPlain(place * FIELDS + SLOT, -1);
+    for (int index = 0; index < SLOTS; index++) {
+      values.setPlain(index * FIELDS + SLOT, -1);
     }
   }
 
@@ -48,40 +48,40 @@ public final class SlotProgress {
   public record Slot(
       long slot, int received, int recovered, int missing, State state, long tookNs) {}
 
-  void fills(SlotAssembler slot) {
+  void update(SlotAssembler slot) {
     write(slot, State.FILLING, 0);
   }
 
-  void ended(SlotAssembler slot, State state, long nowNs) {
+  void close(SlotAssembler slot, State state, long nowNs) {
     write(slot, state, nowNs - slot.firstSeenNs());
   }
 
   private void write(SlotAssembler slot, State state, long tookNs) {
     int at = (int) (slot.slot() & (SLOTS - 1)) * FIELDS;
-    if (figures.getPlain(at + SLOT) > slot.slot()) {
+    if (values.getPlain(at + SLOT) > slot.slot()) {
       return;
     }
-    figures.setPlain(at + SLOT, slot.slot());
-    figures.setPlain(at + RECEIVED, slot.dataReceived());
-    figures.setPlain(at + HERE, slot.dataHere());
-    figures.setPlain(at + EXPECTED, slot.dataExpected());
-    figures.setPlain(at + TOOK_NS, tookNs);
-    figures.setRelease(at + STATE, state.ordinal()); // pairs with the acquire in slots
+    values.setPlain(at + SLOT, slot.slot());
+    values.setPlain(at + RECEIVED, slot.dataReceived());
+    values.setPlain(at + PRESENT, slot.dataPresent());
+    values.setPlain(at + EXPECTED, slot.dataExpected());
+    values.setPlain(at + TOOK_NS, tookNs);
+    values.setRelease(at + STATE, state.ordinal()); // pairs with the acquire in slots
   }
 
   /// Returns the recent slots in ascending order.
   public List<Slot> slots() {
     var slots = new ArrayList<Slot>();
     for (int at = 0; at < SLOTS * FIELDS; at += FIELDS) {
-      State state = STATES[(int) figures.getAcquire(at + STATE)];
-      long slot = figures.getPlain(at + SLOT);
+      State state = STATES[(int) values.getAcquire(at + STATE)];
+      long slot = values.getPlain(at + SLOT);
       if (slot >= 0) {
-        int here = (int) figures.getPlain(at + HERE);
-        int received = Math.min(here, (int) figures.getPlain(at + RECEIVED));
-        int missing = Math.max(0, (int) figures.getPlain(at + EXPECTED) - here);
+        int present = (int) values.getPlain(at + PRESENT);
+        int received = Math.min(present, (int) values.getPlain(at + RECEIVED));
+        int missing = Math.max(0, (int) values.getPlain(at + EXPECTED) - present);
         slots.add(
             new Slot(
-                slot, received, here - received, missing, state, figures.getPlain(at + TOOK_NS)));
+                slot, received, present - received, missing, state, values.getPlain(at + TOOK_NS)));
       }
     }
     slots.sort(Comparator.comparingLong(Slot::slot));

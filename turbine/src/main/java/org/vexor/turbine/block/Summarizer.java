@@ -14,7 +14,7 @@ import org.vexor.turbine.fec.ShredFate;
 
 /// Builds the [BlockSummary] of a complete or partial slot. Reusable; not thread-safe.
 final class Summarizer {
-  private final Batches batches = new Batches();
+  private final BatchSplitter batches = new BatchSplitter();
   private final BlockIdentity identity = new BlockIdentity();
   private final BlockDecoder decoder;
 
@@ -59,7 +59,7 @@ final class Summarizer {
         slot.parentOffset() > 0
             ? closed.lastHash(slot.slot() - slot.parentOffset())
             : Optional.empty();
-    decoder.begin(towerStart, closed, batches.beforeUpdateOfParent(sets));
+    decoder.begin(towerStart, closed, batches.countBeforeUpdateParent(sets));
     batches.walk(
         sets,
         decoder::gap,

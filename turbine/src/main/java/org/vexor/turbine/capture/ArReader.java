@@ -16,10 +16,10 @@ final class ArReader {
 
   private ArReader() {}
 
-  static Reading read(byte[] content) {
+  static ParseResult read(byte[] content) {
     if (content.length < MAGIC.length
         || !Arrays.equals(content, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
-      return new Reading.Not("no archive magic");
+      return new ParseResult.Mismatch("no archive magic");
     }
     List<byte[]> members = new ArrayList<>();
     int at = MAGIC.length;
@@ -27,11 +27,11 @@ final class ArReader {
       if (content.length - at < HEADER_BYTES
           || content[at + END_OFFSET] != '`'
           || content[at + END_OFFSET + 1] != '\n') {
-        return new Reading.Not("no member header at byte " + at);
+        return new ParseResult.Mismatch("no member header at byte " + at);
       }
       long size = decimal(content, at + SIZE_OFFSET);
       if (size < 0 || size > content.length - at - HEADER_BYTES) {
-        return new Reading.Not("the member at byte " + at + " has an invalid size");
+        return new ParseResult.Mismatch("the member at byte " + at + " has an invalid size");
       }
       // Names that start with a slash are the archive's symbol and name tables.
       if (content[at] != '/') {
@@ -41,8 +41,8 @@ final class ArReader {
       at += at & 1;
     }
     return members.isEmpty()
-        ? new Reading.Not("the archive is empty")
-        : new Reading.Read(members, 0);
+        ? new ParseResult.Mismatch("the archive is empty")
+        : new ParseResult.Parsed(members, 0);
   }
 
   private static long decimal(byte[] bytes, int at) {

@@ -49,9 +49,9 @@ public sealed interface Capture {
 
     /// Returns the reasons as one line.
     public String message() {
-      Set<String> different = Set.copyOf(reasons.values());
-      if (different.size() == 1) {
-        return different.iterator().next();
+      Set<String> distinct = Set.copyOf(reasons.values());
+      if (distinct.size() == 1) {
+        return distinct.iterator().next();
       }
       return reasons.entrySet().stream()
           .sorted(Map.Entry.comparingByKey())

@@ -52,7 +52,7 @@ public final class CaptureReader {
     try {
       return collect(new ByteArrayInputStream(content));
     } catch (IOException e) {
-      return refuseAll(String.valueOf(e.getMessage()));
+      return unrecognised(String.valueOf(e.getMessage()));
     }
   }
 
@@ -60,49 +60,49 @@ public final class CaptureReader {
     List<byte[]> datagrams = new ArrayList<>();
     return switch (read(in, datagrams::add)) {
       case Capture.Recognised read -> read.withDatagrams(datagrams);
-      case Capture.NotRecognised nothing -> nothing;
+      case Capture.NotRecognised failure -> failure;
     };
   }
 
   private static Capture read(InputStream file, DatagramSink datagrams) throws IOException {
     BufferedInputStream in = new BufferedInputStream(file);
-    Packing packing = Packing.of(in);
-    if (packing == Packing.NONE) {
-      return readUnpacked(in, datagrams, false);
+    Compression compression = Compression.of(in);
+    if (compression == Compression.NONE) {
+      return readDecompressed(in, datagrams, false);
     }
-    if (packing == Packing.ZSTD) {
-      return refuseAll("zstd compression is not supported; decompress it with: zstd -d FILE");
+    if (compression == Compression.ZSTD) {
+      return unrecognised("zstd compression is not supported; decompress it with: zstd -d FILE");
     }
     try {
-      return readUnpacked(packing.unpack(in), datagrams, true);
+      return readDecompressed(compression.decompress(in), datagrams, true);
     } catch (IOException e) {
-      String name = packing.name().toLowerCase(Locale.ROOT);
-      return refuseAll("corrupt " + name + " data: " + e.getMessage());
+      String name = compression.name().toLowerCase(Locale.ROOT);
+      return unrecognised("corrupt " + name + " data: " + e.getMessage());
     }
   }
 
-  private static Capture readUnpacked(
-      BufferedInputStream in, DatagramSink datagrams, boolean packed) throws IOException {
+  private static Capture readDecompressed(
+      BufferedInputStream in, DatagramSink datagrams, boolean compressed) throws IOException {
     in.mark(Integer.BYTES);
     byte[] start = in.readNBytes(Integer.BYTES);
     in.reset();
     if (start.length == Integer.BYTES) {
       int magic = ByteBuffer.wrap(start).order(ByteOrder.LITTLE_ENDIAN).getInt();
       if (PcapReader.recognises(magic)) {
-        return readFrames(PcapReader::read, in, datagrams, packed);
+        return readFrames(PcapReader::read, in, datagrams, compressed);
       }
       if (PcapngReader.recognises(magic)) {
-        return readFrames(PcapngReader::read, in, datagrams, packed);
+        return readFrames(PcapngReader::read, in, datagrams, compressed);
       }
     }
-    int most = packed ? MAX_WHOLE_BYTES : mostUnpacked();
-    byte[] content = in.readNBytes(most + 1);
-    return content.length > most
-        ? refuseAll("only pcap files may exceed %d MiB".formatted(most >> 20))
-        : recognise(content, packed, datagrams);
+    int maxBytes = compressed ? MAX_WHOLE_BYTES : maxUncompressedBytes();
+    byte[] content = in.readNBytes(maxBytes + 1);
+    return content.length > maxBytes
+        ? unrecognised("only pcap files may exceed %d MiB".formatted(maxBytes >> 20))
+        : recognise(content, compressed, datagrams);
   }
 
-  private static int mostUnpacked() {
+  private static int maxUncompressedBytes() {
     long share = Runtime.getRuntime().maxMemory() / 4;
     return (int) Math.clamp(share, MAX_WHOLE_BYTES, Integer.MAX_VALUE - 16L);
   }
@@ -113,7 +113,7 @@ public final class CaptureReader {
   }
 
   private static Capture readFrames(
-      FrameReader reader, InputStream in, DatagramSink datagrams, boolean packed)
+      FrameReader reader, InputStream in, DatagramSink datagrams, boolean compressed)
       throws IOException {
     UdpFrames frames = new UdpFrames(datagrams);
     Optional<String> endsShort = Optional.empty();
@@ -122,35 +122,35 @@ public final class CaptureReader {
     } catch (ShortFileException e) {
       endsShort = Optional.of(String.valueOf(e.getMessage()));
     } catch (IOException e) {
-      if (!packed) {
+      if (!compressed) {
         throw e;
       }
       endsShort = Optional.of("corrupt compressed data: " + e.getMessage());
     }
-    if (endsShort.isPresent() && frames.taken() == 0) {
-      return refuseAll("the pcap has no complete record: " + endsShort.get());
+    if (endsShort.isPresent() && frames.total() == 0) {
+      return unrecognised("the pcap has no complete record: " + endsShort.get());
     }
     return new Capture.Recognised(
-        CaptureFormat.PCAP, List.of(), frames.skipped(), packed, frames.cut(), endsShort);
+        CaptureFormat.PCAP, List.of(), frames.skipped(), compressed, frames.truncated(), endsShort);
   }
 
-  private static Capture recognise(byte[] content, boolean packed, DatagramSink datagrams) {
+  private static Capture recognise(byte[] content, boolean compressed, DatagramSink datagrams) {
     Map<CaptureFormat, String> reasons = new EnumMap<>(CaptureFormat.class);
     for (CaptureFormat format : CaptureFormat.values()) {
       switch (read(format, content)) {
-        case Reading.Read(var read, var skipped) -> {
+        case ParseResult.Parsed(var read, var skipped) -> {
           read.forEach(datagrams::datagram);
-          return new Capture.Recognised(format, List.of(), skipped, packed);
+          return new Capture.Recognised(format, List.of(), skipped, compressed);
         }
-        case Reading.Not(var because) -> reasons.put(format, because);
+        case ParseResult.Mismatch(var reason) -> reasons.put(format, reason);
       }
     }
     return new Capture.NotRecognised(reasons);
   }
 
-  private static Reading read(CaptureFormat format, byte[] content) {
+  private static ParseResult read(CaptureFormat format, byte[] content) {
     return switch (format) {
-      case PCAP -> new Reading.Not("no pcap magic");
+      case PCAP -> new ParseResult.Mismatch("no pcap magic");
       case AR -> ArReader.read(content);
       case JSON -> JsonBytesReader.read(content);
       case U64_LIST -> ListReader.read(content, 8);
@@ -160,22 +160,22 @@ public final class CaptureReader {
     };
   }
 
-  private static Reading single(byte[] content) {
+  private static ParseResult single(byte[] content) {
     ShredView view = new ShredView();
     ShredRefusal refusal = view.parse(content, 0, content.length);
     if (refusal != ShredRefusal.NONE) {
-      return new Reading.Not("rejected as " + refusal);
+      return new ParseResult.Mismatch("rejected as " + refusal);
     }
     int extra = content.length - view.length();
     return extra == 0 || extra == REPAIR_NONCE_BYTES
-        ? new Reading.Read(List.of(content), 0)
-        : new Reading.Not(extra + " trailing bytes after the shred");
+        ? new ParseResult.Parsed(List.of(content), 0)
+        : new ParseResult.Mismatch(extra + " trailing bytes after the shred");
   }
 
-  private static Capture refuseAll(String because) {
+  private static Capture unrecognised(String reason) {
     Map<CaptureFormat, String> reasons = new EnumMap<>(CaptureFormat.class);
     for (CaptureFormat format : CaptureFormat.values()) {
-      reasons.put(format, because);
+      reasons.put(format, reason);
     }
     return new Capture.NotRecognised(reasons);
   }

@@ -23,46 +23,46 @@ final class JsonBytesReader {
         && text[2] == (byte) 0xbf;
   }
 
-  static Reading read(byte[] content) {
-    return new JsonBytesReader(content).outer();
+  static ParseResult read(byte[] content) {
+    return new JsonBytesReader(content).parse();
   }
 
-  private Reading outer() {
+  private ParseResult parse() {
     List<byte[]> items = new ArrayList<>();
-    if (!takes('[')) {
-      return new Reading.Not("does not start with [");
+    if (!consume('[')) {
+      return new ParseResult.Mismatch("does not start with [");
     }
     do {
-      if (!takes('[')) {
-        return not("an inner array");
+      if (!consume('[')) {
+        return failure("an inner array");
       }
       ByteArrayOutputStream item = new ByteArrayOutputStream();
       do {
         int value = number();
         if (value < 0) {
-          return not("a number from 0 to 255");
+          return failure("a number from 0 to 255");
         }
         item.write(value);
-      } while (takes(','));
-      if (!takes(']')) {
-        return not("] or ,");
+      } while (consume(','));
+      if (!consume(']')) {
+        return failure("] or ,");
       }
       items.add(item.toByteArray());
-    } while (takes(','));
-    if (!takes(']')) {
-      return not("] or ,");
+    } while (consume(','));
+    if (!consume(']')) {
+      return failure("] or ,");
     }
     skipSpace();
-    return at == text.length ? new Reading.Read(items, 0) : not("the end of the file");
+    return at == text.length ? new ParseResult.Parsed(items, 0) : failure("the end of the file");
   }
 
-  private Reading not(String expected) {
-    return new Reading.Not("at byte " + at + ": expected " + expected);
+  private ParseResult failure(String expected) {
+    return new ParseResult.Mismatch("at byte " + at + ": expected " + expected);
   }
 
-  private boolean takes(char wanted) {
+  private boolean consume(char expectedChar) {
     skipSpace();
-    if (at < text.length && text[at] == wanted) {
+    if (at < text.length && text[at] == expectedChar) {
       at++;
       return true;
     }

@@ -12,26 +12,26 @@ final class ListReader {
   private ListReader() {}
 
   /// Parses a list whose length prefixes are `width` bytes long.
-  static Reading read(byte[] content, int width) {
+  static ParseResult read(byte[] content, int width) {
     List<byte[]> items = new ArrayList<>();
     int at = 0;
     while (at < content.length) {
       if (content.length - at < width) {
-        return new Reading.Not("truncated length prefix at byte " + at);
+        return new ParseResult.Mismatch("truncated length prefix at byte " + at);
       }
       long length = littleEndian(content, at, width);
       at += width;
       if (length <= 0 || length > MAX_ITEM_BYTES) {
-        return new Reading.Not(
+        return new ParseResult.Mismatch(
             "invalid length " + Long.toUnsignedString(length) + " at byte " + (at - width));
       }
       if (length > content.length - at) {
-        return new Reading.Not("truncated item of " + length + " bytes at byte " + at);
+        return new ParseResult.Mismatch("truncated item of " + length + " bytes at byte " + at);
       }
       items.add(Arrays.copyOfRange(content, at, at + (int) length));
       at += (int) length;
     }
-    return items.isEmpty() ? new Reading.Not("empty") : new Reading.Read(items, 0);
+    return items.isEmpty() ? new ParseResult.Mismatch("empty") : new ParseResult.Parsed(items, 0);
   }
 
   private static long littleEndian(byte[] bytes, int at, int width) {

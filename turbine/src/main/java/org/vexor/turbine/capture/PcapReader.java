@@ -30,23 +30,23 @@ final class PcapReader {
   ///
   /// @throws ShortFileException at a truncated or corrupt record
   static void read(InputStream in, UdpFrames frames) throws IOException {
-    Blocks blocks = new Blocks(in);
-    ByteBuffer header = blocks.next(FILE_HEADER_BYTES, "the file header");
+    ChunkReader chunks = new ChunkReader(in);
+    ByteBuffer header = chunks.next(FILE_HEADER_BYTES, "the file header");
     ByteOrder order =
         isMagic(header.order(ByteOrder.LITTLE_ENDIAN).getInt(0))
             ? ByteOrder.LITTLE_ENDIAN
             : ByteOrder.BIG_ENDIAN;
     boolean isInNanoseconds = header.order(order).getInt(0) == MAGIC_NANOSECONDS;
     int linkType = header.order(order).getInt(LINK_TYPE_OFFSET) & 0xffff;
-    while (!blocks.atEnd()) {
-      ByteBuffer record = blocks.next(RECORD_HEADER_BYTES, "a record header").order(order);
+    while (!chunks.atEnd()) {
+      ByteBuffer record = chunks.next(RECORD_HEADER_BYTES, "a record header").order(order);
       long fraction = record.getInt(4) & 0xffffffffL;
-      frames.at(
+      frames.offset(
           TimeUnit.SECONDS.toNanos(record.getInt(0) & 0xffffffffL)
               + (isInNanoseconds ? fraction : TimeUnit.MICROSECONDS.toNanos(fraction)));
       int captured = record.getInt(8);
       long original = record.getInt(12) & 0xffffffffL;
-      frames.take(linkType, blocks.next(captured, "a frame"), original);
+      frames.accept(linkType, chunks.next(captured, "a frame"), original);
     }
   }
 }

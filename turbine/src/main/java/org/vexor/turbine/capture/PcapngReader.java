@@ -18,7 +18,7 @@ final class PcapngReader {
   private static final int PACKET = 6;
 
   /// The type and the two length fields.
-  private static final int FRAME_BYTES = 12;
+  private static final int BLOCK_OVERHEAD_BYTES = 12;
 
   /// The interface ID, the timestamp, and the captured and original lengths.
   private static final int PACKET_HEADER_BYTES = 20;
@@ -41,13 +41,13 @@ final class PcapngReader {
     }
   }
 
-  private final Blocks blocks;
+  private final ChunkReader chunks;
   private final UdpFrames frames;
   private final List<Interface> interfaces = new ArrayList<>();
   private ByteOrder order = ByteOrder.LITTLE_ENDIAN;
 
   private PcapngReader(InputStream in, UdpFrames frames) {
-    blocks = new Blocks(in);
+    chunks = new ChunkReader(in);
     this.frames = frames;
   }
 
@@ -62,19 +62,19 @@ final class PcapngReader {
   /// @throws ShortFileException at a truncated or corrupt block
   static void read(InputStream in, UdpFrames frames) throws IOException {
     PcapngReader reader = new PcapngReader(in, frames);
-    while (!reader.blocks.atEnd()) {
+    while (!reader.chunks.atEnd()) {
       reader.block();
     }
   }
 
   private void block() throws IOException {
-    ByteBuffer head = blocks.next(8, "a block header");
+    ByteBuffer head = chunks.next(8, "a block header");
     int type = head.order(order).getInt(0);
     int headBytes = 8;
     int length;
     if (type == SECTION) {
       int rawLength = head.order(ByteOrder.LITTLE_ENDIAN).getInt(4);
-      int magic = blocks.next(4, "a section header").order(ByteOrder.LITTLE_ENDIAN).getInt(0);
+      int magic = chunks.next(4, "a section header").order(ByteOrder.LITTLE_ENDIAN).getInt(0);
       order = magic == BYTE_ORDER_MAGIC ? ByteOrder.LITTLE_ENDIAN : ByteOrder.BIG_ENDIAN;
       length = magic == BYTE_ORDER_MAGIC ? rawLength : Integer.reverseBytes(rawLength);
       headBytes += 4;
@@ -84,10 +84,10 @@ final class PcapngReader {
     }
     if (length < headBytes + 4 || length % 4 != 0) {
       throw new ShortFileException(
-          "invalid pcapng block at byte " + (blocks.position() - headBytes));
+          "invalid pcapng block at byte " + (chunks.position() - headBytes));
     }
-    ByteBuffer body = blocks.next(length - headBytes, "a block").order(order);
-    int bodyBytes = length - FRAME_BYTES;
+    ByteBuffer body = chunks.next(length - headBytes, "a block").order(order);
+    int bodyBytes = length - BLOCK_OVERHEAD_BYTES;
     switch (type) {
       case INTERFACE -> {
         if (bodyBytes >= 8) {
@@ -102,18 +102,18 @@ final class PcapngReader {
     }
   }
 
-  private void packet(ByteBuffer body, int bodyBytes, int of) {
+  private void packet(ByteBuffer body, int bodyBytes, int interfaceId) {
     if (bodyBytes < PACKET_HEADER_BYTES) {
       return;
     }
-    if (of >= 0 && of < interfaces.size()) {
+    if (interfaceId >= 0 && interfaceId < interfaces.size()) {
       long ticks = ((long) body.getInt(4) << Integer.SIZE) | (body.getInt(8) & 0xffffffffL);
-      double tickNs = interfaces.get(of).tickNs();
-      frames.at(tickNs >= 1 ? ticks * Math.round(tickNs) : (long) ((double) ticks * tickNs));
+      double tickNs = interfaces.get(interfaceId).tickNs();
+      frames.offset(tickNs >= 1 ? ticks * Math.round(tickNs) : (long) ((double) ticks * tickNs));
     }
     int captured = body.getInt(12);
     long original = body.getInt(16) & 0xffffffffL;
-    take(of, body, PACKET_HEADER_BYTES, bodyBytes, captured, original);
+    emit(interfaceId, body, PACKET_HEADER_BYTES, bodyBytes, captured, original);
   }
 
   private void simplePacket(ByteBuffer body, int bodyBytes) {
@@ -121,16 +121,20 @@ final class PcapngReader {
       return;
     }
     long original = body.getInt(0) & 0xffffffffL;
-    long most = interfaces.getFirst().snapLength() & 0xffffffffL;
-    long captured = Math.min(bodyBytes - 4L, most == 0 ? original : Math.min(original, most));
-    take(0, body, 4, bodyBytes, (int) captured, original);
+    long snapLength = interfaces.getFirst().snapLength() & 0xffffffffL;
+    long captured =
+        Math.min(bodyBytes - 4L, snapLength == 0 ? original : Math.min(original, snapLength));
+    emit(0, body, 4, bodyBytes, (int) captured, original);
   }
 
-  private void take(
-      int of, ByteBuffer body, int offset, int bodyBytes, int captured, long original) {
-    if (of >= 0 && of < interfaces.size() && captured >= 0 && captured <= bodyBytes - offset) {
+  private void emit(
+      int interfaceId, ByteBuffer body, int offset, int bodyBytes, int captured, long original) {
+    if (interfaceId >= 0
+        && interfaceId < interfaces.size()
+        && captured >= 0
+        && captured <= bodyBytes - offset) {
       ByteBuffer frame = body.slice(offset, captured).order(ByteOrder.BIG_ENDIAN);
-      frames.take(interfaces.get(of).linkType(), frame, original);
+      frames.accept(interfaces.get(interfaceId).linkType(), frame, original);
     }
   }
 }

@@ -25,34 +25,34 @@ final class UdpFrames {
   /// The MF flag and the fragment offset, which are all zero unless the packet is a fragment.
   private static final int IPV4_FRAGMENT_MASK = 0x3fff;
 
-  private final JoinedShreds output;
-  private int taken;
+  private final CoalescedShredSplitter output;
+  private int total;
   private int skipped;
-  private int cut;
+  private int truncated;
 
   UdpFrames(DatagramSink sink) {
-    output = new JoinedShreds(sink);
+    output = new CoalescedShredSplitter(sink);
   }
 
   /// Sets the capture time of the following frames, in nanoseconds since the Unix epoch.
-  void at(long sinceEpochNs) {
+  void offset(long sinceEpochNs) {
     output.captured(sinceEpochNs);
   }
 
   /// Processes a frame whose length on the wire was `original`.
-  void take(int linkType, ByteBuffer frame, long original) {
-    taken++;
-    if (!takeUdp(linkType, frame)) {
+  void accept(int linkType, ByteBuffer frame, long original) {
+    total++;
+    if (!extractUdp(linkType, frame)) {
       skipped++;
       if (original > frame.limit()) {
-        cut++;
+        truncated++;
       }
     }
   }
 
   /// Returns the number of frames processed.
-  int taken() {
-    return taken;
+  int total() {
+    return total;
   }
 
   /// Returns the number of frames without a complete UDP datagram.
@@ -61,11 +61,11 @@ final class UdpFrames {
   }
 
   /// Returns the number of skipped frames that the snapshot length had truncated.
-  int cut() {
-    return cut;
+  int truncated() {
+    return truncated;
   }
 
-  private boolean takeUdp(int linkType, ByteBuffer frame) {
+  private boolean extractUdp(int linkType, ByteBuffer frame) {
     return switch (linkType) {
       case LINKTYPE_ETHERNET -> byEtherType(frame, 12);
       case LINKTYPE_LINUX_SLL -> byEtherType(frame, 14);
@@ -78,49 +78,49 @@ final class UdpFrames {
   }
 
   private boolean byEtherType(ByteBuffer frame, int typeOffset) {
-    int at = typeOffset;
-    while (frame.limit() >= at + 2) {
-      int type = frame.getShort(at) & 0xffff;
+    int offset = typeOffset;
+    while (frame.limit() >= offset + 2) {
+      int type = frame.getShort(offset) & 0xffff;
       if (type != ETHERTYPE_VLAN && type != ETHERTYPE_QINQ) {
-        return network(frame, type, at + 2);
+        return network(frame, type, offset + 2);
       }
-      at += 4;
+      offset += 4;
     }
     return false;
   }
 
-  private boolean byVersion(ByteBuffer frame, int at) {
-    if (frame.limit() <= at) {
+  private boolean byVersion(ByteBuffer frame, int offset) {
+    if (frame.limit() <= offset) {
       return false;
     }
-    int version = frame.get(at) >> 4 & 0xf;
-    return network(frame, version == 4 ? ETHERTYPE_IPV4 : ETHERTYPE_IPV6, at);
+    int version = frame.get(offset) >> 4 & 0xf;
+    return network(frame, version == 4 ? ETHERTYPE_IPV4 : ETHERTYPE_IPV6, offset);
   }
 
-  private boolean network(ByteBuffer frame, int etherType, int at) {
-    if (etherType == ETHERTYPE_IPV4 && frame.limit() >= at + IPV4_HEADER_BYTES) {
-      int headerBytes = (frame.get(at) & 0xf) * 4;
+  private boolean network(ByteBuffer frame, int etherType, int offset) {
+    if (etherType == ETHERTYPE_IPV4 && frame.limit() >= offset + IPV4_HEADER_BYTES) {
+      int headerBytes = (frame.get(offset) & 0xf) * 4;
       return headerBytes >= IPV4_HEADER_BYTES
-          && (frame.getShort(at + 6) & IPV4_FRAGMENT_MASK) == 0
-          && frame.get(at + 9) == PROTOCOL_UDP
-          && udp(frame, at + headerBytes);
+          && (frame.getShort(offset + 6) & IPV4_FRAGMENT_MASK) == 0
+          && frame.get(offset + 9) == PROTOCOL_UDP
+          && udp(frame, offset + headerBytes);
     }
     return etherType == ETHERTYPE_IPV6
-        && frame.limit() >= at + IPV6_HEADER_BYTES
-        && frame.get(at + 6) == PROTOCOL_UDP
-        && udp(frame, at + IPV6_HEADER_BYTES);
+        && frame.limit() >= offset + IPV6_HEADER_BYTES
+        && frame.get(offset + 6) == PROTOCOL_UDP
+        && udp(frame, offset + IPV6_HEADER_BYTES);
   }
 
-  private boolean udp(ByteBuffer frame, int at) {
-    if (frame.limit() < at + UDP_HEADER_BYTES) {
+  private boolean udp(ByteBuffer frame, int offset) {
+    if (frame.limit() < offset + UDP_HEADER_BYTES) {
       return false;
     }
-    int length = frame.getShort(at + 4) & 0xffff;
-    if (length < UDP_HEADER_BYTES || length > frame.limit() - at) {
+    int length = frame.getShort(offset + 4) & 0xffff;
+    if (length < UDP_HEADER_BYTES || length > frame.limit() - offset) {
       return false;
     }
     byte[] payload = new byte[length - UDP_HEADER_BYTES];
-    frame.get(at + UDP_HEADER_BYTES, payload);
+    frame.get(offset + UDP_HEADER_BYTES, payload);
     output.datagram(payload);
     return true;
   }

@@ -6,7 +6,7 @@ import java.util.Objects;
 /// The locations of an FEC set's present and missing shards, with the data shards first. Reusable;
 /// not thread-safe. The caller owns the arrays, which only [ReedSolomon#reconstruct] accesses.
 public final class ShardTable {
-  private static final byte[] NOWHERE = {};
+  private static final byte[] UNSET = {};
 
   private final byte[][] arrays = new byte[ReedSolomon.MAX_SHARDS][];
   private final int[] offsets = new int[ReedSolomon.MAX_SHARDS];
@@ -16,7 +16,7 @@ public final class ShardTable {
 
   /// Creates an empty table. Call [#reset] before using it.
   public ShardTable() {
-    Arrays.fill(arrays, NOWHERE);
+    Arrays.fill(arrays, UNSET);
   }
 
   /// Clears the table and sets the shard counts.
@@ -33,21 +33,21 @@ public final class ShardTable {
     }
     this.dataCount = dataCount;
     shardCount = dataCount + codeCount;
-    Arrays.fill(arrays, 0, shardCount, NOWHERE);
+    Arrays.fill(arrays, 0, shardCount, UNSET);
     Arrays.fill(present, 0, shardCount, false);
   }
 
   /// Sets the location of a present shard.
   public void present(int shard, byte[] array, int offset) {
-    place(shard, array, offset, true);
+    set(shard, array, offset, true);
   }
 
   /// Sets where a missing shard is to be written.
   public void missing(int shard, byte[] array, int offset) {
-    place(shard, array, offset, false);
+    set(shard, array, offset, false);
   }
 
-  private void place(int shard, byte[] array, int offset, boolean isPresent) {
+  private void set(int shard, byte[] array, int offset, boolean isPresent) {
     Objects.checkIndex(shard, shardCount);
     arrays[shard] = array;
     offsets[shard] = offset;

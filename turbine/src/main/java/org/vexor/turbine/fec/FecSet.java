@@ -56,8 +56,8 @@ public final class FecSet {
   /// The data shreds in the slab, whether received or recovered.
   final ShredBits data = new ShredBits();
 
-  byte[] dataSlab = NOTHING;
-  byte[] codeSlab = NOTHING;
+  byte[] dataSlab = EMPTY;
+  byte[] codeSlab = EMPTY;
   long slot;
   int fecSetIndex;
   int version;
@@ -71,7 +71,7 @@ public final class FecSet {
   State state = State.COLLECTING;
   DiscardReason discardReason = DiscardReason.NONE;
 
-  static final byte[] NOTHING = {};
+  static final byte[] EMPTY = {};
 
   FecSet() {}
 
@@ -94,7 +94,7 @@ public final class FecSet {
 
   /// Returns [ShredFate#KEPT] if the shred is new and consistent with the set, or else why it is
   /// not.
-  ShredFate judge(ShredView shred, byte[] shredRoot, int rootOffset) {
+  ShredFate check(ShredView shred, byte[] shredRoot, int rootOffset) {
     if (shred.isLegacy()) {
       return ShredFate.LEGACY;
     }
@@ -104,7 +104,7 @@ public final class FecSet {
         return fate;
       }
     }
-    ShredFate fate = shred.isData() ? judgeData(shred) : judgeCode(shred);
+    ShredFate fate = shred.isData() ? checkData(shred) : checkCode(shred);
     return fate == ShredFate.KEPT && state == State.DISCARDED ? ShredFate.SET_DISCARDED : fate;
   }
 
@@ -158,7 +158,7 @@ public final class FecSet {
     return Arrays.equals(expected, 0, expected.length, shred.bytes(), from, from + expected.length);
   }
 
-  private ShredFate judgeData(ShredView shred) {
+  private ShredFate checkData(ShredView shred) {
     int place = shred.index() - fecSetIndex;
     if (place < 0 || place >= (dataCount == UNKNOWN ? ReedSolomon.MAX_DATA : dataCount)) {
       return ShredFate.OUTSIDE_SET;
@@ -169,7 +169,7 @@ public final class FecSet {
     return receivedData.has(place) ? ShredFate.DUPLICATE : ShredFate.KEPT;
   }
 
-  private ShredFate judgeCode(ShredView shred) {
+  private ShredFate checkCode(ShredView shred) {
     if (shred.dataCount() > ReedSolomon.MAX_DATA || shred.codeCount() > ReedSolomon.MAX_CODE) {
       return ShredFate.SET_TOO_LARGE;
     }
@@ -185,7 +185,7 @@ public final class FecSet {
   }
 
   /// Records the set's properties from a shred that passed [#check].
-  void learn(ShredView shred, byte[] shredRoot, int rootOffset) {
+  void adopt(ShredView shred, byte[] shredRoot, int rootOffset) {
     if (isEmpty()) {
       System.arraycopy(shredRoot, rootOffset, root, 0, ROOT_BYTES);
       System.arraycopy(

@@ -54,13 +54,13 @@ public final class FecSets {
 
   /// Returns the slab memory that all open sets hold, in bytes.
   public long heldBytes() {
-    return slabs.lentBytes();
+    return slabs.usedBytes();
   }
 
   /// Returns an empty set, which must be passed to [#release] later.
   public FecSet open(long slot, int fecSetIndex) {
-    FecSet used = free.pollLast();
-    FecSet set = used == null ? new FecSet() : used;
+    FecSet pooled = free.pollLast();
+    FecSet set = pooled == null ? new FecSet() : pooled;
     int count = geometry == Geometry.LIVE ? SET_SHREDS : FecSet.UNKNOWN;
     set.reset(slot, fecSetIndex, count, count);
     return set;
@@ -88,7 +88,7 @@ public final class FecSets {
   ///   signature, if the leader is known
   /// @return the shred's fate. The set may have become complete or discarded
   public ShredFate offer(FecSet set, ShredView shred, byte[] root, int rootOffset) {
-    return offer(set, shred, root, rootOffset, FecSet.NOTHING);
+    return offer(set, shred, root, rootOffset, FecSet.EMPTY);
   }
 
   /// Like [#offer(FecSet, ShredView, byte[], int)], for a shred whose leaf hash is known.
@@ -96,11 +96,11 @@ public final class FecSets {
   /// @param leaf at least the first 20 bytes of the shred's leaf hash, which recovery then reuses;
   ///   empty if unknown
   public ShredFate offer(FecSet set, ShredView shred, byte[] root, int rootOffset, byte[] leaf) {
-    ShredFate fate = set.judge(shred, root, rootOffset);
+    ShredFate fate = set.check(shred, root, rootOffset);
     if (fate != ShredFate.KEPT) {
       return fate;
     }
-    set.learn(shred, root, rootOffset);
+    set.adopt(shred, root, rootOffset);
     if (shred.isData()) {
       keepData(set, shred);
     } else {
@@ -123,20 +123,20 @@ public final class FecSets {
   }
 
   private void keepData(FecSet set, ShredView shred) {
-    int place = shred.index() - set.fecSetIndex;
-    set.receivedData.add(place);
-    if (!set.data.has(place)) {
-      set.data.add(place);
-      int rows = place < SET_SHREDS ? SET_SHREDS : ReedSolomon.MAX_DATA;
-      set.dataSlab = grown(set.dataSlab, rows);
-      copy(shred, set.dataSlab, place);
+    int position = shred.index() - set.fecSetIndex;
+    set.receivedData.add(position);
+    if (!set.data.has(position)) {
+      set.data.add(position);
+      int rows = position < SET_SHREDS ? SET_SHREDS : ReedSolomon.MAX_DATA;
+      set.dataSlab = ensureCapacity(set.dataSlab, rows);
+      copy(shred, set.dataSlab, position);
     }
   }
 
   private void keepCode(FecSet set, ShredView shred) {
     set.receivedCode.add(shred.position());
     if (set.state == FecSet.State.COLLECTING) {
-      set.codeSlab = grown(set.codeSlab, set.codeCount);
+      set.codeSlab = ensureCapacity(set.codeSlab, set.codeCount);
       copy(shred, set.codeSlab, shred.position());
     }
   }
@@ -145,14 +145,14 @@ public final class FecSets {
     System.arraycopy(shred.bytes(), shred.base(), slab, FecSet.rowOffset(row), shred.length());
   }
 
-  private byte[] grown(byte[] slab, int rows) {
+  private byte[] ensureCapacity(byte[] slab, int rows) {
     if (slab.length >= rows * SlabPool.ROW_BYTES) {
       return slab;
     }
     byte[] larger = slabs.take(rows);
     System.arraycopy(slab, 0, larger, 0, slab.length);
     if (slab.length > 0) {
-      slabs.giveBack(slab);
+      slabs.release(slab);
     }
     return larger;
   }
@@ -161,15 +161,15 @@ public final class FecSets {
     if (set.dataCount == FecSet.UNKNOWN) {
       return;
     }
-    int here = set.receivedData.count() + set.receivedCode.count();
-    if (here < set.dataCount) {
+    int received = set.receivedData.count() + set.receivedCode.count();
+    if (received < set.dataCount) {
       return;
     }
-    boolean isWhole = set.hasAllData();
-    if (!isWhole
+    boolean hasAllData = set.hasAllData();
+    if (!hasAllData
         || (codeRebuild == CodeRebuild.ALWAYS && set.receivedCode.count() < set.codeCount)) {
-      set.dataSlab = grown(set.dataSlab, set.dataCount);
-      set.codeSlab = grown(set.codeSlab, set.codeCount);
+      set.dataSlab = ensureCapacity(set.dataSlab, set.dataCount);
+      set.codeSlab = ensureCapacity(set.codeSlab, set.codeCount);
       FecSet.DiscardReason reason = rebuilder.rebuild(set);
       if (reason != FecSet.DiscardReason.NONE) {
         discard(set, reason);
@@ -177,8 +177,8 @@ public final class FecSets {
       }
       set.rebuilt = true;
       rebuilder.emit(set, sink);
-      for (int place = 0; place < set.dataCount; place++) {
-        set.data.add(place);
+      for (int position = 0; position < set.dataCount; position++) {
+        set.data.add(position);
       }
     }
     set.state = FecSet.State.COMPLETE;
@@ -194,15 +194,15 @@ public final class FecSets {
 
   private void releaseData(FecSet set) {
     if (set.dataSlab.length > 0) {
-      slabs.giveBack(set.dataSlab);
-      set.dataSlab = FecSet.NOTHING;
+      slabs.release(set.dataSlab);
+      set.dataSlab = FecSet.EMPTY;
     }
   }
 
   private void releaseCode(FecSet set) {
     if (set.codeSlab.length > 0) {
-      slabs.giveBack(set.codeSlab);
-      set.codeSlab = FecSet.NOTHING;
+      slabs.release(set.codeSlab);
+      set.codeSlab = FecSet.EMPTY;
     }
   }
 }

@@ -43,7 +43,7 @@ final class SetRebuilder {
     shards.reset(set.dataCount, set.codeCount);
     for (int shard = 0; shard < count; shard++) {
       int offset = offset(set, shard) + erasureOffset(variant(set, shard));
-      if (isHere(set, shard)) {
+      if (isReceived(set, shard)) {
         shards.present(shard, slab(set, shard), offset);
       } else {
         shards.missing(shard, slab(set, shard), offset);
@@ -55,14 +55,14 @@ final class SetRebuilder {
               .formatted(set.fecSetIndex, set.slot, set.dataCount));
     }
     for (int shard = 0; shard < count; shard++) {
-      if (!isHere(set, shard)) {
-        writeAroundBody(set, shard);
+      if (!isReceived(set, shard)) {
+        writeHeadersAndTrailer(set, shard);
       }
     }
-    return prove(set, count);
+    return verifyAndWriteProofs(set, count);
   }
 
-  private void writeAroundBody(FecSet set, int shard) {
+  private void writeHeadersAndTrailer(FecSet set, int shard) {
     byte[] bytes = slab(set, shard);
     int base = offset(set, shard);
     int variant = variant(set, shard);
@@ -97,12 +97,12 @@ final class SetRebuilder {
     }
   }
 
-  private DiscardReason prove(FecSet set, int count) {
+  private DiscardReason verifyAndWriteProofs(FecSet set, int count) {
     for (int shard = 0; shard < count; shard++) {
       byte[] bytes = slab(set, shard);
       int base = offset(set, shard);
       int variant = variant(set, shard);
-      if (!isHere(set, shard) || !set.leaves.get(shard, tree.bytes(), tree.leafAt(shard))) {
+      if (!isReceived(set, shard) || !set.leaves.get(shard, tree.bytes(), tree.leafAt(shard))) {
         int length = proofOffset(variant) - VARIANT_OFFSET;
         hasher.leaf(bytes, base + VARIANT_OFFSET, length, tree.bytes(), tree.leafAt(shard));
       }
@@ -116,10 +116,10 @@ final class SetRebuilder {
       return DiscardReason.RECOVERED_ROOT_DIFFERS;
     }
     for (int shard = 0; shard < count; shard++) {
-      if (!isHere(set, shard)) {
+      if (!isReceived(set, shard)) {
         int base = offset(set, shard);
         tree.writeProof(shard, slab(set, shard), base + proofOffset(variant(set, shard)));
-        if (shard < set.dataCount && !isSound(set, shard)) {
+        if (shard < set.dataCount && !isValid(set, shard)) {
           return DiscardReason.RECOVERED_SHRED_UNSOUND;
         }
       }
@@ -128,12 +128,12 @@ final class SetRebuilder {
   }
 
   /// A leader can sign arbitrary parity, so a recovered shred is validated like a received one.
-  private boolean isSound(FecSet set, int place) {
+  private boolean isValid(FecSet set, int position) {
     int length = shredBytes(set.dataVariant);
-    if (view.parse(set.dataSlab, FecSet.rowOffset(place), length) != ShredRefusal.NONE
+    if (view.parse(set.dataSlab, FecSet.rowOffset(position), length) != ShredRefusal.NONE
         || view.variant() != set.dataVariant
         || view.slot() != set.slot
-        || view.index() != set.fecSetIndex + place
+        || view.index() != set.fecSetIndex + position
         || view.version() != set.version
         || view.fecSetIndex() != set.fecSetIndex) {
       return false;
@@ -148,14 +148,14 @@ final class SetRebuilder {
   void emit(FecSet set, ShredSink sink) {
     int count = set.dataCount + set.codeCount;
     for (int shard = 0; shard < count; shard++) {
-      if (!isHere(set, shard)) {
+      if (!isReceived(set, shard)) {
         int length = shredBytes(variant(set, shard));
         sink.accept(slab(set, shard), offset(set, shard), length);
       }
     }
   }
 
-  private static boolean isHere(FecSet set, int shard) {
+  private static boolean isReceived(FecSet set, int shard) {
     return shard < set.dataCount
         ? set.receivedData.has(shard)
         : set.receivedCode.has(shard - set.dataCount);

@@ -14,15 +14,15 @@ final class SlabPool {
   static final int SLAB_BYTES = SET_SHREDS * ROW_BYTES;
 
   private final ArrayDeque<byte[]> free;
-  private final int keep;
-  private long lentBytes;
+  private final int maxFree;
+  private long usedBytes;
 
   /// Creates an empty pool.
   ///
   /// @param maxFree the maximum number of free slabs to keep
-  SlabPool(int keep) {
-    this.keep = keep;
-    free = new ArrayDeque<>(keep);
+  SlabPool(int maxFree) {
+    this.maxFree = maxFree;
+    free = new ArrayDeque<>(maxFree);
   }
 
   byte[] take(int rows) {
@@ -30,21 +30,21 @@ final class SlabPool {
     if (rows > SET_SHREDS) {
       slab = new byte[rows * ROW_BYTES];
     } else {
-      byte[] used = free.pollLast();
-      slab = used == null ? new byte[SLAB_BYTES] : used;
+      byte[] pooled = free.pollLast();
+      slab = pooled == null ? new byte[SLAB_BYTES] : pooled;
     }
-    lentBytes += slab.length;
+    usedBytes += slab.length;
     return slab;
   }
 
-  void giveBack(byte[] slab) {
-    lentBytes -= slab.length;
-    if (slab.length == SLAB_BYTES && free.size() < keep) {
+  void release(byte[] slab) {
+    usedBytes -= slab.length;
+    if (slab.length == SLAB_BYTES && free.size() < maxFree) {
       free.addLast(slab);
     }
   }
 
-  long lentBytes() {
-    return lentBytes;
+  long usedBytes() {
+    return usedBytes;
   }
 }

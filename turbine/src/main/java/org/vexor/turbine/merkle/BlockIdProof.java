@@ -18,7 +18,7 @@ public final class BlockIdProof {
       Hash blockId, long parentSlot, Hash parentBlockId, int sets, byte[] proof) {
     byte[] parent = BlockIdTree.parent(parentSlot, parentBlockId, sets);
     hasher.plain(parent, 0, parent.length, node, 0);
-    return leadsTo(blockId, sets, sets, proof);
+    return verify(blockId, sets, sets, proof);
   }
 
   /// Returns whether the proof shows that the Merkle root of a block's FEC set starts with these 20
@@ -27,10 +27,10 @@ public final class BlockIdProof {
   /// @param sets the block's number of FEC sets, as verified by [#isParent]
   public boolean isSet(Hash blockId, int set, int sets, byte[] root, byte[] proof) {
     System.arraycopy(root, 0, node, 0, PROOF_ENTRY_BYTES);
-    return leadsTo(blockId, set, sets, proof);
+    return verify(blockId, set, sets, proof);
   }
 
-  private boolean leadsTo(Hash blockId, int leaf, int sets, byte[] proof) {
+  private boolean verify(Hash blockId, int leaf, int sets, byte[] proof) {
     int levels = MerkleTree.proofEntries(sets + 1);
     if (sets < 1 || proof.length != levels * PROOF_ENTRY_BYTES) {
       return false;

@@ -38,7 +38,7 @@ public final class KnownNodes {
     knownHigh = 0;
     climb(LEAVES + shred.leafIndex(), shred);
     System.arraycopy(path, SET_PROOF_ENTRIES * ROOT_BYTES, root, 0, ROOT_BYTES);
-    learnPath(shred, SET_PROOF_ENTRIES);
+    cachePath(shred, SET_PROOF_ENTRIES);
   }
 
   /// Returns the 32-byte root, which must not be modified.
@@ -62,7 +62,7 @@ public final class KnownNodes {
             : sameNode(position >> level, path, level * ROOT_BYTES)
                 && sameAbove(position, level, shred);
     if (same) {
-      learnPath(shred, level);
+      cachePath(shred, level);
     }
     return same;
   }
@@ -74,24 +74,24 @@ public final class KnownNodes {
     hasher.leaf(shred, path, 0);
     int level = 0;
     while (level < SET_PROOF_ENTRIES && !isKnown(position >> level)) {
-      int here = level * ROOT_BYTES;
+      int current = level * ROOT_BYTES;
       int sibling = proofAt + level * PROOF_ENTRY_BYTES;
       if (((position >> level) & 1) == 0) {
-        hasher.node(path, here, bytes, sibling, path, here + ROOT_BYTES);
+        hasher.node(path, current, bytes, sibling, path, current + ROOT_BYTES);
       } else {
-        hasher.node(bytes, sibling, path, here, path, here + ROOT_BYTES);
+        hasher.node(bytes, sibling, path, current, path, current + ROOT_BYTES);
       }
       level++;
     }
     return level;
   }
 
-  private void learnPath(ShredView shred, int levels) {
+  private void cachePath(ShredView shred, int levels) {
     int position = LEAVES + shred.leafIndex();
     int proofAt = shred.base() + shred.proofOffset();
     for (int level = 0; level < levels; level++) {
-      learn(position >> level, path, level * ROOT_BYTES);
-      learn((position >> level) ^ 1, shred.bytes(), proofAt + level * PROOF_ENTRY_BYTES);
+      cache(position >> level, path, level * ROOT_BYTES);
+      cache((position >> level) ^ 1, shred.bytes(), proofAt + level * PROOF_ENTRY_BYTES);
     }
   }
 
@@ -111,7 +111,7 @@ public final class KnownNodes {
         nodes, known, known + PROOF_ENTRY_BYTES, bytes, at, at + PROOF_ENTRY_BYTES);
   }
 
-  private void learn(int node, byte[] bytes, int at) {
+  private void cache(int node, byte[] bytes, int at) {
     System.arraycopy(bytes, at, nodes, node * PROOF_ENTRY_BYTES, PROOF_ENTRY_BYTES);
     if (node < Long.SIZE) {
       knownLow |= 1L << node;

@@ -11,10 +11,10 @@ import org.vexor.turbine.shred.ShredView;
 /// Used only by the verifying thread. Does not allocate after construction.
 public final class Discretion {
   /// Ten seconds of mainnet. An evicted shred is never forwarded.
-  private static final int SHREDS = 1 << 17;
+  private static final int MAX_HELD_SHREDS = 1 << 17;
 
   /// Ten minutes of mainnet, which is longer than any set stays open.
-  private static final int SETS = 1 << 16;
+  private static final int MAX_HELD_SETS = 1 << 16;
 
   private final ShredSink forward;
   private final ShredSink retransmit;
@@ -32,8 +32,8 @@ public final class Discretion {
     this.forward = forward;
     this.retransmit = retransmit;
     this.isNeeded = isNeeded;
-    heldShreds = new RecentKeys(isNeeded ? SHREDS : 1);
-    heldSets = new RecentKeys(isNeeded ? SETS : 1);
+    heldShreds = new RecentKeys(isNeeded ? MAX_HELD_SHREDS : 1);
+    heldSets = new RecentKeys(isNeeded ? MAX_HELD_SETS : 1);
   }
 
   /// Called before a received shred is offered to the assembler.
@@ -46,12 +46,12 @@ public final class Discretion {
   /// Called after the shred was offered.
   public void offered(ShredView shred, ShredFate fate) {
     if (!isOfferingHeld) {
-      if (fate == ShredFate.KEPT || (isNeeded && heldShreds.remove(place(shred)))) {
+      if (fate == ShredFate.KEPT || (isNeeded && heldShreds.remove(shredKey(shred)))) {
         forward.accept(shred.bytes(), shred.base(), shred.length());
       }
     } else if (fate == ShredFate.KEPT) {
-      heldShreds.add(place(shred));
-      heldSets.add(set(shred));
+      heldShreds.add(shredKey(shred));
+      heldSets.add(setKey(shred));
     }
     isOfferingHeld = false;
   }
@@ -62,8 +62,8 @@ public final class Discretion {
       if (rebuilt.parse(bytes, offset, length) != ShredRefusal.NONE) {
         return;
       }
-      if (isOfferingHeld || heldSets.has(set(rebuilt))) {
-        heldShreds.add(place(rebuilt));
+      if (isOfferingHeld || heldSets.has(setKey(rebuilt))) {
+        heldShreds.add(shredKey(rebuilt));
         return;
       }
     }
@@ -71,12 +71,12 @@ public final class Discretion {
     retransmit.accept(bytes, offset, length);
   }
 
-  private static long set(ShredView shred) {
+  private static long setKey(ShredView shred) {
     return shred.slot() << Short.SIZE | shred.fecSetIndex();
   }
 
   /// Data and coding shreds have separate indexes.
-  private static long place(ShredView shred) {
+  private static long shredKey(ShredView shred) {
     return (shred.slot() << Short.SIZE | shred.index()) << 1 | (shred.isData() ? 1 : 0);
   }
 }

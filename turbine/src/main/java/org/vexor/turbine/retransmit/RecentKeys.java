@@ -7,14 +7,14 @@ import org.agrona.collections.LongHashSet;
 final class RecentKeys {
   private static final float LOAD = 0.5f;
 
-  private final int places;
+  private final int capacity;
   private LongHashSet young;
   private LongHashSet old;
 
-  RecentKeys(int places) {
-    this.places = places;
-    young = new LongHashSet(places, LOAD);
-    old = new LongHashSet(places, LOAD);
+  RecentKeys(int capacity) {
+    this.capacity = capacity;
+    young = new LongHashSet(capacity, LOAD);
+    old = new LongHashSet(capacity, LOAD);
   }
 
   boolean has(long key) {
@@ -23,7 +23,7 @@ final class RecentKeys {
 
   /// Adds a key. If the young generation is full, the old one is discarded first.
   void add(long key) {
-    if (young.size() >= places) {
+    if (young.size() >= capacity) {
       LongHashSet emptied = old;
       emptied.clear();
       old = young;

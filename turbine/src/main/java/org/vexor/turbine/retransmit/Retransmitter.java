@@ -26,12 +26,12 @@ import org.vexor.turbine.verify.SlotLeaders;
 /// Retransmits shreds to this node's children in the Turbine tree. It is an agent for a dedicated
 /// thread, and drives and closes its engine. The counters are thread-safe.
 public final class Retransmitter implements Agent {
-  private static final int MOST_AT_ONCE = 64;
+  private static final int BATCH_SIZE = 64;
   private static final int MAX_TREES = 8;
   private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 
   /// Agave refreshes its cluster nodes at the same interval.
-  private static final long TREE_NS = TimeUnit.SECONDS.toNanos(5);
+  private static final long TREE_REFRESH_NS = TimeUnit.SECONDS.toNanos(5);
 
   /// The dependencies of a retransmitter.
   ///
@@ -98,14 +98,14 @@ public final class Retransmitter implements Agent {
 
   private final Wiring wiring;
   private final PacketPort port;
-  private final PassedOn passedOn;
+  private final RetransmitDeduper deduper;
   private final ShredView view = new ShredView();
   private final MerkleHasher hasher = new MerkleHasher();
   private final byte[] shred = new byte[ShredLayout.MAX_SHRED_BYTES];
   private final MemorySegment segment = MemorySegment.ofArray(shred);
   private final byte[] leader = new byte[Pubkey.LENGTH];
   private final byte[] root = new byte[ShredLayout.ROOT_BYTES];
-  private final ByteRing.Reader take = this::take;
+  private final ByteRing.Reader retransmit = this::retransmit;
   private final AtomicLong shreds = new AtomicLong();
   private final AtomicLong packets = new AtomicLong();
   private final AtomicLong unsent = new AtomicLong();
@@ -120,9 +120,9 @@ public final class Retransmitter implements Agent {
   /// @throws org.vexor.packet.PortException if the port cannot be bound
   public Retransmitter(Wiring wiring) {
     this.wiring = wiring;
-    passedOn = new PassedOn(wiring.seed());
+    deduper = new RetransmitDeduper(wiring.seed());
     long now = wiring.clockNs().getAsLong();
-    nextTreeNs = now + TREE_NS;
+    nextTreeNs = now + TREE_REFRESH_NS;
     budgetEndsNs = now;
     port = wiring.engine().open(wiring.port(), (from, datagram) -> {});
   }
@@ -132,18 +132,18 @@ public final class Retransmitter implements Agent {
     long now = wiring.clockNs().getAsLong();
     if (now - nextTreeNs >= 0) {
       trees.clear();
-      nextTreeNs = now + TREE_NS;
+      nextTreeNs = now + TREE_REFRESH_NS;
     }
     if (now - budgetEndsNs >= 0) {
       budget = wiring.bytesPerSecond();
       budgetEndsNs = now + SECOND_NS;
     }
-    int work = wiring.queue().read(take, MOST_AT_ONCE);
+    int work = wiring.queue().read(retransmit, BATCH_SIZE);
     port.flush();
     return work + wiring.engine().doWork();
   }
 
-  private void take(int at, int length) {
+  private void retransmit(int at, int length) {
     wiring.queue().copy(at, length, shred);
     if (view.parse(shred, 0, length) != ShredRefusal.NONE
         || !wiring.leaders().leader(view.slot(), leader)) {
@@ -156,7 +156,7 @@ public final class Retransmitter implements Agent {
     if (current.role() == Role.NO_STAKES) {
       withheld.incrementAndGet();
     }
-    if (current.role() != Role.RELAY || !passedOn.add(view)) {
+    if (current.role() != Role.RELAY || !deduper.add(view)) {
       return;
     }
     TurbineTree tree = current.tree().orElseThrow();

@@ -29,8 +29,8 @@ public final class ShredView {
   /// The limit of Reed-Solomon over GF(2^8).
   private static final int MAX_SET_SHREDS = 256;
 
-  private final byte[] own = new byte[MAX_SHRED_BYTES];
-  private byte[] bytes = own;
+  private final byte[] buffer = new byte[MAX_SHRED_BYTES];
+  private byte[] bytes = buffer;
   private int base;
   private int datagramBytes;
   private int variant;
@@ -54,7 +54,7 @@ public final class ShredView {
     if (refusal == ShredRefusal.NONE) {
       int from = CODE_HEADER_BYTES;
       MemorySegment.copy(
-          datagram, ValueLayout.JAVA_BYTE, offset + from, own, from, length() - from);
+          datagram, ValueLayout.JAVA_BYTE, offset + from, buffer, from, length() - from);
     }
     return refusal;
   }
@@ -62,10 +62,10 @@ public final class ShredView {
   /// Like [#parse(MemorySegment, long, int)], but copies only the headers, which is enough for
   /// [ShredFilter] but not for hashing.
   public ShredRefusal parseHeaders(MemorySegment datagram, long offset, int length) {
-    bytes = own;
+    bytes = buffer;
     base = 0;
     int headers = Math.min(length, CODE_HEADER_BYTES);
-    MemorySegment.copy(datagram, ValueLayout.JAVA_BYTE, offset, own, 0, headers);
+    MemorySegment.copy(datagram, ValueLayout.JAVA_BYTE, offset, buffer, 0, headers);
     return readHeaders(length);
   }
 

@@ -91,7 +91,7 @@ public final class Shredder {
       int referenceTick,
       boolean lastInSlot,
       ShredOutput output) {
-    take(lastInSlot);
+    beginBatch(lastInSlot);
     int tick = Math.min(referenceTick, REFERENCE_TICK_MASK);
     int resigned = lastInSlot ? Math.min(length, RESIGNED_DATA_BYTES) : 0;
     int plain = length - resigned;
@@ -100,8 +100,8 @@ public final class Shredder {
       int done = i * DATA_BYTES;
       boolean ends = !lastInSlot && i == plainSets - 1;
       int lastFlags = ends ? tick | FLAG_DATA_COMPLETE : tick;
-      int taken = Math.min(plain - done, DATA_BYTES);
-      shredSet(batch, offset + done, taken, lastFlags, false, output);
+      int chunk = Math.min(plain - done, DATA_BYTES);
+      shredSet(batch, offset + done, chunk, lastFlags, false, output);
     }
     if (lastInSlot) {
       shredSet(batch, offset + plain, resigned, tick | FLAG_LAST_IN_SLOT, true, output);
@@ -113,17 +113,17 @@ public final class Shredder {
   /// @param roots receives the Merkle root of each set
   void shredPlain(
       byte[] batch, int tick, boolean lastInSlot, BlockIdTree roots, ShredOutput output) {
-    take(lastInSlot);
+    beginBatch(lastInSlot);
     int lastFlags = tick | (lastInSlot ? FLAG_LAST_IN_SLOT : FLAG_DATA_COMPLETE);
     for (int done = 0; done < batch.length; done += DATA_BYTES) {
-      int taken = Math.min(batch.length - done, DATA_BYTES);
-      boolean ends = done + taken == batch.length;
-      shredSet(batch, done, taken, ends ? lastFlags : tick, false, output);
+      int chunk = Math.min(batch.length - done, DATA_BYTES);
+      boolean ends = done + chunk == batch.length;
+      shredSet(batch, done, chunk, ends ? lastFlags : tick, false, output);
       roots.add(chainedRoot, 0);
     }
   }
 
-  private void take(boolean lastInSlot) {
+  private void beginBatch(boolean lastInSlot) {
     if (!inSlot) {
       throw new IllegalStateException("no current slot; call startSlot first");
     }
@@ -183,19 +183,19 @@ public final class Shredder {
     int capacity = capacity(variant & 0xf0);
     int tick = lastFlags & REFERENCE_TICK_MASK;
     int at = offset;
-    int left = length;
+    int remaining = length;
     for (int i = 0; i < SET_SHREDS; i++) {
       int shred = i * STRIDE;
-      int taken = Math.min(left, capacity);
+      int chunk = Math.min(remaining, capacity);
       writeCommonHeader(shred, variant, nextIndex + i);
       SHORT.set(set, shred + PARENT_OFFSET_OFFSET, (short) parentOffset);
       set[shred + FLAGS_OFFSET] = (byte) (i == SET_SHREDS - 1 ? lastFlags : tick);
-      SHORT.set(set, shred + SIZE_OFFSET, (short) (DATA_HEADER_BYTES + taken));
+      SHORT.set(set, shred + SIZE_OFFSET, (short) (DATA_HEADER_BYTES + chunk));
       int payload = shred + DATA_HEADER_BYTES;
-      System.arraycopy(batch, at, set, payload, taken);
-      Arrays.fill(set, payload + taken, shred + bodyEnd(variant), (byte) 0);
-      at += taken;
-      left -= taken;
+      System.arraycopy(batch, at, set, payload, chunk);
+      Arrays.fill(set, payload + chunk, shred + bodyEnd(variant), (byte) 0);
+      at += chunk;
+      remaining -= chunk;
     }
   }
 

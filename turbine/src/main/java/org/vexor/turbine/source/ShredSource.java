@@ -19,7 +19,7 @@ public final class ShredSource {
   private final boolean staysHere;
   private final ByteRing ring = new ByteRing(RING_BYTES);
   private final AtomicLong lost = new AtomicLong();
-  private final ByteRing.Reader give = this::give;
+  private final ByteRing.Reader deliver = this::deliver;
   private FrameQueue.Taker taker = (_, _, _, _) -> {};
 
   /// @param name the display name
@@ -43,14 +43,14 @@ public final class ShredSource {
   /// @param receivedNs from `System.nanoTime`
   /// @return false if the queue is full
   public boolean offer(MemorySegment from, long offset, int length, long receivedNs) {
-    int taken = Math.min(length, MAX_DATAGRAM_BYTES);
-    int at = ring.claim(Long.BYTES + taken);
+    int copied = Math.min(length, MAX_DATAGRAM_BYTES);
+    int at = ring.claim(Long.BYTES + copied);
     if (at == ByteRing.FULL) {
       return false;
     }
     ring.memory().set(ValueLayout.JAVA_LONG, at, receivedNs);
-    MemorySegment.copy(from, offset, ring.memory(), at + (long) Long.BYTES, taken);
-    ring.commit(at, Long.BYTES + taken);
+    MemorySegment.copy(from, offset, ring.memory(), at + (long) Long.BYTES, copied);
+    ring.commit(at, Long.BYTES + copied);
     return true;
   }
 
@@ -67,12 +67,12 @@ public final class ShredSource {
   /// Passes queued datagrams to `to` in order. Verifying thread only.
   ///
   /// @return their number
-  int drain(FrameQueue.Taker to, int most) {
+  int drain(FrameQueue.Taker to, int limit) {
     taker = to;
-    return ring.read(give, most);
+    return ring.read(deliver, limit);
   }
 
-  private void give(int at, int length) {
+  private void deliver(int at, int length) {
     long receivedNs = ring.memory().get(ValueLayout.JAVA_LONG, at);
     taker.onFrame(ring.memory(), at + (long) Long.BYTES, length - Long.BYTES, receivedNs);
   }

@@ -16,12 +16,12 @@ public final class ShredSources {
   public static final int MOST = 16;
 
   /// The maximum number of datagrams per source and duty cycle.
-  private static final int LIMIT = 64;
+  private static final int DRAIN_LIMIT = 64;
 
   private final List<ShredSource> sources;
   private final List<Standing> standings = new ArrayList<>();
   private final Discretion discretion;
-  private final Optional<CopyRace> race;
+  private final Optional<FirstArrivals> arrivals;
 
   /// @param forward receives each received, repaired or recovered shred that may be forwarded, once
   /// @param retransmit receives the recovered shreds that may be forwarded; the receiver passes it
@@ -39,7 +39,7 @@ public final class ShredSources {
     }
     boolean isAnyHeld = sources.stream().anyMatch(ShredSource::staysHere);
     discretion = new Discretion(forward, retransmit, isAnyHeld);
-    race = sources.isEmpty() ? Optional.empty() : Optional.of(new CopyRace());
+    arrivals = sources.isEmpty() ? Optional.empty() : Optional.of(new FirstArrivals());
   }
 
   /// Returns an instance without additional sources or forwarding.
@@ -60,7 +60,7 @@ public final class ShredSources {
   ///
   /// @return their number
   public int drain(int index, FrameQueue.Taker taker) {
-    return sources.get(index).drain(taker, LIMIT);
+    return sources.get(index).drain(taker, DRAIN_LIMIT);
   }
 
   public Standing turbine() {
@@ -92,8 +92,8 @@ public final class ShredSources {
   /// Called after the shred was offered.
   public void offered(ShredView shred, ShredFate fate, Standing by, long receivedNs) {
     discretion.offered(shred, fate);
-    if (race.isPresent()) {
-      race.get().came(shred, by, receivedNs);
+    if (arrivals.isPresent()) {
+      arrivals.get().record(shred, by, receivedNs);
     }
   }
 

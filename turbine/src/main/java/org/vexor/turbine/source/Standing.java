@@ -11,7 +11,7 @@ public final class Standing {
   private final LongSupplier lost;
   private final AtomicLong shreds = new AtomicLong();
   private final AtomicLong first = new AtomicLong();
-  private final Leads leads = new Leads();
+  private final LeadHistogram leads = new LeadHistogram();
 
   /// @param number the source's index within its receiver
   /// @param lost supplies the number of datagrams dropped because its queue was full
@@ -30,14 +30,14 @@ public final class Standing {
     return number;
   }
 
-  void brought(boolean wasFirst) {
+  void recordShred(boolean wasFirst) {
     shreds.setRelease(shreds.getPlain() + 1); // single writer
     if (wasFirst) {
       first.setRelease(first.getPlain() + 1);
     }
   }
 
-  void wasAhead(long ns) {
+  void recordLead(long ns) {
     leads.add(ns);
   }
 

@@ -46,7 +46,7 @@ public final class TurbineTree {
   private static final int SEED_BYTES = 8 + 1 + 4 + Pubkey.LENGTH;
 
   private final List<TreeNode> nodes;
-  private final Map<Pubkey, Integer> places = new HashMap<>();
+  private final Map<Pubkey, Integer> indexes = new HashMap<>();
   private final int fanout;
   private final WeightedShuffle shuffle = new WeightedShuffle();
   private final ChaCha random = ChaCha.chaCha8();
@@ -58,7 +58,7 @@ public final class TurbineTree {
   private final int[] order;
 
   /// The number of leading positions that have children.
-  private final int senders;
+  private final int innerPositions;
 
   private int drawn;
   private int position;
@@ -81,13 +81,13 @@ public final class TurbineTree {
     long[] stakes = new long[order.length];
     for (int i = 0; i < order.length; i++) {
       stakes[i] = this.nodes.get(i).stake();
-      places.put(this.nodes.get(i).identity(), i);
+      indexes.put(this.nodes.get(i).identity(), i);
     }
     shuffle.weights(stakes, order.length);
     while (childAt(0) < order.length) {
       position++;
     }
-    senders = position;
+    innerPositions = position;
     try {
       sha256 = MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
@@ -102,13 +102,13 @@ public final class TurbineTree {
     sorted.sort(
         Comparator.comparingLong(TreeNode::stake).thenComparing(TreeNode::identity).reversed());
     Set<Pubkey> identities = new HashSet<>();
-    Set<Endpoint> taken = new HashSet<>();
+    Set<Endpoint> usedAddresses = new HashSet<>();
     List<TreeNode> arranged = new ArrayList<>();
     for (TreeNode node : sorted) {
       boolean isFree =
           node.tvu().isPresent()
               && node.tvu().get().isIpv4()
-              && taken.add(oneForAnAddress ? ipOf(node.tvu().get()) : node.tvu().get());
+              && usedAddresses.add(oneForAnAddress ? ipOf(node.tvu().get()) : node.tvu().get());
       if ((isFree || node.stake() != 0) && identities.add(node.identity())) {
         arranged.add(isFree ? node : node.withoutAddress());
       }
@@ -125,13 +125,13 @@ public final class TurbineTree {
   /// @return whether the node is in the tree, which the leader is not
   public boolean find(Pubkey node, Pubkey leader, long slot, int index, ShredKind kind) {
     begin(leader, slot, index, kind);
-    Integer wanted = places.get(node);
+    Integer nodeIndex = indexes.get(node);
     position = -1;
-    if (wanted == null || node.equals(leader)) {
+    if (nodeIndex == null || node.equals(leader)) {
       return false;
     }
     while (position < 0 && draw()) {
-      if (order[drawn - 1] == wanted) {
+      if (order[drawn - 1] == nodeIndex) {
         position = drawn - 1;
       }
     }
@@ -146,12 +146,12 @@ public final class TurbineTree {
   /// @return whether the node has children
   public boolean findChildren(Pubkey node, Pubkey leader, long slot, int index, ShredKind kind) {
     begin(leader, slot, index, kind);
-    Integer wanted = places.get(node);
-    if (wanted == null || node.equals(leader)) {
+    Integer nodeIndex = indexes.get(node);
+    if (nodeIndex == null || node.equals(leader)) {
       return false;
     }
-    while (drawn < senders && draw()) {
-      if (order[drawn - 1] == wanted) {
+    while (drawn < innerPositions && draw()) {
+      if (order[drawn - 1] == nodeIndex) {
         position = drawn - 1;
         while (drawn <= childAt(fanout - 1) && draw()) {}
         return children() > 0;
@@ -164,10 +164,10 @@ public final class TurbineTree {
   /// all staked ones, so they have none if the staked nodes other than the leader fill the inner
   /// positions.
   public boolean canHaveChildren(Pubkey node) {
-    Integer place = places.get(node);
-    return place != null
-        && senders > 0
-        && (nodes.get(place).stake() != 0 || nodes.get(senders).stake() == 0);
+    Integer index = indexes.get(node);
+    return index != null
+        && innerPositions > 0
+        && (nodes.get(index).stake() != 0 || nodes.get(innerPositions).stake() == 0);
   }
 
   /// Returns the root of a shred's tree, to which the leader sends it, or empty if there is no
@@ -191,9 +191,9 @@ public final class TurbineTree {
     }
     random.seed(hash, 0);
     shuffle.reset();
-    Integer leaderPlace = places.get(leader);
-    if (leaderPlace != null) {
-      shuffle.remove(leaderPlace);
+    Integer leaderIndex = indexes.get(leader);
+    if (leaderIndex != null) {
+      shuffle.remove(leaderIndex);
     }
     drawn = 0;
   }

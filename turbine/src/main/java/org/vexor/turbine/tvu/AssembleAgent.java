@@ -32,15 +32,15 @@ final class AssembleAgent implements Stage {
   }
 
   /// Queues a verified shred; false when the queue is full. Thread-safe.
-  boolean offer(ShredView verified, byte[] itsRoot, byte[] itsLeaf, long receivedNs) {
+  boolean offer(ShredView verified, byte[] shredRoot, byte[] shredLeaf, long receivedNs) {
     int at = ring.claim(SHRED + verified.length());
     if (at == ByteRing.FULL) {
       return false;
     }
     MemorySegment memory = ring.memory();
     memory.set(JAVA_LONG, at, receivedNs);
-    MemorySegment.copy(itsRoot, 0, memory, JAVA_BYTE, at + ROOT, ShredLayout.ROOT_BYTES);
-    MemorySegment.copy(itsLeaf, 0, memory, JAVA_BYTE, at + LEAF, ShredLayout.ROOT_BYTES);
+    MemorySegment.copy(shredRoot, 0, memory, JAVA_BYTE, at + ROOT, ShredLayout.ROOT_BYTES);
+    MemorySegment.copy(shredLeaf, 0, memory, JAVA_BYTE, at + LEAF, ShredLayout.ROOT_BYTES);
     MemorySegment.copy(
         verified.bytes(), verified.base(), memory, JAVA_BYTE, (long) at + SHRED, verified.length());
     ring.commit(at, SHRED + verified.length());
@@ -58,7 +58,7 @@ final class AssembleAgent implements Stage {
 
   @Override
   public int doWork() {
-    return ring.read(read, LIMIT) + stage.expire();
+    return ring.read(read, LIMIT) + stage.poll();
   }
 
   @Override

@@ -113,7 +113,8 @@ public final class IntakeCounters {
   /// lower bounds.
   public Map<String, Long> topRejectedSources(int limit) {
     return TopSources.top(
-        Stream.concat(Stream.of(this), others.stream()).map(each -> each.blamed).toList(), limit);
+        Stream.concat(Stream.of(this), others.stream()).map(counters -> counters.blamed).toList(),
+        limit);
   }
 
   /// Returns the number of datagrams received from all sources.
@@ -181,11 +182,11 @@ public final class IntakeCounters {
   /// Returns the number of datagrams without a recorded outcome. These are in transit between
   /// stages, so it is 0 when all stages are idle.
   public long unaccounted() {
-    long known = kept() + duplicates() + surplus();
+    long accounted = kept() + duplicates() + surplus();
     for (long count : drops().values()) {
-      known += count;
+      accounted += count;
     }
-    return datagrams() - known;
+    return datagrams() - accounted;
   }
 
   private static void put(Map<String, Long> drops, String name, long count) {

@@ -14,7 +14,7 @@ import org.vexor.turbine.verify.ShredVerifier;
 /// Connects a receiver's stages and opens its ports.
 final class Pipeline {
   /// The capacity of the verification queue: 80 ms at 100,000 shreds per second.
-  static final int QUEUE_PLACES = 8192;
+  static final int QUEUE_CAPACITY = 8192;
 
   private final TvuReceiver.Wiring wiring;
   private final SlotWindow window;
@@ -36,7 +36,7 @@ final class Pipeline {
   List<Stage> shared() {
     ReceiveAgent.Next next =
         (datagram, headers) ->
-            verification.take(
+            verification.onShred(
                 headers,
                 datagram.segment(),
                 datagram.offset(),
@@ -47,18 +47,18 @@ final class Pipeline {
   }
 
   List<Stage> dedicated() {
-    var queue = new FrameQueue(wiring.engine(), QUEUE_PLACES);
-    IntakeCounters own = counters.forAnotherThread();
+    var queue = new FrameQueue(wiring.engine(), QUEUE_CAPACITY);
+    IntakeCounters stageCounters = counters.forAnotherThread();
     ReceiveAgent.Next next =
         (datagram, _) -> {
           switch (queue.offer(datagram)) {
             case TAKEN -> {}
-            case FULL -> own.shed(ShedReason.VERIFY_QUEUE_FULL);
-            case NOT_RETAINED -> own.shed(ShedReason.NO_FRAME_TO_SPARE);
+            case FULL -> stageCounters.shed(ShedReason.VERIFY_QUEUE_FULL);
+            case NOT_RETAINED -> stageCounters.shed(ShedReason.NO_FRAME_TO_SPARE);
           }
         };
     return List.of(
-        receive(wiring.engine(), wiring.port(), own, next),
+        receive(wiring.engine(), wiring.port(), stageCounters, next),
         new VerifyAgent(queue, window, verification, counters));
   }
 
@@ -92,22 +92,29 @@ final class Pipeline {
 
   private ReceiveAgent distribute(
       PacketEngine engine, PortOptions options, List<VerifyWorker> workers) {
-    IntakeCounters own = counters.forAnotherThread();
+    IntakeCounters stageCounters = counters.forAnotherThread();
     ReceiveAgent.Next next =
         (datagram, headers) -> {
           long set = headers.slot() + headers.fecSetIndex() / ShredLayout.SET_SHREDS;
           if (!workers.get(Math.floorMod(set, workers.size())).offer(datagram, headers.length())) {
-            own.shed(ShedReason.VERIFY_QUEUE_FULL);
+            stageCounters.shed(ShedReason.VERIFY_QUEUE_FULL);
           }
         };
-    return receive(engine, options, own, next);
+    return receive(engine, options, stageCounters, next);
   }
 
   private ReceiveAgent receive(
-      PacketEngine engine, PortOptions options, IntakeCounters own, ReceiveAgent.Next next) {
+      PacketEngine engine,
+      PortOptions options,
+      IntakeCounters stageCounters,
+      ReceiveAgent.Next next) {
     var agent =
         new ReceiveAgent(
-            engine, window, own, new FloodFilter(wiring.shredVersion(), wiring.clockNs()), next);
+            engine,
+            window,
+            stageCounters,
+            new FloodFilter(wiring.shredVersion(), wiring.clockNs()),
+            next);
     PacketPort port = engine.open(options, agent);
     // Another thread may turn the filter on for all queues: this port takes its own queues' counts.
     boolean _ = port.requireShreds(-1);

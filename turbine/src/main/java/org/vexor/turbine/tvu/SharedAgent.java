@@ -4,7 +4,7 @@ package org.vexor.turbine.tvu;
 record SharedAgent(ReceiveAgent receive, VerifyStage verify) implements Stage {
   @Override
   public int doWork() {
-    return receive.doWork() + verify.expire();
+    return receive.doWork() + verify.poll();
   }
 
   @Override

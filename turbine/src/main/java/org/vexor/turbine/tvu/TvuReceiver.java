@@ -190,12 +190,12 @@ public final class TvuReceiver implements Agent {
   /// verification queue.
   public static EngineOptions engineOptions(ThreadingMode threading) {
     EngineOptions options = EngineOptions.DEFAULT;
-    int waiting =
+    int queued =
         switch (threading) {
           case SHARED -> 0;
-          case DEDICATED -> Pipeline.QUEUE_PLACES;
+          case DEDICATED -> Pipeline.QUEUE_CAPACITY;
         };
-    return options.withFrames(RECEIVE_FRAMES + waiting, options.sendFrames());
+    return options.withFrames(RECEIVE_FRAMES + queued, options.sendFrames());
   }
 
   /// Returns the agents of the stages in pipeline order; the first drives the engine. Run each on

@@ -32,7 +32,7 @@ final class VerifyAgent implements Stage, FrameQueue.Taker {
       refusal = window.filter().check(headers);
     }
     if (refusal == ShredRefusal.NONE) {
-      stage.take(headers, segment, offset, queue.source(), receivedNs);
+      stage.onShred(headers, segment, offset, queue.source(), receivedNs);
     } else {
       counters.refuse(refusal);
     }
@@ -40,7 +40,7 @@ final class VerifyAgent implements Stage, FrameQueue.Taker {
 
   @Override
   public int doWork() {
-    return queue.drain(this, LIMIT) + stage.expire();
+    return queue.drain(this, LIMIT) + stage.poll();
   }
 
   @Override

@@ -36,7 +36,7 @@ final class VerifyStage {
   private final ShredView received = new ShredView();
   private final ShredView repaired = new ShredView();
   private final ShredView sourced = new ShredView();
-  private final FrameQueue.Taker takeSourced = this::takeSourced;
+  private final FrameQueue.Taker onSourcedShred = this::onSourcedShred;
   private int source;
   private long nextPlanNs;
 
@@ -63,7 +63,8 @@ final class VerifyStage {
   /// Takes a datagram from turbine that passed the filter.
   ///
   /// @param headers the datagram's headers; the rest is copied only if it is needed
-  void take(ShredView headers, MemorySegment datagram, long offset, long sender, long receivedNs) {
+  void onShred(
+      ShredView headers, MemorySegment datagram, long offset, long sender, long receivedNs) {
     // With additional sources, a copy earns its source credit and releases a private shred, which
     // only a verified copy may do.
     if (sources.size() == 0 && assembler.discardIfLate(headers)) {
@@ -84,24 +85,24 @@ final class VerifyStage {
     }
     sources.offering(staysHere);
     boolean isNew = assembler.add(shred, root, leaf, kept);
-    Standing by =
+    Standing standing =
         switch (input) {
           case BudgetedVerifier.TURBINE -> sources.turbine();
           case BudgetedVerifier.REPAIR -> sources.repair();
           default -> sources.standing(input);
         };
-    sources.offered(shred, isNew ? ShredFate.KEPT : ShredFate.DUPLICATE, by, receivedNs);
+    sources.offered(shred, isNew ? ShredFate.KEPT : ShredFate.DUPLICATE, standing, receivedNs);
     return isNew;
   }
 
   /// Does the periodic work: drains additional sources and repair, expires old slots, and plans
   /// repair.
-  int expire() {
-    int taken = 0;
+  int poll() {
+    int work = 0;
     for (source = 0; source < sources.size(); source++) {
-      taken += sources.drain(source, takeSourced);
+      work += sources.drain(source, onSourcedShred);
     }
-    taken += assembler.expire() + (repair.isPresent() ? repair(repair.get()) : 0);
+    work += assembler.expire() + (repair.isPresent() ? repair(repair.get()) : 0);
     long now = clockNs.getAsLong();
     verifier.tick(now);
     if (now - nextPlanNs >= 0) {
@@ -114,10 +115,10 @@ final class VerifyStage {
         repair.get().publish(planner.plan(now));
       }
     }
-    return taken;
+    return work;
   }
 
-  private void takeSourced(MemorySegment segment, long offset, int length, long receivedNs) {
+  private void onSourcedShred(MemorySegment segment, long offset, int length, long receivedNs) {
     counters.sourced();
     ShredRefusal refusal = sourced.parse(segment, offset, length);
     if (refusal == ShredRefusal.NONE) {
@@ -131,24 +132,24 @@ final class VerifyStage {
   }
 
   private int repair(RepairDesk desk) {
-    int taken = 0;
+    int work = 0;
     for (RepairedBlock block = desk.nextBlock(); block != null; block = desk.nextBlock()) {
       if (!assembler.hasFinished(block.block())) {
         assembler.reopen(block.block());
-        block.shreds().forEach(this::takeRepaired);
+        block.shreds().forEach(this::onRepairedShred);
       }
-      taken++;
+      work++;
     }
     for (byte[] bytes = desk.nextRepaired(); bytes != null; bytes = desk.nextRepaired()) {
-      takeRepaired(bytes);
-      if (++taken >= REPAIRED_LIMIT) {
+      onRepairedShred(bytes);
+      if (++work >= REPAIRED_LIMIT) {
         break;
       }
     }
-    return taken;
+    return work;
   }
 
-  private void takeRepaired(byte[] bytes) {
+  private void onRepairedShred(byte[] bytes) {
     counters.repaired();
     ShredRefusal refusal = repaired.parse(bytes, 0, bytes.length);
     if (refusal == ShredRefusal.NONE) {

@@ -38,7 +38,7 @@ public final class WarmUp {
   private static final EngineOptions MEMORY = EngineOptions.DEFAULT.withFrames(256, 128);
 
   /// Every fifth shred is dropped, to exercise recovery.
-  private static final int MISSING = 5;
+  private static final int DROP_EVERY = 5;
 
   private static final Endpoint FROM = Endpoint.parse("192.0.2.1:1");
   private static final Endpoint TO = Endpoint.parse("192.0.2.2:1");
@@ -85,7 +85,7 @@ public final class WarmUp {
       PacketPort from = sender.open(PortOptions.bind(FROM), (_, _) -> {});
       for (int i = 0; i < shreds.size(); i++) {
         MemorySegment shred = shreds.get(i);
-        if (i % MISSING != 0 && !from.send(shred, 0, (int) shred.byteSize(), TO)) {
+        if (i % DROP_EVERY != 0 && !from.send(shred, 0, (int) shred.byteSize(), TO)) {
           throw new IllegalStateException("the warm-up send queue is full");
         }
         if (i % 64 == 0) {

@@ -14,18 +14,18 @@ final class RejectedSignature {
   private final byte[] signature = new byte[SIGNATURE_BYTES];
   private boolean used;
 
-  boolean is(ShredView shred, byte[] itsRoot, byte[] itsLeader) {
+  boolean matches(ShredView shred, byte[] shredRoot, byte[] slotLeader) {
     int at = shred.base();
     return used
         && Arrays.equals(signature, 0, SIGNATURE_BYTES, shred.bytes(), at, at + SIGNATURE_BYTES)
-        && Arrays.equals(root, itsRoot)
-        && Arrays.equals(leader, itsLeader);
+        && Arrays.equals(root, shredRoot)
+        && Arrays.equals(leader, slotLeader);
   }
 
-  void become(ShredView shred, byte[] itsRoot, byte[] itsLeader) {
+  void set(ShredView shred, byte[] shredRoot, byte[] slotLeader) {
     used = true;
     System.arraycopy(shred.bytes(), shred.base(), signature, 0, SIGNATURE_BYTES);
-    System.arraycopy(itsRoot, 0, root, 0, ROOT_BYTES);
-    System.arraycopy(itsLeader, 0, leader, 0, Pubkey.LENGTH);
+    System.arraycopy(shredRoot, 0, root, 0, ROOT_BYTES);
+    System.arraycopy(slotLeader, 0, leader, 0, Pubkey.LENGTH);
   }
 }

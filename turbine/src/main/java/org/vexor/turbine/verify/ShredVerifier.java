@@ -16,13 +16,13 @@ public final class ShredVerifier {
   /// About 25 mainnet slots of 40 FEC sets each, which takes about 3 MB.
   public static final int DEFAULT_SETS = 1024;
 
-  private static final int REJECTED = 256;
+  private static final int REJECTED_CACHE_SIZE = 256;
 
   private final SlotLeaders leaders;
   private final SignatureVerifier signatures;
   private final MerkleHasher hasher = new MerkleHasher();
   private final VerifiedSet[] verified;
-  private final RejectedSignature[] rejected = new RejectedSignature[REJECTED];
+  private final RejectedSignature[] rejected = new RejectedSignature[REJECTED_CACHE_SIZE];
   private final byte[] leader = new byte[Pubkey.LENGTH];
   private final byte[] root = new byte[ROOT_BYTES];
   private final byte[] leaf = new byte[ROOT_BYTES];
@@ -55,10 +55,10 @@ public final class ShredVerifier {
     if (shred.isLegacy()) {
       return VerifyOutcome.NO_ROOT;
     }
-    int place = place(shred);
-    VerifiedSet set = verified[place];
-    if (!set.isOf(shred)) {
-      return verifyFirst(shred, place);
+    int cacheIndex = cacheIndex(shred);
+    VerifiedSet set = verified[cacheIndex];
+    if (!set.matches(shred)) {
+      return verifyFirst(shred, cacheIndex);
     }
     boolean same =
         (shred.proofEntries() == SET_PROOF_ENTRIES && set.hasNodes)
@@ -75,7 +75,7 @@ public final class ShredVerifier {
   /// Returns whether the shred carries the verified signature of its FEC set, so that [#verify]
   /// needs no signature check. Reads only the headers.
   public boolean knowsSetOf(ShredView shred) {
-    return verified[place(shred)].isOf(shred);
+    return verified[cacheIndex(shred)].matches(shred);
   }
 
   private boolean hasRoot(ShredView shred, byte[] expected) {
@@ -83,24 +83,24 @@ public final class ShredVerifier {
     return Arrays.equals(root, expected);
   }
 
-  private VerifyOutcome verifyFirst(ShredView shred, int place) {
+  private VerifyOutcome verifyFirst(ShredView shred, int cacheIndex) {
     if (!leaders.leader(shred.slot(), leader)) {
       return VerifyOutcome.UNKNOWN_LEADER;
     }
     candidate.begin(shred, hasher);
     System.arraycopy(candidate.root(), 0, root, 0, ROOT_BYTES);
-    RejectedSignature before = rejected[(int) shred.longAt(0) & (REJECTED - 1)];
-    if (before.is(shred, root, leader)) {
+    RejectedSignature cached = rejected[(int) shred.longAt(0) & (REJECTED_CACHE_SIZE - 1)];
+    if (cached.matches(shred, root, leader)) {
       return VerifyOutcome.BAD_SIGNATURE;
     }
     signatureChecks++;
     if (!signatures.verify(root, 0, ROOT_BYTES, shred.bytes(), shred.base(), leader, 0)) {
-      before.become(shred, root, leader);
+      cached.set(shred, root, leader);
       return VerifyOutcome.BAD_SIGNATURE;
     }
     candidate.nodes.copyLeaf(leaf);
-    VerifiedSet replaced = verified[place];
-    verified[place] = candidate;
+    VerifiedSet replaced = verified[cacheIndex];
+    verified[cacheIndex] = candidate;
     candidate = replaced;
     return VerifyOutcome.VERIFIED;
   }
@@ -121,7 +121,7 @@ public final class ShredVerifier {
     return signatureChecks;
   }
 
-  private int place(ShredView shred) {
+  private int cacheIndex(ShredView shred) {
     // A slot's sets take consecutive entries, and consecutive slots start a golden ratio of the
     // table apart, so that even large recent slots rarely overlap. A collision costs one more
     // check.

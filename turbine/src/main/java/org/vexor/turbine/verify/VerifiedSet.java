@@ -16,7 +16,7 @@ final class VerifiedSet {
   /// Whether `nodes` is in use, which it is only for 32:32 sets.
   boolean hasNodes;
 
-  private final byte[] oddRoot = new byte[ROOT_BYTES];
+  private final byte[] uncachedRoot = new byte[ROOT_BYTES];
   private final byte[] signature = new byte[SIGNATURE_BYTES];
   private long slot = -1;
   private int fecSetIndex;
@@ -34,16 +34,16 @@ final class VerifiedSet {
     if (hasNodes) {
       nodes.begin(shred);
     } else {
-      hasher.root(shred, oddRoot, 0);
+      hasher.root(shred, uncachedRoot, 0);
     }
   }
 
   byte[] root() {
-    return hasNodes ? nodes.root() : oddRoot;
+    return hasNodes ? nodes.root() : uncachedRoot;
   }
 
   /// Returns whether the shred has this set's slot, FEC set index and signature.
-  boolean isOf(ShredView shred) {
+  boolean matches(ShredView shred) {
     int at = shred.base();
     return slot == shred.slot()
         && fecSetIndex == shred.fecSetIndex()

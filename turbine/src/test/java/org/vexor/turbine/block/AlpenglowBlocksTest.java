@@ -32,7 +32,7 @@ final class AlpenglowBlocksTest {
   private void decode(List<byte[]> shreds, BlockChecks checks) {
     var assembler =
         new BlockAssembler(AssemblerOptions.offline(checks), () -> 0, recorder, ShredSink.NONE);
-    shreds.forEach(shred -> MadeBlock.offer(assembler, shred));
+    shreds.forEach(shred -> SyntheticBlock.offer(assembler, shred));
     assembler.finish();
   }
 
@@ -56,7 +56,7 @@ final class AlpenglowBlocksTest {
     "alpenglow/tower.shreds.gz, alpenglow/tower.json",
     "validator/agave-4.5.0-slots-157-159.bin.gz, validator/agave-4.5.0-slots-157-159.expected.json"
   })
-  void blocksAreWhatAgaveSays(String shreds, String json) {
+  void blocksMatchAgave(String shreds, String json) {
     decode(ShredFixtures.datagrams(shreds), new BlockChecks(true, 100, Optional.empty()));
     List<JsonNode> expected = expected(json);
     assertEquals(expected.size(), recorder.finished.size());
@@ -157,36 +157,36 @@ final class AlpenglowBlocksTest {
   }
 
   @Test
-  void whatTheLeaderTookBackIsNotShownAsPartOfTheBlock() {
-    var shown = new int[2];
+  void transactionsBeforeUpdateParentAreReportedAsVoided() {
+    var counts = new int[2];
     var visitor =
         new TransactionVisitor() {
           @Override
           public void transaction(TransactionView transaction) {
-            shown[0]++;
+            counts[0]++;
           }
 
           @Override
           public void voided(TransactionView transaction) {
-            shown[1]++;
+            counts[1]++;
           }
         };
     decode(
         ShredFixtures.datagrams("alpenglow/update-parent.shreds.gz"),
         BlockChecks.NONE.withVisitor(visitor));
-    assertEquals(160, shown[0]);
-    assertEquals(10, shown[1]);
+    assertEquals(160, counts[0]);
+    assertEquals(10, counts[1]);
   }
 
   @Test
-  void blocksWithLossesAreTheSameBlocks() {
+  void recoveredBlocksHaveTheSameIds() {
     List<byte[]> shreds =
         new ArrayList<>(ShredFixtures.datagrams("alpenglow/certificates.shreds.gz"));
     Collections.shuffle(shreds, new Random(5));
-    List<byte[]> left =
+    List<byte[]> remaining =
         shreds.stream().filter(shred -> shred.length == 1228 || shred[73] % 3 != 0).toList();
-    assertTrue(left.size() < shreds.size());
-    decode(left, BlockChecks.NONE);
+    assertTrue(remaining.size() < shreds.size());
+    decode(remaining, BlockChecks.NONE);
     List<JsonNode> expected = expected("alpenglow/certificates.json");
     assertEquals(
         expected.stream().map(block -> block.get("block_id").textValue()).toList(),

@@ -23,7 +23,7 @@ final class BlockAssemblerFuzzTest {
   /// The input is a sequence of 1,228-byte shreds, of which the last may be shorter.
   @MethodSource("shreds")
   @FuzzTest
-  void assemblesOrNamesWhyNot(byte[] input) {
+  void neverThrowsOrLeaksOnArbitraryShreds(byte[] input) {
     for (Geometry geometry : Geometry.values()) {
       BlockAssembler assembler = assembler(geometry, new Recorder());
       FuzzFeed feed = new FuzzFeed(assembler);
@@ -46,10 +46,10 @@ final class BlockAssemblerFuzzTest {
   }
 
   @Test
-  void seedsMakeBlocks() {
+  void seedProducesBlock() {
     Recorder recorder = new Recorder();
     BlockAssembler assembler = assembler(Geometry.LIVE, recorder);
-    block().forEach(shred -> MadeBlock.offer(assembler, shred));
+    block().forEach(shred -> SyntheticBlock.offer(assembler, shred));
     assertEquals(1, recorder.finished.size());
   }
 

@@ -31,9 +31,9 @@ final class BlockAssemblerTest {
   private long nowNs;
 
   @Property(tries = 25)
-  void givesTheSameSummaryWhateverIsLostAndHoweverItComes(
+  void summaryIsIndependentOfLossOrderAndDuplicates(
       @ForAll long blockSeed, @ForAll long damageSeed, @ForAll boolean offline) {
-    MadeBlock block = new MadeBlock(9, Hash.ZERO, blockSeed);
+    SyntheticBlock block = new SyntheticBlock(9, Hash.ZERO, blockSeed);
     BlockSummary whole = assemble(block.shreds, offline);
     List<byte[]> damaged = block.damaged(new Random(damageSeed));
     BlockSummary rebuilt = assemble(damaged, offline);
@@ -51,28 +51,28 @@ final class BlockAssemblerTest {
   }
 
   private BlockSummary assemble(List<byte[]> shreds, boolean offline) {
-    Recorder each = new Recorder();
+    Recorder listener = new Recorder();
     BlockAssembler assembler =
         new BlockAssembler(
             offline ? AssemblerOptions.offline(CHECKS) : AssemblerOptions.live(CHECKS),
             () -> 0,
-            each,
+            listener,
             ShredSink.NONE);
-    shreds.forEach(shred -> MadeBlock.offer(assembler, shred));
+    shreds.forEach(shred -> SyntheticBlock.offer(assembler, shred));
     assembler.finish();
-    assertAccountsClose(assembler, shreds.size());
+    assertAllCounted(assembler, shreds.size());
     assertEquals(0, assembler.heldBytes());
-    assertEquals(List.of(), each.abandoned);
-    return each.finished.getFirst();
+    assertEquals(List.of(), listener.abandoned);
+    return listener.finished.getFirst();
   }
 
   @Test
-  void tellsHowFarASlotHasCome() {
-    MadeBlock block = new MadeBlock(9, Hash.ZERO, 1);
+  void reportsSlotProgress() {
+    SyntheticBlock block = new SyntheticBlock(9, Hash.ZERO, 1);
     BlockAssembler assembler = live(128, 256 << 20);
     nowNs = 5;
-    MadeBlock.offer(assembler, block.shreds.get(0));
-    MadeBlock.offer(assembler, block.shreds.get(2));
+    SyntheticBlock.offer(assembler, block.shreds.get(0));
+    SyntheticBlock.offer(assembler, block.shreds.get(2));
     assertEquals(
         List.of(new SlotProgress.Slot(9, 2, 0, 1, SlotProgress.State.FILLING, 0)),
         assembler.progress().slots());
@@ -80,7 +80,7 @@ final class BlockAssemblerTest {
     // The second data shred is never sent, so it must be recovered.
     for (int i = 0; i < block.shreds.size(); i++) {
       if (i != 1) {
-        MadeBlock.offer(assembler, block.shreds.get(i));
+        SyntheticBlock.offer(assembler, block.shreds.get(i));
       }
     }
     SlotProgress.Slot whole = assembler.progress().slots().getFirst();
@@ -92,27 +92,27 @@ final class BlockAssemblerTest {
 
   @Test
   void finishesALiveSlotWithItsLastMissingDataShred() {
-    MadeBlock block = new MadeBlock(9, Hash.ZERO, 1);
+    SyntheticBlock block = new SyntheticBlock(9, Hash.ZERO, 1);
     BlockAssembler assembler = live(128, 256 << 20);
     for (byte[] shred : block.shreds) {
-      MadeBlock.offer(assembler, shred);
+      SyntheticBlock.offer(assembler, shred);
     }
     assertEquals(1, recorder.finished.size());
     assertEquals(32, assembler.count(ShredFate.SLOT_FINISHED)); // the coding shreds of the last set
     assertEquals(1, assembler.finishedBlocks());
     assertEquals(0, assembler.slotsInFlight());
-    assertEquals(ShredFate.SLOT_FINISHED, MadeBlock.offer(assembler, block.shreds.getFirst()));
+    assertEquals(ShredFate.SLOT_FINISHED, SyntheticBlock.offer(assembler, block.shreds.getFirst()));
     assertEquals(1, recorder.finished.size());
   }
 
   @Test
-  void knowsTheHashesOfAChildFromItsParent() {
-    MadeBlock parent = new MadeBlock(9, Hash.ZERO, 1);
-    MadeBlock child = new MadeBlock(10, parent.lastHash, 2);
-    MadeBlock stranger = new MadeBlock(11, Hash.ZERO, 3);
+  void verifiesPohAgainstParent() {
+    SyntheticBlock parent = new SyntheticBlock(9, Hash.ZERO, 1);
+    SyntheticBlock child = new SyntheticBlock(10, parent.lastHash, 2);
+    SyntheticBlock unrelated = new SyntheticBlock(11, Hash.ZERO, 3);
     BlockAssembler assembler = live(128, 256 << 20);
-    for (MadeBlock block : List.of(parent, child, stranger)) {
-      block.shreds.forEach(shred -> MadeBlock.offer(assembler, shred));
+    for (SyntheticBlock block : List.of(parent, child, unrelated)) {
+      block.shreds.forEach(shred -> SyntheticBlock.offer(assembler, shred));
     }
     assertEquals(
         List.of(PohResult.UNKNOWN, PohResult.VALID, PohResult.INVALID),
@@ -120,30 +120,30 @@ final class BlockAssemblerTest {
   }
 
   @Test
-  void givesUpTheLowestSlotWhenThereAreTooMany() {
+  void evictsLowestSlotAtSlotLimit() {
     BlockAssembler assembler = live(2, 256 << 20);
     byte[][] first = new byte[4][];
     for (int slot = 1; slot <= 3; slot++) {
-      first[slot] = new MadeBlock(slot, Hash.ZERO, 1).shreds.getFirst();
+      first[slot] = new SyntheticBlock(slot, Hash.ZERO, 1).shreds.getFirst();
     }
-    assertEquals(ShredFate.KEPT, MadeBlock.offer(assembler, first[2]));
-    assertEquals(ShredFate.KEPT, MadeBlock.offer(assembler, first[3]));
-    assertEquals(ShredFate.SLOT_TOO_OLD, MadeBlock.offer(assembler, first[1]));
+    assertEquals(ShredFate.KEPT, SyntheticBlock.offer(assembler, first[2]));
+    assertEquals(ShredFate.KEPT, SyntheticBlock.offer(assembler, first[3]));
+    assertEquals(ShredFate.SLOT_TOO_OLD, SyntheticBlock.offer(assembler, first[1]));
     assertEquals(
         ShredFate.KEPT,
-        MadeBlock.offer(assembler, new MadeBlock(4, Hash.ZERO, 1).shreds.getFirst()));
+        SyntheticBlock.offer(assembler, new SyntheticBlock(4, Hash.ZERO, 1).shreds.getFirst()));
     assertEquals(List.of(AbandonReason.TOO_MANY_SLOTS), recorder.reasons);
     assertEquals(2, recorder.abandoned.getFirst().slot());
-    assertEquals(ShredFate.SLOT_ABANDONED, MadeBlock.offer(assembler, first[2]));
-    assertAccountsClose(assembler, 5);
+    assertEquals(ShredFate.SLOT_ABANDONED, SyntheticBlock.offer(assembler, first[2]));
+    assertAllCounted(assembler, 5);
   }
 
   @Test
-  void holdsNoMoreMemoryThanItMay() {
+  void staysWithinMemoryLimit() {
     BlockAssembler assembler = live(128, 1 << 20);
     for (int slot = 1; slot <= 30; slot++) {
-      SetMaker maker = new SetMaker(slot, MadeBlock.VERSION, 1);
-      MadeBlock.offer(assembler, maker.set(new byte[9], false, true, false).getFirst());
+      SetMaker maker = new SetMaker(slot, SyntheticBlock.VERSION, 1);
+      SyntheticBlock.offer(assembler, maker.set(new byte[9], false, true, false).getFirst());
       assertTrue(assembler.heldBytes() <= 1 << 20);
     }
     assertEquals(30 - (1 << 20) / 39_296, recorder.abandoned.size());
@@ -152,11 +152,11 @@ final class BlockAssemblerTest {
   }
 
   @Test
-  void givesUpSlotsThatHadTheirTime() {
+  void expiresOldSlots() {
     BlockAssembler assembler = live(128, 256 << 20);
-    MadeBlock.offer(assembler, new MadeBlock(1, Hash.ZERO, 1).shreds.getFirst());
+    SyntheticBlock.offer(assembler, new SyntheticBlock(1, Hash.ZERO, 1).shreds.getFirst());
     nowNs = 30_000_000_000L;
-    MadeBlock.offer(assembler, new MadeBlock(2, Hash.ZERO, 1).shreds.getFirst());
+    SyntheticBlock.offer(assembler, new SyntheticBlock(2, Hash.ZERO, 1).shreds.getFirst());
     assertEquals(0, assembler.expire());
     nowNs = 70_000_000_000L;
     assertEquals(1, assembler.expire());
@@ -166,24 +166,26 @@ final class BlockAssemblerTest {
   }
 
   @Test
-  void namesWhatContradictsTheSlot() {
+  void reportsEachConflictWithinSlot() {
     BlockAssembler assembler = live(128, 256 << 20);
-    SetMaker maker = new SetMaker(5, MadeBlock.VERSION, 1);
+    SetMaker maker = new SetMaker(5, SyntheticBlock.VERSION, 1);
     List<byte[]> first = maker.set(new byte[9], false, true, false);
     List<byte[]> last = maker.set(new byte[9], true, true, true);
-    List<byte[]> behind = maker.set(new byte[9], true, true, true);
+    List<byte[]> beyondLast = maker.set(new byte[9], true, true, true);
     List<byte[]> otherVersion = new SetMaker(5, 8, 1).set(new byte[9], false, true, false);
     List<byte[]> otherParent =
-        new SetMaker(5, MadeBlock.VERSION, 2).set(new byte[8], false, true, false);
-    assertEquals(ShredFate.KEPT, MadeBlock.offer(assembler, first.getFirst()));
-    assertEquals(ShredFate.KEPT, MadeBlock.offer(assembler, last.get(31)));
-    assertEquals(ShredFate.LAST_INDEX_CONFLICT, MadeBlock.offer(assembler, behind.getFirst()));
-    assertEquals(ShredFate.LAST_INDEX_CONFLICT, MadeBlock.offer(assembler, behind.get(31)));
-    assertEquals(ShredFate.VERSION_CONFLICT, MadeBlock.offer(assembler, otherVersion.get(1)));
-    assertEquals(ShredFate.PARENT_CONFLICT, MadeBlock.offer(assembler, otherParent.get(1)));
+        new SetMaker(5, SyntheticBlock.VERSION, 2).set(new byte[8], false, true, false);
+    assertEquals(ShredFate.KEPT, SyntheticBlock.offer(assembler, first.getFirst()));
+    assertEquals(ShredFate.KEPT, SyntheticBlock.offer(assembler, last.get(31)));
+    assertEquals(
+        ShredFate.LAST_INDEX_CONFLICT, SyntheticBlock.offer(assembler, beyondLast.getFirst()));
+    assertEquals(
+        ShredFate.LAST_INDEX_CONFLICT, SyntheticBlock.offer(assembler, beyondLast.get(31)));
+    assertEquals(ShredFate.VERSION_CONFLICT, SyntheticBlock.offer(assembler, otherVersion.get(1)));
+    assertEquals(ShredFate.PARENT_CONFLICT, SyntheticBlock.offer(assembler, otherParent.get(1)));
     byte[] far = first.get(1).clone();
     ByteBuffer.wrap(far).order(ByteOrder.LITTLE_ENDIAN).putInt(73, 32_768).putInt(79, 32_768);
-    assertEquals(ShredFate.SLOT_TOO_LARGE, MadeBlock.offer(assembler, far));
+    assertEquals(ShredFate.SLOT_TOO_LARGE, SyntheticBlock.offer(assembler, far));
     assembler.finish();
     assertEquals(
         Map.of(
@@ -192,25 +194,25 @@ final class BlockAssemblerTest {
             ShredFate.PARENT_CONFLICT, 1,
             ShredFate.SLOT_TOO_LARGE, 1),
         recorder.abandoned.getFirst().rejected());
-    assertAccountsClose(assembler, 7);
+    assertAllCounted(assembler, 7);
   }
 
   /// Recovery yields data shreds beyond the last index that was received.
   @Test
-  void givesUpASlotWhoseRecoveredShredsContradictReceivedOnes() {
+  void abandonsSlotWhoseRecoveredShredsContradictReceivedOnes() {
     BlockAssembler assembler = live(128, 256 << 20);
-    SetMaker maker = new SetMaker(5, MadeBlock.VERSION, 1);
+    SetMaker maker = new SetMaker(5, SyntheticBlock.VERSION, 1);
     List<byte[]> last = maker.set(new byte[9], true, true, true);
-    List<byte[]> behind = maker.set(new byte[9], true, true, true);
-    MadeBlock.offer(assembler, last.get(31));
-    behind.subList(32, 64).forEach(shred -> MadeBlock.offer(assembler, shred));
+    List<byte[]> beyondLast = maker.set(new byte[9], true, true, true);
+    SyntheticBlock.offer(assembler, last.get(31));
+    beyondLast.subList(32, 64).forEach(shred -> SyntheticBlock.offer(assembler, shred));
     assertEquals(List.of(AbandonReason.CONTRADICTORY), recorder.reasons);
   }
 
   @Test
   void decodesTheBatchesAroundAGap() {
     BlockAssembler assembler = live(128, 256 << 20);
-    SetMaker maker = new SetMaker(5, MadeBlock.VERSION, 1);
+    SetMaker maker = new SetMaker(5, SyntheticBlock.VERSION, 1);
     byte[] payload = new byte[8 + 48]; // one entry of zeros
     payload[0] = 1;
     List<byte[]> shreds = new ArrayList<>();
@@ -218,7 +220,7 @@ final class BlockAssemblerTest {
       shreds.addAll(maker.set(payload, false, true, false).subList(0, 32));
     }
     shreds.remove(40);
-    shreds.forEach(shred -> MadeBlock.offer(assembler, shred));
+    shreds.forEach(shred -> SyntheticBlock.offer(assembler, shred));
     assembler.finish();
     BlockSummary partial = recorder.abandoned.getFirst();
     assertEquals(List.of(31, 95), partial.batches().stream().map(BatchSummary::lastIndex).toList());
@@ -233,8 +235,8 @@ final class BlockAssemblerTest {
   void survivesAnyShred(
       @ForAll long seed, @ForAll @IntRange(min = 1, max = 300) int count, @ForAll boolean offline) {
     Random random = new Random(seed);
-    List<byte[]> pool = new MadeBlock(9, Hash.ZERO, 3).shreds;
-    Recorder each = new Recorder();
+    List<byte[]> pool = new SyntheticBlock(9, Hash.ZERO, 3).shreds;
+    Recorder listener = new Recorder();
     BlockAssembler assembler =
         new BlockAssembler(
             new AssemblerOptions(
@@ -246,7 +248,7 @@ final class BlockAssemblerTest {
                 offline,
                 CHECKS),
             () -> 0,
-            each,
+            listener,
             ShredSink.NONE);
     FuzzFeed feed = new FuzzFeed(assembler);
     for (int i = 0; i < count; i++) {
@@ -257,7 +259,7 @@ final class BlockAssemblerTest {
       feed.offer(shred);
     }
     assembler.finish();
-    assertAccountsClose(assembler, feed.offered());
+    assertAllCounted(assembler, feed.offered());
     assertEquals(0, assembler.heldBytes());
   }
 
@@ -277,7 +279,7 @@ final class BlockAssemblerTest {
         ShredSink.NONE);
   }
 
-  private static void assertAccountsClose(BlockAssembler assembler, long offered) {
+  private static void assertAllCounted(BlockAssembler assembler, long offered) {
     long counted = Arrays.stream(ShredFate.values()).mapToLong(assembler::count).sum();
     assertEquals(offered, counted);
   }

@@ -27,7 +27,7 @@ import org.vexor.turbine.shred.ShredView;
 /// Compares captured blocks, field by field, with the output of independent decoders.
 final class CapturedBlocksTest {
   private final Ed25519Verifier verifier = new Ed25519Verifier();
-  private final BlockChecks all =
+  private final BlockChecks allChecks =
       new BlockChecks(
           true,
           1_000_000,
@@ -37,7 +37,7 @@ final class CapturedBlocksTest {
   private final Recorder recorder = new Recorder();
 
   @Test
-  void aSetOfTestnet() throws IOException {
+  void decodesTestnetFecSet() throws IOException {
     decode(Captures.read("sig/slot-410010000-fecset-000000.shreds.bin"));
     compare("sig/slot-410010000-fecset-000000.expected.json");
     BlockSummary block = recorder.abandoned.getFirst();
@@ -47,7 +47,7 @@ final class CapturedBlocksTest {
   }
 
   @Test
-  void aBlockOfTestnet() throws IOException {
+  void decodesTestnetBlock() throws IOException {
     decode(Captures.read("sig/testnet-417955322.shreds.json.gz"));
     compare("sig/testnet-417955322.expected.json");
     BlockSummary block = recorder.finished.getFirst();
@@ -56,27 +56,27 @@ final class CapturedBlocksTest {
   }
 
   @Test
-  void aBlockOfFiredancer() throws IOException {
+  void decodesFiredancerBlock() throws IOException {
     decode(Captures.read("firedancer/demo-shreds.pcap"));
     compare("firedancer/demo-shreds.expected.json");
     assertTrue(recorder.finished.getFirst().chained());
   }
 
   @Test
-  void aSetOf34And34() throws IOException {
+  void decodesFecSetOf34And34() throws IOException {
     decode(Captures.read("sig/merkle_proof_test_shreds_34_data_34_code.bin"));
     compare("sig/merkle_proof_test_shreds_34_data_34_code.expected.json");
   }
 
   @Test
-  void twoBlocksOfAValidator() throws IOException {
+  void decodesTwoValidatorBlocks() throws IOException {
     decode(Captures.read("validator/agave-4.2.2-slots-45-46.bin"));
     compare("validator/agave-4.2.2-slots-45-46.expected.json");
     assertEquals(PohResult.VALID, recorder.finished.get(1).content().poh());
   }
 
   @Test
-  void twoBlocksOfAValidatorWithLosses() throws IOException {
+  void decodesTwoValidatorBlocksWithLosses() throws IOException {
     decode(Captures.read("validator/agave-4.2.2-slots-47-48-lossy.bin"));
     compare("validator/agave-4.2.2-slots-47-48-lossy.expected.json");
     for (BlockSummary block : recorder.finished) {
@@ -87,7 +87,7 @@ final class CapturedBlocksTest {
 
   private void decode(List<byte[]> shreds) {
     var assembler =
-        new BlockAssembler(AssemblerOptions.offline(all), () -> 0, recorder, ShredSink.NONE);
+        new BlockAssembler(AssemblerOptions.offline(allChecks), () -> 0, recorder, ShredSink.NONE);
     ShredView view = new ShredView();
     for (byte[] shred : shreds) {
       assertEquals(ShredRefusal.NONE, view.parse(shred, 0, shred.length));

@@ -33,7 +33,7 @@ final class DeshredderTest {
   }
 
   @Test
-  void readsMarkersAndStepsOverPadding() {
+  void readsMarkersAndSkipsPadding() {
     BlockDecoder decoder = new BlockDecoder(new BlockChecks(true, 10, Optional.empty()));
     decoder.begin(Optional.empty());
     byte[] marker = BlockMarker.serialize(new BlockMarker.UpdateParent(4, Hash.ZERO));
@@ -50,7 +50,7 @@ final class DeshredderTest {
   }
 
   @Test
-  void namesABatchThatCannotBeRead() {
+  void reportsMalformedBatch() {
     BlockDecoder decoder = new BlockDecoder(new BlockChecks(true, 10, Optional.empty()));
     decoder.begin(Optional.of(Hash.ZERO));
     byte[] broken = new byte[8 + 48];

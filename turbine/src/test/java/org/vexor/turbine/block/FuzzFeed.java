@@ -22,8 +22,8 @@ final class FuzzFeed {
     if (view.parse(shred, 0, shred.length) != ShredRefusal.NONE) {
       return;
     }
-    boolean own = offered++ % 2 == 0 && !view.isLegacy();
-    assembler.offer(view, own ? Roots.of(view) : SAME_ROOT, 0);
+    boolean useRealRoot = offered++ % 2 == 0 && !view.isLegacy();
+    assembler.offer(view, useRealRoot ? Roots.of(view) : SAME_ROOT, 0);
   }
 
   long offered() {

@@ -60,7 +60,7 @@ final class CaptureReaderTest {
   }
 
   @Test
-  void saysWhyForEachFormatWhatItIsNot() {
+  void reportsWhyEachFormatWasRuledOut() {
     byte[] text = "a page of prose, which holds no datagrams".getBytes(StandardCharsets.UTF_8);
     Map<CaptureFormat, String> reasons =
         assertInstanceOf(Capture.NotRecognised.class, CaptureReader.read(text)).reasons();
@@ -70,7 +70,7 @@ final class CaptureReaderTest {
   }
 
   @Test
-  void refusesAListThatIsCut() throws IOException {
+  void rejectsTruncatedList() throws IOException {
     byte[] whole = written(List.of(new byte[1203], new byte[1228]), false);
     Capture cut = CaptureReader.read(Arrays.copyOf(whole, whole.length - 1));
     String message = assertInstanceOf(Capture.NotRecognised.class, cut).message();
@@ -78,12 +78,12 @@ final class CaptureReaderTest {
   }
 
   @Test
-  void refusesDamagedGzip() throws IOException {
-    ByteArrayOutputStream packed = new ByteArrayOutputStream();
-    try (GZIPOutputStream out = new GZIPOutputStream(packed)) {
+  void rejectsCorruptGzip() throws IOException {
+    ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+    try (GZIPOutputStream out = new GZIPOutputStream(compressed)) {
       out.write("[[1,2,3],[4]]".getBytes(StandardCharsets.UTF_8));
     }
-    byte[] bytes = packed.toByteArray();
+    byte[] bytes = compressed.toByteArray();
     assertInstanceOf(Capture.Recognised.class, CaptureReader.read(bytes));
     Capture cut = CaptureReader.read(Arrays.copyOf(bytes, bytes.length - 9));
     String message = assertInstanceOf(Capture.NotRecognised.class, cut).message();
@@ -91,7 +91,7 @@ final class CaptureReaderTest {
   }
 
   @Test
-  void countsFramesThatAreNoWholeDatagram() throws IOException {
+  void countsFramesWithoutUdpDatagram() throws IOException {
     byte[] pcap = written(List.of(new byte[40], new byte[50]), true);
     pcap[24 + 16 + 9] = 6; // the first packet becomes TCP
     Capture.Recognised read = assertInstanceOf(Capture.Recognised.class, CaptureReader.read(pcap));
@@ -100,17 +100,17 @@ final class CaptureReaderTest {
   }
 
   @Test
-  void tellsWhenDatagramsWereCaptured() throws IOException {
+  void reportsCaptureTimes() throws IOException {
     assertEquals(
         List.of(1_000_000_000_123L), times(written(List.of(new byte[40], new byte[50]), true)));
     assertEquals(List.of(), times(written(List.of(new byte[40]), false)));
-    ByteBuffer finer = ByteBuffer.allocate(256).order(ByteOrder.LITTLE_ENDIAN);
-    finer.putInt(0x0a0d0d0a).putInt(28).putInt(0x1a2b3c4d).putInt(1).putLong(-1).putInt(28);
-    finer.putInt(1).putInt(36).putInt(101).putInt(0); // an interface with nanosecond resolution
-    finer.putShort((short) 2).putShort((short) 1).putInt('v');
-    finer.putShort((short) 9).putShort((short) 1).putInt(9).putInt(36);
-    finer.putInt(6).putInt(32).putInt(0).putInt(1).putInt(7).putInt(0).putInt(0).putInt(32);
-    assertEquals(List.of((1L << 32) + 7), times(Arrays.copyOf(finer.array(), finer.position())));
+    ByteBuffer pcapng = ByteBuffer.allocate(256).order(ByteOrder.LITTLE_ENDIAN);
+    pcapng.putInt(0x0a0d0d0a).putInt(28).putInt(0x1a2b3c4d).putInt(1).putLong(-1).putInt(28);
+    pcapng.putInt(1).putInt(36).putInt(101).putInt(0); // an interface with nanosecond resolution
+    pcapng.putShort((short) 2).putShort((short) 1).putInt('v');
+    pcapng.putShort((short) 9).putShort((short) 1).putInt(9).putInt(36);
+    pcapng.putInt(6).putInt(32).putInt(0).putInt(1).putInt(7).putInt(0).putInt(0).putInt(32);
+    assertEquals(List.of((1L << 32) + 7), times(Arrays.copyOf(pcapng.array(), pcapng.position())));
   }
 
   /// Returns the capture times, without consecutive duplicates.
@@ -141,7 +141,7 @@ final class CaptureReaderTest {
 
   /// As after the writer was killed, or its disk filled up.
   @Test
-  void aPcapThatEndsShortGivesWhatItHas() throws IOException {
+  void readsTruncatedPcapUpToLastRecord() throws IOException {
     byte[] pcap = written(List.of(new byte[40], new byte[50]), true);
     for (int missing : new int[] {1, 50 + 28, 50 + 28 + 3}) {
       Capture.Recognised read = read(Arrays.copyOf(pcap, pcap.length - missing));
@@ -152,7 +152,7 @@ final class CaptureReaderTest {
   }
 
   @Test
-  void tellsFramesThatTheSnapshotLengthCut() throws IOException {
+  void countsFramesTruncatedBySnapshotLength() throws IOException {
     byte[] pcap = written(List.of(new byte[40], new byte[50]), true);
     pcap[24 + 12] =
         (byte) (pcap[24 + 12] + 100); // the first frame was longer on the wire than in the file
@@ -164,18 +164,19 @@ final class CaptureReaderTest {
 
   /// As in a capture with UDP GSO or GRO.
   @Test
-  void takesJoinedShredsApart() throws IOException {
-    List<byte[]> shreds = madeShreds();
+  void splitsCoalescedShreds() throws IOException {
+    List<byte[]> shreds = syntheticShreds();
     for (int count : new int[] {2, 5, 32}) {
-      for (List<byte[]> alike : List.of(shreds.subList(0, count), shreds.subList(32, 32 + count))) {
+      for (List<byte[]> sameSize :
+          List.of(shreds.subList(0, count), shreds.subList(32, 32 + count))) {
         ByteArrayOutputStream joined = new ByteArrayOutputStream();
-        for (byte[] shred : alike) {
+        for (byte[] shred : sameSize) {
           joined.write(shred);
         }
         List<byte[]> read = read(written(List.of(joined.toByteArray()), true)).datagrams();
         assertEquals(count, read.size());
         for (int i = 0; i < count; i++) {
-          assertArrayEquals(alike.get(i), read.get(i));
+          assertArrayEquals(sameSize.get(i), read.get(i));
         }
       }
     }
@@ -211,19 +212,19 @@ final class CaptureReaderTest {
   }
 
   @Test
-  void takesOffXzAndSaysWhatToDoAboutZstd() throws IOException {
-    ByteArrayOutputStream packed = new ByteArrayOutputStream();
-    try (XZOutputStream out = new XZOutputStream(packed, new LZMA2Options(0))) {
+  void decompressesXzAndSuggestsFixForZstd() throws IOException {
+    ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+    try (XZOutputStream out = new XZOutputStream(compressed, new LZMA2Options(0))) {
       out.write(written(List.of(new byte[40]), true));
     }
-    assertEquals(1, read(packed.toByteArray()).datagrams().size());
+    assertEquals(1, read(compressed.toByteArray()).datagrams().size());
     Capture zstd = CaptureReader.read(new byte[] {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd, 0, 0});
     String message = assertInstanceOf(Capture.NotRecognised.class, zstd).message();
     assertEquals("zstd compression is not supported; decompress it with: zstd -d FILE", message);
   }
 
   @Test
-  void stepsOverAByteOrderMark() {
+  void skipsByteOrderMark() {
     assertEquals(
         2, read("\ufeff[[1,2,3],[4]]".getBytes(StandardCharsets.UTF_8)).datagrams().size());
   }
@@ -233,14 +234,14 @@ final class CaptureReaderTest {
   }
 
   @Test
-  void writesNoDatagramThatCannotBe() throws IOException {
+  void writerRejectsEmptyDatagram() throws IOException {
     try (CaptureWriter writer = CaptureWriter.u16List(new ByteArrayOutputStream())) {
       assertThrows(IllegalArgumentException.class, () -> writer.write(0, new byte[0], 0, 0));
     }
   }
 
   @Property(tries = 100)
-  void readsBackWhatWasWritten(
+  void roundTrips(
       @ForAll @Size(min = 1, max = 20) List<@Size(min = 300, max = 1500) byte[]> datagrams,
       @ForAll boolean pcap)
       throws IOException {
@@ -260,7 +261,7 @@ final class CaptureReaderTest {
     }
   }
 
-  private static List<byte[]> madeShreds() {
+  private static List<byte[]> syntheticShreds() {
     return new SetMaker(5, 1, 1).block(List.of(new byte[100]));
   }
 

@@ -10,7 +10,7 @@ import org.vexor.testkit.Fixtures;
 final class GaloisFieldTest {
   /// The fixture holds i16 log[256], then u8 antilog[-512..511].
   @Test
-  void hasTheLogarithmsOfFiredancer() {
+  void tablesMatchFiredancer() {
     ByteBuffer tables =
         ByteBuffer.wrap(Fixtures.solanaBytes("firedancer/generic_constants.bin"))
             .order(ByteOrder.LITTLE_ENDIAN);
@@ -23,7 +23,7 @@ final class GaloisFieldTest {
   }
 
   @Test
-  void multipliesAsPolynomialsDo() {
+  void multiplyMatchesPolynomialMultiplication() {
     for (int a = 0; a < 256; a++) {
       for (int b = 0; b < 256; b++) {
         assertEquals(slowProduct(a, b), GaloisField.multiply(a, b), a + " * " + b);

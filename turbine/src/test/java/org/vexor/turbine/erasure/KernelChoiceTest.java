@@ -14,21 +14,21 @@ import org.junit.jupiter.api.Test;
 /// The kernel is chosen by the JVM's module options.
 final class KernelChoiceTest {
   @Test
-  void isTheVectorKernelWhereTheIncubatorModuleWasResolved() throws Exception {
+  void usesVectorKernelWithAddModules() throws Exception {
     String[] lines = run(List.of("--add-modules", "jdk.incubator.vector"));
     assertTrue(lines[0].startsWith("vector, "), lines[0]);
     assertEquals(encodedHash(new ScalarKernel()), Integer.parseInt(lines[1]));
   }
 
   @Test
-  void isTheVectorKernelWhereTheModuleMayBeTakenInLater() throws Exception {
+  void usesVectorKernelIfModuleCanBeLoadedLater() throws Exception {
     String[] lines = run(List.of("--add-exports", "java.base/jdk.internal.module=ALL-UNNAMED"));
     assertTrue(lines[0].startsWith("vector, "), lines[0]);
     assertEquals(encodedHash(new ScalarKernel()), Integer.parseInt(lines[1]));
   }
 
   @Test
-  void isTheScalarKernelWithoutTheIncubatorModule() throws Exception {
+  void usesScalarKernelWithoutIncubatorModule() throws Exception {
     String[] lines = run(List.of());
     assertEquals("scalar", lines[0]);
     assertEquals(encodedHash(new ScalarKernel()), Integer.parseInt(lines[1]));

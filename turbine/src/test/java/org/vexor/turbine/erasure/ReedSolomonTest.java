@@ -23,7 +23,7 @@ import org.vexor.testkit.Fixtures;
 final class ReedSolomonTest {
   /// Encoding unit vectors yields the columns of the parity matrix.
   @Test
-  void encodesWithTheMatrixOfFiredancer() {
+  void parityMatrixMatchesFiredancer() {
     byte[] constants = Fixtures.solanaBytes("firedancer/generic_constants.bin");
     for (GaloisKernel kernel : kernels()) {
       byte[] set = new byte[64 * 32];
@@ -69,7 +69,7 @@ final class ReedSolomonTest {
   }
 
   @Property(tries = 150)
-  void anyDataCountOfShardsGivesTheOthers(
+  void recoversFromAnySufficientSubset(
       @ForAll @IntRange(min = 1, max = 67) int data,
       @ForAll @IntRange(min = 1, max = 67) int code,
       @ForAll @IntRange(min = 1, max = 1100) int length,
@@ -106,7 +106,7 @@ final class ReedSolomonTest {
   }
 
   @Property(tries = 20)
-  void everyVectorWidthComputesTheScalarKernelsBytes(
+  void everyVectorWidthMatchesScalarKernel(
       @ForAll @IntRange(max = 255) int factor, @ForAll long seed) {
     byte[][] expected = applyEveryOperation(new ScalarKernel(), factor, seed);
     for (GaloisKernel kernel : kernels()) {
@@ -162,7 +162,7 @@ final class ReedSolomonTest {
   }
 
   @Test
-  void refusesTooFewShardsAndTouchesNothing() {
+  void returnsFalseAndChangesNothingWithTooFewShards() {
     byte[] set = new byte[64 * 10];
     Arrays.fill(set, (byte) 7);
     ShardTable table = new ShardTable();
@@ -181,7 +181,7 @@ final class ReedSolomonTest {
   }
 
   @Test
-  void refusesGeometriesAndPlacesThatCannotBe() {
+  void rejectsInvalidCountsAndOffsets() {
     ShardTable table = new ShardTable();
     assertThrows(IllegalArgumentException.class, () -> table.reset(0, 1));
     assertThrows(IllegalArgumentException.class, () -> table.reset(68, 1));

@@ -16,7 +16,7 @@ public final class Captures {
     try {
       return switch (CaptureReader.read(Fixtures.solana(name))) {
         case Capture.Recognised capture -> capture.datagrams();
-        case Capture.NotRecognised not -> throw new IllegalStateException(not.message());
+        case Capture.NotRecognised failure -> throw new IllegalStateException(failure.message());
       };
     } catch (IOException e) {
       throw new UncheckedIOException(name, e);

@@ -80,12 +80,12 @@ final class FecSetsTest {
     assertEquals(State.COMPLETE, set.state());
     assertEquals(whole.size() - needed, rebuilt.size());
     for (byte[] lost : order.subList(needed, order.size())) {
-      assertTrue(rebuilt.stream().anyMatch(other -> sameButForRetransmitter(lost, other)));
+      assertTrue(rebuilt.stream().anyMatch(other -> equalsIgnoringRetransmitter(lost, other)));
     }
   }
 
   /// Ignores the retransmitter signature, which recovery copies from another shred.
-  private static boolean sameButForRetransmitter(byte[] a, byte[] b) {
+  private static boolean equalsIgnoringRetransmitter(byte[] a, byte[] b) {
     if (a.length != b.length) {
       return false;
     }
@@ -96,7 +96,7 @@ final class FecSetsTest {
   }
 
   @Test
-  void rebuildsTheCodeOfASetWhoseDataAllCame() {
+  void recoversCodingShredsWhenAllDataWasReceived() {
     sets = sets(Geometry.LIVE, CodeRebuild.ALWAYS);
     List<byte[]> shreds = Captures.read("sig/slot-410010000-fecset-000000.shreds.bin");
     FecSet set = open(shreds.getFirst());
@@ -114,7 +114,7 @@ final class FecSetsTest {
   }
 
   @Test
-  void countsCopiesWheneverTheyCome() {
+  void detectsDuplicatesBeforeAndAfterCompletion() {
     List<byte[]> shreds = new SetMaker(5, 1, 1).set(new byte[100], false, true, false);
     FecSet set = open(shreds.getFirst());
     for (byte[] shred : shreds) {
@@ -127,7 +127,7 @@ final class FecSetsTest {
   }
 
   @Test
-  void namesEveryConflict() {
+  void reportsEveryConflict() {
     List<byte[]> shreds = new SetMaker(5, 1, 1).set(new byte[100], false, true, false);
     FecSet set = open(shreds.getFirst());
     assertEquals(ShredFate.KEPT, offer(set, shreds.get(0)));
@@ -169,7 +169,7 @@ final class FecSetsTest {
   }
 
   @Test
-  void discardsASetWhoseParityIsOfOtherData() {
+  void discardsSetWithInconsistentParity() {
     SetMaker maker = new SetMaker(5, 1, 1);
     List<byte[]> shreds = maker.set(new byte[100], false, true, false);
     shreds.get(63)[500] ^= 1; // corrupt the parity before signing
@@ -186,7 +186,7 @@ final class FecSetsTest {
   }
 
   @Test
-  void discardsASetThatHoldsAnUnsoundShred() {
+  void discardsSetWithInvalidRecoveredShred() {
     SetMaker maker = new SetMaker(5, 1, 1);
     List<byte[]> shreds = maker.set(new byte[100], false, true, false);
     shreds.get(7)[73] ^= 1; // a wrong index
@@ -198,7 +198,7 @@ final class FecSetsTest {
   }
 
   @Test
-  void givesMemoryBack() {
+  void releasesSlabs() {
     List<byte[]> shreds = new SetMaker(5, 1, 1).set(new byte[100], false, true, false);
     FecSet set = open(shreds.getFirst());
     assertEquals(0, sets.heldBytes());

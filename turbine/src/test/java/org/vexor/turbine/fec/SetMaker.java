@@ -46,11 +46,11 @@ public final class SetMaker {
       do {
         boolean isLastBatch = batch == batches.size() - 1;
         isLastSet = isLastBatch && payload.length - at <= SET * capacity(true);
-        int take = Math.min(payload.length - at, SET * capacity(isLastSet));
-        boolean endsBatch = at + take == payload.length && (!isLastBatch || isLastSet);
+        int chunk = Math.min(payload.length - at, SET * capacity(isLastSet));
+        boolean endsBatch = at + chunk == payload.length && (!isLastBatch || isLastSet);
         shreds.addAll(
-            set(Arrays.copyOfRange(payload, at, at + take), isLastSet, endsBatch, isLastSet));
-        at += take;
+            set(Arrays.copyOfRange(payload, at, at + chunk), isLastSet, endsBatch, isLastSet));
+        at += chunk;
         if (endsBatch) {
           break;
         }
@@ -86,9 +86,9 @@ public final class SetMaker {
     return sign(shreds);
   }
 
-  private ByteBuffer common(byte[] bytes, int variant, int place, int fecSetIndex) {
+  private ByteBuffer common(byte[] bytes, int variant, int position, int fecSetIndex) {
     ByteBuffer shred = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    shred.put(64, (byte) variant).putLong(65, slot).putInt(73, fecSetIndex + place);
+    shred.put(64, (byte) variant).putLong(65, slot).putInt(73, fecSetIndex + position);
     shred.putShort(77, (short) version).putInt(79, fecSetIndex);
     shred.put(ShredLayout.bodyEnd(variant), chainedRoot);
     return shred;

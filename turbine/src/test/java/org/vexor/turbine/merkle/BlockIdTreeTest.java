@@ -20,7 +20,7 @@ final class BlockIdTreeTest {
 
   /// The expected IDs were computed independently.
   @Test
-  void namesBlocksOfOneToThreeSets() {
+  void computesIdsForOneToThreeSets() {
     BlockIdTree tree = new BlockIdTree(3);
     Hash parent = Hash.of(filled(0xaa));
     List<String> expected =

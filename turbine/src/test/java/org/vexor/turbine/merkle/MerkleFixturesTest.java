@@ -88,7 +88,7 @@ final class MerkleFixturesTest {
   }
 
   @Test
-  void aSetWithTwoRootsShowsBoth() {
+  void conflictingSetHasTwoRoots() {
     Set<Hash> roots = new HashSet<>();
     for (byte[] shred :
         ShredFixtures.datagrams("sig/merkle_root_metas_coding_test_shreds_3_1228.bin")) {
@@ -98,7 +98,7 @@ final class MerkleFixturesTest {
   }
 
   @Test
-  void theWholeTreeGivesTheProofsOfCapturedSets() {
+  void treeReproducesCapturedProofs() {
     List<byte[]> shreds =
         ShredFixtures.datagrams("sig/merkle_proof_test_shreds_34_data_34_code.bin");
     MerkleTree tree = new MerkleTree(hasher, 68);
@@ -116,7 +116,7 @@ final class MerkleFixturesTest {
   }
 
   @Test
-  void treesHaveTheSizesOfAgave() {
+  void treeSizesMatchAgave() {
     JsonNode vectors = ShredFixtures.json("agave/kat-random.json");
     JsonNode sizes = vectors.get("merkle_tree_size_by_leaves");
     for (int leaves = 0; leaves < sizes.size(); leaves++) {
@@ -128,8 +128,7 @@ final class MerkleFixturesTest {
   }
 
   @Property(tries = 60)
-  void everyProofOfATreeClimbsToItsRoot(
-      @ForAll @IntRange(min = 1, max = 200) int leaves, @ForAll long seed) {
+  void everyProofHashesToRoot(@ForAll @IntRange(min = 1, max = 200) int leaves, @ForAll long seed) {
     Random random = new Random(seed);
     MerkleTree tree = new MerkleTree(hasher, leaves);
     byte[] content = new byte[100];
@@ -152,7 +151,7 @@ final class MerkleFixturesTest {
   /// For any order and corruption, the cache must agree with hashing to the root.
   @AddLifecycleHook(NeedsFixtures.class)
   @Property(tries = 40)
-  void knownNodesAreAsStrictAsTheWholeClimb(@ForAll long seed) {
+  void nodeCacheIsAsStrictAsFullVerification(@ForAll long seed) {
     Random random = new Random(seed);
     List<byte[]> shreds = ShredFixtures.datagrams("firedancer/demo-shreds.pcap").subList(0, 128);
     KnownNodes known = new KnownNodes(hasher);

@@ -41,7 +41,7 @@ final class RetransmitterTest {
   private static final int FANOUT = 3;
   private static final int SLOTS = 4;
   private static final int SHREDS = SLOTS * 2 * 64;
-  private static final long PLENTY = 1 << 30;
+  private static final long UNLIMITED = 1 << 30;
 
   private final long[] nowNs = {0};
   private final MemoryNetwork network = new MemoryNetwork(5, () -> nowNs[0]);
@@ -166,7 +166,7 @@ final class RetransmitterTest {
 
   @Test
   void everyNodeHasEveryBlock() {
-    run(PLENTY);
+    run(UNLIMITED);
     nodes.forEach(node -> assertEquals(SLOTS, node.blocks));
     assertEquals((NODES - 1L) * SHREDS, packets(), "to each node but the first, once");
   }
@@ -174,20 +174,20 @@ final class RetransmitterTest {
   @Test
   void sendsEachShredOnceDespiteReorderingAndDuplicates() {
     network.impair(Impairment.NONE.withDuplication(0.2).withDelay(1_000_000, 5_000_000));
-    run(PLENTY);
+    run(UNLIMITED);
     assertEquals((NODES - 1L) * SHREDS, packets());
   }
 
   /// Over four hops, the last nodes miss a third of the shreds and must recover them.
   @Test
-  void lossOnEveryHopIsMadeUpFor() {
+  void recoveryCompensatesForLossOnEveryHop() {
     network.impair(Impairment.NONE.withLoss(0.1).withDelay(1_000_000, 3_000_000));
-    run(PLENTY);
+    run(UNLIMITED);
     nodes.forEach(node -> assertEquals(SLOTS, node.blocks));
   }
 
   @Test
-  void sendsNoMoreThanItsBudget() {
+  void respectsRateLimit() {
     run(20 * 1228);
     for (Node node : nodes) {
       assertTrue(node.retransmitter.packets() <= 20);
@@ -196,8 +196,8 @@ final class RetransmitterTest {
   }
 
   @Test
-  void ofOneIndexTwoDifferentShredsPassAndNoMore() {
-    PassedOn passedOn = new PassedOn(1);
+  void retransmitsAtMostTwoDistinctShredsPerIndex() {
+    RetransmitDeduper deduper = new RetransmitDeduper(1);
     List<byte[]> shreds = new ArrayList<>();
     for (int i = 1; i <= 3; i++) {
       Shredder shredder = new Shredder(new Ed25519Signer(key(i))::sign, 7);
@@ -216,7 +216,7 @@ final class RetransmitterTest {
       for (int copy : new int[] {0, 0, 1, 0, 1, 2}) {
         byte[] shred = shreds.get(64 * copy + index);
         assertEquals(ShredRefusal.NONE, view.parse(shred, 0, shred.length));
-        passed.add(passedOn.add(view));
+        passed.add(deduper.add(view));
       }
       assertEquals(List.of(true, false, true, false, false, false), passed);
     }
@@ -236,7 +236,7 @@ final class RetransmitterTest {
             return epoch == 0 ? Optional.of(RetransmitterTest.tree()) : Optional.empty();
           }
         };
-    run(PLENTY);
+    run(UNLIMITED);
     assertEquals((NODES - 1L) * SHREDS / 2, packets());
     assertEquals(SHREDS / 2, nodes.stream().mapToLong(node -> node.retransmitter.withheld()).sum());
   }
@@ -255,7 +255,7 @@ final class RetransmitterTest {
             return false;
           }
         };
-    run(PLENTY);
+    run(UNLIMITED);
     assertEquals(0, packets());
   }
 

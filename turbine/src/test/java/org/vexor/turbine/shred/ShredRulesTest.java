@@ -23,33 +23,33 @@ final class ShredRulesTest {
   private static final int CODE = 0x66;
   private final ShredView view = new ShredView();
 
-  private static void little(byte[] shred, int offset, long value, int width) {
+  private static void putLittleEndian(byte[] shred, int offset, long value, int width) {
     for (int i = 0; i < width; i++) {
       shred[offset + i] = (byte) (value >> (8 * i));
     }
   }
 
   /// Returns a valid shred with slot 100, index 37, FEC set index 32 and version 7.
-  private static byte[] live(int variant) {
+  private static byte[] validShred(int variant) {
     byte[] shred = new byte[ShredLayout.shredBytes(variant)];
     shred[64] = (byte) variant;
-    little(shred, ShredLayout.SLOT_OFFSET, 100, 8);
-    little(shred, ShredLayout.INDEX_OFFSET, 37, 4);
-    little(shred, ShredLayout.VERSION_OFFSET, 7, 2);
-    little(shred, ShredLayout.FEC_SET_INDEX_OFFSET, 32, 4);
+    putLittleEndian(shred, ShredLayout.SLOT_OFFSET, 100, 8);
+    putLittleEndian(shred, ShredLayout.INDEX_OFFSET, 37, 4);
+    putLittleEndian(shred, ShredLayout.VERSION_OFFSET, 7, 2);
+    putLittleEndian(shred, ShredLayout.FEC_SET_INDEX_OFFSET, 32, 4);
     if (ShredLayout.isData(variant)) {
-      little(shred, ShredLayout.PARENT_OFFSET_OFFSET, 1, 2);
-      little(shred, ShredLayout.SIZE_OFFSET, 88 + 500, 2);
+      putLittleEndian(shred, ShredLayout.PARENT_OFFSET_OFFSET, 1, 2);
+      putLittleEndian(shred, ShredLayout.SIZE_OFFSET, 88 + 500, 2);
     } else {
-      little(shred, ShredLayout.DATA_COUNT_OFFSET, 32, 2);
-      little(shred, ShredLayout.CODE_COUNT_OFFSET, 32, 2);
-      little(shred, ShredLayout.POSITION_OFFSET, 5, 2);
+      putLittleEndian(shred, ShredLayout.DATA_COUNT_OFFSET, 32, 2);
+      putLittleEndian(shred, ShredLayout.CODE_COUNT_OFFSET, 32, 2);
+      putLittleEndian(shred, ShredLayout.POSITION_OFFSET, 5, 2);
     }
     return shred;
   }
 
   private ShredRefusal refusal(int variant, Consumer<byte[]> change) {
-    byte[] shred = live(variant);
+    byte[] shred = validShred(variant);
     change.accept(shred);
     ShredRefusal refusal = view.parse(shred, 0, shred.length);
     return refusal == ShredRefusal.NONE ? filter().check(view) : refusal;
@@ -61,18 +61,18 @@ final class ShredRulesTest {
 
   private void assertRefused(
       ShredRefusal expected, int variant, int offset, long value, int width) {
-    assertEquals(expected, refusal(variant, s -> little(s, offset, value, width)));
+    assertEquals(expected, refusal(variant, s -> putLittleEndian(s, offset, value, width)));
   }
 
   @Test
-  void keepsLiveShredsOfAllFourVariants() {
+  void acceptsAllFourChainedVariants() {
     for (int variant : new int[] {DATA, 0xb6, CODE, 0x76}) {
       assertEquals(ShredRefusal.NONE, refusal(variant, s -> {}), "variant " + variant);
     }
   }
 
   @Test
-  void boundariesAreThoseOfTheTable() {
+  void offsetsMatchWireFormat() {
     int[][] table = {
       {DATA, 1203, 88, 1051, 1083, 1203, 64, 987},
       {0xb6, 1203, 88, 987, 1019, 1139, 64, 923},
@@ -97,7 +97,7 @@ final class ShredRulesTest {
   }
 
   @Test
-  void refusesByStructure() {
+  void parserRejectsMalformedShreds() {
     assertRefused(ShredRefusal.UNKNOWN_VARIANT, DATA, 64, 0x16, 1);
     assertRefused(ShredRefusal.TOO_SHORT, DATA, 64, CODE, 1);
     assertRefused(ShredRefusal.SLOT_OUT_OF_RANGE, DATA, ShredLayout.SLOT_OFFSET, -1, 8);
@@ -117,7 +117,7 @@ final class ShredRulesTest {
   }
 
   @Test
-  void refusesByLiveRules() {
+  void filterRejectsInvalidShreds() {
     assertRefused(ShredRefusal.WRONG_VERSION, DATA, ShredLayout.VERSION_OFFSET, 8, 2);
     assertRefused(ShredRefusal.PROOF_LENGTH, DATA, 64, 0x95, 1);
     assertRefused(ShredRefusal.UNCHAINED, DATA, 64, 0x86, 1);
@@ -137,14 +137,14 @@ final class ShredRulesTest {
         refusal(
             DATA,
             s -> {
-              little(s, ShredLayout.INDEX_OFFSET, 63, 4);
-              little(s, ShredLayout.FLAGS_OFFSET, 0xc0, 1);
+              putLittleEndian(s, ShredLayout.INDEX_OFFSET, 63, 4);
+              putLittleEndian(s, ShredLayout.FLAGS_OFFSET, 0xc0, 1);
             }));
   }
 
   @Test
   void theWindowMovesWithTheRoot() {
-    byte[] shred = live(DATA);
+    byte[] shred = validShred(DATA);
     view.parse(shred, 0, shred.length);
     ShredFilter filter = filter();
     assertEquals(ShredRefusal.NONE, filter.check(view));
@@ -166,7 +166,7 @@ final class ShredRulesTest {
     "radiance/mainnet-slot0-d001.bin, 7389, LEGACY",
     "radiance/mainnet-slot0-d002.bin, 7389, LEGACY",
   })
-  void judgesCapturedShreds(String name, int version, ShredRefusal expected) {
+  void filtersCapturedShreds(String name, int version, ShredRefusal expected) {
     for (byte[] shred : ShredFixtures.datagrams(name)) {
       assertEquals(ShredRefusal.NONE, view.parse(shred, 0, shred.length));
       long root = Math.max(0, view.slot() - 10);
@@ -184,9 +184,9 @@ final class ShredRulesTest {
 
   @Test
   void refusesABareHeaderAndAnEmptyMerkleProof() {
-    byte[] cut = Arrays.copyOf(live(DATA), 83);
+    byte[] cut = Arrays.copyOf(validShred(DATA), 83);
     assertNotEquals(ShredRefusal.NONE, view.parse(cut, 0, cut.length));
-    byte[] zeroProof = live(DATA);
+    byte[] zeroProof = validShred(DATA);
     zeroProof[64] = (byte) (DATA & 0xf0); // the low bits of the variant are the proof size
     ShredRefusal refusal = view.parse(zeroProof, 0, zeroProof.length);
     if (refusal == ShredRefusal.NONE) {
@@ -198,7 +198,7 @@ final class ShredRulesTest {
   @Test
   void refusesEveryTruncation() {
     for (int variant : new int[] {DATA, 0xb6, CODE, 0x76}) {
-      byte[] shred = live(variant);
+      byte[] shred = validShred(variant);
       for (int length = 0; length < shred.length; length++) {
         assertEquals(ShredRefusal.TOO_SHORT, view.parse(Arrays.copyOf(shred, length), 0, length));
       }
@@ -206,30 +206,30 @@ final class ShredRulesTest {
   }
 
   @Test
-  void readsTheSameFromOutsideTheHeapAndCutsWhatFollows() {
+  void parsesFromSegmentAndIgnoresTrailingBytes() {
     List<byte[]> shreds = ShredFixtures.datagrams("sig/slot-410010000-fecset-000000.shreds.bin");
-    ShredView outside = new ShredView();
+    ShredView offHeap = new ShredView();
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment frame = arena.allocate(2048);
       for (byte[] shred : shreds) {
         frame.fill((byte) 0xee);
         MemorySegment.copy(
             shred, 0, frame, java.lang.foreign.ValueLayout.JAVA_BYTE, 42, shred.length);
-        assertEquals(ShredRefusal.NONE, outside.parse(frame, 42, shred.length + 21));
+        assertEquals(ShredRefusal.NONE, offHeap.parse(frame, 42, shred.length + 21));
         assertEquals(ShredRefusal.NONE, view.parse(shred, 0, shred.length));
-        assertEquals(shred.length, outside.length());
-        assertEquals(shred.length + 21, outside.datagramBytes());
+        assertEquals(shred.length, offHeap.length());
+        assertEquals(shred.length + 21, offHeap.datagramBytes());
         assertArrayEquals(
             shred,
-            Arrays.copyOfRange(outside.bytes(), outside.base(), outside.base() + outside.length()));
-        assertEquals(view.slot(), outside.slot());
-        assertEquals(view.leafIndex(), outside.leafIndex());
+            Arrays.copyOfRange(offHeap.bytes(), offHeap.base(), offHeap.base() + offHeap.length()));
+        assertEquals(view.slot(), offHeap.slot());
+        assertEquals(view.leafIndex(), offHeap.leafIndex());
       }
     }
   }
 
   @Property(tries = 200)
-  void offsetsOfASoundShredLieInside(@ForAll byte[] noise, @ForAll byte variant) {
+  void offsetsOfParsedShredAreInBounds(@ForAll byte[] noise, @ForAll byte variant) {
     byte[] shred = new byte[1228];
     System.arraycopy(noise, 0, shred, 65, Math.min(noise.length, 1163));
     shred[64] = variant;

@@ -35,17 +35,17 @@ final class BlockShredderTest {
   /// the signatures.
   @ParameterizedTest
   @ValueSource(strings = {"alpenglow", "certificates", "update-parent"})
-  void makesTheShredsOfAgave(String name) throws NoSuchAlgorithmException {
+  void reproducesAgaveShreds(String name) throws NoSuchAlgorithmException {
     byte[] seed =
         MessageDigest.getInstance("SHA-256")
             .digest("shred-leader".getBytes(StandardCharsets.US_ASCII));
     var shredder =
         new BlockShredder(
             (m, o, l, target, at) -> JdkEd25519.sign(seed, m, o, l, target, at), 1234);
-    List<byte[]> made = new ArrayList<>();
+    List<byte[]> actual = new ArrayList<>();
     List<Hash> ids = new ArrayList<>();
     ShredOutput output =
-        (bytes, offset, length) -> made.add(Arrays.copyOfRange(bytes, offset, offset + length));
+        (bytes, offset, length) -> actual.add(Arrays.copyOfRange(bytes, offset, offset + length));
     List<byte[]> original = ShredFixtures.datagrams("alpenglow/" + name + ".shreds.gz");
     Footer footer = new Footer(Hash.ZERO, 0, "");
     ByteArrayOutputStream batch = new ByteArrayOutputStream();
@@ -77,9 +77,9 @@ final class BlockShredderTest {
         }
       }
     }
-    assertEquals(original.size(), made.size());
-    for (int i = 0; i < made.size(); i++) {
-      assertArrayEquals(original.get(i), made.get(i), "shred " + i);
+    assertEquals(original.size(), actual.size());
+    for (int i = 0; i < actual.size(); i++) {
+      assertArrayEquals(original.get(i), actual.get(i), "shred " + i);
     }
     List<String> expected = new ArrayList<>();
     for (JsonNode block : ShredFixtures.json("alpenglow/" + name + ".json")) {
@@ -97,13 +97,13 @@ final class BlockShredderTest {
   }
 
   @Test
-  void refusesEntriesOutsideOfABlock() {
+  void rejectsEntriesOutsideBlock() {
     var shredder = new BlockShredder((message, offset, length, target, at) -> {}, 1);
     Entry tick = new Entry(1, Hash.ZERO, List.of());
-    ShredOutput nobody = (bytes, offset, length) -> {};
-    assertThrows(IllegalStateException.class, () -> shredder.entries(List.of(tick), nobody));
-    shredder.begin(1, new Header(0, Hash.ZERO), new byte[32], nobody);
-    shredder.end(new Footer(Hash.ZERO, 1, "vexor"), tick, nobody);
-    assertThrows(IllegalStateException.class, () -> shredder.entries(List.of(tick), nobody));
+    ShredOutput discard = (bytes, offset, length) -> {};
+    assertThrows(IllegalStateException.class, () -> shredder.entries(List.of(tick), discard));
+    shredder.begin(1, new Header(0, Hash.ZERO), new byte[32], discard);
+    shredder.end(new Footer(Hash.ZERO, 1, "vexor"), tick, discard);
+    assertThrows(IllegalStateException.class, () -> shredder.entries(List.of(tick), discard));
   }
 }

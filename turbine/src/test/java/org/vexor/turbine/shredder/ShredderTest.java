@@ -42,7 +42,7 @@ final class ShredderTest {
   }
 
   @Test
-  void makesTheShredsOfFiredancerByteForByte() {
+  void reproducesFiredancerShreds() {
     byte[] batch = Fixtures.solanaBytes("firedancer/demo-shreds.bin");
     byte[] seed = Arrays.copyOf(Fixtures.solanaBytes("firedancer/demo-shreds.key"), 32);
     // Firedancer's test uses the bytes 1 to 15 and 0, twice.
@@ -53,20 +53,20 @@ final class ShredderTest {
     List<byte[]> expected = ShredFixtures.datagrams("firedancer/demo-shreds.pcap");
     Shredder shredder =
         new Shredder((m, o, l, t, at) -> JdkEd25519.sign(seed, m, o, l, t, at), 6051);
-    List<byte[]> made = new ArrayList<>();
+    List<byte[]> actual = new ArrayList<>();
     shredder.startSlot(0, 0, parentRoot);
-    shredder.shred(batch, 0, batch.length, 0, true, into(made));
+    shredder.shred(batch, 0, batch.length, 0, true, into(actual));
 
-    assertEquals(512, made.size());
-    Map<String, byte[]> byPlace = new TreeMap<>();
-    expected.forEach(shred -> byPlace.put(place(shred), withoutRetransmitter(shred)));
-    for (byte[] shred : made) {
-      assertArrayEquals(byPlace.remove(place(shred)), withoutRetransmitter(shred), place(shred));
+    assertEquals(512, actual.size());
+    Map<String, byte[]> byId = new TreeMap<>();
+    expected.forEach(shred -> byId.put(id(shred), withoutRetransmitter(shred)));
+    for (byte[] shred : actual) {
+      assertArrayEquals(byId.remove(id(shred)), withoutRetransmitter(shred), id(shred));
     }
-    assertTrue(byPlace.isEmpty());
+    assertTrue(byId.isEmpty());
   }
 
-  private String place(byte[] shred) {
+  private String id(byte[] shred) {
     assertEquals(ShredRefusal.NONE, view.parse(shred, 0, shred.length));
     return view.slot() + " " + view.kind() + " " + view.index();
   }
@@ -85,11 +85,11 @@ final class ShredderTest {
         "sig/testnet-417955322.shreds.json.gz",
         "sig/slot-410010000-fecset-000000.shreds.bin",
       })
-  void shredsTheBatchesOfRealBlocksAsTheirLeadersDid(String name) {
+  void reproducesShredsOfRealBlocks(String name) {
     Map<Long, TreeMap<Integer, byte[]>> slots = new TreeMap<>();
     Map<String, byte[]> expected = new TreeMap<>();
     for (byte[] shred : ShredFixtures.datagrams(name)) {
-      expected.put(place(shred), signedPart(shred));
+      expected.put(id(shred), signedPart(shred));
       if (view.isData()) {
         slots.computeIfAbsent(view.slot(), s -> new TreeMap<>()).put(view.index(), shred);
       }
@@ -97,12 +97,12 @@ final class ShredderTest {
     int data = 0;
     int equal = 0;
     for (TreeMap<Integer, byte[]> shreds : slots.values()) {
-      List<byte[]> made = shredAgain(shreds.values());
+      List<byte[]> actual = reshred(shreds.values());
       data += shreds.size();
-      for (byte[] shred : made) {
-        byte[] original = expected.get(place(shred));
+      for (byte[] shred : actual) {
+        byte[] original = expected.get(id(shred));
         if (original != null) {
-          assertArrayEquals(original, signedPart(shred), place(shred));
+          assertArrayEquals(original, signedPart(shred), id(shred));
           equal++;
         }
       }
@@ -117,8 +117,8 @@ final class ShredderTest {
         shred, ShredLayout.VARIANT_OFFSET, view.retransmitterSignatureOffset());
   }
 
-  private List<byte[]> shredAgain(Iterable<byte[]> dataShreds) {
-    List<byte[]> made = new ArrayList<>();
+  private List<byte[]> reshred(Iterable<byte[]> dataShreds) {
+    List<byte[]> actual = new ArrayList<>();
     ByteArrayOutputStream batch = new ByteArrayOutputStream();
     Shredder shredder = null;
     for (byte[] shred : dataShreds) {
@@ -136,40 +136,40 @@ final class ShredderTest {
             batch.size(),
             view.referenceTick(),
             view.isLastInSlot(),
-            into(made));
+            into(actual));
         batch.reset();
       }
     }
-    return made;
+    return actual;
   }
 
   /// The shreds must parse, pass the filter and reassemble to the input.
   @Property(tries = 12)
-  void whatIsMadeIsSoundAndWhole(
+  void outputIsValidAndRoundTrips(
       @ForAll @IntRange(min = 1, max = 100_000) int length,
       @ForAll boolean last,
       @ForAll @IntRange(min = 0, max = 80) int tick,
       @ForAll long seed) {
     byte[] batch = new byte[length];
     new Random(seed).nextBytes(batch);
-    List<byte[]> made = new ArrayList<>();
+    List<byte[]> actual = new ArrayList<>();
     Shredder shredder = new Shredder(UNSIGNED, 65_535);
     shredder.startSlot(1000, 998, new byte[32]);
-    shredder.shred(batch, 0, Math.min(length, 100), 3, false, into(made));
-    made.clear();
-    shredder.shred(batch, 0, length, tick, last, into(made));
+    shredder.shred(batch, 0, Math.min(length, 100), 3, false, into(actual));
+    actual.clear();
+    shredder.shred(batch, 0, length, tick, last, into(actual));
 
     ShredFilter filter = new ShredFilter(65_535, 990, 500);
     MerkleHasher hasher = new MerkleHasher();
     byte[] root = new byte[32];
     ByteArrayOutputStream payload = new ByteArrayOutputStream();
-    for (int i = 0; i < made.size(); i++) {
-      byte[] shred = made.get(i);
+    for (int i = 0; i < actual.size(); i++) {
+      byte[] shred = actual.get(i);
       assertEquals(ShredRefusal.NONE, view.parse(shred, 0, shred.length));
       assertEquals(ShredRefusal.NONE, filter.check(view));
       assertEquals(998, view.isData() ? view.parentSlot() : 998);
       assertEquals(32 + i / 64 * 32, view.fecSetIndex());
-      boolean lastSet = i / 64 == made.size() / 64 - 1;
+      boolean lastSet = i / 64 == actual.size() / 64 - 1;
       assertEquals(last && lastSet, view.isResigned());
       hasher.root(view, root, 0);
       if (view.isData()) {
@@ -182,69 +182,69 @@ final class ShredderTest {
     }
     assertArrayEquals(batch, payload.toByteArray());
     assertArrayEquals(root, shredder.lastRoot());
-    assertEquals(32 + made.size() / 2, shredder.nextIndex());
+    assertEquals(32 + actual.size() / 2, shredder.nextIndex());
   }
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 28_768, 28_769, 30_816, 30_817, 59_584, 59_585})
-  void takesNoMoreSetsThanNeeded(int length) {
-    List<byte[]> made = new ArrayList<>();
+  void usesMinimumNumberOfSets(int length) {
+    List<byte[]> actual = new ArrayList<>();
     Shredder shredder = new Shredder(UNSIGNED, 1);
     shredder.startSlot(1, 0, new byte[32]);
-    shredder.shred(new byte[length], 0, length, 0, true, into(made));
+    shredder.shred(new byte[length], 0, length, 0, true, into(actual));
     int plainSets = Math.ceilDiv(Math.max(0, length - 28_768), 30_816);
-    assertEquals((plainSets + 1) * 64, made.size());
+    assertEquals((plainSets + 1) * 64, actual.size());
   }
 
   @Test
   void chainsEachSetToTheOneBefore() {
-    List<byte[]> made = new ArrayList<>();
+    List<byte[]> actual = new ArrayList<>();
     Shredder shredder = new Shredder(UNSIGNED, 1);
     byte[] parentRoot = new byte[32];
     parentRoot[7] = 7;
     shredder.startSlot(5, 4, parentRoot);
     byte[] expected = parentRoot;
     for (int set = 0; set < 3; set++) {
-      made.clear();
-      shredder.shred(new byte[] {1, 2, 3}, 0, 3, set, set == 2, into(made));
-      view.parse(made.getFirst(), 0, made.getFirst().length);
-      assertEquals(Hash.of(expected), Hash.of(made.getFirst(), view.bodyEnd()));
+      actual.clear();
+      shredder.shred(new byte[] {1, 2, 3}, 0, 3, set, set == 2, into(actual));
+      view.parse(actual.getFirst(), 0, actual.getFirst().length);
+      assertEquals(Hash.of(expected), Hash.of(actual.getFirst(), view.bodyEnd()));
       expected = shredder.lastRoot();
     }
   }
 
   @Test
-  void refusesWhatNoSlotCanBe() {
+  void rejectsInvalidSlotsAndCallOrder() {
     Shredder shredder = new Shredder(UNSIGNED, 1);
     byte[] root = new byte[32];
     byte[] batch = new byte[10];
-    List<byte[]> made = new ArrayList<>();
+    List<byte[]> actual = new ArrayList<>();
     assertThrows(
-        IllegalStateException.class, () -> shredder.shred(batch, 0, 10, 0, false, into(made)));
+        IllegalStateException.class, () -> shredder.shred(batch, 0, 10, 0, false, into(actual)));
     assertThrows(IllegalArgumentException.class, () -> shredder.startSlot(5, 5, root));
     assertThrows(IllegalArgumentException.class, () -> shredder.startSlot(5, 6, root));
     assertThrows(IllegalArgumentException.class, () -> shredder.startSlot(65_537, 1, root));
     assertThrows(IllegalArgumentException.class, () -> new Shredder(UNSIGNED, 65_536));
     shredder.startSlot(5, 4, root);
-    shredder.shred(batch, 0, 10, 0, true, into(made));
+    shredder.shred(batch, 0, 10, 0, true, into(actual));
     assertThrows(
-        IllegalStateException.class, () -> shredder.shred(batch, 0, 10, 0, true, into(made)));
-    assertFalse(made.isEmpty());
+        IllegalStateException.class, () -> shredder.shred(batch, 0, 10, 0, true, into(actual)));
+    assertFalse(actual.isEmpty());
   }
 
   /// Mutates the headers of valid shreds, which reaches deeper code than random input.
   @FuzzTest(maxDuration = "30s")
-  void damagedShredsOfOursNeverThrow(byte[] edits) {
+  void mutatedShredsNeverThrow(byte[] edits) {
     if (edits == null) {
       return;
     }
-    List<byte[]> made = new ArrayList<>();
+    List<byte[]> actual = new ArrayList<>();
     Shredder shredder = new Shredder(UNSIGNED, 1);
     shredder.startSlot(1, 0, new byte[32]);
-    shredder.shred(new byte[100], 0, 100, 0, true, into(made));
+    shredder.shred(new byte[100], 0, 100, 0, true, into(actual));
     MerkleHasher hasher = new MerkleHasher();
     byte[] root = new byte[32];
-    for (byte[] shred : List.of(made.get(0), made.get(63))) {
+    for (byte[] shred : List.of(actual.get(0), actual.get(63))) {
       for (int i = 0; i + 1 < edits.length; i += 2) {
         shred[ShredLayout.VARIANT_OFFSET + (edits[i] & 0x1f)] = edits[i + 1];
       }

@@ -99,12 +99,12 @@ final class ShredSourcesTest {
   }
 
   @Test
-  void theFirstCopyCountsAndTheReportSaysWhoseItWas() {
+  void creditsSourceOfFirstCopy() {
     List<byte[]> shreds = shreds(100);
-    bring(open, shreds, 5 * MS);
+    deliver(open, shreds, 5 * MS);
     turbine(shreds.subList(0, 100)); // a millisecond later
-    bring(secret, shreds.subList(0, 50), 9 * MS);
-    bring(open, shreds.subList(0, 10), 9 * MS); // duplicates
+    deliver(secret, shreds.subList(0, 50), 9 * MS);
+    deliver(open, shreds.subList(0, 10), 9 * MS); // duplicates
     assertEquals(1, finished.size());
     assertEquals(shreds.size(), standing("open").shreds());
     assertEquals(shreds.size(), standing("open").first());
@@ -121,21 +121,21 @@ final class ShredSourcesTest {
   }
 
   @Test
-  void whatMustStayIsNotPassedOnNorWhatIsRebuiltFromIt() {
+  void withholdsPrivateShredsAndThoseRecoveredFromThem() {
     List<byte[]> shreds = shreds(100);
-    List<byte[]> some = new ArrayList<>();
+    List<byte[]> subset = new ArrayList<>();
     for (int i = 0; i < shreds.size(); i++) {
       if (i % 64 >= 20 && i % 64 < 60) { // 12 of the 32 data shreds and 28 of the coding shreds
-        some.add(shreds.get(i));
+        subset.add(shreds.get(i));
       }
     }
-    turbine(some.subList(0, 1));
-    bring(secret, some, 7 * MS);
+    turbine(subset.subList(0, 1));
+    deliver(secret, subset, 7 * MS);
     assertEquals(1, finished.size());
     assertTrue(finished.getFirst().recovered() > 0);
-    assertTrue(kept.size() > some.size(), "rebuilt shreds are kept, too");
-    assertEquals(names(some.subList(0, 1)), Set.copyOf(forwarded));
-    assertEquals(names(some.subList(0, 1)), retransmitted);
+    assertTrue(kept.size() > subset.size(), "rebuilt shreds are kept, too");
+    assertEquals(names(subset.subList(0, 1)), Set.copyOf(forwarded));
+    assertEquals(names(subset.subList(0, 1)), retransmitted);
     turbine(shreds);
     assertEquals(names(shreds), retransmitted);
     assertEquals(names(shreds), Set.copyOf(forwarded), "each when somebody else brought it");
@@ -143,16 +143,16 @@ final class ShredSourcesTest {
   }
 
   @Test
-  void badDatagramsAreCountedAndAFullSourceSaysSo() {
-    bring(open, List.of(new byte[3], new byte[4000]), 5 * MS);
+  void countsBadDatagramsAndRejectsOffersWhenFull() {
+    deliver(open, List.of(new byte[3], new byte[4000]), 5 * MS);
     assertEquals(2, receiver.counters().sourcedDatagrams());
     assertEquals(0, receiver.counters().unaccounted());
     byte[] shred = shreds(100).getFirst();
-    int taken = 0;
+    int accepted = 0;
     while (secret.offer(MemorySegment.ofArray(shred), 0, shred.length, 0)) {
-      taken++;
+      accepted++;
     }
-    assertTrue(taken > 1000);
+    assertTrue(accepted > 1000);
     drain();
     assertTrue(secret.offer(MemorySegment.ofArray(shred), 0, shred.length, 0));
     assertFalse(secret.name().isEmpty());
@@ -160,12 +160,12 @@ final class ShredSourcesTest {
 
   private Standing standing(String name) {
     return receiver.standings().stream()
-        .filter(each -> each.name().equals(name))
+        .filter(element -> element.name().equals(name))
         .findFirst()
         .orElseThrow();
   }
 
-  private void bring(ShredSource source, List<byte[]> datagrams, long atNs) {
+  private void deliver(ShredSource source, List<byte[]> datagrams, long atNs) {
     for (byte[] bytes : datagrams) {
       assertTrue(source.offer(MemorySegment.ofArray(bytes), 0, bytes.length, atNs));
     }
@@ -196,7 +196,9 @@ final class ShredSourcesTest {
   }
 
   private static Set<String> names(Collection<byte[]> shreds) {
-    return shreds.stream().map(each -> name(each, 0, each.length)).collect(Collectors.toSet());
+    return shreds.stream()
+        .map(element -> name(element, 0, element.length))
+        .collect(Collectors.toSet());
   }
 
   private static List<byte[]> shreds(long slot) {

@@ -35,7 +35,7 @@ final class TurbineTreeTest {
 
   /// The expected parents of 200 nodes were computed with Agave's code, from each node's own view.
   @Test
-  void everyNodeHasTheParentThatAgaveGivesIt() {
+  void treesMatchAgave() {
     List<TreeNode> contacts = contacts();
     Map<Integer, TurbineTree> trees = new HashMap<>();
     for (JsonNode shred : ShredFixtures.json("alpenglow/turbine.json")) {
@@ -119,7 +119,7 @@ final class TurbineTreeTest {
   }
 
   @Test
-  void oneNodeOfAnAddressIsSentTo() {
+  void sendsToOneNodePerIpAddress() {
     List<TreeNode> nodes = new ArrayList<>();
     for (int i = 1; i <= 3; i++) {
       byte[] key = {

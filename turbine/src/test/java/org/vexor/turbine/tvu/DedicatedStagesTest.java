@@ -49,7 +49,7 @@ import org.vexor.turbine.verify.SlotLeaders;
 final class DedicatedStagesTest {
   private static final int VERSION = 7;
   private static final Keypair LEADER = Keypair.fromSeed(new byte[32]);
-  private static final long PATIENCE_NS = 20_000_000_000L;
+  private static final long TIMEOUT_NS = 20_000_000_000L;
 
   private final Arena arena = Arena.ofAuto();
   private final List<MemorySegment> shreds = new ArrayList<>();
@@ -91,7 +91,7 @@ final class DedicatedStagesTest {
   }
 
   /// Generates slots of three FEC sets each.
-  private void makeSlots(long first, int count) {
+  private void generateSlots(long first, int count) {
     var shredder = new Shredder(new Ed25519Signer(LEADER)::sign, VERSION);
     byte[] batch = new byte[80_000];
     for (long slot = first; slot < first + count; slot++) {
@@ -119,8 +119,8 @@ final class DedicatedStagesTest {
       }
       if (++sent % 64 == 0) {
         engine.doWork();
-        long due = sent - 512;
-        await(() -> to.port().counters().received() >= due);
+        long target = sent - 512;
+        await(() -> to.port().counters().received() >= target);
       }
     }
     await(
@@ -132,7 +132,7 @@ final class DedicatedStagesTest {
   }
 
   private static void await(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + PATIENCE_NS;
+    long deadline = System.nanoTime() + TIMEOUT_NS;
     while (!condition.getAsBoolean()) {
       assertTrue(System.nanoTime() - deadline < 0, "waited too long");
       Thread.onSpinWait();
@@ -147,8 +147,8 @@ final class DedicatedStagesTest {
 
   @ParameterizedTest
   @EnumSource(Sockets.class)
-  void blocksComeOutWholeAndAccountsClose(Sockets sockets) {
-    makeSlots(100, 30);
+  void completesBlocksAndCountsEveryDatagram(Sockets sockets) {
+    generateSlots(100, 30);
     var failures = new ArrayList<Throwable>();
     TvuReceiver receiver = receiver(sockets.open(), Endpoint.loopback(0));
     long sent;
@@ -169,8 +169,8 @@ final class DedicatedStagesTest {
   /// Without a verifying thread, the overflow is counted as shed and reception continues.
   @ParameterizedTest
   @EnumSource(Sockets.class)
-  void shedsWhatWaitsTooLong(Sockets sockets) {
-    makeSlots(100, 45); // 8640 shreds
+  void shedsWhenVerifyQueueIsFull(Sockets sockets) {
+    generateSlots(100, 45); // 8640 shreds
     TvuReceiver receiver = receiver(sockets.open(), Endpoint.loopback(0));
     try (var sender = new BatchEngine(EngineOptions.DEFAULT)) {
       PacketPort from = sender.open(PortOptions.bind(Endpoint.loopback(0)), (_, _) -> {});
@@ -194,7 +194,7 @@ final class DedicatedStagesTest {
   @ParameterizedTest
   @EnumSource(Sockets.class)
   void receptionAllocatesNothing(Sockets sockets) {
-    makeSlots(100, 20);
+    generateSlots(100, 20);
     TvuReceiver receiver = receiver(sockets.open(), Endpoint.loopback(0));
     try (var sender = new BatchEngine(EngineOptions.DEFAULT)) {
       PacketPort from = sender.open(PortOptions.bind(Endpoint.loopback(0)), (_, _) -> {});
@@ -207,7 +207,7 @@ final class DedicatedStagesTest {
   @Test
   @RequiresRoot
   void receptionFromAfXdpAllocatesNothing() {
-    makeSlots(100, 20);
+    generateSlots(100, 20);
     try (VirtualHosts hosts = VirtualHosts.create("vxtvu")) {
       TvuReceiver receiver = receiverOn(hosts.left());
       try (PacketEngine sender = in(hosts.right(), () -> new BatchEngine(EngineOptions.DEFAULT))) {
@@ -260,9 +260,9 @@ final class DedicatedStagesTest {
           assertTrue(from.send(shred, 0, (int) shred.byteSize(), to));
         }
         sender.doWork();
-        long due = sent;
+        long target = sent;
         long before = beans.getThreadAllocatedBytes(self);
-        while (receiver.counters().datagrams() < due) {
+        while (receiver.counters().datagrams() < target) {
           reception.doWork();
         }
         allocated += beans.getThreadAllocatedBytes(self) - before;

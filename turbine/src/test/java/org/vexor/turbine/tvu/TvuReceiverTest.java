@@ -88,7 +88,7 @@ final class TvuReceiverTest {
   }
 
   @Test
-  void makesBlocksOfWhatALossyNetworkLeavesAndAccountsForEveryDatagram() {
+  void completesBlocksOnLossyNetworkAndCountsEveryDatagram() {
     network.impair(Impairment.NONE.withLoss(0.2).withDuplication(0.05).withDelay(1000, 100_000));
     for (long slot = 100; slot < 120; slot++) {
       shreds(slot, LEADER).forEach(this::send);
@@ -104,7 +104,7 @@ final class TvuReceiverTest {
   }
 
   @Test
-  void countsEachKindOfBadDatagramUnderItsName() {
+  void countsBadDatagramsByReason() {
     List<byte[]> shreds = shreds(100, LEADER);
     shreds.forEach(this::send);
     byte[] damaged = shreds(101, LEADER).get(3);
@@ -132,7 +132,7 @@ final class TvuReceiverTest {
   }
 
   @Test
-  void neverLosesCountOfRandomBytes() {
+  void countsEveryCorruptedDatagram() {
     var random = new Random(5);
     shreds(100, LEADER).forEach(this::send);
     drain();
@@ -152,7 +152,7 @@ final class TvuReceiverTest {
   }
 
   @Test
-  void givesUpSlotsWhoseTimeIsOver() {
+  void abandonsExpiredSlots() {
     shreds(100, LEADER).subList(0, 20).forEach(this::send);
     drain();
     nowNs[0] += 120_000_000_000L;

@@ -9,9 +9,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class WarmUpTest {
   @ParameterizedTest
   @EnumSource(ThreadingMode.class)
-  void itsShredsGoAllTheWayAndItStopsWhenTold(ThreadingMode threading) {
-    var asked = new AtomicInteger();
-    assertEquals(8, WarmUp.run(threading, () -> asked.incrementAndGet() > 2));
+  void completesBlocksAndStopsOnRequest(ThreadingMode threading) {
+    var polls = new AtomicInteger();
+    assertEquals(8, WarmUp.run(threading, () -> polls.incrementAndGet() > 2));
     assertEquals(0, WarmUp.run(threading, () -> true));
   }
 }

@@ -58,7 +58,7 @@ final class ShredVerifierTest {
   }
 
   @Test
-  void shredsOfARealValidatorAreItsLeaders() {
+  void verifiesShredsOfRealValidator() {
     Pubkey leader =
         Pubkey.fromBase58(
             ShredFixtures.json("validator/agave-4.2.2-slots-45-46.expected.json")
@@ -73,7 +73,7 @@ final class ShredVerifierTest {
   }
 
   @Test
-  void theSignatureOfTheLastSenderPlaysNoPart() {
+  void ignoresRetransmitterSignature() {
     ShredVerifier verifier = verifier();
     byte[] resigned = demo().getLast().clone();
     verify(verifier, resigned);
@@ -84,7 +84,7 @@ final class ShredVerifierTest {
   }
 
   @Test
-  void aDamagedShredOfAVerifiedSetCostsNoSignatureCheck() {
+  void corruptShredOfVerifiedSetCostsNoSignatureCheck() {
     ShredVerifier verifier = verifier();
     List<byte[]> shreds = demo();
     verify(verifier, shreds.get(0));
@@ -109,7 +109,7 @@ final class ShredVerifierTest {
   }
 
   @Test
-  void anotherLeadersShredIsBad() {
+  void rejectsShredOfAnotherLeader() {
     SlotLeaders own = SlotLeaders.always(leader());
     ShredVerifier right = new ShredVerifier(own, JdkEd25519::verify);
     assertEquals(VerifyOutcome.VERIFIED, verify(right, demo().getFirst()));
@@ -121,7 +121,7 @@ final class ShredVerifierTest {
   }
 
   @Test
-  void saysWhenTheLeaderIsUnknownOrThereIsNoRoot() {
+  void reportsUnknownLeaderAndLegacyShred() {
     ShredVerifier verifier = new ShredVerifier((slot, target) -> false, JdkEd25519::verify);
     assertEquals(VerifyOutcome.UNKNOWN_LEADER, verify(verifier, demo().getFirst()));
     byte[] legacy = Fixtures.solanaBytes("radiance/mainnet-slot0-d000.bin");
@@ -145,17 +145,17 @@ final class ShredVerifierTest {
   }
 
   @Test
-  void roomIsAPowerOfTwo() {
-    Pubkey anybody = Pubkey.of(new byte[Pubkey.LENGTH]);
+  void rejectsCacheSizeThatIsNotPowerOfTwo() {
+    Pubkey leaderKey = Pubkey.of(new byte[Pubkey.LENGTH]);
     assertThrows(
         IllegalArgumentException.class,
-        () -> new ShredVerifier(SlotLeaders.always(anybody), JdkEd25519::verify, 12));
+        () -> new ShredVerifier(SlotLeaders.always(leaderKey), JdkEd25519::verify, 12));
   }
 
   /// Compares a small cache with uncached verification, for any order and corruption.
   @AddLifecycleHook(NeedsFixtures.class)
   @Property(tries = 6)
-  void remembersNothingWrong(@ForAll long seed) {
+  void cacheNeverChangesTheResult(@ForAll long seed) {
     Random random = new Random(seed);
     List<byte[]> shreds = demo();
     byte[] key = leader().bytes();

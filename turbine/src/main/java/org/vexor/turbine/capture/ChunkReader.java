@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /// Reads a stream in chunks of known length, so that a file need not fit in memory.
-final class Blocks {
+final class ChunkReader {
   /// Far larger than any frame. A greater length indicates corruption.
   private static final int MAX_BYTES = 16 << 20;
 
@@ -15,7 +15,7 @@ final class Blocks {
   private long position;
 
   /// @param in must support `mark`
-  Blocks(InputStream in) {
+  ChunkReader(InputStream in) {
     this.in = in;
   }
 

@@ -8,7 +8,7 @@ import org.vexor.solana.entry.PohVerifier;
 /// Verifies the PoH chain of a block. In an Alpenglow block, each entry is one hash and the last
 /// entry is the only tick, so verification is cheap and always done. For a Tower block it is
 /// optional. Not thread-safe.
-final class ChainCheck {
+final class PohCheck {
   private final boolean checksTower;
   private final PohVerifier verifier;
   private final EntryBatchReader reader = new EntryBatchReader();
@@ -16,23 +16,23 @@ final class ChainCheck {
   private int following;
   private int ticks;
   private boolean endsWithTick;
-  private boolean contradicted;
+  private boolean invalid;
   private boolean unknown;
 
   /// @param maxTowerHashes the most hashes to verify per entry of a Tower block; 0 disables the
   ///   check
-  ChainCheck(long maxTowerHashes) {
+  PohCheck(long maxTowerHashes) {
     checksTower = maxTowerHashes > 0;
     verifier = new PohVerifier(Math.max(1, maxTowerHashes));
   }
 
   /// Begins a chain at the hash of the parent's last entry, if it is known.
-  void begin(Optional<Hash> previous, boolean ofAlpenglow) {
-    isAlpenglow = ofAlpenglow;
+  void begin(Optional<Hash> previous, boolean alpenglow) {
+    isAlpenglow = alpenglow;
     following = 0;
     ticks = 0;
     endsWithTick = false;
-    contradicted = false;
+    invalid = false;
     unknown = false;
     previous.ifPresentOrElse(verifier::start, verifier::startUnknown);
   }
@@ -54,13 +54,13 @@ final class ChainCheck {
       endsWithTick = reader.transactionCount() == 0;
       ticks += endsWithTick ? 1 : 0;
       if (isAlpenglow && reader.numHashes() != 1) {
-        contradicted = true;
+        invalid = true;
         verifier.start(bytes, reader.hashOffset());
         continue;
       }
       switch (verifier.verify(reader)) {
         case VALID -> following++;
-        case INVALID -> contradicted = true;
+        case INVALID -> invalid = true;
         case UNKNOWN_START -> unknown = true;
       }
     }
@@ -73,8 +73,8 @@ final class ChainCheck {
 
   /// @param complete whether nothing is missing after the last batch
   PohResult result(boolean complete) {
-    boolean isWithoutItsTick = isAlpenglow && complete && !(ticks == 1 && endsWithTick);
-    if (contradicted || isWithoutItsTick) {
+    boolean lacksFinalTick = isAlpenglow && complete && !(ticks == 1 && endsWithTick);
+    if (invalid || lacksFinalTick) {
       return PohResult.INVALID;
     }
     return unknown || !complete ? PohResult.UNKNOWN : PohResult.VALID;

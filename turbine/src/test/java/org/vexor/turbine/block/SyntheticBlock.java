@@ -14,14 +14,14 @@ import org.vexor.turbine.fec.ShredFate;
 import org.vexor.turbine.shred.ShredView;
 
 /// A synthetic block of ticks, with one to three batches of one to three FEC sets.
-final class MadeBlock {
+final class SyntheticBlock {
   static final int VERSION = 7;
 
   final long slot;
   final List<byte[]> shreds;
   final Hash lastHash;
 
-  MadeBlock(long slot, Hash parentLastHash, long seed) {
+  SyntheticBlock(long slot, Hash parentLastHash, long seed) {
     this.slot = slot;
     Random random = new Random(seed);
     EntryChain chain = new EntryChain(parentLastHash);
@@ -44,11 +44,11 @@ final class MadeBlock {
   List<byte[]> damaged(Random random) {
     List<byte[]> damaged = new ArrayList<>();
     for (int set = 0; set < shreds.size() / 64; set++) {
-      List<byte[]> left = new ArrayList<>(shreds.subList(64 * set, 64 * set + 64));
-      Collections.shuffle(left, random);
-      left.subList(0, random.nextInt(33)).clear();
-      damaged.addAll(left);
-      damaged.addAll(left.subList(0, random.nextInt(left.size())));
+      List<byte[]> remaining = new ArrayList<>(shreds.subList(64 * set, 64 * set + 64));
+      Collections.shuffle(remaining, random);
+      remaining.subList(0, random.nextInt(33)).clear();
+      damaged.addAll(remaining);
+      damaged.addAll(remaining.subList(0, random.nextInt(remaining.size())));
     }
     Collections.shuffle(damaged, random);
     return damaged;

@@ -6,14 +6,14 @@ import org.vexor.turbine.shred.ShredView;
 
 /// Splits coalesced datagrams. With UDP GSO or GRO, a capture shows one datagram that holds many
 /// shreds of equal length, of which the last may be shorter.
-final class JoinedShreds implements DatagramSink {
+final class CoalescedShredSplitter implements DatagramSink {
   /// The largest datagram that a cluster sends. Anything longer was coalesced.
   private static final int MAX_DATAGRAM_BYTES = 1232;
 
   private final DatagramSink sink;
   private final ShredView view = new ShredView();
 
-  JoinedShreds(DatagramSink sink) {
+  CoalescedShredSplitter(DatagramSink sink) {
     this.sink = sink;
   }
 

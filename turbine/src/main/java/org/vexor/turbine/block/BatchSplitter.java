@@ -7,7 +7,7 @@ import org.vexor.turbine.erasure.ReedSolomon;
 import org.vexor.turbine.fec.FecSet;
 
 /// Splits the data shreds of a slot into entry batches. Reusable; not thread-safe.
-final class Batches {
+final class BatchSplitter {
   private final Deshredder deshredder = new Deshredder();
 
   /// Receives each complete batch.
@@ -32,34 +32,34 @@ final class Batches {
   private void walk(List<FecSet> sets, Runnable gap, Sink sink, boolean skipsEntries) {
     deshredder.clear();
     int next = 0;
-    boolean inBatch = true; // whether the current batch has no gap so far
+    boolean isContiguous = true; // whether the current batch has no gap so far
     boolean isFirstShred = true;
     boolean isSkipped = false;
     for (FecSet set : sets) {
-      int places = set.dataCount() < 0 ? ReedSolomon.MAX_DATA : set.dataCount();
-      for (int place = 0; place < places; place++) {
-        int index = set.fecSetIndex() + place;
-        if (!set.hasData(place) || index < next) {
+      int positions = set.dataCount() < 0 ? ReedSolomon.MAX_DATA : set.dataCount();
+      for (int position = 0; position < positions; position++) {
+        int index = set.fecSetIndex() + position;
+        if (!set.hasData(position) || index < next) {
           continue;
         }
         if (index > next) {
           gap.run();
           deshredder.clear();
-          inBatch = false;
+          isContiguous = false;
         }
         next = index + 1;
         byte[] bytes = set.dataBytes();
-        int base = set.dataOffset(place);
+        int base = set.dataOffset(position);
         if (isFirstShred) {
           isSkipped = skipsEntries && Deshredder.startsWithEntries(bytes, base);
         }
         boolean endsBatch =
             isSkipped ? Deshredder.endsBatch(bytes, base) : deshredder.add(bytes, base);
         if (endsBatch) {
-          if (inBatch) {
+          if (isContiguous) {
             sink.batch(index, deshredder.bytes(), isSkipped ? 0 : deshredder.length());
           }
-          inBatch = true;
+          isContiguous = true;
         }
         isFirstShred = endsBatch;
       }
@@ -68,7 +68,7 @@ final class Batches {
 
   /// Returns the number of batches before the last `UpdateParent`, which discards them, or 0 if
   /// there is none.
-  int beforeUpdateOfParent(List<FecSet> sets) {
+  int countBeforeUpdateParent(List<FecSet> sets) {
     int[] counts = new int[2]; // the total so far, and the count at the last update
     walk(
         sets,

@@ -7,19 +7,19 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
-final class LeadsTest {
+final class LeadHistogramTest {
   @Property
-  void anyTimeIsToldToASixteenth(@ForAll long ns) {
-    Leads leads = new Leads();
+  void relativeErrorIsAboutOneSixteenth(@ForAll long ns) {
+    LeadHistogram leads = new LeadHistogram();
     leads.add(ns);
     long expected = Math.max(0, ns);
-    long off = Math.abs(expected - leads.median().orElseThrow());
-    assertTrue(off <= expected / 15, () -> expected + " is off by " + off);
+    long error = Math.abs(expected - leads.median().orElseThrow());
+    assertTrue(error <= expected / 15, () -> expected + " is off by " + error);
   }
 
   @Test
-  void theMedianIsInTheMiddle() {
-    Leads leads = new Leads();
+  void computesMedian() {
+    LeadHistogram leads = new LeadHistogram();
     assertTrue(leads.median().isEmpty());
     for (int i = 1; i <= 99; i++) {
       leads.add(i * 1000L);

@@ -8,7 +8,7 @@ import java.util.zip.GZIPInputStream;
 import org.tukaani.xz.XZInputStream;
 
 /// A compression format, identified by its magic number.
-enum Packing {
+enum Compression {
   NONE(""),
   GZIP("\u001f\u008b"),
   XZ("\u00fd7zXZ\0"),
@@ -23,27 +23,27 @@ enum Packing {
   /// One character per byte.
   private final String magic;
 
-  Packing(String magic) {
+  Compression(String magic) {
     this.magic = magic;
   }
 
   /// Detects the compression of a stream without consuming it.
-  static Packing of(BufferedInputStream in) throws IOException {
+  static Compression of(BufferedInputStream in) throws IOException {
     in.mark(MAX_MAGIC_BYTES);
     byte[] start = in.readNBytes(MAX_MAGIC_BYTES);
     in.reset();
     String text = new String(start, StandardCharsets.ISO_8859_1);
-    for (Packing packing : values()) {
-      if (packing != NONE && text.startsWith(packing.magic)) {
-        return packing;
+    for (Compression compression : values()) {
+      if (compression != NONE && text.startsWith(compression.magic)) {
+        return compression;
       }
     }
     return NONE;
   }
 
   /// Returns the decompressed stream.
-  BufferedInputStream unpack(BufferedInputStream in) throws IOException {
-    InputStream unpacked =
+  BufferedInputStream decompress(BufferedInputStream in) throws IOException {
+    InputStream decompressed =
         switch (this) {
           case NONE -> in;
           case GZIP -> new GZIPInputStream(in);
@@ -52,6 +52,6 @@ enum Packing {
               throw new IOException(
                   "zstd compression is not supported; decompress it with: zstd -d FILE");
         };
-    return this == NONE ? in : new BufferedInputStream(unpacked);
+    return this == NONE ? in : new BufferedInputStream(decompressed);
   }
 }

@@ -1,0 +1,10 @@
+package org.vexor.turbine.capture;
+
+import java.util.List;
+
+/// The result of parsing a file as one format.
+sealed interface ParseResult {
+  record Parsed(List<byte[]> datagrams, int framesSkipped) implements ParseResult {}
+
+  record Mismatch(String reason) implements ParseResult {}
+}

@@ -1,0 +1,41 @@
+package org.vexor.turbine.source;
+
+import org.vexor.turbine.shred.ShredView;
+
+/// Records which source delivered each shred first, in a direct-mapped cache. Not thread-safe. Does
+/// not allocate after construction.
+final class FirstArrivals {
+  /// Ten seconds of mainnet.
+  private static final int INDEX_BITS = 17;
+
+  private static final long GOLDEN = 0x9e3779b97f4a7c15L;
+
+  private final long[] shreds = new long[1 << INDEX_BITS];
+  private final long[] firstNs = new long[1 << INDEX_BITS];
+
+  /// A bit mask of the sources that have delivered each shred.
+  private final long[] sourceMasks = new long[1 << INDEX_BITS];
+
+  private final Standing[] first = new Standing[1 << INDEX_BITS];
+
+  /// Records the arrival of a copy.
+  void record(ShredView shred, Standing source, long receivedNs) {
+    // Never 0, because the low bits are 2 for data and 3 for coding shreds.
+    long key = (shred.slot() << Short.SIZE | shred.index()) << 2 | (shred.isData() ? 2 : 3);
+    int index = (int) ((key * GOLDEN) >>> (Long.SIZE - INDEX_BITS));
+    long bit = 1L << source.number();
+    if (shreds[index] != key) {
+      shreds[index] = key;
+      firstNs[index] = receivedNs;
+      sourceMasks[index] = bit;
+      first[index] = source;
+      source.recordShred(true);
+    } else if ((sourceMasks[index] & bit) == 0) {
+      source.recordShred(false);
+      if (Long.bitCount(sourceMasks[index]) == 1) {
+        first[index].recordLead(receivedNs - firstNs[index]);
+      }
+      sourceMasks[index] |= bit;
+    }
+  }
+}
