@@ -5,13 +5,14 @@ import java.util.OptionalLong;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcException;
 
-/// Tells by which consensus a cluster goes.
+/// Queries `getAgGenesisCert`, to find out whether and when a cluster switched to Alpenglow.
 public final class AlpenglowGenesis {
   private AlpenglowGenesis() {}
 
-  /// The last slot of Tower consensus; empty when the cluster still goes by it.
+  /// The last slot under Tower consensus; empty if the cluster still runs Tower, or the RPC node
+  /// lacks the method.
   ///
-  /// @throws RpcException when the node does not answer
+  /// @throws RpcException if the RPC node does not respond
   public static OptionalLong slot(RpcClient rpc) throws RpcException {
     try {
       return told(rpc);
@@ -19,13 +20,13 @@ public final class AlpenglowGenesis {
       if (e.code() == RpcException.NO_ANSWER) {
         throw e;
       }
-      return OptionalLong.empty(); // it answers, and does not know the question
+      return OptionalLong.empty(); // The RPC node predates the method.
     }
   }
 
-  /// The same, for who wants to know whether the node knew.
+  /// Like [#slot], but fails if the RPC node lacks the method.
   ///
-  /// @throws RpcException when the node does not answer, or does not know the question
+  /// @throws RpcException if the RPC node does not respond or returns an error
   public static OptionalLong told(RpcClient rpc) throws RpcException {
     JsonNode certificate = rpc.call("getAgGenesisCert");
     return certificate.isNull()

@@ -5,8 +5,8 @@ import org.vexor.solana.Epochs;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcException;
 
-/// By what slot time and which consensus a cluster goes, as a node of it says. One thread looks;
-/// any thread reads. What could not be learnt is asked for again at the next look.
+/// The cluster's slot time and consensus protocol, as an RPC node reports them. One thread
+/// refreshes; reads are thread-safe. A failed query is repeated at the next refresh.
 public final class ClusterTerms {
   private final ClusterRpc rpc;
   private final Epochs epochs;
@@ -19,7 +19,7 @@ public final class ClusterTerms {
     this.epochs = epochs;
   }
 
-  /// @param slot where the cluster is
+  /// Refreshes what is unknown or may have changed by the cluster's current slot.
   void look(long slot) {
     long epoch = epochs.epoch(slot);
     try {
@@ -28,7 +28,8 @@ public final class ClusterTerms {
         epochOfGates = epoch;
       }
     } catch (RpcException e) {
-      // Not every node tells accounts: longer slots are assumed, which refuses nothing.
+      // Not every RPC node serves accounts. Longer slots are then assumed, whose shred limits are
+      // the most permissive.
     }
     try {
       if (!(consensus instanceof Consensus.Alpenglow)) {
@@ -39,16 +40,16 @@ public final class ClusterTerms {
                 : new Consensus.Tower();
       }
     } catch (RpcException e) {
-      // Not known to the node, or no answer: it stays what it was.
+      // The method is missing or the call failed: keep the previous value.
     }
   }
 
-  /// Milliseconds of a slot, where the cluster's features say so for certain.
+  /// The slot time in milliseconds; empty unless the cluster's feature gates determine it.
   public OptionalLong slotMs() {
     return slotMs;
   }
 
-  /// Which consensus the cluster has.
+  /// The cluster's consensus protocol.
   public Consensus consensus() {
     return consensus;
   }

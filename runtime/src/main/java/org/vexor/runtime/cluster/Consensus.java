@@ -2,20 +2,20 @@ package org.vexor.runtime.cluster;
 
 import org.vexor.solana.Epochs;
 
-/// The consensus of a cluster, as far as is known.
+/// The consensus protocol of a cluster.
 public sealed interface Consensus {
-  /// Nobody has said so far.
+  /// Not determined yet.
   record Unknown() implements Consensus {}
 
-  /// Votes are transactions, and gossip carries them.
+  /// Tower BFT: votes are transactions, and gossip carries them.
   record Tower() implements Consensus {}
 
-  /// Votes go from node to node by votor.
+  /// Alpenglow: validators exchange votes through votor.
   ///
-  /// @param since the last slot of Tower consensus, or a later one
+  /// @param since the last slot under Tower, or a later one
   record Alpenglow(long since) implements Consensus {}
 
-  /// Whether all slots of the epoch of `slot` are Alpenglow's: gossip has no votes then.
+  /// Whether the whole epoch of `slot` runs Alpenglow, so that gossip carries no votes.
   default boolean isWholeEpoch(long slot, Epochs epochs) {
     return this instanceof Alpenglow(long since)
         && (since == 0 || epochs.epoch(since) < epochs.epoch(slot));

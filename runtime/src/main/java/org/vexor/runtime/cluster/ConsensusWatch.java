@@ -12,8 +12,8 @@ import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.solana.Epochs;
 
-/// Tells which consensus the cluster has: by what a node of it says, else by the blocks that come.
-/// One thread ticks; any thread reads.
+/// Detects the cluster's consensus protocol from the RPC node, or else from received blocks. One
+/// thread calls [#tick]; reads are thread-safe.
 public final class ConsensusWatch implements ComponentSource {
   private final Optional<EpochFollower> follower;
   private final LongSupplier newestAlpenglow;
@@ -22,11 +22,13 @@ public final class ConsensusWatch implements ComponentSource {
   private String printed = "";
   private volatile OptionalLong seenSince = OptionalLong.empty();
 
-  /// @param follower of a node that is asked
-  /// @param newestAlpenglow slot of the newest whole block that has Alpenglow's form; negative
-  ///   before there is one
-  /// @param blocks of any form that were whole
-  /// @param log take a line when it becomes known, and when it changes
+  /// Creates a watch.
+  ///
+  /// @param follower empty without an RPC node
+  /// @param newestAlpenglow the slot of the newest complete Alpenglow block; negative before the
+  ///   first
+  /// @param blocks the number of complete blocks
+  /// @param log receives a line when the protocol is detected or changes
   public ConsensusWatch(
       Optional<EpochFollower> follower,
       LongSupplier newestAlpenglow,
@@ -38,7 +40,7 @@ public final class ConsensusWatch implements ComponentSource {
     this.log = log.named("consensus");
   }
 
-  /// Looks at what has come; once a second or so.
+  /// Updates the detection and logs changes. Call about once a second.
   public void tick() {
     long newest = newestAlpenglow.getAsLong();
     if (seenSince.isEmpty() && newest >= 0) {
@@ -51,7 +53,8 @@ public final class ConsensusWatch implements ComponentSource {
     }
   }
 
-  /// What is known now. Blocks count before a node that says nothing, or is behind.
+  /// The detected protocol. Alpenglow blocks take precedence over an RPC node that lags or lacks
+  /// the method.
   public Consensus consensus() {
     Consensus told = told();
     if (told instanceof Consensus.Alpenglow) {
@@ -60,7 +63,7 @@ public final class ConsensusWatch implements ComponentSource {
     if (seenSince.isPresent()) {
       return new Consensus.Alpenglow(seenSince.getAsLong());
     }
-    // The newest may not have been looked at yet.
+    // The newest block may not have been classified yet.
     return blocks.getAsLong() > 1 ? new Consensus.Tower() : told;
   }
 
@@ -70,7 +73,7 @@ public final class ConsensusWatch implements ComponentSource {
         .orElseGet(() -> new Consensus.Unknown());
   }
 
-  /// Whether this whole epoch is Alpenglow's: then gossip carries no votes.
+  /// Whether the whole current epoch runs Alpenglow, so that gossip carries no votes.
   public boolean isWholeEpoch() {
     long slot =
         Math.max(

@@ -7,7 +7,7 @@ import org.vexor.gossip.node.KnownContact;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.status.ReceiveHealth;
 
-/// How the cluster knows our receiver of shreds, as gossip shows it.
+/// Gives [ReceiveHealth] the gossip state that can explain why no shreds arrive.
 public record GossipVisibility(Membership membership) implements ReceiveHealth.Company {
   @Override
   public int peers() {

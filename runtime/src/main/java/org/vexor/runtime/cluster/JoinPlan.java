@@ -8,13 +8,13 @@ import java.util.function.UnaryOperator;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.crypto.Keypair;
 
-/// With what a node joins.
+/// The parameters with which a node joins gossip.
 ///
-/// @param shredVersion of the cluster
-/// @param bind our gossip port; port 0 for any that is free
-/// @param seen the address by which others reach us; its port means nothing
-/// @param entrypoints whom to ask first
-/// @param contacts where known nodes are kept from one run to the next
+/// @param shredVersion the cluster's shred version
+/// @param bind the local gossip address; port 0 for any free port
+/// @param seen this host's public address; its port is ignored
+/// @param entrypoints the first peers to contact
+/// @param contacts the file that keeps known peers across restarts
 /// @param supervision present for a long-running node, which recovers by itself
 /// @param advertised applies the configured public addresses
 /// @param sharesAddress whether to advertise the TVU even if another node has one on the same IP
@@ -131,7 +131,7 @@ public record JoinPlan(
         isShared);
   }
 
-  /// Where others reach what is bound at `local`.
+  /// The public address of a local socket.
   Endpoint reached(Endpoint local) {
     return advertised.apply(local.isAnyLocal() ? seen.withPort(local.port()) : local);
   }

@@ -32,7 +32,8 @@ import org.vexor.runtime.supervisor.Worker;
 import org.vexor.solana.Pubkey;
 import org.vexor.turbine.repair.RepairPeer;
 
-/// A node's place in the cluster: others know from it what the node serves, and it knows them.
+/// A node's gossip membership: advertises its sockets, learns its peers, and notices a cluster
+/// restart or a new public address.
 public final class Membership implements AutoCloseable {
   /// Peers refresh their contact info every 7.5 s.
   private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(20);
@@ -79,12 +80,12 @@ public final class Membership implements AutoCloseable {
     this.listener = listener;
   }
 
-  /// Joins.
+  /// Joins gossip on its own threads.
   ///
-  /// @param served where the node is bound for what it serves besides gossip
-  /// @param stakes lamports by identity, as known at each moment
+  /// @param served the local addresses of the node's services other than gossip
+  /// @param stakes the current lamports by identity
   /// @param ousted called when the node must exit; see [#isOusted]
-  /// @throws org.vexor.packet.PortException when the gossip port cannot be bound
+  /// @throws org.vexor.packet.PortException if the gossip port cannot be bound
   public static Membership join(
       JoinPlan plan,
       Map<SocketKey, Endpoint> served,
@@ -94,13 +95,13 @@ public final class Membership implements AutoCloseable {
     return join(plan, served, stakes, log, ousted, vote -> {});
   }
 
-  /// Joins, and hears of votes.
+  /// Joins gossip on its own threads, and passes on the votes that it receives.
   ///
-  /// @param served where the node is bound for what it serves besides gossip
-  /// @param stakes lamports by identity, as known at each moment
+  /// @param served the local addresses of the node's services other than gossip
+  /// @param stakes the current lamports by identity
   /// @param ousted called when the node must exit; see [#isOusted]
-  /// @param votes is told each vote that gossip brings, on gossip's thread
-  /// @throws org.vexor.packet.PortException when the gossip port cannot be bound
+  /// @param votes called on the gossip thread
+  /// @throws org.vexor.packet.PortException if the gossip port cannot be bound
   public static Membership join(
       JoinPlan plan,
       Map<SocketKey, Endpoint> served,
@@ -126,7 +127,7 @@ public final class Membership implements AutoCloseable {
     return membership;
   }
 
-  /// What gossip runs on.
+  /// The packet engine, clock and randomness that gossip uses.
   ///
   /// @param engine closed with the membership, or when it cannot be opened
   /// @param background runs the blocking queries of entrypoints
@@ -178,15 +179,15 @@ public final class Membership implements AutoCloseable {
             host.random());
     sockets.put(SocketKey.GOSSIP, plan.reached(service.node().port().localEndpoint()));
     if (!sockets.get(SocketKey.GOSSIP).equals(service.node().gossip())) {
-      // The port is not where it was asked for, but at a proxy.
+      // The port differs from the requested one: it is ephemeral, or bound at a proxy.
       boolean _ = service.node().sockets(sockets);
     }
     GossipStartup.announce(plan, sockets, tvu, log);
     return new Membership(plan, service, stakes, log, listener, sockets, tvu, host);
   }
 
-  /// Says where something that the node serves is bound now; others are told at once when that is
-  /// news. By whoever calls [#tick].
+  /// Updates the local address of a service, and advertises it if it has changed. A public TVU
+  /// address first has to pass the check in [#tick]. Call it on the thread that calls [#tick].
   public void moved(SocketKey key, Endpoint local) {
     Endpoint reached = plan.reached(local);
     if (key == SocketKey.TVU) {
@@ -227,17 +228,18 @@ public final class Membership implements AutoCloseable {
     return sharing.neighbor().map(neighbor -> neighbor.describe(plan.sharesAddress()));
   }
 
-  /// Whether the cluster goes by Tower consensus: else nobody wants what only that needs.
+  /// Sets whether the cluster runs Tower consensus, which needs additional gossip values.
   public void tower(boolean isTower) {
     service.node().tower(isTower);
   }
 
-  /// Does what is due; to be called once a second, by one thread.
+  /// Updates stakes and advertised addresses, and monitors the entrypoints. Call once a second, on
+  /// one thread.
   public void tick() {
     tick(System.nanoTime());
   }
 
-  /// The same, at a given monotonic time.
+  /// Like [#tick()], with the monotonic time.
   public void tick(long nowNs) {
     supervise(nowNs);
     moved(SocketKey.GOSSIP, service.node().port().localEndpoint());
@@ -338,12 +340,12 @@ public final class Membership implements AutoCloseable {
                     .map(why -> new ReceiveHealth.Trouble(why, ClockSkew.FIX)));
   }
 
-  /// The node of gossip, for what it offers to other threads.
+  /// The gossip node, for its thread-safe accessors.
   public GossipNode node() {
     return service.node();
   }
 
-  /// Where others reach this node, as it told them.
+  /// The advertised addresses.
   public Map<SocketKey, Endpoint> sockets() {
     return sockets;
   }
@@ -358,7 +360,7 @@ public final class Membership implements AutoCloseable {
     return listener.isOusted();
   }
 
-  /// Leaves, and says what came of all datagrams.
+  /// Stops gossip and logs its packet counters.
   @Override
   public void close() {
     service.close();

@@ -7,8 +7,8 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.cluster.LeaderSchedule;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// The schedules of a few epochs. One thread replaces them; any thread asks, without waiting and
-/// without allocating.
+/// The leader schedules of a few epochs. One thread replaces them; lookups are thread-safe, and
+/// neither block nor allocate.
 final class RollingSchedule implements SlotLeaders {
   private final AtomicReference<List<LeaderSchedule>> schedules = new AtomicReference<>(List.of());
 

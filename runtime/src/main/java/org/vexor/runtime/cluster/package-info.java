@@ -1,14 +1,9 @@
-/// How a running node belongs to a cluster: it joins by gossip, and asks an RPC node who leads.
+/// Connects a node to its cluster: gossip membership, and leader schedules, stakes and validator
+/// sets from RPC.
 ///
-/// ```
-/// ClusterOptions ─▶ IP echo of the entrypoints ─▶ JoinPlan ─▶ Membership: GossipService, told of stakes once a second
-///                ─▶ EpochFollower ──RPC, on its own thread──▶ RollingSchedule ─▶ SlotLeaders of the receiver
-///                                                                `─▶ ClusterTerms: slot time, Consensus
-/// ```
-///
-/// Invariants: what is told to the cluster is served; whoever leads a slot is asked of memory and
-/// never waits for RPC; an RPC node that fails costs the epochs to come, not those known. Entry
-/// types: [Membership], [EpochFollower]. Knows nothing of the command line.
+/// [ClusterStartup] queries the entrypoints and produces the [JoinPlan] of a [Membership].
+/// [EpochFollower] polls RPC on its own thread, so a leader lookup never blocks, and an RPC outage
+/// affects only future epochs.
 @NullMarked
 package org.vexor.runtime.cluster;
 

@@ -113,12 +113,12 @@ public final class FinalityFigures implements ChainListener {
     refused.increment();
   }
 
-  /// Blocks that were told of as final.
+  /// The number of blocks reported with this kind of evidence.
   public long count(How how) {
     return Optional.ofNullable(blocks.get(how)).map(LongAdder::sum).orElse(0L);
   }
 
-  /// Certificates that proved nothing.
+  /// The number of certificates that failed verification.
   public long refusals() {
     return refused.sum();
   }
@@ -128,12 +128,12 @@ public final class FinalityFigures implements ChainListener {
     return last;
   }
 
-  /// The newest slot that was complete here; -1 when none was.
+  /// The highest slot of a complete block; -1 before the first.
   public long newestSlot() {
     return newestSlot;
   }
 
-  /// The median of the last blocks, from complete to final.
+  /// The median time from completion to finality, over recent blocks.
   public OptionalLong medianNs() {
     synchronized (recentNs) {
       int count = (int) Math.min(timed, RECENT);

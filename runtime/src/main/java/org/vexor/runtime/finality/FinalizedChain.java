@@ -11,9 +11,9 @@ import org.vexor.solana.certificate.BlockRef;
 import org.vexor.turbine.store.ChainEntry;
 import org.vexor.turbine.tvu.ChainProgress;
 
-/// The one owner of the finalized chain. It emits each finalized block once, in chain order, after
-/// the block is complete; or a gap where it stops waiting. A block enters only by a verified
-/// certificate, or as the parent of a block that did. Not thread-safe.
+/// Emits each finalized block once, in chain order, after the block is complete; or a gap where it
+/// stops waiting. A block enters only through [#prove], or as the parent of a block that did. Not
+/// thread-safe.
 final class FinalizedChain {
   /// How far before the first certificate a new chain may begin.
   private static final long START_SLOTS = 512;
@@ -90,7 +90,7 @@ final class FinalizedChain {
     return slot >= nextSlot && (link == null || link.proof().equals(Proof.DESCENDANT));
   }
 
-  /// A certificate of the block was verified.
+  /// A certificate of the block was verified; in a [ClaimedChain], claimed.
   void prove(BlockRef block, Proof proof, long nowNs) {
     if (!needsCertificate(block.slot())) {
       return;

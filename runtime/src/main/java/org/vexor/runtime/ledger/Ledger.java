@@ -29,8 +29,8 @@ import org.vexor.turbine.store.StoreContent;
 import org.vexor.turbine.store.StoreOptions;
 import org.vexor.turbine.store.StoreRecorder;
 
-/// Keeps the data shreds of a running node on disk, received or rebuilt. Coding shreds are left
-/// out: a block needs them no more once its data is whole.
+/// Stores a running node's data shreds, received or recovered, and its finalized chain. Coding
+/// shreds are not stored.
 public final class Ledger implements ComponentSource, AutoCloseable {
   /// A ledger without a record of finality may have holes in its last slots.
   private static final int UNCERTAIN_SLOTS = 32;
@@ -56,8 +56,8 @@ public final class Ledger implements ComponentSource, AutoCloseable {
 
   /// Opens a ledger outside a node, and writes on its own thread until it is closed.
   ///
-  /// @param maxBytes how much it may take on disk
-  /// @throws IOException when the folder cannot be written, or another process writes it
+  /// @param maxBytes the maximum size on disk
+  /// @throws IOException if the directory is not writable, or another process has locked it
   public Ledger(Path folder, long maxBytes) throws IOException {
     this(folder, maxBytes, OptionalInt.empty(), System::nanoTime, System::currentTimeMillis);
     standalone.add(worker());
@@ -141,7 +141,7 @@ public final class Ledger implements ComponentSource, AutoCloseable {
     }
   }
 
-  /// Why nothing can be stored at present.
+  /// Why writes currently fail; empty if they succeed.
   public Optional<String> failure() {
     return Optional.of(recorder.trouble())
         .filter(why -> !why.isEmpty())
@@ -161,7 +161,7 @@ public final class Ledger implements ComponentSource, AutoCloseable {
     return Worker.parking(agent, agent::await);
   }
 
-  /// Where shreds go that are verified; for any thread, which never waits for the disk.
+  /// The sink for verified shreds. It is thread-safe and never waits for the disk.
   public ShredSink sink() {
     return (bytes, offset, length) -> {
       if (ShredLayout.isData(bytes[offset + ShredLayout.VARIANT_OFFSET] & 0xff)) {
@@ -207,7 +207,7 @@ public final class Ledger implements ComponentSource, AutoCloseable {
     return recorder.isCongested();
   }
 
-  /// What it holds.
+  /// The reader of the stored data.
   public StoreContent content() {
     return store.content();
   }
@@ -236,7 +236,7 @@ public final class Ledger implements ComponentSource, AutoCloseable {
                 figures));
   }
 
-  /// Writes what is left.
+  /// Writes pending shreds and closes a ledger that runs its own thread.
   @Override
   public void close() {
     standalone.close();

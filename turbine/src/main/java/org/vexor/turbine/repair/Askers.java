@@ -9,18 +9,18 @@ import org.vexor.base.BoundedMaps;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.Pubkey;
 
-/// Who of those that ask is where he says. One owner.
+/// Tracks which requesters have proved their address by answering a ping. Not thread-safe.
 ///
-/// The token of a ping is a keyed hash of whom it goes to and when, so that nothing is remembered
-/// of those who never answer.
+/// A ping token is a keyed hash of the requester and the time, so no state is kept for requesters
+/// that never respond.
 final class Askers {
   private static final int MOST = 65_536;
   private static final long VALID_NS = TimeUnit.SECONDS.toNanos(1280);
 
-  /// From this age on a new ping goes along with the answers.
+  /// From this age on, responses are accompanied by a new ping.
   private static final long RENEW_NS = VALID_NS / 2;
 
-  /// A token is good for the period it was made in and the next.
+  /// A token is valid in the period of its creation and in the next.
   private static final long PERIOD_NS = TimeUnit.SECONDS.toNanos(10);
 
   private static final int SECRET_BYTES = 32;
@@ -48,7 +48,7 @@ final class Askers {
     return since != null && nowNs - since < ageNs;
   }
 
-  /// The 32 bytes to send him now.
+  /// The 32-byte token for a ping sent now.
   byte[] token(Asker asker, long nowNs) {
     return tokenOf(asker, Math.floorDiv(nowNs, PERIOD_NS));
   }
@@ -70,7 +70,7 @@ final class Askers {
 
   /// Records an expected pong with a valid signature.
   void answered(Asker asker, long nowNs) {
-    answeredNs.remove(asker); // so that it becomes the youngest
+    answeredNs.remove(asker); // reinserted, so that it is evicted last
     answeredNs.put(asker, nowNs);
   }
 }

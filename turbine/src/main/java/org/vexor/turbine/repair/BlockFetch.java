@@ -18,16 +18,16 @@ import org.vexor.turbine.shred.ShredFilter;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// One block on its way by its id: first how many sets it has, then their roots, then the shreds of
-/// each. What does not lead to the id is not taken. One owner.
+/// Fetches one block by its id: first its parent and FEC set count, then each set's root, then the
+/// set's shreds. Every response must have a Merkle proof that leads to the id. Not thread-safe.
 final class BlockFetch {
   private static final int MAX_SETS = ShredFilter.DEFAULT_INDEX_LIMIT / SET_SHREDS;
   private static final long AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final byte[] NOTHING = {};
 
-  /// Something to ask for.
+  /// One request.
   ///
-  /// @param index of a data shred: the first one of a set for its root
+  /// @param index of a data shred; for a set's root, that of its first shred
   record Part(BlockRef block, RepairRequest.Kind kind, int index) {}
 
   private final BlockRef block;
@@ -36,13 +36,13 @@ final class BlockFetch {
   private final ShredView view = new ShredView();
   private final byte[] root = new byte[Hash.LENGTH];
 
-  /// Empty arrays stand for what is not here yet.
+  /// An empty array marks a missing element.
   private byte[][] roots = {};
 
   private byte[][] shreds = {};
 
-  /// When each was asked for last: the parent, or the shreds, of which the first of a set stands
-  /// for its root as well.
+  /// The time of the last request, by shred index. A set's first index also stands for its root,
+  /// and index 0 initially for the parent.
   private long[] askedNs = new long[1];
 
   private int left;
@@ -52,7 +52,7 @@ final class BlockFetch {
     askedNs[0] = nowNs - AGAIN_NS;
   }
 
-  /// What to ask for next; none while answers may still come.
+  /// The next request; empty while all missing parts await a response.
   Optional<Part> next(long nowNs) {
     for (int i = 0; i < askedNs.length; i++) {
       if (nowNs - askedNs[i] >= AGAIN_NS) {
@@ -80,9 +80,9 @@ final class BlockFetch {
         : Optional.empty();
   }
 
-  /// Takes an answer, without its nonce.
+  /// Verifies and stores a response, without its nonce.
   ///
-  /// @return whether it is what was asked for, and proved
+  /// @return whether it matches the request and has a valid proof
   boolean take(Part part, byte[] answer, long nowNs) {
     ByteBuffer in = ByteBuffer.wrap(answer).order(ByteOrder.LITTLE_ENDIAN);
     try {
@@ -93,7 +93,7 @@ final class BlockFetch {
         case SHRED, HIGHEST, ORPHAN -> false;
       };
     } catch (BufferUnderflowException e) {
-      return false; // shorter than it says
+      return false; // truncated
     }
   }
 
@@ -162,7 +162,7 @@ final class BlockFetch {
     return bytes;
   }
 
-  /// All data shreds of the block; none while some are missing.
+  /// All data shreds of the block; empty while some are missing.
   Optional<List<byte[]>> whole() {
     return roots.length > 0 && left == 0 ? Optional.of(List.of(shreds)) : Optional.empty();
   }

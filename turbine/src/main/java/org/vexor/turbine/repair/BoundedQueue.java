@@ -4,7 +4,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// So many things on their way between threads, without a lock. Any thread.
+/// A bounded, lock-free queue. Thread-safe.
 final class BoundedQueue<T> {
   private final ConcurrentLinkedQueue<T> things = new ConcurrentLinkedQueue<>();
   private final AtomicInteger room;
@@ -13,7 +13,7 @@ final class BoundedQueue<T> {
     room = new AtomicInteger(places);
   }
 
-  /// Takes one, if there is room.
+  /// Returns false if the queue is full.
   boolean offer(T thing) {
     if (room.decrementAndGet() < 0) {
       room.incrementAndGet();
@@ -22,7 +22,7 @@ final class BoundedQueue<T> {
     return things.add(thing);
   }
 
-  /// The oldest; null when there is none.
+  /// The oldest element; null if the queue is empty.
   @Nullable T poll() {
     T thing = things.poll();
     if (thing != null) {

@@ -1,7 +1,7 @@
 package org.vexor.turbine.repair;
 
-/// A data shred to ask for.
+/// A data shred to request.
 ///
-/// @param orLater whether the highest shred of the slot from this index on is wanted, as long as
-///   nobody knows where the slot ends
+/// @param orLater whether to request the slot's highest shred from this index on, because its last
+///   index is unknown
 public record MissingShred(long slot, int index, boolean orLater) {}

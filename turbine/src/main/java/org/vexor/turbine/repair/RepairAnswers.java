@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.vexor.solana.Hash;
 import org.vexor.turbine.merkle.MerkleTree;
 
-/// The packets that answer a request, out of a store. One owner.
+/// Builds the responses to repair requests from a store. Not thread-safe.
 ///
 /// ```
 /// shred                  the shred | u32 nonce
@@ -20,7 +20,7 @@ import org.vexor.turbine.merkle.MerkleTree;
 /// proof                  u64 length in bytes | 20 bytes a level, lowest first
 /// ```
 final class RepairAnswers {
-  /// Slots that one answer about an orphan goes back.
+  /// The maximum number of slots in the response to an orphan request.
   private static final int MOST_ANCESTORS = 11;
 
   private static final int PARENT_HEAD = 2 * Integer.BYTES + Long.BYTES + Hash.LENGTH;
@@ -32,7 +32,8 @@ final class RepairAnswers {
     this.blocks = blocks;
   }
 
-  /// Nothing when it is not here: silence is how that is said.
+  /// The response packets; none if the data is not stored, since the protocol has no negative
+  /// response.
   List<byte[]> to(RepairRequest request) {
     if (request.kind() == RepairRequest.Kind.ORPHAN) {
       return ancestors(request);

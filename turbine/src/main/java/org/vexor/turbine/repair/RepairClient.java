@@ -40,13 +40,13 @@ public final class RepairClient implements Agent {
   private static final ValueLayout.OfInt NONCE =
       ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-  /// What a client needs of its surroundings.
+  /// The client's dependencies.
   ///
-  /// @param signer of this node's identity, used by the client's thread alone
-  /// @param peers who can be asked now; called once a second
+  /// @param signer of this node's identity, used only on the client's thread
+  /// @param peers the current repair peers; called once a second
   /// @param clockNs monotonic nanoseconds
-  /// @param unixMs milliseconds of Unix time; peers refuse requests that are ten minutes off
-  /// @param wanted blocks that have a certificate and are not here; called once a second
+  /// @param unixMs Unix time in milliseconds; peers reject requests that are ten minutes off
+  /// @param wanted certified blocks to fetch by id; called once a second
   public record Wiring(
       PacketEngine engine,
       PortOptions port,
@@ -58,7 +58,7 @@ public final class RepairClient implements Agent {
       LongSupplier unixMs,
       RandomGenerator random,
       Supplier<List<BlockRef>> wanted) {
-    /// No block is wanted by its id.
+    /// Without blocks to fetch by id.
     public Wiring(
         PacketEngine engine,
         PortOptions port,
@@ -179,7 +179,7 @@ public final class RepairClient implements Agent {
     shreds.prune(now);
     List<BlockRef> wanted = List.copyOf(wiring.wanted().get());
     wantedForARound =
-        wanted.stream().filter(wantedLastRound::contains).toList(); // most arrive by themselves
+        wanted.stream().filter(wantedLastRound::contains).toList(); // most arrive through turbine within a round
     wantedLastRound = wanted;
     updateBlocks(now);
   }
@@ -312,17 +312,17 @@ public final class RepairClient implements Agent {
     return "repair";
   }
 
-  /// Requests sent. Any thread.
+  /// Requests sent. Thread-safe.
   public long asked() {
     return asked.get();
   }
 
-  /// Shreds that were brought. Any thread.
+  /// Shreds received and passed to the receiver. Thread-safe.
   public long answered() {
     return answered.get();
   }
 
-  /// Nodes that can be asked. Any thread.
+  /// Known repair peers. Thread-safe.
   public int peers() {
     return peerCount;
   }

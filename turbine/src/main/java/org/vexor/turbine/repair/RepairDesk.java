@@ -61,9 +61,9 @@ public final class RepairDesk {
     return repaired.remaining() > PLACES * 3 / 4 && !isCongested.getAsBoolean();
   }
 
-  /// Says that a shred is missing.
+  /// Queues a request for a missing shred.
   ///
-  /// @return false when there is no room
+  /// @return false if the queue is full
   public boolean report(MissingShred shred) {
     boolean isQueued = missing.offer(shred);
     wakeClient.run();
@@ -75,12 +75,12 @@ public final class RepairDesk {
     return missing.poll();
   }
 
-  /// Brings a shred.
+  /// Queues a repaired shred; false if the queue is full.
   boolean bring(byte[] shred) {
     return repaired.offer(shred);
   }
 
-  /// Brings a whole block.
+  /// Queues a block that was fetched by its id; false if the queue is full.
   boolean bring(RepairedBlock block, boolean isForLedger) {
     return (isForLedger ? ledgerBlocks : blocks).offer(block);
   }
@@ -98,12 +98,12 @@ public final class RepairDesk {
     return ledgerBlocks.poll();
   }
 
-  /// The next block that was brought whole; null when there is none.
+  /// The next block that was fetched by its id; null if there is none.
   public @Nullable RepairedBlock nextBlock() {
     return blocks.poll();
   }
 
-  /// The next shred that was brought; null when there is none.
+  /// The next repaired shred; null if there is none.
   public byte @Nullable [] nextRepaired() {
     return repaired.poll();
   }

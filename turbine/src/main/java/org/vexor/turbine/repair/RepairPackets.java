@@ -13,8 +13,8 @@ import org.vexor.solana.Signature;
 import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.SignatureVerifier;
 
-/// Requests for shreds, and answers to the pings of those who are asked. One owner; a packet is
-/// valid until the next.
+/// Encodes and verifies repair requests, pings and pongs. Not thread-safe; a shred request is valid
+/// until the next call.
 ///
 /// ```
 /// request   u32 tag | signature 64 | sender 32 | recipient 32 | u64 unix ms | u32 nonce | u64 slot | u64 index
@@ -29,7 +29,7 @@ final class RepairPackets {
   private static final int HIGHEST_SHRED = 9;
   private static final int PONG = 7;
 
-  /// The tag of a ping in place of an answer about a block.
+  /// The tag of a ping that replaces the response to a block id request.
   private static final int BLOCK_PING = 2;
 
   private static final int SIGNATURE_AT = 4;
@@ -66,7 +66,7 @@ final class RepairPackets {
     return packet;
   }
 
-  /// A request for a part of a block, as long as it has to be.
+  /// A request for a part of a block, in a new array.
   byte[] request(BlockFetch.Part part, Pubkey recipient, long unixMs, int nonce) {
     byte[] request = part.kind().packet();
     ByteBuffer out = ByteBuffer.wrap(request).order(ByteOrder.LITTLE_ENDIAN);
@@ -82,7 +82,7 @@ final class RepairPackets {
     return request;
   }
 
-  /// Whether the bytes are a ping of that node, signed by it.
+  /// Whether the bytes are a ping from that node with a valid signature.
   static boolean isPing(byte[] bytes, Pubkey from, SignatureVerifier verifier) {
     return bytes.length == PING_BYTES
         && ((int) INT.get(bytes, 0) == 0 || (int) INT.get(bytes, 0) == BLOCK_PING)
@@ -90,7 +90,7 @@ final class RepairPackets {
         && verifier.verify(bytes, 36, 32, bytes, 68, bytes, 4);
   }
 
-  /// The answer to a ping, of [#PING_BYTES].
+  /// The pong for a ping, [#PING_BYTES] long.
   byte[] pong(byte[] ping) {
     INT.set(packet, 0, PONG);
     signer.publicKey().copyTo(packet, 4);
@@ -99,9 +99,9 @@ final class RepairPackets {
     return Arrays.copyOf(packet, PING_BYTES);
   }
 
-  /// A ping of [#PING_BYTES].
+  /// A ping, [#PING_BYTES] long.
   ///
-  /// @param tag 0, or 2 where answers have a tag
+  /// @param tag see [RepairRequest.Kind#pingTag]
   byte[] ping(int tag, byte[] token) {
     INT.set(packet, 0, tag);
     signer.publicKey().copyTo(packet, 4);
@@ -110,7 +110,7 @@ final class RepairPackets {
     return Arrays.copyOf(packet, PING_BYTES);
   }
 
-  /// Whether the bytes are a pong, signed by whom it names.
+  /// Whether the bytes are a pong with a valid signature of its sender.
   static boolean isPong(byte[] bytes, SignatureVerifier verifier) {
     return bytes.length == PING_BYTES
         && (int) INT.get(bytes, 0) == PONG
@@ -130,7 +130,7 @@ final class RepairPackets {
     return message;
   }
 
-  /// What the pong to a ping with that token holds.
+  /// The hash that the pong for this token must contain.
   static byte[] pongHash(byte[] token, int offset) {
     MessageDigest sha256 = sha256();
     sha256.update(PING_PONG);

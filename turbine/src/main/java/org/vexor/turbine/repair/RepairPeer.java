@@ -3,8 +3,8 @@ package org.vexor.turbine.repair;
 import org.vexor.packet.Endpoint;
 import org.vexor.solana.Pubkey;
 
-/// A node that can be asked.
+/// A node that serves repair.
 ///
-/// @param repair where it answers requests
-/// @param stake of its identity; more is asked more often
+/// @param repair its serve-repair address
+/// @param stake in lamports; peers are drawn in proportion to it
 public record RepairPeer(Pubkey identity, Endpoint repair, long stake) {}

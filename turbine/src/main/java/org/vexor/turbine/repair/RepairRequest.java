@@ -6,12 +6,12 @@ import java.util.Optional;
 import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 
-/// What another node asks for.
+/// A repair request from another node.
 ///
-/// @param sender whose signature it has to bear
-/// @param nonce comes back with the answer
-/// @param index of a data shred; 0 where the kind has none
-/// @param block the block that is meant; zero where the kind leaves it open
+/// @param sender the identity that must have signed it
+/// @param nonce echoed in the response
+/// @param index of a data shred; 0 if the kind has none
+/// @param block the block id; zero if the kind has none
 record RepairRequest(Kind kind, Pubkey sender, int nonce, long slot, long index, Hash block) {
   static final int SIGNED_FROM = 68;
   static final int MAX_BYTES = 188;
@@ -21,7 +21,7 @@ record RepairRequest(Kind kind, Pubkey sender, int nonce, long slot, long index,
   private static final int NONCE_AT = 140;
   private static final int BODY_AT = 144;
 
-  /// How far clocks may be apart.
+  /// The maximum clock skew between the two nodes.
   private static final long MAX_SKEW_MS = 600_000;
 
   enum Kind {
@@ -40,24 +40,24 @@ record RepairRequest(Kind kind, Pubkey sender, int nonce, long slot, long index,
       this.bytes = bytes;
     }
 
-    /// A packet of this kind, empty but for its tag.
+    /// A zeroed packet of this kind, with its tag set.
     byte[] packet() {
       byte[] packet = new byte[bytes];
       packet[0] = (byte) tag;
       return packet;
     }
 
-    /// The tag of a ping in place of an answer; it differs, since the answers do.
+    /// The tag of a ping that replaces the response; it depends on the response's enum in Agave.
     int pingTag() {
       return this == PARENT || this == SET_ROOT ? 2 : 0;
     }
   }
 
-  /// Reads a request; its signature is not looked at.
+  /// Parses a request, without verifying its signature.
   ///
-  /// @param self whom it has to be meant for
+  /// @param self the required recipient
   /// @param nowMs Unix time
-  /// @return none for all that is no sound request to this node
+  /// @return empty if it is malformed, stale or addressed to another node
   static Optional<RepairRequest> read(byte[] packet, Pubkey self, long nowMs) {
     if (packet.length < BODY_AT + Long.BYTES) {
       return Optional.empty();

@@ -26,11 +26,11 @@ import org.vexor.solana.crypto.Ed25519Signer;
 import org.vexor.solana.crypto.SignatureVerifier;
 import org.vexor.turbine.store.StoreContent;
 
-/// Gives other nodes the shreds of a store that they ask for, within budgets. To who has not
-/// answered a ping goes nothing but a ping. An agent for a thread of its own, which drives and
-/// closes the engine; the counters are for any thread.
+/// Serves repair requests from a store, within rate limits. A requester that has not answered a
+/// ping is sent only a ping. An agent for a dedicated thread, which drives and closes the engine;
+/// the counters are thread-safe.
 public final class RepairServer implements Agent {
-  /// As Agave: bytes a second, and what is taken of all that came in the meantime.
+  /// Agave's limits: response bytes per second, and requests per batch.
   private static final int BYTES_PER_SECOND = 12_000_000;
 
   private static final int REQUESTS_AT_ONCE = 1024;
@@ -38,10 +38,10 @@ public final class RepairServer implements Agent {
   /// Far below the budgets for all checks, so that invalid signatures cannot drain those.
   private static final int WASTED_PER_SECOND = 200;
 
-  /// What is looked at to find those with the most stake.
+  /// The requests of a batch are chosen by stake from this many.
   private static final int MOST_WAITING = 4 * REQUESTS_AT_ONCE;
 
-  /// Signatures to check for nodes that are known, and for all others: together half a core.
+  /// Signature checks per second for verified requesters, and for all others: half a core in total.
   private static final int CHECKS_PER_SECOND = 10_000;
 
   private static final int STRANGERS_PER_SECOND = 1_000;
@@ -49,13 +49,13 @@ public final class RepairServer implements Agent {
   private static final Comparator<Waiting> MOST_STAKE_FIRST =
       Comparator.<Waiting>comparingLong(one -> one.stake).reversed();
 
-  /// What a server needs of its surroundings.
+  /// The server's dependencies.
   ///
-  /// @param signer of this node's identity, used by the server's thread alone
-  /// @param content what can be given
+  /// @param signer of this node's identity, used only on the server's thread
+  /// @param content the store to serve
   /// @param stakes lamports by identity; called once a second
   /// @param clockNs monotonic nanoseconds
-  /// @param unixMs milliseconds of Unix time
+  /// @param unixMs Unix time in milliseconds
   public record Wiring(
       PacketEngine engine,
       PortOptions port,
@@ -98,7 +98,9 @@ public final class RepairServer implements Agent {
   private Map<Pubkey, Long> stakes = Map.of();
   private long nextRoundNs;
 
-  /// @throws org.vexor.packet.PortException when it cannot be bound
+  /// Opens the port.
+  ///
+  /// @throws org.vexor.packet.PortException if it cannot be bound
   public RepairServer(Wiring wiring) {
     this.wiring = wiring;
     packets = new RepairPackets(wiring.signer());
@@ -235,27 +237,27 @@ public final class RepairServer implements Agent {
     return "serve-repair";
   }
 
-  /// Where it is asked.
+  /// The serve-repair port.
   public PacketPort port() {
     return port;
   }
 
-  /// Requests of nodes that answered a ping. Any thread.
+  /// Requests from nodes that have answered a ping. Thread-safe.
   public long asked() {
     return asked.get();
   }
 
-  /// Packets sent in answer to them. Any thread.
+  /// Response packets sent. Thread-safe.
   public long answered() {
     return answered.get();
   }
 
-  /// Packets that were no sound request to this node, or not signed by their sender. Any thread.
+  /// Packets that were malformed, stale, addressed to another node or badly signed. Thread-safe.
   public long refused() {
     return refused.get();
   }
 
-  /// Packets left unread or unsent, because a budget was used up. Any thread.
+  /// Requests and responses dropped by a rate limit. Thread-safe.
   public long shed() {
     return shed.get();
   }

@@ -21,9 +21,9 @@ import org.vexor.turbine.merkle.MerkleTree;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// The data shreds of one slot, and which block they are. One owner.
+/// The stored data shreds of one slot, and the id of the block that they form. Not thread-safe.
 final class StoredBlock {
-  /// More than the largest block has.
+  /// More than the largest block.
   private static final long MOST_BYTES = 256L << 20;
 
   private final long slot;
@@ -33,14 +33,14 @@ final class StoredBlock {
   private boolean isIdentified;
   private long bytes;
 
-  /// What an Alpenglow block is called, and the proofs that it is made of its sets.
+  /// An Alpenglow block's id, its parent, and the Merkle tree over its FEC sets.
   record Identity(Hash blockId, long parentSlot, Hash parentBlockId, int sets, MerkleTree tree) {}
 
   StoredBlock(long slot) {
     this.slot = slot;
   }
 
-  /// Takes a shred of this slot; of two with one index the first stays.
+  /// Adds a data shred of this slot, unless its index is already present.
   void add(byte[] shred) {
     if (view.parse(shred, 0, shred.length) == ShredRefusal.NONE
         && view.isData()
@@ -63,7 +63,7 @@ final class StoredBlock {
     return shreds.isEmpty() ? -1 : shreds.lastKey();
   }
 
-  /// The slot this block builds on, as its shreds say.
+  /// The parent slot in the shred headers.
   long parentSlot() {
     byte[] any = shreds.firstEntry().getValue();
     ShredRefusal _ = view.parse(any, 0, any.length);
@@ -74,7 +74,7 @@ final class StoredBlock {
     return bytes;
   }
 
-  /// None while shreds are missing, and for Tower blocks.
+  /// Empty while shreds are missing, and for Tower blocks.
   Optional<Identity> identity() {
     if (!isIdentified) {
       isIdentified = true;

@@ -10,13 +10,12 @@ import java.util.function.LongSupplier;
 import org.vexor.base.FixedWindow;
 import org.vexor.turbine.store.StoreContent;
 
-/// The blocks of a store that were asked for last, in memory. One owner; reads the disk no more
-/// often than the budget allows, whoever asks for what.
+/// An LRU cache of the blocks that peers request, with a rate limit on disk reads. Not thread-safe.
 final class StoredBlocks {
   private static final int READS_PER_SECOND = 50;
   private static final long MOST_BYTES = 64L << 20;
 
-  /// How old the picture of a slot may be to which shreds still come.
+  /// How long a cached slot is served before it is checked for new shreds.
   private static final long STALE_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private record Read(StoredBlock block, int records, long sinceNs) {}
@@ -33,7 +32,8 @@ final class StoredBlocks {
     reads = new FixedWindow(TimeUnit.SECONDS.toNanos(1), clockNs.getAsLong());
   }
 
-  /// What is held of a slot; none if nothing, or if the disk has had enough for now.
+  /// The stored shreds of a slot; empty if there are none, or if a read would exceed the rate
+  /// limit.
   Optional<StoredBlock> of(long slot) {
     long now = clockNs.getAsLong();
     int records = content.shreds(slot);
@@ -51,7 +51,7 @@ final class StoredBlocks {
     try {
       content.standing(slot).forEach(block::add);
     } catch (IOException e) {
-      // Who writes the store tells of the disk.
+      // Served as empty; the writer reports disk failures.
     }
     Read read = new Read(block, records, now);
     Read before = kept.put(slot, read);

@@ -4,17 +4,17 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
-/// The bytes of a segment, little-endian. Every later version of this code reads version 1.
+/// The layout of a segment file, little-endian. Every later release reads version 1.
 ///
 /// ```
 /// header   "VEXSHRED", u32 version, u32 0, u64 sequence, u64 0
-/// record   u32 CRC-32C of all behind it, u8 kind, u24 length, u64 unix nanoseconds, that many bytes
+/// record   u32 CRC-32C of the rest, u8 kind, u24 length, u64 unix nanoseconds, body
 ///          kind 1: a shred
-///          kind 2: the index, last in a full segment: for each slot u64 slot, u32 first, u32 end, u32 shreds, u32 0
-/// trailer  u64 where the index record begins, "VEXINDEX"; only behind an index
+///          kind 2: the index, last in a sealed segment: for each slot u64 slot, u32 first, u32 end, u32 shreds, u32 0
+/// trailer  u64 offset of the index record, "VEXINDEX"; only after an index
 /// ```
 ///
-/// `first` and `end` are the offsets in the file between which all records of the slot lie.
+/// `first` and `end` are file offsets that enclose all records of the slot.
 final class SegmentFormat {
   static final int VERSION = 1;
   static final int HEADER_BYTES = 32;
@@ -50,12 +50,12 @@ final class SegmentFormat {
         .flip();
   }
 
-  /// Whether a header is one of a segment, of whatever version.
+  /// Whether a header has the magic number of a segment, of any version.
   static boolean isOurs(ByteBuffer header) {
     return header.limit() == HEADER_BYTES && header.getLong(0) == MAGIC;
   }
 
-  /// Writes a record at the buffer's position; the room must be there.
+  /// Writes a record at the buffer's position. The caller ensures the capacity.
   static void putRecord(
       ByteBuffer buffer, CRC32C crc, int kind, long timeNs, byte[] bytes, int offset, int length) {
     int at = buffer.position();

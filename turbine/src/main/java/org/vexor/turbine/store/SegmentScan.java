@@ -9,8 +9,8 @@ import java.nio.channels.FileChannel;
 import java.util.zip.CRC32C;
 import org.vexor.turbine.shred.ShredLayout;
 
-/// Walks the records between two offsets of a segment, over damaged bytes to the next whole record.
-/// One owner; does not close the file.
+/// Iterates over the records between two offsets of a segment, skipping corrupt bytes. Not
+/// thread-safe; does not close the file.
 final class SegmentScan {
   private static final int READ_BYTES = 256 << 10;
 
@@ -19,7 +19,7 @@ final class SegmentScan {
   private final CRC32C crc = new CRC32C();
   private ByteBuffer window;
 
-  /// Where in the file the window begins.
+  /// The file offset of the window.
   private long windowAt;
 
   private long recordAt;
@@ -37,7 +37,7 @@ final class SegmentScan {
     window.order(ByteOrder.LITTLE_ENDIAN).limit(0);
   }
 
-  /// Steps to the next whole record; false when there is none.
+  /// Advances to the next intact record; false if there is none.
   boolean next() throws IOException {
     for (long at = next; at + RECORD_HEADER_BYTES <= end; at++) {
       if (isWhole(at)) {
@@ -70,8 +70,8 @@ final class SegmentScan {
     return window.getInt(start) == (int) crc.getValue();
   }
 
-  /// Whether a record there can have that length. Damaged bytes say anything, and would have much
-  /// of the file read and summed up at each of them.
+  /// Whether a record at this offset can have this length. Without the bound, each corrupt byte
+  /// could cause a checksum over megabytes.
   private static boolean isPossible(int kind, int length, long at) {
     return switch (kind) {
       case KIND_SHRED -> length <= ShredLayout.MAX_SHRED_BYTES;
@@ -80,7 +80,7 @@ final class SegmentScan {
     };
   }
 
-  /// Sees to it that the window has so many bytes from `at` on; false when the file has not.
+  /// Fills the window with `length` bytes from `at`; false if the range ends earlier.
   private boolean load(long at, int length) throws IOException {
     if (at + length > end) {
       return false;
@@ -134,12 +134,12 @@ final class SegmentScan {
     return recordAt;
   }
 
-  /// Behind the last whole record.
+  /// The offset after the last intact record.
   long wholeEnd() {
     return wholeEnd;
   }
 
-  /// Bytes stepped over that belong to no whole record.
+  /// The number of corrupt bytes skipped.
   long damagedBytes() {
     return damagedBytes;
   }

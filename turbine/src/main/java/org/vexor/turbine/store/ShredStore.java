@@ -31,7 +31,7 @@ public final class ShredStore implements Closeable {
   private static final System.Logger LOG = System.getLogger(ShredStore.class.getName());
   private static final int BUFFER_BYTES = 1 << 20;
 
-  /// Where in a segment a shred that is not committed yet will lie.
+  /// A buffered shred, and the offset that it will have in the segment.
   private record Pending(long slot, int recordAt, int shredBytes, long timeNs) {}
 
   private final Path folder;
@@ -130,10 +130,10 @@ public final class ShredStore implements Closeable {
     }
   }
 
-  /// Opens a store, or makes one; what was half written when its last writer ended is cut off.
+  /// Opens or creates a store. A partial record at the end is truncated.
   ///
-  /// @throws IOException when the folder cannot be written, another process writes it, or a file in
-  ///   it is no segment that this code reads
+  /// @throws IOException if the directory is not writable, another process has locked it, or a file
+  ///   has a newer format
   public static ShredStore open(Path folder, StoreOptions options) throws IOException {
     return open(folder, options, OptionalInt.empty());
   }
@@ -161,7 +161,7 @@ public final class ShredStore implements Closeable {
     }
   }
 
-  /// The bytes that a store's segments take, including those set aside, without opening it.
+  /// The size of a store's segments, including those set aside, without opening it.
   public static long sizeOf(Path folder) throws IOException {
     var sizes = SetAside.segmentSizes(folder);
     sizes.putAll(SetAside.segmentSizes(folder.resolve(SetAside.NAME)));
@@ -190,17 +190,17 @@ public final class ShredStore implements Closeable {
       opened.truncate(segment.length);
       DurableFile.syncDirectory(folder);
     } catch (IOException e) {
-      opened.close(); // tried again with each commit
+      opened.close(); // the next commit retries
       throw e;
     }
     table.add(segment);
     return opened;
   }
 
-  /// Takes a whole shred.
+  /// Buffers a shred.
   ///
-  /// @param timeNs when it came, nanoseconds of Unix time
-  /// @throws IOException when the buffer had to be written and could not be: as [#commit]
+  /// @param timeNs its arrival, as Unix time in nanoseconds
+  /// @throws IOException if the buffer was full and [#commit] failed
   public void append(long timeNs, byte[] bytes, int offset, int length) throws IOException {
     if (length < Segment.MIN_SHRED_BYTES || length > ShredLayout.MAX_SHRED_BYTES) {
       throw new IllegalArgumentException("invalid shred length " + length);
@@ -214,10 +214,10 @@ public final class ShredStore implements Closeable {
     pending.add(new Pending(slot, at, length, timeNs));
   }
 
-  /// Writes what was appended, and makes room by deleting the oldest segments.
+  /// Writes the buffered shreds, and purges the oldest segments to stay within the limits.
   ///
-  /// @throws IOException when it cannot be written, even after purging: then what was appended
-  ///   since the last commit is dropped, and the store goes on with what comes next
+  /// @throws IOException if the write fails even after purging; the buffered shreds are then
+  ///   dropped, and the store remains usable
   public void commit() throws IOException {
     if (!file.isOpen()) {
       file = openSegment();
@@ -367,17 +367,17 @@ public final class ShredStore implements Closeable {
     }
   }
 
-  /// Shreds committed since it was opened.
+  /// The number of shreds committed since the store was opened.
   public long committed() {
     return committed;
   }
 
-  /// What it holds; grows with each commit.
+  /// A live, thread-safe view of the committed data.
   public StoreContent content() {
     return content;
   }
 
-  /// Writes what was appended and lets others write the store.
+  /// Commits, and releases the lock.
   @Override
   public void close() throws IOException {
     try (lock) {

@@ -7,10 +7,11 @@ import java.util.Map;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// Of the shreds that came for a slot those that count: a later one takes the place of an earlier
-/// one, and what lies behind the end that came last is of another block. One owner.
+/// Selects the current shreds of a slot that was stored more than once: a later shred replaces an
+/// earlier one with the same index, and shreds beyond the latest last-in-slot shred belong to
+/// another block. Not thread-safe.
 final class StandingShreds {
-  /// By index; code shreds apart.
+  /// By index; coding shreds by its complement.
   private final Map<Integer, byte[]> byPlace = new LinkedHashMap<>();
 
   private final ShredView view = new ShredView();
@@ -24,11 +25,11 @@ final class StandingShreds {
       end = view.index();
     }
     int place = view.isData() ? view.index() : ~view.index();
-    byPlace.remove(place); // to come behind those before it
+    byPlace.remove(place); // so that the insertion order is that of the latest copy
     byPlace.put(place, shred);
   }
 
-  /// In the order in which they came.
+  /// In the order of their arrival.
   List<byte[]> all() {
     List<byte[]> all = new ArrayList<>(byPlace.size());
     for (byte[] shred : byPlace.values()) {

@@ -2,18 +2,18 @@ package org.vexor.turbine.store;
 
 import java.time.Duration;
 
-/// How much a store keeps.
+/// The size and retention limits of a store.
 ///
-/// @param maxBytes most bytes on disk; the oldest segment goes when a new one would exceed them
-/// @param maxAge how long shreds are kept at least where there is room, and at most one segment
-///   longer
-/// @param segmentBytes length at which a segment is full
+/// @param maxBytes the maximum size on disk; the oldest segment is purged when a new one would
+///   exceed it
+/// @param maxAge a segment is purged when its newest shred is older
+/// @param segmentBytes the length at which a segment is sealed
 public record StoreOptions(long maxBytes, Duration maxAge, int segmentBytes) {
   private static final int DEFAULT_SEGMENT_BYTES = 64 << 20;
   private static final int MIN_SEGMENT_BYTES = 4 << 10;
   private static final int MAX_SEGMENT_BYTES = 512 << 20;
 
-  /// Refuses what no store can keep to.
+  /// Validates the limits.
   public StoreOptions {
     if (segmentBytes < MIN_SEGMENT_BYTES || segmentBytes > MAX_SEGMENT_BYTES) {
       throw new IllegalArgumentException(
@@ -28,7 +28,7 @@ public record StoreOptions(long maxBytes, Duration maxAge, int segmentBytes) {
     }
   }
 
-  /// Keeps so many bytes, however old.
+  /// A size limit without a retention limit.
   public static StoreOptions ofBytes(long maxBytes) {
     long segment = Math.clamp(maxBytes / 8, MIN_SEGMENT_BYTES, DEFAULT_SEGMENT_BYTES);
     return new StoreOptions(maxBytes, Duration.ofDays(36_500), (int) segment);

@@ -18,9 +18,9 @@ import org.agrona.concurrent.Agent;
 import org.vexor.packet.frame.ByteRing;
 import org.vexor.turbine.fec.ShredSink;
 
-/// Brings shreds from the threads that receive them to the store. [#accept] is for any thread: it
-/// copies into a ring, locks and allocates nothing, and where the disk is too slow it drops and
-/// counts. The rest is an agent, for a thread that may wait for the disk.
+/// Passes shreds from the receiving threads to a store. [#accept] is thread-safe: it copies into a
+/// ring without locking or allocating, and drops and counts if the ring is full. The agent writes
+/// the ring to disk, on a thread that may block.
 public final class StoreRecorder implements ShredSink, Agent {
   /// Two seconds of mainnet.
   private static final int RING_BYTES = 16 << 20;
@@ -50,7 +50,7 @@ public final class StoreRecorder implements ShredSink, Agent {
 
   private long checkUpToSlot = -1;
 
-  /// Shreds taken out of the ring, and those of them that the disk refused.
+  /// Shreds read from the ring, and those of them that could not be written.
   private long taken;
 
   private long refused;
@@ -60,9 +60,11 @@ public final class StoreRecorder implements ShredSink, Agent {
   private long nextCommitNs;
   private long restUntilNs;
 
+  /// Creates a recorder.
+  ///
   /// @param store written and closed by this agent
   /// @param clockNs monotonic nanoseconds
-  /// @param unixNs nanoseconds of Unix time, for the shreds
+  /// @param unixNs Unix time in nanoseconds, for the shreds' timestamps
   public StoreRecorder(ShredStore store, LongSupplier clockNs, LongSupplier unixNs) {
     this.store = store;
     this.clockNs = clockNs;
@@ -201,8 +203,8 @@ public final class StoreRecorder implements ShredSink, Agent {
     }
   }
 
-  /// What was not committed is lost. The disk gets a second of peace; what comes meanwhile waits in
-  /// the ring.
+  /// Counts the uncommitted shreds as dropped, and backs off for a second, during which new shreds
+  /// wait in the ring.
   private void fail(IOException why) {
     trouble = words(why);
     stored.set(store.committed());
@@ -212,7 +214,7 @@ public final class StoreRecorder implements ShredSink, Agent {
     restUntilNs = clockNs.getAsLong() + REST_NS;
   }
 
-  /// The JDK's own message is the file's name alone in these cases.
+  /// Adds the reason where the JDK's message is only a file name.
   private static String words(IOException why) {
     return switch (why) {
       case NoSuchFileException gone -> "No such file or directory: " + gone.getFile();
@@ -239,17 +241,17 @@ public final class StoreRecorder implements ShredSink, Agent {
     return "ledger";
   }
 
-  /// Shreds that are safe on disk. Any thread.
+  /// Shreds committed. Thread-safe.
   public long stored() {
     return stored.get();
   }
 
-  /// Shreds that are lost to the store, because the disk was too slow or refused them. Any thread.
+  /// Shreds dropped because the disk was too slow or a write failed. Thread-safe.
   public long dropped() {
     return dropped.get();
   }
 
-  /// Why nothing can be stored at present; empty when it can. Any thread.
+  /// Why writes currently fail; empty if they succeed. Thread-safe.
   public String trouble() {
     return trouble;
   }

@@ -1,11 +1,11 @@
 package org.vexor.turbine.store;
 
-/// Takes shreds out of a store.
+/// Receives the shreds that are read from a store.
 @FunctionalInterface
 public interface StoredShreds {
-  /// One shred, in the order in which they came.
+  /// Called for each shred, in the order of arrival.
   ///
-  /// @param timeNs when it came, nanoseconds of Unix time
-  /// @param bytes the taker's
+  /// @param timeNs its arrival, as Unix time in nanoseconds
+  /// @param bytes owned by the callee
   void shred(long timeNs, byte[] bytes);
 }

@@ -79,8 +79,8 @@ final class BlockFetchTest {
             Optional.of(desk)));
   }
 
-  /// The leader made two blocks of one slot: turbine brought the one, the others agreed on the
-  /// other. A fifth of all packets is lost.
+  /// The leader equivocated: turbine delivered one block, and the cluster certified the other.
+  /// Packet loss is 20 %.
   @Test
   void bringsTheBlockThatHasACertificateInPlaceOfAnother(@TempDir Path folder) throws IOException {
     Map<Long, List<byte[]>> agreed = RepairNode.blocks(LEADER, 100, 3);
@@ -127,7 +127,6 @@ final class BlockFetchTest {
     engine.close();
   }
 
-  /// Whatever a peer says, nothing is taken that does not lead to the id.
   @Property(tries = 500)
   void takesNothingUnproved(@ForAll byte[] answer) {
     BlockRef block = new BlockRef(5, Hash.ZERO);

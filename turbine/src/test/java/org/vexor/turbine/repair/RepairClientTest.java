@@ -68,7 +68,8 @@ final class RepairClientTest {
             Optional.of(desk)));
   }
 
-  /// Two thirds of turbine are lost, some blocks whole, and a fifth of what repair sends.
+  /// Turbine loses two thirds of the shreds and some whole blocks; repair loses 20 % of its
+  /// packets.
   @Test
   void bringsEveryBlockThatTurbineLost(@TempDir Path folder) throws IOException {
     Map<Long, List<byte[]>> blocks = RepairNode.blocks(LEADER, FIRST, SLOTS);

@@ -23,7 +23,7 @@ import org.vexor.turbine.shredder.BlockShredder;
 import org.vexor.turbine.store.ShredStore;
 import org.vexor.turbine.store.StoreOptions;
 
-/// A node with a store and a server, and blocks to put into it.
+/// A repair server with its own store, and a generator of blocks.
 final class RepairNode {
   static final long START_MS = 1_800_000_000_000L;
 
@@ -54,7 +54,7 @@ final class RepairNode {
     return Keypair.fromSeed(seed);
   }
 
-  /// Blocks, each on the one before, as data and coding shreds.
+  /// A chain of empty blocks, as data and coding shreds by slot.
   static Map<Long, List<byte[]>> blocks(Keypair leader, long first, int slots) {
     BlockShredder shredder = new BlockShredder(new Ed25519Signer(leader)::sign, 7);
     EntryChain chain = new EntryChain(Hash.ZERO);

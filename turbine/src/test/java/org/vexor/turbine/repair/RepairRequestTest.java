@@ -53,7 +53,7 @@ final class RepairRequestTest {
     assertTrue(RepairRequest.read(request, ASKER.publicKey(), NOW_MS).isEmpty());
   }
 
-  /// Any packet: read or refused, never more than that.
+  /// The recipient and time are made valid, so that the input reaches the body's parser.
   @MethodSource("packets")
   @FuzzTest
   void readsOrRefuses(byte[] packet) {

@@ -142,7 +142,7 @@ final class RepairServerTest {
     assertEquals(List.of(), send(request(8, 105, index(-1))));
   }
 
-  /// The parent that the next block names is the id; each proof leads there.
+  /// The expected id is the parent id in the next block's header.
   @Test
   void provesSetsAndParentOfABlock() {
     answerPing();

@@ -8,9 +8,9 @@ import java.util.List;
 import org.vexor.turbine.fec.SetMaker;
 import org.vexor.turbine.shred.ShredLayout;
 
-/// A process that writes slot after slot until it is killed, and names each that is committed.
+/// A process that writes slots until it is killed, and prints each one after its commit.
 final class EndlessWriter {
-  /// Full every few slots, so that a kill also hits the change of files.
+  /// Small segments, so that a kill can also hit a rotation.
   static final StoreOptions OPTIONS =
       new StoreOptions(1 << 30, StoreOptions.ofBytes(1 << 30).maxAge(), 64 << 10);
 
@@ -20,7 +20,7 @@ final class EndlessWriter {
 
   /// Writes until it is killed.
   ///
-  /// @param args the folder, and the first slot
+  /// @param args the directory and the first slot
   public static void main(String[] args) throws IOException {
     try (ShredStore store = ShredStore.open(Path.of(args[0]), OPTIONS)) {
       for (long slot = Long.parseLong(args[1]); slot >= 0; slot++) {

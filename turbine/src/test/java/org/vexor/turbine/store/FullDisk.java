@@ -13,9 +13,9 @@ final class FullDisk {
 
   private FullDisk() {}
 
-  /// Fills the disk, and goes on.
+  /// Fills the disk, frees space and continues.
   ///
-  /// @param args a folder on a disk of 1 MiB
+  /// @param args a directory on a file system of 1 MiB
   public static void main(String[] args) throws IOException {
     Path folder = Path.of(args[0]);
     Path ballast = folder.resolve("ballast");

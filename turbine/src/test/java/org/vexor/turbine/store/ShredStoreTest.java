@@ -109,12 +109,12 @@ final class ShredStoreTest {
     try (ShredStore store = ShredStore.open(folder, hour)) {
       append(store, slot(50));
       store.commit();
-      // All before is of the year 1970; only the segment that is written stays.
+      // The earlier shreds are dated 1970, so only the current segment remains.
       assertEquals(1, store.content().files());
     }
   }
 
-  /// What a process leaves that is killed while it writes: any part of the last batch.
+  /// A killed writer can leave any prefix of its last batch.
   @Test
   void whatWasCommittedOutlivesAHalfWrittenEnd() throws IOException {
     Random random = new Random(3);
@@ -171,7 +171,7 @@ final class ShredStoreTest {
     }
   }
 
-  /// Each damaged byte might begin a record of any length.
+  /// Each corrupt byte could be the start of a record of any length.
   @Test
   void muchDamageIsSteppedOverAndTheRestIsThere() throws IOException {
     try (ShredStore store = ShredStore.open(folder, StoreOptions.ofBytes(1 << 30))) {

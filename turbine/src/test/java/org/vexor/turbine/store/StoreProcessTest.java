@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.vexor.testkit.net.RequiresRoot;
 
-/// Stores that processes of their own write.
+/// Stores written by child processes, which are killed or run out of disk space.
 final class StoreProcessTest {
   private static final int KILLS = 4;
 
