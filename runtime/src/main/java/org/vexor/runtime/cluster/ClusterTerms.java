@@ -10,7 +10,7 @@ import org.vexor.solana.rpc.RpcException;
 public final class ClusterTerms {
   private final ClusterRpc rpc;
   private final Epochs epochs;
-  private long epochOfGates = -1;
+  private long gatesEpoch = -1;
   private volatile OptionalLong slotMs = OptionalLong.empty();
   private volatile Consensus consensus = new Consensus.Unknown();
 
@@ -20,12 +20,12 @@ public final class ClusterTerms {
   }
 
   /// Refreshes what is unknown or may have changed by the cluster's current slot.
-  void look(long slot) {
+  void refresh(long slot) {
     long epoch = epochs.epoch(slot);
     try {
-      if (epochOfGates != epoch) {
+      if (gatesEpoch != epoch) {
         slotMs = rpc.slotGates().slotMs(slot, epochs);
-        epochOfGates = epoch;
+        gatesEpoch = epoch;
       }
     } catch (RpcException e) {
       // Not every RPC node serves accounts. Longer slots are then assumed, whose shred limits are

@@ -19,8 +19,8 @@ public final class ConsensusWatch implements ComponentSource {
   private final LongSupplier newestAlpenglow;
   private final LongSupplier blocks;
   private final NodeLog log;
-  private String printed = "";
-  private volatile OptionalLong seenSince = OptionalLong.empty();
+  private String logged = "";
+  private volatile OptionalLong firstAlpenglowSlot = OptionalLong.empty();
 
   /// Creates a watch.
   ///
@@ -43,31 +43,31 @@ public final class ConsensusWatch implements ComponentSource {
   /// Updates the detection and logs changes. Call about once a second.
   public void tick() {
     long newest = newestAlpenglow.getAsLong();
-    if (seenSince.isEmpty() && newest >= 0) {
-      seenSince = OptionalLong.of(newest);
+    if (firstAlpenglowSlot.isEmpty() && newest >= 0) {
+      firstAlpenglowSlot = OptionalLong.of(newest);
     }
-    String now = text();
-    if (!now.equals(printed) && !(consensus() instanceof Consensus.Unknown)) {
+    String now = describe();
+    if (!now.equals(logged) && !(consensus() instanceof Consensus.Unknown)) {
       log.info("consensus: " + now);
-      printed = now;
+      logged = now;
     }
   }
 
   /// The detected protocol. Alpenglow blocks take precedence over an RPC node that lags or lacks
   /// the method.
   public Consensus consensus() {
-    Consensus told = told();
-    if (told instanceof Consensus.Alpenglow) {
-      return told;
+    Consensus reported = reported();
+    if (reported instanceof Consensus.Alpenglow) {
+      return reported;
     }
-    if (seenSince.isPresent()) {
-      return new Consensus.Alpenglow(seenSince.getAsLong());
+    if (firstAlpenglowSlot.isPresent()) {
+      return new Consensus.Alpenglow(firstAlpenglowSlot.getAsLong());
     }
     // The newest block may not have been classified yet.
-    return blocks.getAsLong() > 1 ? new Consensus.Tower() : told;
+    return blocks.getAsLong() > 1 ? new Consensus.Tower() : reported;
   }
 
-  private Consensus told() {
+  private Consensus reported() {
     return follower
         .map(known -> known.terms().consensus())
         .orElseGet(() -> new Consensus.Unknown());
@@ -82,12 +82,12 @@ public final class ConsensusWatch implements ComponentSource {
         .isWholeEpoch(slot, follower.map(EpochFollower::epochs).orElse(Epochs.PUBLIC_CLUSTERS));
   }
 
-  private String text() {
+  private String describe() {
     return switch (consensus()) {
       case Consensus.Unknown _ -> "not known yet";
       case Consensus.Tower _ -> "Tower";
       case Consensus.Alpenglow(long since) -> {
-        if (!(told() instanceof Consensus.Alpenglow)) {
+        if (!(reported() instanceof Consensus.Alpenglow)) {
           yield "Alpenglow, detected from blocks";
         }
         yield since == 0 ? "Alpenglow from the first slot" : "Alpenglow since slot " + since;
@@ -109,7 +109,7 @@ public final class ConsensusWatch implements ComponentSource {
         new ComponentStatus(
             "Consensus",
             isKnown ? State.READY : State.OFF,
-            text(),
+            describe(),
             slotMs.isPresent() ? "slots of " + slotMs.getAsLong() + " ms" : "",
             isKnown ? "" : "wait for a block, or set --rpc URL",
             figures));

@@ -160,7 +160,7 @@ public final class EpochFollower implements AutoCloseable {
     schedules.evictBefore(Math.min(oldest, epoch - 1));
     sets.evictBefore(Math.min(oldest, epoch - 1));
     publish(slot);
-    terms.look(slot);
+    terms.refresh(slot);
     boolean moreSets = sets.refresh(oldest, epoch, terms.consensus());
     boolean _ = schedules.load(epoch + 1);
     publish(slot);

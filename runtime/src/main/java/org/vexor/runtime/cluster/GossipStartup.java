@@ -36,12 +36,12 @@ final class GossipStartup {
     for (Endpoint local :
         plan.supervision().map(JoinPlan.Supervision::unreachable).orElse(List.of())) {
       // The check says nothing about a port at a proxy, or one that NAT maps to another.
-      if ((sockets.containsValue(plan.reached(local))
-              || tvu.equals(Optional.of(plan.reached(local))))
-          && plan.reached(local).port() == local.port()) {
+      if ((sockets.containsValue(plan.publicAddress(local))
+              || tvu.equals(Optional.of(plan.publicAddress(local))))
+          && plan.publicAddress(local).port() == local.port()) {
         log.warn(
             "the entrypoint cannot reach UDP %s; check the firewall and NAT port forwarding"
-                .formatted(plan.reached(local)));
+                .formatted(plan.publicAddress(local)));
       }
     }
   }

@@ -16,19 +16,20 @@ public record GossipVisibility(Membership membership) implements ReceiveHealth.C
 
   @Override
   public String address() {
-    return ours().map(Endpoint::toString).orElse("none yet");
+    return advertisedTvu().map(Endpoint::toString).orElse("none yet");
   }
 
-  private Optional<Endpoint> ours() {
+  private Optional<Endpoint> advertisedTvu() {
     return Optional.ofNullable(membership.sockets().get(SocketKey.TVU));
   }
 
   @Override
   public Optional<String> twin() {
-    Optional<Endpoint> ours = ours();
+    Optional<Endpoint> advertisedTvu = advertisedTvu();
     return membership.node().contacts().stream()
         .map(KnownContact::info)
-        .filter(info -> ours.isPresent() && info.socket(SocketKey.TVU).equals(ours))
+        .filter(
+            info -> advertisedTvu.isPresent() && info.socket(SocketKey.TVU).equals(advertisedTvu))
         .map(ContactInfo::owner)
         .map(Object::toString)
         .findFirst();

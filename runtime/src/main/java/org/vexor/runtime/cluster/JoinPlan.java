@@ -132,7 +132,7 @@ public record JoinPlan(
   }
 
   /// The public address of a local socket.
-  Endpoint reached(Endpoint local) {
+  Endpoint publicAddress(Endpoint local) {
     return advertised.apply(local.isAnyLocal() ? seen.withPort(local.port()) : local);
   }
 }

@@ -51,8 +51,8 @@ public final class Membership implements AutoCloseable {
   private volatile boolean isTurbineSilent;
   private volatile Optional<String> versionMismatch = Optional.empty();
   private volatile Map<SocketKey, Endpoint> sockets;
-  private Map<Pubkey, Long> told = Map.of();
-  private int printed = -1;
+  private Map<Pubkey, Long> publishedStakes = Map.of();
+  private int loggedPeers = -1;
   private final SharedAddressCheck sharing;
 
   /// The TVU's public address, whether or not it is advertised.
@@ -154,7 +154,7 @@ public final class Membership implements AutoCloseable {
       Consumer<CrdsData.Vote> votes) {
     var listener = new MembershipListener(ousted, votes);
     Map<SocketKey, Endpoint> sockets = new EnumMap<>(SocketKey.class);
-    served.forEach((key, local) -> sockets.put(key, plan.reached(local)));
+    served.forEach((key, local) -> sockets.put(key, plan.publicAddress(local)));
     Optional<Endpoint> tvu = Optional.ofNullable(sockets.get(SocketKey.TVU));
     boolean withholdsTvu =
         !plan.sharesAddress() && tvu.filter(SharedAddressCheck::appliesTo).isPresent();
@@ -162,7 +162,7 @@ public final class Membership implements AutoCloseable {
       sockets.remove(SocketKey.TVU);
     }
     Endpoint bind = GossipStartup.bindAddress(plan, log);
-    sockets.put(SocketKey.GOSSIP, plan.reached(bind));
+    sockets.put(SocketKey.GOSSIP, plan.publicAddress(bind));
     GossipService service =
         GossipService.open(
             host.engine(),
@@ -177,7 +177,7 @@ public final class Membership implements AutoCloseable {
             plan.contacts(),
             host.unixMs(),
             host.random());
-    sockets.put(SocketKey.GOSSIP, plan.reached(service.node().port().localEndpoint()));
+    sockets.put(SocketKey.GOSSIP, plan.publicAddress(service.node().port().localEndpoint()));
     if (!sockets.get(SocketKey.GOSSIP).equals(service.node().gossip())) {
       // The port differs from the requested one: it is ephemeral, or bound at a proxy.
       boolean _ = service.node().sockets(sockets);
@@ -189,7 +189,7 @@ public final class Membership implements AutoCloseable {
   /// Updates the local address of a service, and advertises it if it has changed. A public TVU
   /// address first has to pass the check in [#tick]. Call it on the thread that calls [#tick].
   public void moved(SocketKey key, Endpoint local) {
-    Endpoint reached = plan.reached(local);
+    Endpoint reached = plan.publicAddress(local);
     if (key == SocketKey.TVU) {
       tvu = Optional.of(reached);
     }
@@ -245,15 +245,15 @@ public final class Membership implements AutoCloseable {
     moved(SocketKey.GOSSIP, service.node().port().localEndpoint());
     tvu.ifPresent(ours -> checkSharing(ours, nowNs));
     Map<Pubkey, Long> now = stakes.get();
-    if (!now.equals(told)) {
+    if (!now.equals(publishedStakes)) {
       service.node().stakes(Stakes.of(now));
-      told = now;
+      publishedStakes = now;
     }
     int peers = service.node().contacts().size();
     // On a public cluster the count changes every second: log only when it doubles or halves.
-    if (peers != printed && (peers >= 2 * printed || 2 * peers < printed)) {
+    if (peers != loggedPeers && (peers >= 2 * loggedPeers || 2 * peers < loggedPeers)) {
       log.info("gossip: " + peers + " peers");
-      printed = peers;
+      loggedPeers = peers;
     }
   }
 

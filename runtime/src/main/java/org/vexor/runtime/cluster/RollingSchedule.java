@@ -12,8 +12,8 @@ import org.vexor.turbine.verify.SlotLeaders;
 final class RollingSchedule implements SlotLeaders {
   private final AtomicReference<List<LeaderSchedule>> schedules = new AtomicReference<>(List.of());
 
-  void replace(List<LeaderSchedule> by) {
-    schedules.setRelease(List.copyOf(by));
+  void replace(List<LeaderSchedule> next) {
+    schedules.setRelease(List.copyOf(next));
   }
 
   @Override

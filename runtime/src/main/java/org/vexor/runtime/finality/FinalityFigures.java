@@ -19,7 +19,7 @@ public final class FinalityFigures implements ChainListener {
   private final Map<How, LongAdder> blocks = new EnumMap<>(How.class);
   private final LongAdder refused = new LongAdder();
   private final long[] recentNs = new long[RECENT];
-  private long timed;
+  private long samples;
   private volatile Optional<FinalBlock> last = Optional.empty();
   private volatile long newestSlot = -1;
 
@@ -105,7 +105,7 @@ public final class FinalityFigures implements ChainListener {
       last = Optional.of(block);
     }
     synchronized (recentNs) {
-      block.afterNs().ifPresent(ns -> recentNs[(int) (timed++ % RECENT)] = ns);
+      block.afterNs().ifPresent(ns -> recentNs[(int) (samples++ % RECENT)] = ns);
     }
   }
 
@@ -136,7 +136,7 @@ public final class FinalityFigures implements ChainListener {
   /// The median time from completion to finality, over recent blocks.
   public OptionalLong medianNs() {
     synchronized (recentNs) {
-      int count = (int) Math.min(timed, RECENT);
+      int count = (int) Math.min(samples, RECENT);
       if (count == 0) {
         return OptionalLong.empty();
       }

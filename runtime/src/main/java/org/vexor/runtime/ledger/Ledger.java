@@ -39,7 +39,7 @@ public final class Ledger implements ComponentSource, AutoCloseable {
   private static final long MIN_BYTES = 1 << 20;
   private static final int WARNING_SECONDS = 60;
 
-  private final Path folder;
+  private final Path directory;
   private final ShredStore store;
   private final StoreRecorder recorder;
   private final LongSupplier clockNs;
@@ -58,8 +58,8 @@ public final class Ledger implements ComponentSource, AutoCloseable {
   ///
   /// @param maxBytes the maximum size on disk
   /// @throws IOException if the directory is not writable, or another process has locked it
-  public Ledger(Path folder, long maxBytes) throws IOException {
-    this(folder, maxBytes, OptionalInt.empty(), System::nanoTime, System::currentTimeMillis);
+  public Ledger(Path directory, long maxBytes) throws IOException {
+    this(directory, maxBytes, OptionalInt.empty(), System::nanoTime, System::currentTimeMillis);
     standalone.add(worker());
     standalone.start();
   }
@@ -68,14 +68,16 @@ public final class Ledger implements ComponentSource, AutoCloseable {
   ///
   /// @param shredVersion of the cluster; a ledger of another one is set aside
   public Ledger(
-      Path folder,
+      Path directory,
       long maxBytes,
       OptionalInt shredVersion,
       LongSupplier clockNs,
       LongSupplier unixMs)
       throws IOException {
-    this.folder = folder;
-    store = ShredStore.open(folder, StoreOptions.ofBytes(fit(folder, maxBytes)), shredVersion);
+    this.directory = directory;
+    store =
+        ShredStore.open(
+            directory, StoreOptions.ofBytes(limitToDisk(directory, maxBytes)), shredVersion);
     try {
       for (String fault : store.rebuildFinality(block -> LedgerRepair.parentOf(content(), block))) {
         LOG.log(
@@ -91,7 +93,7 @@ public final class Ledger implements ComponentSource, AutoCloseable {
   }
 
   /// Limits the ledger to nine tenths of the space that it could take.
-  private static long fit(Path directory, long maxBytes) throws IOException {
+  private static long limitToDisk(Path directory, long maxBytes) throws IOException {
     FileStore disk = Files.getFileStore(DurableFile.createDirectories(directory));
     if (disk.getUsableSpace() / 10 * 9 >= maxBytes) {
       return maxBytes;
@@ -137,7 +139,7 @@ public final class Ledger implements ComponentSource, AutoCloseable {
     reportedLosses = lost;
     quietSeconds = warning.isEmpty() ? 0 : WARNING_SECONDS;
     if (!warning.isEmpty()) {
-      LOG.log(Level.WARNING, "ledger " + folder + ": " + warning);
+      LOG.log(Level.WARNING, "ledger " + directory + ": " + warning);
     }
   }
 
@@ -226,13 +228,14 @@ public final class Ledger implements ComponentSource, AutoCloseable {
         "%,d shreds stored, %,d MiB".formatted(recorder.stored(), store.content().bytes() >> 20);
     return List.of(
         trouble.isEmpty()
-            ? new ComponentStatus("ledger", State.READY, "in " + folder, performance, "", figures)
+            ? new ComponentStatus(
+                "ledger", State.READY, "in " + directory, performance, "", figures)
             : new ComponentStatus(
                 "ledger",
                 State.DEGRADED,
                 trouble,
                 performance,
-                "check the free space, speed and permissions of " + folder,
+                "check the free space, speed and permissions of " + directory,
                 figures));
   }
 

@@ -31,7 +31,7 @@ final class ConsensusWatchTest {
   }
 
   @Test
-  void blocksTellWhereNobodyIsAsked() {
+  void detectsConsensusFromBlocksWithoutRpc() {
     ConsensusWatch watch = watch(Optional.empty());
     watch.tick();
     assertEquals("off: not known yet", row(watch));
@@ -51,7 +51,7 @@ final class ConsensusWatchTest {
   }
 
   @Test
-  void aNodeTellsSinceWhen() throws Exception {
+  void takesTheMigrationSlotFromRpc() throws Exception {
     try (var rpc = new StubRpc(Keypair.generate().publicKey().toString());
         EpochFollower follower =
             EpochFollower.start(new RpcClient(rpc.url(), Duration.ofSeconds(20)))) {

@@ -54,7 +54,7 @@ final class EpochFollowerTest {
   }
 
   @Test
-  void rollsWithTheCluster() {
+  void advancesWithTheClustersEpoch() {
     rpc.slot(130);
     follower.follow();
     assertTrue(follower.leaders().leader(191, key));
@@ -76,7 +76,7 @@ final class EpochFollowerTest {
   }
 
   @Test
-  void learnsOfTheChangeToAlpenglow() {
+  void detectsTheMigrationToAlpenglow() {
     assertEquals(new Consensus.Tower(), follower.terms().consensus());
     rpc.slot(80);
     follower.follow();
@@ -88,7 +88,7 @@ final class EpochFollowerTest {
   }
 
   @Test
-  void keepsWhatItKnowsWhileTheNodeIsSilentAndSaysSo() {
+  void keepsSchedulesAndDegradesDuringAnRpcOutage() {
     rpc.silent(true);
     follower.follow();
     assertTrue(follower.leaders().leader(127, key));
@@ -101,9 +101,9 @@ final class EpochFollowerTest {
   }
 
   @Test
-  void doesNotStartWithoutAnAnswer() {
-    var nobody = new RpcClient(URI.create("http://127.0.0.1:1"), TIMEOUT);
-    assertThrows(RpcException.class, () -> EpochFollower.start(nobody));
+  void failsToStartWithoutAnRpcResponse() {
+    var unreachable = new RpcClient(URI.create("http://127.0.0.1:1"), TIMEOUT);
+    assertThrows(RpcException.class, () -> EpochFollower.start(unreachable));
   }
 
   private void followAt(long slot) {

@@ -27,7 +27,7 @@ final class MembershipTest {
   private static final Endpoint TVU = Endpoint.loopback(9004);
 
   private final List<Membership> members = new ArrayList<>();
-  private final StringWriter said = new StringWriter();
+  private final StringWriter log = new StringWriter();
   private final CountDownLatch ousted = new CountDownLatch(1);
 
   @AfterEach
@@ -41,14 +41,14 @@ final class MembershipTest {
             new JoinPlan(identity, 77, ANY_PORT, ANY_PORT, entrypoints, Optional.empty()),
             Map.of(SocketKey.TVU, TVU),
             () -> stakes,
-            NodeLog.to(new PrintWriter(said, true)),
+            NodeLog.to(new PrintWriter(log, true)),
             ousted::countDown);
     members.add(member);
     return member;
   }
 
   @Test
-  void membersKnowWhatEachServesAndWhatStakeItHas() {
+  void peersLearnEachOthersSocketsAndStakes() {
     Keypair first = Keypair.generate();
     Membership entrypoint = join(first, List.of(), Map.of());
     Membership member =
@@ -65,28 +65,28 @@ final class MembershipTest {
     assertEquals(
         Optional.of(TVU), entrypoint.node().contacts().getFirst().info().socket(SocketKey.TVU));
     member.tick();
-    assertTrue(said.toString().contains("gossip: 1 peers"), said.toString());
+    assertTrue(log.toString().contains("gossip: 1 peers"), log.toString());
     ComponentStatus row = new GossipRow(member).status().getFirst();
     assertEquals(ComponentStatus.State.READY, row.state());
     assertEquals(1L, row.figures().get("staked_peers"));
   }
 
   @Test
-  void endsWhenItsIdentityIsUsedAnew() throws InterruptedException {
+  void exitsWhenANewerInstanceUsesItsIdentity() throws InterruptedException {
     Keypair identity = Keypair.generate();
     Membership entrypoint = join(Keypair.generate(), List.of(), Map.of());
     List<Endpoint> entrypoints = List.of(entrypoint.node().port().localEndpoint());
     Membership old = join(identity, entrypoints, Map.of());
     await(() -> !entrypoint.node().contacts().isEmpty());
     join(identity, entrypoints, Map.of());
-    assertTrue(ousted.await(60, TimeUnit.SECONDS), said.toString());
+    assertTrue(ousted.await(60, TimeUnit.SECONDS), log.toString());
     assertTrue(old.isOusted());
-    assertTrue(said.toString().contains("duplicate instance"), said.toString());
+    assertTrue(log.toString().contains("duplicate instance"), log.toString());
   }
 
-  private static void await(BooleanSupplier so) {
+  private static void await(BooleanSupplier condition) {
     long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-    while (!so.getAsBoolean()) {
+    while (!condition.getAsBoolean()) {
       assertTrue(System.nanoTime() < endNs, "not so within a minute");
       LockSupport.parkNanos(20_000_000);
     }

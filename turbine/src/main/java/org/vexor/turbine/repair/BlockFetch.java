@@ -22,8 +22,8 @@ import org.vexor.turbine.shred.ShredView;
 /// set's shreds. Every response must have a Merkle proof that leads to the id. Not thread-safe.
 final class BlockFetch {
   private static final int MAX_SETS = ShredFilter.DEFAULT_INDEX_LIMIT / SET_SHREDS;
-  private static final long AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(500);
-  private static final byte[] NOTHING = {};
+  private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final byte[] MISSING = {};
 
   /// One request.
   ///
@@ -43,22 +43,22 @@ final class BlockFetch {
 
   /// The time of the last request, by shred index. A set's first index also stands for its root,
   /// and index 0 initially for the parent.
-  private long[] askedNs = new long[1];
+  private long[] requestedNs = new long[1];
 
-  private int left;
+  private int missingShreds;
 
   BlockFetch(BlockRef block, long nowNs) {
     this.block = block;
-    askedNs[0] = nowNs - AGAIN_NS;
+    requestedNs[0] = nowNs - RETRY_NS;
   }
 
   /// The next request; empty while all missing parts await a response.
   Optional<Part> next(long nowNs) {
-    for (int i = 0; i < askedNs.length; i++) {
-      if (nowNs - askedNs[i] >= AGAIN_NS) {
+    for (int i = 0; i < requestedNs.length; i++) {
+      if (nowNs - requestedNs[i] >= RETRY_NS) {
         Optional<Part> part = part(i);
         if (part.isPresent()) {
-          askedNs[i] = nowNs;
+          requestedNs[i] = nowNs;
           return part;
         }
       }
@@ -83,13 +83,13 @@ final class BlockFetch {
   /// Verifies and stores a response, without its nonce.
   ///
   /// @return whether it matches the request and has a valid proof
-  boolean take(Part part, byte[] answer, long nowNs) {
-    ByteBuffer in = ByteBuffer.wrap(answer).order(ByteOrder.LITTLE_ENDIAN);
+  boolean accept(Part part, byte[] response, long nowNs) {
+    ByteBuffer in = ByteBuffer.wrap(response).order(ByteOrder.LITTLE_ENDIAN);
     try {
       return switch (part.kind()) {
-        case PARENT -> takeParent(in, nowNs);
-        case SET_ROOT -> takeRoot(part.index(), in, nowNs);
-        case SHRED_OF_BLOCK -> takeShred(part.index(), answer);
+        case PARENT -> acceptParent(in, nowNs);
+        case SET_ROOT -> acceptRoot(part.index(), in, nowNs);
+        case SHRED_OF_BLOCK -> acceptShred(part.index(), response);
         case SHRED, HIGHEST, ORPHAN -> false;
       };
     } catch (BufferUnderflowException e) {
@@ -97,44 +97,44 @@ final class BlockFetch {
     }
   }
 
-  private boolean takeParent(ByteBuffer in, long nowNs) {
+  private boolean acceptParent(ByteBuffer in, long nowNs) {
     int tag = in.getInt();
     int sets = in.getInt();
     long parentSlot = in.getLong();
     Hash parent = Hash.of(bytes(in, Hash.LENGTH));
     byte[] proof = proof(in);
-    boolean isGood =
+    boolean isValid =
         tag == 0
             && roots.length == 0
             && sets > 0
             && sets <= MAX_SETS
             && proofs.isParent(block.id(), parentSlot, parent, sets, proof);
-    if (isGood) {
-      left = sets * SET_SHREDS;
+    if (isValid) {
+      missingShreds = sets * SET_SHREDS;
       roots = new byte[sets][];
-      shreds = new byte[left][];
-      askedNs = new long[left];
-      Arrays.fill(roots, NOTHING);
-      Arrays.fill(shreds, NOTHING);
-      Arrays.fill(askedNs, nowNs - AGAIN_NS);
+      shreds = new byte[missingShreds][];
+      requestedNs = new long[missingShreds];
+      Arrays.fill(roots, MISSING);
+      Arrays.fill(shreds, MISSING);
+      Arrays.fill(requestedNs, nowNs - RETRY_NS);
     }
-    return isGood;
+    return isValid;
   }
 
-  private boolean takeRoot(int index, ByteBuffer in, long nowNs) {
+  private boolean acceptRoot(int index, ByteBuffer in, long nowNs) {
     int tag = in.getInt();
     byte[] start = bytes(in, PROOF_ENTRY_BYTES);
     int set = index / SET_SHREDS;
-    boolean isGood = tag == 1 && proofs.isSet(block.id(), set, roots.length, start, proof(in));
-    if (isGood && roots[set].length == 0) {
+    boolean isValid = tag == 1 && proofs.isSet(block.id(), set, roots.length, start, proof(in));
+    if (isValid && roots[set].length == 0) {
       roots[set] = start;
-      Arrays.fill(askedNs, index, index + SET_SHREDS, nowNs - AGAIN_NS);
+      Arrays.fill(requestedNs, index, index + SET_SHREDS, nowNs - RETRY_NS);
     }
-    return isGood;
+    return isValid;
   }
 
-  private boolean takeShred(int index, byte[] answer) {
-    if (view.parse(answer, 0, answer.length) != ShredRefusal.NONE
+  private boolean acceptShred(int index, byte[] response) {
+    if (view.parse(response, 0, response.length) != ShredRefusal.NONE
         || !view.isData()
         || view.isLegacy()
         || view.slot() != block.slot()
@@ -143,17 +143,17 @@ final class BlockFetch {
     }
     hasher.root(view, root, 0);
     byte[] wanted = roots[index / SET_SHREDS];
-    boolean isGood = Arrays.equals(root, 0, wanted.length, wanted, 0, wanted.length);
-    if (isGood && shreds[index].length == 0) {
-      shreds[index] = Arrays.copyOf(answer, view.length());
-      left--;
+    boolean isValid = Arrays.equals(root, 0, wanted.length, wanted, 0, wanted.length);
+    if (isValid && shreds[index].length == 0) {
+      shreds[index] = Arrays.copyOf(response, view.length());
+      missingShreds--;
     }
-    return isGood;
+    return isValid;
   }
 
   private static byte[] proof(ByteBuffer in) {
     long length = in.getLong();
-    return length == in.remaining() ? bytes(in, in.remaining()) : NOTHING;
+    return length == in.remaining() ? bytes(in, in.remaining()) : MISSING;
   }
 
   private static byte[] bytes(ByteBuffer in, int length) {
@@ -163,7 +163,7 @@ final class BlockFetch {
   }
 
   /// All data shreds of the block; empty while some are missing.
-  Optional<List<byte[]>> whole() {
-    return roots.length > 0 && left == 0 ? Optional.of(List.of(shreds)) : Optional.empty();
+  Optional<List<byte[]>> completeShreds() {
+    return roots.length > 0 && missingShreds == 0 ? Optional.of(List.of(shreds)) : Optional.empty();
   }
 }

@@ -54,13 +54,13 @@ final class BlockFetches {
   /// Returns whether the response is proved to be the requested part.
   boolean accept(BlockFetch.Part part, byte[] response, long nowNs) {
     BlockFetch fetch = fetches.get(part.block());
-    if (fetch == null || !fetch.take(part, response, nowNs)) {
+    if (fetch == null || !fetch.accept(part, response, nowNs)) {
       return false;
     }
-    Optional<List<byte[]>> whole = fetch.whole();
+    Optional<List<byte[]>> whole = fetch.completeShreds();
     if (whole.isPresent()) {
       fetches.remove(part.block());
-      if (desk.bring(
+      if (desk.deliver(
           new RepairedBlock(part.block(), whole.get()), forLedger.contains(part.block()))) {
         delivered.add(part.block());
       }

@@ -6,33 +6,33 @@ import org.jspecify.annotations.Nullable;
 
 /// A bounded, lock-free queue. Thread-safe.
 final class BoundedQueue<T> {
-  private final ConcurrentLinkedQueue<T> things = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger room;
+  private final ConcurrentLinkedQueue<T> elements = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger free;
 
-  BoundedQueue(int places) {
-    room = new AtomicInteger(places);
+  BoundedQueue(int capacity) {
+    free = new AtomicInteger(capacity);
   }
 
   /// Returns false if the queue is full.
-  boolean offer(T thing) {
-    if (room.decrementAndGet() < 0) {
-      room.incrementAndGet();
+  boolean offer(T element) {
+    if (free.decrementAndGet() < 0) {
+      free.incrementAndGet();
       return false;
     }
-    return things.add(thing);
+    return elements.add(element);
   }
 
   /// The oldest element; null if the queue is empty.
   @Nullable T poll() {
-    T thing = things.poll();
-    if (thing != null) {
-      room.incrementAndGet();
+    T element = elements.poll();
+    if (element != null) {
+      free.incrementAndGet();
     }
-    return thing;
+    return element;
   }
 
   /// Free capacity.
   int remaining() {
-    return room.get();
+    return free.get();
   }
 }

@@ -107,7 +107,7 @@ public final class RepairClient implements Agent {
         new ShredRequests(
             peers,
             this::request,
-            shred -> (wiring.desk().bring(shred) ? answered : dropped).incrementAndGet());
+            shred -> (wiring.desk().deliver(shred) ? answered : dropped).incrementAndGet());
     blocks = new BlockFetches(wiring.desk());
     nextRoundNs = wiring.clockNs().getAsLong();
     pacer = new TokenBucket(REQUESTS_PER_SECOND, BURST, nextRoundNs);
@@ -179,7 +179,9 @@ public final class RepairClient implements Agent {
     shreds.prune(now);
     List<BlockRef> wanted = List.copyOf(wiring.wanted().get());
     wantedForARound =
-        wanted.stream().filter(wantedLastRound::contains).toList(); // most arrive through turbine within a round
+        wanted.stream()
+            .filter(wantedLastRound::contains)
+            .toList(); // most arrive through turbine within a round
     wantedLastRound = wanted;
     updateBlocks(now);
   }

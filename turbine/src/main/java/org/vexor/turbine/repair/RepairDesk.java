@@ -10,15 +10,15 @@ import org.vexor.solana.certificate.BlockRef;
 /// shreds the other. Neither side blocks; a shred that does not fit is requested again.
 public final class RepairDesk {
   /// More than can be in flight.
-  private static final int PLACES = 4096;
+  private static final int SHRED_CAPACITY = 4096;
 
-  private static final int BLOCKS = 16;
+  private static final int BLOCK_CAPACITY = 16;
 
-  private final BoundedQueue<MissingShred> missing = new BoundedQueue<>(PLACES);
-  private final BoundedQueue<byte[]> repaired = new BoundedQueue<>(PLACES);
+  private final BoundedQueue<MissingShred> missing = new BoundedQueue<>(SHRED_CAPACITY);
+  private final BoundedQueue<byte[]> repaired = new BoundedQueue<>(SHRED_CAPACITY);
 
-  private final BoundedQueue<RepairedBlock> blocks = new BoundedQueue<>(BLOCKS);
-  private final BoundedQueue<RepairedBlock> ledgerBlocks = new BoundedQueue<>(BLOCKS);
+  private final BoundedQueue<RepairedBlock> blocks = new BoundedQueue<>(BLOCK_CAPACITY);
+  private final BoundedQueue<RepairedBlock> ledgerBlocks = new BoundedQueue<>(BLOCK_CAPACITY);
   private volatile List<BlockRef> wantedForLedger = List.of();
   private final AtomicReference<@Nullable RepairPlan> plan = new AtomicReference<>();
   private volatile Runnable wakeClient = () -> {};
@@ -58,7 +58,7 @@ public final class RepairDesk {
   }
 
   boolean acceptsBacklog() {
-    return repaired.remaining() > PLACES * 3 / 4 && !isCongested.getAsBoolean();
+    return repaired.remaining() > SHRED_CAPACITY * 3 / 4 && !isCongested.getAsBoolean();
   }
 
   /// Queues a request for a missing shred.
@@ -76,12 +76,12 @@ public final class RepairDesk {
   }
 
   /// Queues a repaired shred; false if the queue is full.
-  boolean bring(byte[] shred) {
+  boolean deliver(byte[] shred) {
     return repaired.offer(shred);
   }
 
   /// Queues a block that was fetched by its id; false if the queue is full.
-  boolean bring(RepairedBlock block, boolean isForLedger) {
+  boolean deliver(RepairedBlock block, boolean isForLedger) {
     return (isForLedger ? ledgerBlocks : blocks).offer(block);
   }
 

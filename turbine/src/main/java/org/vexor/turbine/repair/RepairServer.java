@@ -33,21 +33,21 @@ public final class RepairServer implements Agent {
   /// Agave's limits: response bytes per second, and requests per batch.
   private static final int BYTES_PER_SECOND = 12_000_000;
 
-  private static final int REQUESTS_AT_ONCE = 1024;
+  private static final int MAX_BATCH = 1024;
 
   /// Far below the budgets for all checks, so that invalid signatures cannot drain those.
   private static final int WASTED_PER_SECOND = 200;
 
   /// The requests of a batch are chosen by stake from this many.
-  private static final int MOST_WAITING = 4 * REQUESTS_AT_ONCE;
+  private static final int MAX_QUEUED = 4 * MAX_BATCH;
 
   /// Signature checks per second for verified requesters, and for all others: half a core in total.
   private static final int CHECKS_PER_SECOND = 10_000;
 
-  private static final int STRANGERS_PER_SECOND = 1_000;
+  private static final int UNVERIFIED_CHECKS_PER_SECOND = 1_000;
   private static final long ROUND_NS = TimeUnit.SECONDS.toNanos(1);
-  private static final Comparator<Waiting> MOST_STAKE_FIRST =
-      Comparator.<Waiting>comparingLong(one -> one.stake).reversed();
+  private static final Comparator<QueuedRequest> BY_STAKE_DESCENDING =
+      Comparator.<QueuedRequest>comparingLong(queued -> queued.stake).reversed();
 
   /// The server's dependencies.
   ///
@@ -66,16 +66,16 @@ public final class RepairServer implements Agent {
       LongSupplier clockNs,
       LongSupplier unixMs) {}
 
-  private static final class Waiting {
+  private static final class QueuedRequest {
     private final RepairRequest request;
     private final byte[] packet;
-    private final Askers.Asker from;
+    private final PingCache.Requester from;
     private final long stake;
 
-    private Waiting(RepairRequest request, byte[] packet, Endpoint from, long stake) {
+    private QueuedRequest(RepairRequest request, byte[] packet, Endpoint from, long stake) {
       this.request = request;
       this.packet = packet;
-      this.from = new Askers.Asker(request.sender(), from);
+      this.from = new PingCache.Requester(request.sender(), from);
       this.stake = stake;
     }
   }
@@ -83,12 +83,12 @@ public final class RepairServer implements Agent {
   private final Wiring wiring;
   private final PacketPort port;
   private final RepairPackets packets;
-  private final RepairAnswers answers;
-  private final Askers askers = new Askers();
-  private final List<Waiting> waiting = new ArrayList<>();
+  private final RepairResponses responses;
+  private final PingCache pings = new PingCache();
+  private final List<QueuedRequest> queue = new ArrayList<>();
   private final FixedWindow bytes;
   private final FixedWindow checks;
-  private final FixedWindow strangers;
+  private final FixedWindow unverifiedChecks;
   private final VerificationBudget budget;
   private final TopSources rejected = new TopSources();
   private final AtomicLong asked = new AtomicLong();
@@ -104,13 +104,13 @@ public final class RepairServer implements Agent {
   public RepairServer(Wiring wiring) {
     this.wiring = wiring;
     packets = new RepairPackets(wiring.signer());
-    answers = new RepairAnswers(new StoredBlocks(wiring.content(), wiring.clockNs()));
+    responses = new RepairResponses(new StoredBlocks(wiring.content(), wiring.clockNs()));
     nextRoundNs = wiring.clockNs().getAsLong();
     bytes = new FixedWindow(TimeUnit.SECONDS.toNanos(1), nextRoundNs);
     checks = new FixedWindow(TimeUnit.SECONDS.toNanos(1), nextRoundNs);
-    strangers = new FixedWindow(TimeUnit.SECONDS.toNanos(1), nextRoundNs);
+    unverifiedChecks = new FixedWindow(TimeUnit.SECONDS.toNanos(1), nextRoundNs);
     budget = new VerificationBudget(WASTED_PER_SECOND, nextRoundNs);
-    port = wiring.engine().open(wiring.port(), (from, datagram) -> take(datagram));
+    port = wiring.engine().open(wiring.port(), (from, datagram) -> receive(datagram));
   }
 
   @Override
@@ -122,58 +122,58 @@ public final class RepairServer implements Agent {
     }
 
     int work = wiring.engine().doWork();
-    waiting.sort(MOST_STAKE_FIRST);
-    for (int i = 0; i < waiting.size(); i++) {
-      if (i < REQUESTS_AT_ONCE) {
-        answer(waiting.get(i), now);
+    queue.sort(BY_STAKE_DESCENDING);
+    for (int i = 0; i < queue.size(); i++) {
+      if (i < MAX_BATCH) {
+        answer(queue.get(i), now);
       } else {
         shed.incrementAndGet();
       }
     }
-    waiting.clear();
+    queue.clear();
     port.flush();
     return work;
   }
 
-  private void take(Datagram datagram) {
+  private void receive(Datagram datagram) {
     if (datagram.length() > RepairRequest.MAX_BYTES) {
       refused.incrementAndGet();
       return;
     }
     byte[] packet = datagram.toByteArray();
     if (packet.length == RepairPackets.PING_BYTES) {
-      takePong(packet, datagram.source());
+      receivePong(packet, datagram.source());
       return;
     }
     Optional<RepairRequest> request =
         RepairRequest.read(packet, wiring.signer().publicKey(), wiring.unixMs().getAsLong());
     if (request.isEmpty()) {
       refused.incrementAndGet();
-    } else if (waiting.size() == MOST_WAITING) {
+    } else if (queue.size() == MAX_QUEUED) {
       shed.incrementAndGet();
     } else {
       // Anyone can claim a staked identity: it counts only at an address that answered a ping.
-      var asker = new Askers.Asker(request.get().sender(), datagram.source());
+      var requester = new PingCache.Requester(request.get().sender(), datagram.source());
       long stake =
-          askers.isKnown(asker, wiring.clockNs().getAsLong())
-              ? stakes.getOrDefault(asker.identity(), 0L)
+          pings.isVerified(requester, wiring.clockNs().getAsLong())
+              ? stakes.getOrDefault(requester.identity(), 0L)
               : -1;
-      waiting.add(new Waiting(request.get(), packet, datagram.source(), stake));
+      queue.add(new QueuedRequest(request.get(), packet, datagram.source(), stake));
     }
   }
 
-  private void takePong(byte[] packet, Endpoint from) {
+  private void receivePong(byte[] packet, Endpoint from) {
     long now = wiring.clockNs().getAsLong();
     long source = SourceKey.of(from.high(), from.low());
-    Askers.Asker asker = new Askers.Asker(Pubkey.of(packet, 4), from);
-    if (!askers.expects(asker, Arrays.copyOfRange(packet, 36, 68), now)) {
+    PingCache.Requester requester = new PingCache.Requester(Pubkey.of(packet, 4), from);
+    if (!pings.expects(requester, Arrays.copyOfRange(packet, 36, 68), now)) {
       reject(refused, source);
-    } else if (askers.isFresh(asker, now)) {
+    } else if (pings.isFresh(requester, now)) {
       return; // a duplicate
     } else if (!budget.admits(source, now) && !budget.admitsPriority(now)) {
       reject(shed, source);
     } else if (RepairPackets.isPong(packet, wiring.verifier())) {
-      askers.answered(asker, now);
+      pings.recordPong(requester, now);
       budget.useful(source);
     } else {
       budget.wasted(source, 1);
@@ -186,30 +186,30 @@ public final class RepairServer implements Agent {
     rejected.add(source);
   }
 
-  private void answer(Waiting one, long now) {
-    Endpoint to = one.from.address();
+  private void answer(QueuedRequest queued, long now) {
+    Endpoint to = queued.from.address();
     long source = SourceKey.of(to.high(), to.low());
-    boolean isKnown = askers.isKnown(one.from, now);
-    boolean isAdmitted = budget.admits(source, now) || (isKnown && budget.admitsPriority(now));
+    boolean isVerified = pings.isVerified(queued.from, now);
+    boolean isAdmitted = budget.admits(source, now) || (isVerified && budget.admitsPriority(now));
     if (!isAdmitted
-        || !(isKnown ? checks : strangers)
-            .tryAdd(1, isKnown ? CHECKS_PER_SECOND : STRANGERS_PER_SECOND, now)) {
+        || !(isVerified ? checks : unverifiedChecks)
+            .tryAdd(1, isVerified ? CHECKS_PER_SECOND : UNVERIFIED_CHECKS_PER_SECOND, now)) {
       reject(shed, source);
       return;
     }
-    if (!RepairPackets.isSigned(one.packet, wiring.verifier())) {
+    if (!RepairPackets.isSigned(queued.packet, wiring.verifier())) {
       budget.wasted(source, 1);
       reject(refused, source);
       return;
     }
-    if (!askers.isFresh(one.from, now)) {
-      byte[] token = askers.token(one.from, now);
-      send(packets.ping(one.request.kind().pingTag(), token), to, now);
+    if (!pings.isFresh(queued.from, now)) {
+      byte[] token = pings.token(queued.from, now);
+      send(packets.ping(queued.request.kind().pingTag(), token), to, now);
     }
-    if (isKnown) {
+    if (isVerified) {
       asked.incrementAndGet();
       budget.useful(source);
-      for (byte[] answer : answers.to(one.request)) {
+      for (byte[] answer : responses.responsesTo(queued.request)) {
         if (send(answer, to, now)) {
           answered.incrementAndGet();
         }

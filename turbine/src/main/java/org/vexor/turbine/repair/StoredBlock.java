@@ -24,7 +24,7 @@ import org.vexor.turbine.shred.ShredView;
 /// The stored data shreds of one slot, and the id of the block that they form. Not thread-safe.
 final class StoredBlock {
   /// More than the largest block.
-  private static final long MOST_BYTES = 256L << 20;
+  private static final long MAX_BYTES = 256L << 20;
 
   private final long slot;
   private final NavigableMap<Integer, byte[]> shreds = new TreeMap<>();
@@ -101,7 +101,7 @@ final class StoredBlock {
                 Geometry.LIVE,
                 CodeRebuild.WITH_MISSING_DATA,
                 1,
-                MOST_BYTES,
+                MAX_BYTES,
                 Long.MAX_VALUE,
                 false,
                 BlockChecks.NONE),

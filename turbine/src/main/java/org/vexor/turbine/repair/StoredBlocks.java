@@ -13,17 +13,17 @@ import org.vexor.turbine.store.StoreContent;
 /// An LRU cache of the blocks that peers request, with a rate limit on disk reads. Not thread-safe.
 final class StoredBlocks {
   private static final int READS_PER_SECOND = 50;
-  private static final long MOST_BYTES = 64L << 20;
+  private static final long MAX_BYTES = 64L << 20;
 
   /// How long a cached slot is served before it is checked for new shreds.
   private static final long STALE_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  private record Read(StoredBlock block, int records, long sinceNs) {}
+  private record Cached(StoredBlock block, int records, long sinceNs) {}
 
   private final StoreContent content;
   private final LongSupplier clockNs;
   private final FixedWindow reads;
-  private final Map<Long, Read> kept = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<Long, Cached> cache = new LinkedHashMap<>(16, 0.75f, true);
   private long bytes;
 
   StoredBlocks(StoreContent content, LongSupplier clockNs) {
@@ -37,27 +37,27 @@ final class StoredBlocks {
   Optional<StoredBlock> of(long slot) {
     long now = clockNs.getAsLong();
     int records = content.shreds(slot);
-    Read known = kept.get(slot);
-    boolean isGood =
-        known != null && (known.records() == records || now - known.sinceNs() < STALE_NS);
-    if (records > 0 && !isGood && reads.tryAdd(1, READS_PER_SECOND, now)) {
-      known = read(slot, records, now);
+    Cached cached = cache.get(slot);
+    boolean isCurrent =
+        cached != null && (cached.records() == records || now - cached.sinceNs() < STALE_NS);
+    if (records > 0 && !isCurrent && reads.tryAdd(1, READS_PER_SECOND, now)) {
+      cached = read(slot, records, now);
     }
-    return records == 0 || known == null ? Optional.empty() : Optional.of(known.block());
+    return records == 0 || cached == null ? Optional.empty() : Optional.of(cached.block());
   }
 
-  private Read read(long slot, int records, long now) {
+  private Cached read(long slot, int records, long now) {
     StoredBlock block = new StoredBlock(slot);
     try {
       content.standing(slot).forEach(block::add);
     } catch (IOException e) {
       // Served as empty; the writer reports disk failures.
     }
-    Read read = new Read(block, records, now);
-    Read before = kept.put(slot, read);
+    Cached read = new Cached(block, records, now);
+    Cached before = cache.put(slot, read);
     bytes += block.bytes() - (before == null ? 0 : before.block().bytes());
-    Iterator<Read> oldest = kept.values().iterator();
-    while (bytes > MOST_BYTES && kept.size() > 1) {
+    Iterator<Cached> oldest = cache.values().iterator();
+    while (bytes > MAX_BYTES && cache.size() > 1) {
       bytes -= oldest.next().block().bytes();
       oldest.remove();
     }

@@ -31,7 +31,7 @@ final class Segment {
   volatile long length = HEADER_BYTES;
 
   /// Whether the segment is sealed.
-  volatile boolean isFull;
+  volatile boolean isSealed;
 
   /// Why the whole segment is unreadable; empty if it is not.
   String damage = "";
@@ -71,10 +71,10 @@ final class Segment {
       long size = file.size();
       ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
       file.read(header, 0);
-      if (!isOurs(header.flip())) {
+      if (!hasMagic(header.flip())) {
         damage = "corrupt header; the segment is skipped";
         length = size;
-        isFull = true;
+        isSealed = true;
         return;
       }
       if (header.getInt(8) != VERSION) {
@@ -87,8 +87,8 @@ final class Segment {
       summarize(content.index());
       newestNs = content.newestNs();
       length = content.length();
-      isFull = indexed.isPresent();
-      resident = isFull ? null : content.index();
+      isSealed = indexed.isPresent();
+      resident = isSealed ? null : content.index();
     }
   }
 
@@ -131,11 +131,11 @@ final class Segment {
     var scan = new SegmentScan(file, HEADER_BYTES, size);
     while (scan.next()) {
       if (scan.isShred()) {
-        boolean _ = index.add(scan.slot(), (int) scan.recordAt(), (int) scan.wholeEnd());
+        boolean _ = index.add(scan.slot(), (int) scan.recordAt(), (int) scan.intactEnd());
         newestNs = Math.max(newestNs, scan.timeNs());
       }
     }
-    return new Content(index, newestNs, scan.wholeEnd());
+    return new Content(index, newestNs, scan.intactEnd());
   }
 
   /// Sets the spans and the number of shreds.

@@ -81,7 +81,7 @@ final class SegmentCatalog {
       }
       segment.spans = Arrays.copyOfRange(values, at, at + (int) bounds);
       at += (int) bounds;
-      segment.isFull = true;
+      segment.isSealed = true;
       segment.resident = null;
       segments.put(segment.sequence, segment);
     }

@@ -51,7 +51,7 @@ final class SegmentFormat {
   }
 
   /// Whether a header has the magic number of a segment, of any version.
-  static boolean isOurs(ByteBuffer header) {
+  static boolean hasMagic(ByteBuffer header) {
     return header.limit() == HEADER_BYTES && header.getLong(0) == MAGIC;
   }
 

@@ -24,14 +24,14 @@ final class SegmentScan {
 
   private long recordAt;
   private long next;
-  private long wholeEnd;
+  private long intactEnd;
   private long damagedBytes;
 
   SegmentScan(FileChannel file, long from, long end) {
     this.file = file;
     this.end = end;
     next = from;
-    wholeEnd = from;
+    intactEnd = from;
     windowAt = from;
     window = ByteBuffer.allocate(Math.clamp(end - from, 0, READ_BYTES));
     window.order(ByteOrder.LITTLE_ENDIAN).limit(0);
@@ -40,11 +40,11 @@ final class SegmentScan {
   /// Advances to the next intact record; false if there is none.
   boolean next() throws IOException {
     for (long at = next; at + RECORD_HEADER_BYTES <= end; at++) {
-      if (isWhole(at)) {
+      if (isIntact(at)) {
         damagedBytes += at - next;
         recordAt = at;
         next = at + RECORD_HEADER_BYTES + length();
-        wholeEnd = next;
+        intactEnd = next;
         return true;
       }
     }
@@ -53,7 +53,7 @@ final class SegmentScan {
     return false;
   }
 
-  private boolean isWhole(long at) throws IOException {
+  private boolean isIntact(long at) throws IOException {
     if (!load(at, RECORD_HEADER_BYTES)) {
       return false;
     }
@@ -61,7 +61,7 @@ final class SegmentScan {
     int header = window.getInt(start + 4);
     int kind = header & 0xff;
     int length = header >>> 8;
-    if (!isPossible(kind, length, at) || !load(at, RECORD_HEADER_BYTES + length)) {
+    if (!isPlausible(kind, length, at) || !load(at, RECORD_HEADER_BYTES + length)) {
       return false;
     }
     start = (int) (at - windowAt);
@@ -72,7 +72,7 @@ final class SegmentScan {
 
   /// Whether a record at this offset can have this length. Without the bound, each corrupt byte
   /// could cause a checksum over megabytes.
-  private static boolean isPossible(int kind, int length, long at) {
+  private static boolean isPlausible(int kind, int length, long at) {
     return switch (kind) {
       case KIND_SHRED -> length <= ShredLayout.MAX_SHRED_BYTES;
       case KIND_INDEX -> length <= at / Segment.MIN_SHRED_BYTES * INDEX_ENTRY_BYTES;
@@ -135,8 +135,8 @@ final class SegmentScan {
   }
 
   /// The offset after the last intact record.
-  long wholeEnd() {
-    return wholeEnd;
+  long intactEnd() {
+    return intactEnd;
   }
 
   /// The number of corrupt bytes skipped.

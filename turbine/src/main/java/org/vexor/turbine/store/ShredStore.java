@@ -65,7 +65,7 @@ public final class ShredStore implements Closeable {
     List<Segment> segments = table.all();
     if (segments.isEmpty()) {
       segment = new Segment(folder, 1);
-    } else if (segments.getLast().isFull) {
+    } else if (segments.getLast().isSealed) {
       segment = new Segment(folder, segments.getLast().sequence + 1);
     } else {
       segment = segments.getLast();
@@ -151,7 +151,7 @@ public final class ShredStore implements Closeable {
         FileChannel.open(
             folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     try {
-      if (!locks(channel)) {
+      if (!tryLock(channel)) {
         throw new IOException(folder + ": the ledger is locked by another process");
       }
       return new ShredStore(folder, options, channel, shredVersion);
@@ -168,7 +168,7 @@ public final class ShredStore implements Closeable {
     return sizes.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  private static boolean locks(FileChannel channel) throws IOException {
+  private static boolean tryLock(FileChannel channel) throws IOException {
     try {
       return channel.tryLock() != null;
     } catch (OverlappingFileLockException e) {
@@ -278,7 +278,7 @@ public final class ShredStore implements Closeable {
     Segment sealed = segment;
     table.grow(sealed, end.limit(), 0);
     sealed.summarize(slots);
-    sealed.isFull = true;
+    sealed.isSealed = true;
     sealed.resident = null;
     segment = new Segment(folder, sealed.sequence + 1);
     file.close();
@@ -299,12 +299,12 @@ public final class ShredStore implements Closeable {
   }
 
   private void prune() throws IOException {
-    long room = options.maxBytes() - options.segmentBytes();
-    while (table.bytes() + setAside.bytes() > room && setAside.purgeOldest()) {}
+    long limitBytes = options.maxBytes() - options.segmentBytes();
+    while (table.bytes() + setAside.bytes() > limitBytes && setAside.purgeOldest()) {}
     long oldestNs = nowNs() - options.maxAge().toNanos();
     boolean hasPurged = false;
     for (Segment oldest = table.oldest().orElse(segment);
-        oldest != segment && (table.bytes() > room || oldest.newestNs < oldestNs);
+        oldest != segment && (table.bytes() > limitBytes || oldest.newestNs < oldestNs);
         oldest = table.oldest().orElse(segment)) {
       purge(oldest);
       hasPurged = true;

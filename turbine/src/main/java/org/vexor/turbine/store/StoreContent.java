@@ -204,7 +204,7 @@ public final class StoreContent {
   /// The current shreds of a slot. If two blocks were stored, these belong to the later one, which
   /// was fetched because it was finalized.
   public List<byte[]> standing(long slot) throws IOException {
-    StandingShreds standing = new StandingShreds();
+    LatestShreds standing = new LatestShreds();
     int _ = read(slot, (timeNs, shred) -> standing.add(shred));
     return standing.all();
   }

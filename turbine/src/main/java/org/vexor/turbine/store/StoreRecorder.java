@@ -25,9 +25,9 @@ public final class StoreRecorder implements ShredSink, Agent {
   /// Two seconds of mainnet.
   private static final int RING_BYTES = 16 << 20;
 
-  private static final int MOST_AT_ONCE = 4096;
+  private static final int MAX_BATCH = 4096;
   private static final long COMMIT_NS = TimeUnit.MILLISECONDS.toNanos(20);
-  private static final long REST_NS = TimeUnit.SECONDS.toNanos(1);
+  private static final long BACKOFF_NS = TimeUnit.SECONDS.toNanos(1);
   private static final long CHECKPOINT_NS = TimeUnit.SECONDS.toNanos(10);
 
   private static final int MAX_CHAIN_ENTRIES = 65_536;
@@ -51,14 +51,14 @@ public final class StoreRecorder implements ShredSink, Agent {
   private long checkUpToSlot = -1;
 
   /// Shreds read from the ring, and those of them that could not be written.
-  private long taken;
+  private long dequeued;
 
-  private long refused;
+  private long unwritten;
 
   private volatile long unverifiedSlot = -1;
   private long nextCheckpointNs;
   private long nextCommitNs;
-  private long restUntilNs;
+  private long backoffUntilNs;
 
   /// Creates a recorder.
   ///
@@ -70,7 +70,7 @@ public final class StoreRecorder implements ShredSink, Agent {
     this.clockNs = clockNs;
     this.unixNs = unixNs;
     nextCommitNs = clockNs.getAsLong();
-    restUntilNs = nextCommitNs;
+    backoffUntilNs = nextCommitNs;
     nextCheckpointNs = nextCommitNs;
   }
 
@@ -105,38 +105,38 @@ public final class StoreRecorder implements ShredSink, Agent {
 
   /// Whether the disk is falling behind, so that optional work should wait. Thread-safe.
   public boolean isCongested() {
-    return queued.get() > MOST_AT_ONCE;
+    return queued.get() > MAX_BATCH;
   }
 
   /// Blocks the agent's thread after a duty cycle without work, until there may be some.
   public void await() {
-    if (taken > stored.get() + refused || !chain.isEmpty() || queued.get() > 0) {
+    if (dequeued > stored.get() + unwritten || !chain.isEmpty() || queued.get() > 0) {
       LockSupport.parkNanos(COMMIT_NS / 2);
     } else {
 
-      ring.await(REST_NS / 4);
+      ring.await(BACKOFF_NS / 4);
     }
   }
 
   @Override
   public int doWork() {
     long now = clockNs.getAsLong();
-    if (now - restUntilNs < 0) {
+    if (now - backoffUntilNs < 0) {
       return 0;
     }
     int entries = chain.size(); // before the ring is read: their shreds are in it by now
     long unverified = unverifiedSlot;
-    int read = ring.read(append, MOST_AT_ONCE);
+    int read = ring.read(append, MAX_BATCH);
     queued.addAndGet(-read);
-    boolean isChainDue = entries > 0 && read < MOST_AT_ONCE;
-    if (isChainDue || (taken > stored.get() + refused && now - nextCommitNs >= 0)) {
+    boolean isChainDue = entries > 0 && read < MAX_BATCH;
+    if (isChainDue || (dequeued > stored.get() + unwritten && now - nextCommitNs >= 0)) {
       commit();
       nextCommitNs = now + COMMIT_NS;
     }
     if (isChainDue) {
       record(entries);
     }
-    if (unverified >= 0 && read < MOST_AT_ONCE && now - nextCheckpointNs >= 0) {
+    if (unverified >= 0 && read < MAX_BATCH && now - nextCheckpointNs >= 0) {
       nextCheckpointNs = now + CHECKPOINT_NS;
       checkpoint(unverified);
     }
@@ -183,7 +183,7 @@ public final class StoreRecorder implements ShredSink, Agent {
   }
 
   private void append(int at, int length) {
-    taken++;
+    dequeued++;
     int bytes = length - Long.BYTES;
     MemorySegment.copy(ring.memory(), ValueLayout.JAVA_BYTE, at + Long.BYTES, shred, 0, bytes);
     try {
@@ -205,34 +205,34 @@ public final class StoreRecorder implements ShredSink, Agent {
 
   /// Counts the uncommitted shreds as dropped, and backs off for a second, during which new shreds
   /// wait in the ring.
-  private void fail(IOException why) {
-    trouble = words(why);
+  private void fail(IOException failure) {
+    trouble = describe(failure);
     stored.set(store.committed());
-    long lost = taken - stored.get() - refused;
-    refused += lost;
+    long lost = dequeued - stored.get() - unwritten;
+    unwritten += lost;
     dropped.addAndGet(lost);
-    restUntilNs = clockNs.getAsLong() + REST_NS;
+    backoffUntilNs = clockNs.getAsLong() + BACKOFF_NS;
   }
 
   /// Adds the reason where the JDK's message is only a file name.
-  private static String words(IOException why) {
-    return switch (why) {
-      case NoSuchFileException gone -> "No such file or directory: " + gone.getFile();
-      case AccessDeniedException refused -> "Permission denied: " + refused.getFile();
-      default -> String.valueOf(why.getMessage());
+  private static String describe(IOException failure) {
+    return switch (failure) {
+      case NoSuchFileException missing -> "No such file or directory: " + missing.getFile();
+      case AccessDeniedException unwritten -> "Permission denied: " + unwritten.getFile();
+      default -> String.valueOf(failure.getMessage());
     };
   }
 
   @Override
   public void onClose() {
-    restUntilNs = clockNs.getAsLong();
-    nextCheckpointNs = restUntilNs;
+    backoffUntilNs = clockNs.getAsLong();
+    nextCheckpointNs = backoffUntilNs;
     while (doWork() > 0) {}
     commit();
     try {
       store.close();
     } catch (IOException e) {
-      trouble = words(e);
+      trouble = describe(e);
     }
   }
 

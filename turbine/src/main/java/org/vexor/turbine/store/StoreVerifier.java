@@ -74,7 +74,9 @@ final class StoreVerifier {
     try (FileChannel file = FileChannel.open(segment.path(), StandardOpenOption.READ)) {
       // Only the newest segment may end in a partial record.
       long end =
-          segment.isFull ? segment.length - TRAILER_BYTES : isNewest ? segment.length : file.size();
+          segment.isSealed
+              ? segment.length - TRAILER_BYTES
+              : isNewest ? segment.length : file.size();
       var scan = new SegmentScan(file, HEADER_BYTES, end);
       long slot = -1;
       long expectedAt = HEADER_BYTES;
@@ -89,7 +91,7 @@ final class StoreVerifier {
         if (scan.recordAt() != expectedAt) {
           isRepaired &= isInChain(slot) && (previous < 0 || isInChain(previous));
         }
-        expectedAt = scan.wholeEnd();
+        expectedAt = scan.intactEnd();
       }
       isRepaired &= expectedAt == end;
       corruptBytes = scan.damagedBytes();

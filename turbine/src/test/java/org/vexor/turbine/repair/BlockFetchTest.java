@@ -82,14 +82,14 @@ final class BlockFetchTest {
   /// The leader equivocated: turbine delivered one block, and the cluster certified the other.
   /// Packet loss is 20 %.
   @Test
-  void bringsTheBlockThatHasACertificateInPlaceOfAnother(@TempDir Path folder) throws IOException {
+  void fetchesTheCertifiedBlockToReplaceAnother(@TempDir Path directory) throws IOException {
     Map<Long, List<byte[]>> agreed = RepairNode.blocks(LEADER, 100, 3);
     List<byte[]> other =
         RepairNode.blocks(LEADER, 101, 1).values().stream().findFirst().orElseThrow();
     BlockRef wanted = ref(101, agreed.getOrDefault(101L, List.of()));
-    RepairNode server = new RepairNode(network, 1, folder, () -> nowNs[0]);
+    RepairNode server = new RepairNode(network, 1, directory, () -> nowNs[0]);
     for (List<byte[]> shreds : agreed.values()) {
-      server.hold(shreds);
+      server.store(shreds);
     }
     RepairClient client =
         new RepairClient(
@@ -128,12 +128,12 @@ final class BlockFetchTest {
   }
 
   @Property(tries = 500)
-  void takesNothingUnproved(@ForAll byte[] answer) {
+  void rejectsResponsesWithoutAValidProof(@ForAll byte[] response) {
     BlockRef block = new BlockRef(5, Hash.ZERO);
     BlockFetch fetch = new BlockFetch(block, 0);
     BlockFetch.Part parent = fetch.next(500_000_000).orElseThrow();
     assertEquals(RepairRequest.Kind.PARENT, parent.kind());
-    assertFalse(fetch.take(parent, answer, 500_000_000));
-    assertEquals(Optional.empty(), fetch.whole());
+    assertFalse(fetch.accept(parent, response, 500_000_000));
+    assertEquals(Optional.empty(), fetch.completeShreds());
   }
 }

@@ -102,7 +102,7 @@ final class LedgerRepairTest {
   private LedgerRepair runNode(int seconds, boolean isServed) throws IOException {
     if (isServed) {
       for (List<byte[]> shreds : BLOCKS.values()) {
-        peer.hold(shreds);
+        peer.store(shreds);
       }
     }
     ShredStore store = ShredStore.open(directory, OPTIONS);

@@ -71,16 +71,16 @@ final class RepairClientTest {
   /// Turbine loses two thirds of the shreds and some whole blocks; repair loses 20 % of its
   /// packets.
   @Test
-  void bringsEveryBlockThatTurbineLost(@TempDir Path folder) throws IOException {
+  void repairsEveryBlockThatTurbineLost(@TempDir Path directory) throws IOException {
     Map<Long, List<byte[]>> blocks = RepairNode.blocks(LEADER, FIRST, SLOTS);
     PacketEngine others = network.engine(EngineOptions.DEFAULT);
     List<RepairNode> servers = new ArrayList<>();
     List<RepairPeer> peers = new ArrayList<>();
     for (int i = 1; i <= 3; i++) {
-      RepairNode server = new RepairNode(network, i, folder.resolve("" + i), () -> nowNs[0]);
+      RepairNode server = new RepairNode(network, i, directory.resolve("" + i), () -> nowNs[0]);
       if (i < 3) {
         for (List<byte[]> shreds : blocks.values()) {
-          server.hold(shreds);
+          server.store(shreds);
         }
       }
       servers.add(server);
@@ -139,7 +139,7 @@ final class RepairClientTest {
   }
 
   @Test
-  void requestsHaveTheBytesThatServersRead() {
+  void requestsHaveTheWireLayout() {
     Ed25519Signer signer = new Ed25519Signer(RepairNode.key(1));
     Pubkey recipient = RepairNode.key(2).publicKey();
     byte[] request =

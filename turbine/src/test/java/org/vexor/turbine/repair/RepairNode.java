@@ -31,10 +31,10 @@ final class RepairNode {
   private final ShredStore store;
   private final Keypair identity;
 
-  RepairNode(MemoryNetwork network, int number, Path folder, LongSupplier clockNs)
+  RepairNode(MemoryNetwork network, int number, Path directory, LongSupplier clockNs)
       throws IOException {
     identity = key(number);
-    store = ShredStore.open(folder, StoreOptions.ofBytes(1 << 30));
+    store = ShredStore.open(directory, StoreOptions.ofBytes(1 << 30));
     server =
         new RepairServer(
             new RepairServer.Wiring(
@@ -77,7 +77,7 @@ final class RepairNode {
     return blocks;
   }
 
-  void hold(List<byte[]> shreds) throws IOException {
+  void store(List<byte[]> shreds) throws IOException {
     for (byte[] shred : shreds) {
       store.append(1, shred, 0, shred.length);
     }

@@ -20,10 +20,10 @@ import org.vexor.solana.crypto.Ed25519Signer;
 final class RepairRequestTest {
   private static final long NOW_MS = RepairNode.START_MS;
   private static final Pubkey SELF = RepairNode.key(1).publicKey();
-  private static final Ed25519Signer ASKER = new Ed25519Signer(RepairNode.key(2));
+  private static final Ed25519Signer REQUESTER = new Ed25519Signer(RepairNode.key(2));
 
   private static byte[] request(long slot, int index, boolean orLater, int nonce) {
-    return new RepairPackets(ASKER)
+    return new RepairPackets(REQUESTER)
         .request(new MissingShred(slot, index, orLater), SELF, NOW_MS, nonce)
         .clone();
   }
@@ -36,12 +36,12 @@ final class RepairRequestTest {
       @ForAll int nonce) {
     RepairRequest.Kind kind = orLater ? RepairRequest.Kind.HIGHEST : RepairRequest.Kind.SHRED;
     assertEquals(
-        Optional.of(new RepairRequest(kind, ASKER.publicKey(), nonce, slot, index, Hash.ZERO)),
+        Optional.of(new RepairRequest(kind, REQUESTER.publicKey(), nonce, slot, index, Hash.ZERO)),
         RepairRequest.read(request(slot, index, orLater, nonce), SELF, NOW_MS));
   }
 
   @Property(tries = 200)
-  void takesNoOtherLengthTimeOrRecipient(
+  void rejectsAWrongLengthTimeOrRecipient(
       @ForAll @IntRange(min = 0, max = 300) int length,
       @ForAll @LongRange(min = 600_001, max = 1L << 62) long skewMs) {
     byte[] request = request(5, 6, false, 7);
@@ -50,13 +50,13 @@ final class RepairRequestTest {
         isWhole, RepairRequest.read(Arrays.copyOf(request, length), SELF, NOW_MS).isPresent());
     assertTrue(RepairRequest.read(request, SELF, NOW_MS + skewMs).isEmpty());
     assertTrue(RepairRequest.read(request, SELF, NOW_MS - skewMs).isEmpty());
-    assertTrue(RepairRequest.read(request, ASKER.publicKey(), NOW_MS).isEmpty());
+    assertTrue(RepairRequest.read(request, REQUESTER.publicKey(), NOW_MS).isEmpty());
   }
 
   /// The recipient and time are made valid, so that the input reaches the body's parser.
   @MethodSource("packets")
   @FuzzTest
-  void readsOrRefuses(byte[] packet) {
+  void neverThrows(byte[] packet) {
     byte[] toUs = packet.clone();
     if (toUs.length >= 140) {
       SELF.copyTo(toUs, 100);

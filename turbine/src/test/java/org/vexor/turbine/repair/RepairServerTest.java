@@ -31,26 +31,26 @@ import org.vexor.turbine.shred.ShredView;
 
 final class RepairServerTest {
   private static final Keypair LEADER = RepairNode.key(7);
-  private static final Keypair ASKER = RepairNode.key(9);
+  private static final Keypair REQUESTER = RepairNode.key(9);
   private static final int SLOTS = 14;
   private static final int NONCE = 0x01020304;
 
   private final long[] nowNs = {0};
   private final MemoryNetwork network = new MemoryNetwork(3, () -> nowNs[0]);
   private final PacketEngine engine = network.engine(EngineOptions.DEFAULT);
-  private final List<byte[]> answers = new ArrayList<>();
+  private final List<byte[]> responses = new ArrayList<>();
   private final PacketPort port =
       engine.open(
           PortOptions.bind(Endpoint.parse("10.0.0.2:9010")),
-          (from, datagram) -> answers.add(datagram.toByteArray()));
+          (from, datagram) -> responses.add(datagram.toByteArray()));
   private final Map<Long, List<byte[]>> blocks = RepairNode.blocks(LEADER, 100, SLOTS);
   private RepairNode node;
 
   @BeforeEach
-  void start(@TempDir Path folder) throws IOException {
-    node = new RepairNode(network, 1, folder, () -> nowNs[0]);
+  void start(@TempDir Path directory) throws IOException {
+    node = new RepairNode(network, 1, directory, () -> nowNs[0]);
     for (List<byte[]> shreds : blocks.values()) {
-      node.hold(shreds);
+      node.store(shreds);
     }
   }
 
@@ -61,14 +61,14 @@ final class RepairServerTest {
   }
 
   private List<byte[]> send(byte[] packet) {
-    answers.clear();
+    responses.clear();
     port.send(MemorySegment.ofArray(packet), 0, packet.length, node.server.port().localEndpoint());
     for (int i = 0; i < 4; i++) {
       nowNs[0] += 1_000_000;
       engine.doWork();
       node.server.doWork();
     }
-    return List.copyOf(answers);
+    return List.copyOf(responses);
   }
 
   private static byte[] request(int tag, long slot, byte[] rest) {
@@ -77,7 +77,7 @@ final class RepairServerTest {
             .order(ByteOrder.LITTLE_ENDIAN)
             .putInt(tag)
             .position(68)
-            .put(ASKER.publicKey().bytes())
+            .put(REQUESTER.publicKey().bytes())
             .put(RepairNode.key(1).publicKey().bytes())
             .putLong(RepairNode.START_MS)
             .putInt(NONCE)
@@ -86,7 +86,7 @@ final class RepairServerTest {
             .array();
     byte[] signed = Arrays.copyOf(packet, packet.length - 64);
     System.arraycopy(packet, 68, signed, 4, packet.length - 68);
-    ASKER.sign(signed).copyTo(packet, 4);
+    REQUESTER.sign(signed).copyTo(packet, 4);
     return packet;
   }
 
@@ -96,7 +96,7 @@ final class RepairServerTest {
 
   private void answerPing() {
     byte[] ping = send(request(10, 105, new byte[0])).getFirst();
-    assertEquals(List.of(), send(new RepairPackets(new Ed25519Signer(ASKER)).pong(ping)));
+    assertEquals(List.of(), send(new RepairPackets(new Ed25519Signer(REQUESTER)).pong(ping)));
   }
 
   private static byte[] withNonce(byte[] shred) {
@@ -113,12 +113,12 @@ final class RepairServerTest {
   }
 
   @Test
-  void whoHasNotAnsweredAPingGetsNothingElse() {
+  void anUnverifiedRequesterGetsOnlyAPing() {
     for (int i = 0; i < 3; i++) {
       List<byte[]> got = send(request(8, 105, index(3)));
       assertEquals(List.of(132), got.stream().map(packet -> packet.length).toList());
     }
-    byte[] pong = new RepairPackets(new Ed25519Signer(ASKER)).pong(new byte[132]);
+    byte[] pong = new RepairPackets(new Ed25519Signer(REQUESTER)).pong(new byte[132]);
     assertEquals(List.of(), send(pong));
     assertEquals(1, node.server.refused(), "a pong to no ping of ours");
     assertEquals(132, send(request(8, 105, index(3))).getFirst().length);
@@ -126,7 +126,7 @@ final class RepairServerTest {
   }
 
   @Test
-  void givesShredsTheHighestAndThoseOfAncestors() {
+  void servesShredHighestShredAndOrphanRequests() {
     answerPing();
     assertArrayEquals(withNonce(data(105).get(3)), send(request(8, 105, index(3))).getFirst());
     byte[] last = withNonce(data(105).getLast());
@@ -192,7 +192,7 @@ final class RepairServerTest {
   }
 
   @Test
-  void forgedRequestsGetNoAnswer() {
+  void forgedRequestsGetNoResponse() {
     byte[] forged = request(8, 105, index(3));
     forged[150] ^= 1;
     assertEquals(List.of(), send(forged));

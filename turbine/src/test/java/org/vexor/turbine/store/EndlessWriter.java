@@ -39,8 +39,8 @@ final class EndlessWriter {
     return (int) (slot * 7 % SHREDS.size()) + 1;
   }
 
-  static byte[] shred(long slot, int place) {
-    byte[] shred = SHREDS.get(place).clone();
+  static byte[] shred(long slot, int index) {
+    byte[] shred = SHREDS.get(index).clone();
     ByteBuffer.wrap(shred).order(ByteOrder.LITTLE_ENDIAN).putLong(ShredLayout.SLOT_OFFSET, slot);
     return shred;
   }

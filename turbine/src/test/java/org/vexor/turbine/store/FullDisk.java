@@ -17,13 +17,13 @@ final class FullDisk {
   ///
   /// @param args a directory on a file system of 1 MiB
   public static void main(String[] args) throws IOException {
-    Path folder = Path.of(args[0]);
-    Path ballast = folder.resolve("ballast");
+    Path directory = Path.of(args[0]);
+    Path ballast = directory.resolve("ballast");
     Files.write(ballast, new byte[BALLAST_BYTES]);
     long[] nowNs = {0};
     StoreRecorder recorder =
         new StoreRecorder(
-            ShredStore.open(folder, EndlessWriter.OPTIONS), () -> nowNs[0], () -> nowNs[0]);
+            ShredStore.open(directory, EndlessWriter.OPTIONS), () -> nowNs[0], () -> nowNs[0]);
     long slot = 100;
     while (recorder.trouble().isEmpty()) {
       store(recorder, slot++, nowNs);
@@ -42,10 +42,10 @@ final class FullDisk {
             + (recorder.trouble().isEmpty()
                 && recorder.stored() > before
                 && recorder.dropped() == dropped));
-    StoreContent.Check check = StoreContent.open(folder).verify();
+    StoreContent.Check check = StoreContent.open(directory).verify();
     System.out.println(
         "newest kept: "
-            + (StoreContent.open(folder).shreds(slot) == EndlessWriter.shreds(slot))
+            + (StoreContent.open(directory).shreds(slot) == EndlessWriter.shreds(slot))
             + check.faults());
   }
 

@@ -2,7 +2,6 @@ package org.vexor.turbine.store;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -25,7 +24,7 @@ final class ShredStoreTest {
   private static final StoreOptions SMALL =
       new StoreOptions(1 << 20, Duration.ofDays(36_500), 64 << 10);
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private static List<byte[]> slot(long slot) {
     return new SetMaker(slot, 1, 1).block(List.of(new byte[100]));
@@ -43,35 +42,35 @@ final class ShredStoreTest {
     return shreds;
   }
 
-  private static void assertSame(List<byte[]> expected, List<byte[]> actual) {
+  private static void assertShredsEqual(List<byte[]> expected, List<byte[]> actual) {
     assertEquals(expected.size(), actual.size());
     for (int i = 0; i < expected.size(); i++) {
       assertArrayEquals(expected.get(i), actual.get(i));
     }
   }
 
-  private static Path newest(Path folder) throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
+  private static Path newest(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
       return files.filter(f -> f.toString().endsWith(".shreds")).sorted().toList().getLast();
     }
   }
 
   @Test
-  void givesEachSlotBackOverManySegmentsAndOpenings() throws IOException {
+  void readsEverySlotAcrossSegmentsAndRestarts() throws IOException {
     for (int opening = 0; opening < 3; opening++) {
-      try (ShredStore store = ShredStore.open(folder, SMALL)) {
+      try (ShredStore store = ShredStore.open(directory, SMALL)) {
         for (int i = 0; i < 3; i++) {
           append(store, slot(100L * (opening + 1) + i));
           store.commit();
         }
-        assertSame(slot(100L * (opening + 1)), read(store.content(), 100L * (opening + 1)));
+        assertShredsEqual(slot(100L * (opening + 1)), read(store.content(), 100L * (opening + 1)));
       }
     }
-    StoreContent content = StoreContent.open(folder);
+    StoreContent content = StoreContent.open(directory);
     assertEquals(9, content.slots().size());
     assertTrue(content.files() > 3, "files " + content.files());
     for (long slot : content.slots().keySet()) {
-      assertSame(slot(slot), read(content, slot));
+      assertShredsEqual(slot(slot), read(content, slot));
     }
     assertEquals(new StoreContent.Check(9 * 64, 0, List.of()), content.verify());
     assertEquals(List.of(), read(content, 99));
@@ -82,19 +81,19 @@ final class ShredStoreTest {
   void opensAFileOfVersion1() throws IOException {
     try (InputStream version1 = ShredStoreTest.class.getResourceAsStream("version-1.shreds")) {
       Files.copy(
-          Objects.requireNonNull(version1), folder.resolve("segment-0000000000000001.shreds"));
+          Objects.requireNonNull(version1), directory.resolve("segment-0000000000000001.shreds"));
     }
-    assertSame(slot(100).subList(0, 3), read(StoreContent.open(folder), 100));
-    try (ShredStore store = ShredStore.open(folder, SMALL)) {
+    assertShredsEqual(slot(100).subList(0, 3), read(StoreContent.open(directory), 100));
+    try (ShredStore store = ShredStore.open(directory, SMALL)) {
       append(store, slot(101));
       store.commit();
-      assertSame(slot(100).subList(0, 3), read(store.content(), 100));
+      assertShredsEqual(slot(100).subList(0, 3), read(store.content(), 100));
     }
   }
 
   @Test
-  void theOldestMakeRoom() throws IOException {
-    try (ShredStore store = ShredStore.open(folder, SMALL)) {
+  void purgesTheOldestSegmentsBySizeAndAge() throws IOException {
+    try (ShredStore store = ShredStore.open(directory, SMALL)) {
       for (int slot = 0; slot < 40; slot++) {
         append(store, slot(slot));
         store.commit();
@@ -103,10 +102,10 @@ final class ShredStoreTest {
       assertEquals(39, store.content().slots().lastKey());
       long first = store.content().slots().firstKey();
       assertTrue(first > 20 && first < 35, "first " + first);
-      assertSame(slot(39), read(store.content(), 39));
+      assertShredsEqual(slot(39), read(store.content(), 39));
     }
     StoreOptions hour = new StoreOptions(1 << 20, Duration.ofHours(1), 64 << 10);
-    try (ShredStore store = ShredStore.open(folder, hour)) {
+    try (ShredStore store = ShredStore.open(directory, hour)) {
       append(store, slot(50));
       store.commit();
       // The earlier shreds are dated 1970, so only the current segment remains.
@@ -116,44 +115,44 @@ final class ShredStoreTest {
 
   /// A killed writer can leave any prefix of its last batch.
   @Test
-  void whatWasCommittedOutlivesAHalfWrittenEnd() throws IOException {
+  void committedShredsSurviveATornWrite() throws IOException {
     Random random = new Random(3);
     for (int kill = 0; kill < 20; kill++) {
-      try (ShredStore store = ShredStore.open(folder, SMALL)) {
+      try (ShredStore store = ShredStore.open(directory, SMALL)) {
         append(store, slot(kill));
       }
-      try (RandomAccessFile file = new RandomAccessFile(newest(folder).toFile(), "rw")) {
+      try (RandomAccessFile file = new RandomAccessFile(newest(directory).toFile(), "rw")) {
         byte[] part = new byte[random.nextInt(3000)];
         random.nextBytes(part);
-        boolean isFull = StoreContent.open(folder).table().all().getLast().isFull;
+        boolean isFull = StoreContent.open(directory).table().all().getLast().isSealed;
         if (!isFull) {
           file.seek(file.length());
           file.write(part);
         }
       }
     }
-    try (ShredStore store = ShredStore.open(folder, SMALL)) {
+    try (ShredStore store = ShredStore.open(directory, SMALL)) {
       append(store, slot(100));
     }
-    StoreContent content = StoreContent.open(folder);
+    StoreContent content = StoreContent.open(directory);
     for (long slot : content.slots().keySet()) {
-      assertSame(slot(slot), read(content, slot));
+      assertShredsEqual(slot(slot), read(content, slot));
     }
     assertTrue(content.slots().size() > 10);
     assertEquals(List.of(), content.verify().faults());
   }
 
   @Test
-  void damageCostsTheShredsItHitsAndIsNamed() throws IOException {
-    try (ShredStore store = ShredStore.open(folder, StoreOptions.ofBytes(1 << 20))) {
+  void corruptionLosesOnlyTheAffectedShredsAndIsReported() throws IOException {
+    try (ShredStore store = ShredStore.open(directory, StoreOptions.ofBytes(1 << 20))) {
       append(store, slot(5));
     }
-    Path file = newest(folder);
+    Path file = newest(directory);
     try (RandomAccessFile damaged = new RandomAccessFile(file.toFile(), "rw")) {
       damaged.seek(32 + 10 * (16 + 1203) + 500);
       damaged.write(~damaged.read());
     }
-    StoreContent content = StoreContent.open(folder);
+    StoreContent content = StoreContent.open(directory);
     assertEquals(63, read(content, 5).size());
     StoreContent.Check check = content.verify();
     assertEquals(63, check.shreds());
@@ -163,71 +162,71 @@ final class ShredStoreTest {
     try (RandomAccessFile damaged = new RandomAccessFile(file.toFile(), "rw")) {
       damaged.write(0);
     }
-    try (ShredStore store = ShredStore.open(folder, SMALL)) {
+    try (ShredStore store = ShredStore.open(directory, SMALL)) {
       append(store, slot(6));
       store.commit();
-      assertSame(slot(6), read(store.content(), 6));
+      assertShredsEqual(slot(6), read(store.content(), 6));
       assertEquals(1, store.content().verify().faults().size());
     }
   }
 
   /// Each corrupt byte could be the start of a record of any length.
   @Test
-  void muchDamageIsSteppedOverAndTheRestIsThere() throws IOException {
-    try (ShredStore store = ShredStore.open(folder, StoreOptions.ofBytes(1 << 30))) {
+  void skipsALargeCorruptRange() throws IOException {
+    try (ShredStore store = ShredStore.open(directory, StoreOptions.ofBytes(1 << 30))) {
       for (int slot = 1; slot < 200; slot++) {
         append(store, slot(slot));
       }
     }
     byte[] noise = new byte[8 << 20];
     new Random(4).nextBytes(noise);
-    try (RandomAccessFile damaged = new RandomAccessFile(newest(folder).toFile(), "rw")) {
+    try (RandomAccessFile damaged = new RandomAccessFile(newest(directory).toFile(), "rw")) {
       damaged.seek(1 << 20);
       damaged.write(noise);
     }
-    StoreContent content = StoreContent.open(folder);
-    assertSame(slot(3), read(content, 3));
-    assertSame(slot(199), read(content, 199));
+    StoreContent content = StoreContent.open(directory);
+    assertShredsEqual(slot(3), read(content, 3));
+    assertShredsEqual(slot(199), read(content, 199));
     assertEquals(1, content.verify().faults().size());
   }
 
   @Test
-  void aFileThatLostItsIndexIsReadAndNamed() throws IOException {
-    try (ShredStore store = ShredStore.open(folder, SMALL)) {
+  void aSegmentWithoutItsIndexIsReadAndReported() throws IOException {
+    try (ShredStore store = ShredStore.open(directory, SMALL)) {
       append(store, slot(1));
       store.commit();
       append(store, slot(2));
     }
-    Path first = folder.resolve("segment-0000000000000001.shreds");
+    Path first = directory.resolve("segment-0000000000000001.shreds");
     try (RandomAccessFile damaged = new RandomAccessFile(first.toFile(), "rw")) {
       damaged.seek(damaged.length() - 1);
       damaged.write(0);
     }
-    StoreContent content = StoreContent.open(folder);
-    assertSame(slot(1), read(content, 1));
+    StoreContent content = StoreContent.open(directory);
+    assertShredsEqual(slot(1), read(content, 1));
     assertEquals(List.of(first + ": 16 bytes are corrupt"), content.verify().faults());
   }
 
   @Test
-  void refusesWhatItMustNotTouch() throws IOException {
-    try (ShredStore store = ShredStore.open(folder, SMALL)) {
+  void rejectsALockedStoreAndANewerFormat() throws IOException {
+    try (ShredStore store = ShredStore.open(directory, SMALL)) {
       append(store, slot(5));
       String message =
-          assertThrows(IOException.class, () -> ShredStore.open(folder, SMALL)).getMessage();
-      assertEquals(folder + ": the ledger is locked by another process", message);
+          assertThrows(IOException.class, () -> ShredStore.open(directory, SMALL)).getMessage();
+      assertEquals(directory + ": the ledger is locked by another process", message);
     }
-    try (RandomAccessFile newer = new RandomAccessFile(newest(folder).toFile(), "rw")) {
+    try (RandomAccessFile newer = new RandomAccessFile(newest(directory).toFile(), "rw")) {
       newer.seek(8);
       newer.write(2);
     }
-    String message = assertThrows(IOException.class, () -> StoreContent.open(folder)).toString();
+    String message = assertThrows(IOException.class, () -> StoreContent.open(directory)).toString();
     assertTrue(message.contains("version 2"), message);
   }
 
   @Test
-  void theRecorderStoresWhatOtherThreadsGiveIt() throws IOException {
+  void theRecorderStoresAcceptedShreds() throws IOException {
     StoreRecorder recorder =
-        new StoreRecorder(ShredStore.open(folder, SMALL), System::nanoTime, () -> 5);
+        new StoreRecorder(ShredStore.open(directory, SMALL), System::nanoTime, () -> 5);
     List<byte[]> shreds = slot(1);
     for (byte[] shred : shreds) {
       recorder.accept(shred, 0, shred.length);
@@ -236,13 +235,13 @@ final class ShredStoreTest {
     recorder.onClose();
     assertEquals(64, recorder.stored());
     assertEquals(0, recorder.dropped());
-    assertSame(shreds, read(StoreContent.open(folder), 1));
+    assertShredsEqual(shreds, read(StoreContent.open(directory), 1));
   }
 
   @Test
-  void aRecorderThatIsNotEmptiedDropsAndCounts() throws IOException {
+  void aFullRingDropsAndCounts() throws IOException {
     StoreRecorder recorder =
-        new StoreRecorder(ShredStore.open(folder, SMALL), System::nanoTime, () -> 5);
+        new StoreRecorder(ShredStore.open(directory, SMALL), System::nanoTime, () -> 5);
     byte[] shred = slot(1).getFirst();
     int given = 20_000;
     for (int i = 0; i < given; i++) {

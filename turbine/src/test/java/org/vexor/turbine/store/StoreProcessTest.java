@@ -18,7 +18,7 @@ import org.vexor.testkit.net.RequiresRoot;
 final class StoreProcessTest {
   private static final int KILLS = 4;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private static Process start(List<String> prefix, Class<?> main, String... arguments)
       throws IOException {
@@ -35,33 +35,33 @@ final class StoreProcessTest {
   }
 
   @Test
-  void whatWasCommittedOutlivesEveryKill() throws Exception {
+  void committedSlotsSurviveSigkill() throws Exception {
     Random random = new Random(11);
-    List<Long> safe = new ArrayList<>();
+    List<Long> committed = new ArrayList<>();
     long next = 100;
     for (int kill = 0; kill < KILLS; kill++) {
-      Process writer = start(List.of(), EndlessWriter.class, folder.toString(), "" + next);
-      int kept = safe.size() + 1 + random.nextInt(60);
+      Process writer = start(List.of(), EndlessWriter.class, directory.toString(), "" + next);
+      int kept = committed.size() + 1 + random.nextInt(60);
       try (BufferedReader lines = writer.inputReader()) {
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
           if (line.matches("[0-9]+;")) { // the last one may be cut short
-            safe.add(Long.parseLong(line.substring(0, line.length() - 1)));
+            committed.add(Long.parseLong(line.substring(0, line.length() - 1)));
           }
-          if (safe.size() == kept) {
+          if (committed.size() == kept) {
             writer.toHandle().destroyForcibly();
           }
         }
       }
-      assertTrue(safe.size() >= kept, "it ended by itself");
-      StoreContent content = StoreContent.open(folder);
+      assertTrue(committed.size() >= kept, "it ended by itself");
+      StoreContent content = StoreContent.open(directory);
       assertEquals(List.of(), content.verify().faults());
-      for (long slot : safe) {
+      for (long slot : committed) {
         assertEquals(EndlessWriter.shreds(slot), content.shreds(slot), "slot " + slot);
       }
       next = content.slots().lastKey() + 1;
     }
-    StoreContent content = StoreContent.open(folder);
-    long last = safe.getLast();
+    StoreContent content = StoreContent.open(directory);
+    long last = committed.getLast();
     List<byte[]> shreds = new ArrayList<>();
     assertEquals(
         EndlessWriter.shreds(last), content.read(last, (timeNs, shred) -> shreds.add(shred)));
@@ -70,7 +70,7 @@ final class StoreProcessTest {
 
   @Test
   @RequiresRoot
-  void aFullDiskIsNamedAndUsedAgainWhenThereIsRoom() throws Exception {
+  void reportsAFullDiskAndRecovers() throws Exception {
     List<String> onSmallDisk =
         List.of(
             "unshare",
@@ -78,8 +78,8 @@ final class StoreProcessTest {
             "sh",
             "-c",
             "mount -t tmpfs -o size=1m none \"$0\" && exec \"$@\"",
-            folder.toString());
-    Process process = start(onSmallDisk, FullDisk.class, folder.toString());
+            directory.toString());
+    Process process = start(onSmallDisk, FullDisk.class, directory.toString());
     try (BufferedReader lines = process.inputReader()) {
       assertEquals(
           List.of("No space left on device", "goes on: true", "newest kept: true[]"),

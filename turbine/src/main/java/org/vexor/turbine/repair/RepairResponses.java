@@ -19,29 +19,30 @@ import org.vexor.turbine.merkle.MerkleTree;
 /// root of a set          u32 1 | first 20 bytes of the root                      | proof | u32 nonce
 /// proof                  u64 length in bytes | 20 bytes a level, lowest first
 /// ```
-final class RepairAnswers {
+final class RepairResponses {
   /// The maximum number of slots in the response to an orphan request.
-  private static final int MOST_ANCESTORS = 11;
+  private static final int MAX_ANCESTORS = 11;
 
-  private static final int PARENT_HEAD = 2 * Integer.BYTES + Long.BYTES + Hash.LENGTH;
-  private static final int ROOT_HEAD = Integer.BYTES + PROOF_ENTRY_BYTES;
+  private static final int PARENT_HEADER_BYTES = 2 * Integer.BYTES + Long.BYTES + Hash.LENGTH;
+  private static final int ROOT_HEADER_BYTES = Integer.BYTES + PROOF_ENTRY_BYTES;
 
   private final StoredBlocks blocks;
 
-  RepairAnswers(StoredBlocks blocks) {
+  RepairResponses(StoredBlocks blocks) {
     this.blocks = blocks;
   }
 
   /// The response packets; none if the data is not stored, since the protocol has no negative
   /// response.
-  List<byte[]> to(RepairRequest request) {
+  List<byte[]> responsesTo(RepairRequest request) {
     if (request.kind() == RepairRequest.Kind.ORPHAN) {
       return ancestors(request);
     }
-    return blocks.of(request.slot()).flatMap(block -> one(request, block)).stream().toList();
+    return blocks.of(request.slot()).flatMap(block -> singleResponse(request, block)).stream()
+        .toList();
   }
 
-  private static Optional<byte[]> one(RepairRequest request, StoredBlock block) {
+  private static Optional<byte[]> singleResponse(RepairRequest request, StoredBlock block) {
     return switch (request.kind()) {
       case SHRED -> block.shred(request.index()).map(shred -> shred(shred, request));
       case HIGHEST ->
@@ -50,12 +51,12 @@ final class RepairAnswers {
               .filter(_ -> request.index() >= 0 && block.highestIndex() >= request.index())
               .map(shred -> shred(shred, request));
       case SHRED_OF_BLOCK ->
-          named(request, block)
+          requestedIdentity(request, block)
               .flatMap(_ -> block.shred(request.index()))
               .map(shred -> shred(shred, request));
-      case PARENT -> named(request, block).map(id -> parent(id, request));
+      case PARENT -> requestedIdentity(request, block).map(id -> parent(id, request));
       case SET_ROOT ->
-          named(request, block)
+          requestedIdentity(request, block)
               .filter(id -> request.index() % SET_SHREDS == 0)
               .filter(id -> request.index() / SET_SHREDS < id.sets())
               .map(id -> setRoot(id, request));
@@ -63,14 +64,15 @@ final class RepairAnswers {
     };
   }
 
-  private static Optional<StoredBlock.Identity> named(RepairRequest request, StoredBlock block) {
+  private static Optional<StoredBlock.Identity> requestedIdentity(
+      RepairRequest request, StoredBlock block) {
     return block.identity().filter(id -> id.blockId().equals(request.block()));
   }
 
   private List<byte[]> ancestors(RepairRequest request) {
     List<byte[]> found = new ArrayList<>();
     long slot = request.slot();
-    while (found.size() < MOST_ANCESTORS) {
+    while (found.size() < MAX_ANCESTORS) {
       Optional<StoredBlock> block = blocks.of(slot).filter(held -> held.highestIndex() >= 0);
       if (block.isEmpty()) {
         break;
@@ -91,7 +93,7 @@ final class RepairAnswers {
 
   private static byte[] parent(StoredBlock.Identity id, RepairRequest request) {
     byte[] proof = proof(id, id.sets());
-    return packet(PARENT_HEAD, proof.length)
+    return packet(PARENT_HEADER_BYTES, proof.length)
         .putInt(0)
         .putInt(id.sets())
         .putLong(id.parentSlot())
@@ -105,7 +107,7 @@ final class RepairAnswers {
   private static byte[] setRoot(StoredBlock.Identity id, RepairRequest request) {
     int set = (int) request.index() / SET_SHREDS;
     byte[] proof = proof(id, set);
-    return packet(ROOT_HEAD, proof.length)
+    return packet(ROOT_HEADER_BYTES, proof.length)
         .putInt(1)
         .put(id.tree().bytes(), id.tree().leafAt(set), PROOF_ENTRY_BYTES)
         .putLong(proof.length)

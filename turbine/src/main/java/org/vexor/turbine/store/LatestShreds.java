@@ -10,31 +10,31 @@ import org.vexor.turbine.shred.ShredView;
 /// Selects the current shreds of a slot that was stored more than once: a later shred replaces an
 /// earlier one with the same index, and shreds beyond the latest last-in-slot shred belong to
 /// another block. Not thread-safe.
-final class StandingShreds {
+final class LatestShreds {
   /// By index; coding shreds by its complement.
-  private final Map<Integer, byte[]> byPlace = new LinkedHashMap<>();
+  private final Map<Integer, byte[]> byIndex = new LinkedHashMap<>();
 
   private final ShredView view = new ShredView();
-  private int end = Integer.MAX_VALUE;
+  private int lastIndex = Integer.MAX_VALUE;
 
   void add(byte[] shred) {
     if (view.parse(shred, 0, shred.length) != ShredRefusal.NONE) {
       return;
     }
     if (view.isData() && view.isLastInSlot()) {
-      end = view.index();
+      lastIndex = view.index();
     }
-    int place = view.isData() ? view.index() : ~view.index();
-    byPlace.remove(place); // so that the insertion order is that of the latest copy
-    byPlace.put(place, shred);
+    int key = view.isData() ? view.index() : ~view.index();
+    byIndex.remove(key); // so that the insertion order is that of the latest copy
+    byIndex.put(key, shred);
   }
 
   /// In the order of their arrival.
   List<byte[]> all() {
-    List<byte[]> all = new ArrayList<>(byPlace.size());
-    for (byte[] shred : byPlace.values()) {
+    List<byte[]> all = new ArrayList<>(byIndex.size());
+    for (byte[] shred : byIndex.values()) {
       ShredRefusal _ = view.parse(shred, 0, shred.length);
-      if ((view.isData() ? view.index() : view.fecSetIndex()) <= end) {
+      if ((view.isData() ? view.index() : view.fecSetIndex()) <= lastIndex) {
         all.add(shred);
       }
     }

@@ -13,8 +13,8 @@ import org.vexor.solana.Pubkey;
 ///
 /// A ping token is a keyed hash of the requester and the time, so no state is kept for requesters
 /// that never respond.
-final class Askers {
-  private static final int MOST = 65_536;
+final class PingCache {
+  private static final int CAPACITY = 65_536;
   private static final long VALID_NS = TimeUnit.SECONDS.toNanos(1280);
 
   /// From this age on, responses are accompanied by a new ping.
@@ -26,51 +26,51 @@ final class Askers {
   private static final int SECRET_BYTES = 32;
 
   /// An identity at an address.
-  record Asker(Pubkey identity, Endpoint address) {}
+  record Requester(Pubkey identity, Endpoint address) {}
 
   private final byte[] secret = new byte[SECRET_BYTES];
-  private final Map<Asker, Long> answeredNs = BoundedMaps.fifo(MOST);
+  private final Map<Requester, Long> pongNs = BoundedMaps.fifo(CAPACITY);
 
-  Askers() {
+  PingCache() {
     new SecureRandom().nextBytes(secret);
   }
 
-  boolean isKnown(Asker asker, long nowNs) {
-    return isYounger(asker, nowNs, VALID_NS);
+  boolean isVerified(Requester requester, long nowNs) {
+    return isYounger(requester, nowNs, VALID_NS);
   }
 
-  boolean isFresh(Asker asker, long nowNs) {
-    return isYounger(asker, nowNs, RENEW_NS);
+  boolean isFresh(Requester requester, long nowNs) {
+    return isYounger(requester, nowNs, RENEW_NS);
   }
 
-  private boolean isYounger(Asker asker, long nowNs, long ageNs) {
-    Long since = answeredNs.get(asker);
+  private boolean isYounger(Requester requester, long nowNs, long ageNs) {
+    Long since = pongNs.get(requester);
     return since != null && nowNs - since < ageNs;
   }
 
   /// The 32-byte token for a ping sent now.
-  byte[] token(Asker asker, long nowNs) {
-    return tokenOf(asker, Math.floorDiv(nowNs, PERIOD_NS));
+  byte[] token(Requester requester, long nowNs) {
+    return tokenOf(requester, Math.floorDiv(nowNs, PERIOD_NS));
   }
 
-  private byte[] tokenOf(Asker asker, long period) {
+  private byte[] tokenOf(Requester requester, long period) {
     ByteBuffer in = ByteBuffer.allocate(SECRET_BYTES + Pubkey.LENGTH + 3 * Long.BYTES + 4);
-    in.put(secret).put(asker.identity().bytes()).putLong(period);
-    Endpoint address = asker.address();
+    in.put(secret).put(requester.identity().bytes()).putLong(period);
+    Endpoint address = requester.address();
     in.putLong(address.high()).putLong(address.low()).putInt(address.port());
     return RepairPackets.sha256().digest(in.array());
   }
 
   /// Whether a pong's hash answers a recent ping. Much cheaper than checking its signature.
-  boolean expects(Asker asker, byte[] hash, long nowNs) {
+  boolean expects(Requester requester, byte[] hash, long nowNs) {
     long period = Math.floorDiv(nowNs, PERIOD_NS);
-    return Arrays.equals(hash, RepairPackets.pongHash(tokenOf(asker, period), 0))
-        || Arrays.equals(hash, RepairPackets.pongHash(tokenOf(asker, period - 1), 0));
+    return Arrays.equals(hash, RepairPackets.pongHash(tokenOf(requester, period), 0))
+        || Arrays.equals(hash, RepairPackets.pongHash(tokenOf(requester, period - 1), 0));
   }
 
   /// Records an expected pong with a valid signature.
-  void answered(Asker asker, long nowNs) {
-    answeredNs.remove(asker); // reinserted, so that it is evicted last
-    answeredNs.put(asker, nowNs);
+  void recordPong(Requester requester, long nowNs) {
+    pongNs.remove(requester); // reinserted, so that it is evicted last
+    pongNs.put(requester, nowNs);
   }
 }
