@@ -79,7 +79,7 @@ final class RetransmitService extends ReportingService {
               nodes.add(new TreeNode(owner, stake, Optional.empty()));
             }
           });
-      // A cluster on one machine has but one address, and all of its nodes are sent to.
+      // The nodes of a local cluster share one IP address, so the tree must not deduplicate by it.
       boolean isOnOneMachine = tvu.isIpv4() && (tvu.low() >> 24 & 0xff) == LOOPBACK;
       return new TurbineTree(nodes, TurbineTree.FANOUT, !isOnOneMachine);
     }

@@ -83,12 +83,8 @@ public final class VexorNode implements AutoCloseable {
 
     context.cluster.connect(context);
     config.listeners.forEach(context.subscribe()::blocks);
-    context
-        .subscribe()
-        .chain
-        .addAll(
-            config.listeners); // before the ledger: a crash then repeats an event instead of losing
-    // it
+    // Listeners come before the ledger, so that a crash repeats an event instead of losing it.
+    context.subscribe().chain.addAll(config.listeners);
     for (Service service : services) {
       service.prepare(context);
     }

@@ -2,27 +2,29 @@ package org.vexor.runtime.route;
 
 import java.util.concurrent.TimeUnit;
 
-/// Whether the datagrams of a port go straight or through the tunnel, judged by whether anything
-/// comes back from those that were sent to straight. The port's thread; bounded, allocates nothing.
+/// Decides whether a port's datagrams go directly or through the tunnel, from whether the peers
+/// that were contacted directly respond. Confined to the port's thread; does not allocate.
 ///
-/// What a peer sends unasked looks like an answer, so a wall that lets that in and ours not out is
-/// taken for open now and then; each such mistake keeps the port in the tunnel for longer.
+/// An unsolicited datagram looks like a response, so a firewall that blocks only outgoing traffic
+/// can be mistaken for an open path. Each such mistake doubles the time that the port stays in the
+/// tunnel.
 final class Detour {
-  /// Without an answer for so long, though at least so many were asked, the straight way is shut.
+  /// The direct path counts as blocked after this long, and at least `MIN_UNANSWERED` datagrams,
+  /// without a response.
   private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(3);
 
   private static final int LEAST_ASKED = 5;
 
-  /// How often the straight way is tried beside the tunnel.
+  /// How often the direct path is probed while the tunnel is in use.
   private static final long PROBE_NS = TimeUnit.SECONDS.toNanos(1);
 
-  /// A straight way that was shut again within so long was no better.
+  /// If the direct path fails again within this time, returning to it was a mistake.
   private static final long TRUSTED_NS = TimeUnit.MINUTES.toNanos(1);
 
   private static final long FIRST_HOLD_NS = TimeUnit.SECONDS.toNanos(10);
   private static final long LONGEST_HOLD_NS = TimeUnit.MINUTES.toNanos(5);
 
-  /// Peers that are remembered as asked, a power of two.
+  /// How many recent destinations are remembered; a power of two.
   private static final int REMEMBERED = 256;
 
   private static final long HASH = 0x9e3779b97f4a7c15L;
@@ -40,7 +42,7 @@ final class Detour {
   private long holdNs;
   private long heldUntilNs;
 
-  /// What [#judge] found.
+  /// The result of [#evaluate].
   enum Turn {
     NONE,
     TO_TUNNEL,
@@ -48,7 +50,7 @@ final class Detour {
     PROXY_LOST
   }
 
-  /// @param only whether nothing may go straight, ever
+  /// @param tunnelOnly whether the direct path must never be used
   Detour(boolean only) {
     this.only = only;
     this.tunnel = only;
@@ -58,7 +60,7 @@ final class Detour {
     return tunnel;
   }
 
-  /// Whether a datagram that goes through the tunnel is to go straight as well, to see.
+  /// Whether to also send a tunnelled datagram directly, as a probe.
   boolean takeProbe(long nowNs) {
     boolean due = !only && tunnel && nowNs - probedNs >= PROBE_NS;
     if (due) {
@@ -67,7 +69,7 @@ final class Detour {
     return due;
   }
 
-  /// A datagram went straight.
+  /// Records a datagram that was sent directly.
   void sent(long high, long low, int port, long nowNs) {
     asked[nextAsked] = key(high, low, port);
     nextAsked = (nextAsked + 1) & (REMEMBERED - 1);
@@ -77,7 +79,7 @@ final class Detour {
     unanswered++;
   }
 
-  /// A datagram came straight.
+  /// Records a datagram that was received directly.
   void received(long high, long low, int port) {
     if (unanswered == 0) {
       return;
@@ -92,9 +94,9 @@ final class Detour {
     }
   }
 
-  /// What is to change now, and has changed with this call.
+  /// Switches the path if necessary, and returns the change.
   ///
-  /// @param usable whether the tunnel can be used
+  /// @param usable whether the tunnel is available
   Turn judge(long nowNs, boolean usable) {
     if (only) {
       return Turn.NONE;

@@ -14,13 +14,13 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.TrafficCounters;
 import org.vexor.quic.path.RoutePolicy;
 
-/// The engine of one port, whose datagrams go straight, or through the proxy's tunnel while nothing
-/// comes back the straight way. What arrives by either reaches the handler.
+/// An engine for one port that sends directly, and falls back to the proxy's tunnel while the
+/// direct path gets no responses. It receives on both paths.
 ///
-/// For roles whose peers answer, such as gossip. Through the tunnel only those answer who were sent
-/// to: nobody can reach the node there first (RFC 9298 §3).
+/// For roles whose peers respond, such as gossip. Only peers that the node has sent to can reach it
+/// through the tunnel (RFC 9298 §3).
 final class DetourEngine implements PacketEngine {
-  /// Sleeping, the engine of sockets does not see what comes out of the tunnel.
+  /// Limits the wait in the direct engine, which tunnel traffic does not wake.
   private static final long NAP_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
   private static final long TUNNEL_FRAME = 1L << 62;
@@ -37,7 +37,7 @@ final class DetourEngine implements PacketEngine {
   private Optional<DetourPort> port = Optional.empty();
   private volatile boolean byTunnel;
 
-  /// @param direct closed with this
+  /// @param direct closed with this engine
   DetourEngine(
       String role,
       PacketEngine direct,
@@ -82,7 +82,7 @@ final class DetourEngine implements PacketEngine {
     return opened;
   }
 
-  /// Hands over what came by either way, as a datagram of the one port.
+  /// Delivers datagrams from both paths as those of the one port.
   private final class Inbound {
     private final DatagramHandler handler;
     private Optional<DetourPort> port = Optional.empty();

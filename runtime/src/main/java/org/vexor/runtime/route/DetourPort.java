@@ -10,15 +10,14 @@ import org.vexor.packet.TrafficCounters;
 import org.vexor.packet.frame.RingPort;
 import org.vexor.packet.frame.SendRing;
 
-/// The port of a [DetourEngine]: keeps datagrams until the flush, when it is known which way they
-/// go. One counts as sent when that way has taken it; what becomes of it there that way counts.
+/// The port of a [DetourEngine]. It queues datagrams and chooses their path at the flush. A
+/// datagram counts as sent once that path's port accepts it; later drops are counted there.
 final class DetourPort extends RingPort {
   private final Ways ways;
   private final Detour detour;
   private final LongSupplier clockNs;
 
-  /// @param direct the port of the sockets
-  /// @param tunnel the port of the tunnel
+  /// The underlying port of each path.
   record Ways(PacketPort direct, PacketPort tunnel) {}
 
   DetourPort(
@@ -71,7 +70,7 @@ final class DetourPort extends RingPort {
     return handed;
   }
 
-  /// @return as `reserve` of that way
+  /// Copies a queued datagram to `path`, and returns the result of its `reserve`.
   private long hand(PacketPort way, int slot) {
     SendRing ring = ring();
     int length = ring.length(slot);

@@ -8,32 +8,32 @@ import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.PortLoops;
 import org.vexor.solana.crypto.Keypair;
 
-/// The ways by which the roles of a node may send. Any thread.
+/// The paths that a node's roles may send on. Thread-safe.
 ///
-/// @param proxy if the node has one; the caller's
-/// @param told of each decision
+/// @param proxy the node's proxy, if any; owned by the caller
+/// @param listener notified of each routing decision
 public record Egress(Optional<ProxyPath> proxy, RouteListener told) {
-  /// Straight to others, and not otherwise.
+  /// Direct paths only.
   public static final Egress DIRECT = new Egress(Optional.empty(), RouteListener.NONE);
 
-  /// Connections to leaders under one identity.
+  /// Opens the QUIC endpoints for connections to leaders under one identity.
   ///
-  /// @param local where the direct ports are bound; with several its port number is 0
-  /// @param ports direct ones
-  /// @throws IllegalStateException when the address cannot be bound
-  /// @throws org.vexor.packet.PortException when no engine opens
+  /// @param local the bind address of the direct ports; port 0 if there are several
+  /// @param ports the number of direct ports
+  /// @throws IllegalStateException if the address cannot be bound
+  /// @throws org.vexor.packet.PortException if no engine can be opened
   public LeaderRoutes leaders(
       PortLoops loops, InetSocketAddress local, int ports, Keypair identity) {
     return LeaderRoutes.open(this, loops, local, ports, identity);
   }
 
-  /// An engine for the one port of a role whose peers answer: straight, and where there is a proxy
-  /// through that while nothing comes back the straight way, or always, where others are to reach
-  /// the node there.
+  /// Opens an engine for the single port of a role whose peers respond. With a proxy, it falls back
+  /// to the tunnel while the direct path gets no responses, or always uses the proxy if that
+  /// provides the node's public address.
   ///
-  /// @param role for people: `gossip`
-  /// @return the caller's, to be closed before the proxy is
-  /// @throws org.vexor.packet.PortException when no engine opens
+  /// @param role the name in logs, such as `gossip`
+  /// @return an engine that the caller must close before the proxy
+  /// @throws org.vexor.packet.PortException if no engine can be opened
   public PacketEngine engine(String role, EngineOptions options) {
     Optional<PacketEngine> bound = proxy.flatMap(path -> path.publicPorts(options));
     if (bound.isPresent()) {

@@ -13,8 +13,8 @@ import org.vexor.quic.path.RoutePolicy;
 import org.vexor.solana.crypto.Keypair;
 import org.vexor.tpu.send.LeaderPaths;
 
-/// QUIC to leaders by the ways of a [Egress], the same identity on each. TLS is with the leader,
-/// whichever way: a proxy sees packets of QUIC.
+/// QUIC connections to leaders over the paths of an [Egress], with the same identity on each. TLS
+/// is end to end: a proxy sees only QUIC packets.
 public final class LeaderRoutes implements AutoCloseable {
   private final LeaderPaths paths;
 
@@ -41,7 +41,7 @@ public final class LeaderRoutes implements AutoCloseable {
     }
   }
 
-  /// What a sender connects by; who closes them needs not close this.
+  /// The paths for a sender. Closing them is equivalent to closing this.
   public LeaderPaths paths() {
     return paths;
   }
@@ -51,12 +51,11 @@ public final class LeaderRoutes implements AutoCloseable {
     paths.close();
   }
 
-  /// An endpoint whose packets go through the proxy, each leader's by a tunnel of its own.
+  /// A QUIC endpoint whose packets go through the proxy, with one tunnel per leader.
   ///
-  /// How large packets may be the endpoint finds out as on any path: what is too large for the
-  /// tunnel does not arrive. Leaders are told to send the smallest that QUIC knows, since they send
-  /// little but acknowledgements, and since masque-go's proxy ends a tunnel at the first packet
-  /// that does not fit, such as a leader's probe of the path.
+  /// Path MTU discovery works as usual, since the tunnel drops oversized packets. Leaders are told
+  /// to send only minimum-size packets: they send little besides acknowledgements, and masque-go's
+  /// proxy closes a tunnel at the first packet that does not fit, such as a leader's MTU probe.
   private static final class Tunnel implements Supplier<Optional<Route>>, AutoCloseable {
     private final ProxyPath proxy;
     private final PortLoops loops;

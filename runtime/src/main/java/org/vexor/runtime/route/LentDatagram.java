@@ -4,12 +4,13 @@ import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
 import org.vexor.packet.Datagram;
 
-/// A view of another engine's datagram, as long as that is lent; its frame tells whose it is.
+/// A view of another engine's datagram, valid as long as that is. Retained frames are tagged with
+/// their engine.
 final class LentDatagram implements Datagram {
   private final long mark;
   private @Nullable Datagram datagram;
 
-  /// @param mark bits that no frame of that engine has, set in those that are retained
+  /// @param tag bits to set in retained frames; no frame of that engine may have them
   LentDatagram(long mark) {
     this.mark = mark;
   }

@@ -7,33 +7,33 @@ import org.vexor.quic.QuicClient;
 import org.vexor.quic.path.Route;
 import org.vexor.quic.path.RoutePolicy;
 
-/// The node's proxy as a way to others, for each role that sends. Any thread.
+/// The node's proxy, as the roles that send see it. Thread-safe.
 public interface ProxyPath {
-  /// For people: `tunnel by proxy.example:4443`.
+  /// The name in logs, such as `tunnel by proxy.example:4443`.
   String name();
 
-  /// Whether datagrams get through now.
+  /// Whether the proxy currently forwards datagrams.
   boolean isUsable();
 
-  /// When it is to be used. [RoutePolicy#TUNNEL_ONLY] means that nothing may go past it.
+  /// When to use the proxy. With [RoutePolicy#TUNNEL_ONLY], nothing may bypass it.
   RoutePolicy policy();
 
-  /// An engine whose ports reach the world through the proxy, each destination by a tunnel of its
-  /// own. It drops what is sent while the proxy cannot be used.
+  /// Creates an engine whose ports send through the proxy, with one tunnel per destination. It
+  /// drops datagrams while the proxy is unavailable.
   ///
-  /// @return the caller's, to be driven by its thread and closed before the node's proxy is
+  /// @return an engine that the caller drives, and must close before the proxy
   PacketEngine engine(EngineOptions options);
 
-  /// An engine whose ports are the proxy's own: others reach the node by them, first or not. Empty
-  /// where that is not wanted.
+  /// Creates an engine whose ports are bound on the proxy, so that any peer can reach the node
+  /// there. Empty if that is not configured.
   ///
-  /// @return the caller's, to be driven by its thread and closed before the node's proxy is
+  /// @return an engine that the caller drives, and must close before the proxy
   default Optional<PacketEngine> publicPorts(EngineOptions options) {
     return Optional.empty();
   }
 
-  /// The route over an endpoint that was bound on such an engine; empty while the proxy cannot be
-  /// used. What a [org.vexor.quic.path.PathSelector] asks for.
+  /// The route for a [org.vexor.quic.path.PathSelector] over a client that is bound on [#engine];
+  /// empty while the proxy is unavailable.
   default Optional<Route> route(QuicClient bound) {
     return isUsable() ? Optional.of(Route.over(name(), bound)) : Optional.empty();
   }

@@ -16,35 +16,35 @@ import org.vexor.quic.path.RouteDecision;
 import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 
-/// How each peer was reached last: a line when that changes, a row in the table of components. Any
-/// thread; remembers a bounded number of peers, those of the latest decisions.
+/// Remembers the last route to each recent peer, logs changes and provides the `routes` status row.
+/// Thread-safe.
 public final class RouteBook implements RouteListener, ComponentSource {
   private static final int PEERS = 4_096;
   private static final int TURNS = 24;
 
-  /// The straight way.
+  /// The name of the direct route.
   public static final String DIRECT = "direct";
 
   private final Consumer<String> lines;
   private final Map<InetSocketAddress, Optional<String>> peers = BoundedMaps.lru(PEERS);
 
-  /// Of roles that send datagrams, by name.
+  /// The current route of each role that sends datagrams.
   private final Map<String, String> roles = new TreeMap<>();
 
-  /// Latest first.
+  /// Newest first.
   private final Deque<Turn> turns = new ArrayDeque<>();
 
   private long direct;
   private long tunnel;
   private long unreached;
 
-  /// A change of a way.
+  /// A route change.
   ///
-  /// @param atMs unix milliseconds
-  /// @param line what was decided, and why
+  /// @param atMs Unix time in milliseconds
+  /// @param line the decision and its reason
   public record Turn(long atMs, String line) {}
 
-  /// @param lines takes a line for each decision that differs from the last one for that peer
+  /// @param lines receives a log line for each decision that changes a peer's route
   public RouteBook(Consumer<String> lines) {
     this.lines = lines;
   }
@@ -84,7 +84,7 @@ public final class RouteBook implements RouteListener, ComponentSource {
     }
   }
 
-  /// The last changes, latest first.
+  /// The most recent changes, newest first.
   public synchronized List<Turn> turns() {
     return List.copyOf(turns);
   }

@@ -2,28 +2,28 @@ package org.vexor.runtime.route;
 
 import org.vexor.quic.path.RouteDecision;
 
-/// Hears how what the node sends goes out. Any thread; must not block.
+/// Receives routing decisions. Called from any thread; must not block.
 public interface RouteListener {
-  /// Tells nobody.
+  /// Ignores all decisions.
   RouteListener NONE =
       new RouteListener() {
         @Override
         public void decided(RouteDecision decision) {
-          // Nobody wants to know.
+          // Ignored.
         }
 
         @Override
         public void turned(String role, String route, String why) {
-          // Nobody wants to know.
+          // Ignored.
         }
       };
 
-  /// A way was chosen for a connection, or none was found.
+  /// A route was chosen for a connection, or none was found.
   void decided(RouteDecision decision);
 
-  /// All datagrams of a role go another way from now on.
+  /// A role's datagrams take another route from now on.
   ///
-  /// @param role as people know it: `gossip`
+  /// @param role its name in logs, such as `gossip`
   /// @param route `direct`, or the tunnel's name
   void turned(String role, String route, String why);
 }

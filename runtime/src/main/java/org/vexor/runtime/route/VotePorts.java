@@ -12,9 +12,9 @@ import org.vexor.packet.select.PacketEngines;
 import org.vexor.quic.path.RoutePolicy;
 import org.vexor.tpu.vote.VoteDatagrams;
 
-/// Votes by UDP. Nothing comes back by which a way could be told to have failed, and a vote that
-/// arrives twice counts once, so where there is a proxy a vote goes both ways; where the proxy is
-/// required, by the tunnel alone. One thread.
+/// Sends votes over UDP. There is no response that would reveal a failed path, and duplicates are
+/// harmless, so with a proxy each vote takes both paths, or only the tunnel if the policy requires
+/// it. Not thread-safe.
 public final class VotePorts implements VoteDatagrams, AutoCloseable {
   private final Egress way;
   private final Optional<Way> direct;
@@ -22,8 +22,8 @@ public final class VotePorts implements VoteDatagrams, AutoCloseable {
 
   /// Opens the ports.
   ///
-  /// @param bind where the direct one is bound
-  /// @throws org.vexor.packet.PortException when a port does not open
+  /// @param bind the local address
+  /// @throws org.vexor.packet.PortException if a port cannot be opened
   public VotePorts(Egress way, Endpoint bind) {
     this.way = way;
     boolean only = way.proxy().filter(p -> p.policy() == RoutePolicy.TUNNEL_ONLY).isPresent();

@@ -10,7 +10,7 @@ import org.vexor.solana.Pubkey;
 import org.vexor.solana.certificate.RankMap;
 import org.vexor.solana.certificate.RankedValidator;
 
-/// When each validator was heard, and how old votes were. Any thread.
+/// The time of each validator's last vote, and the latency of recent votes. Thread-safe.
 final class VoterTable {
   private static final long SILENT_AFTER_NS = 10_000_000_000L;
   private static final int RECENT = 256;
@@ -19,11 +19,11 @@ final class VoterTable {
   private final long[] agesNs = new long[RECENT];
   private int votes;
 
-  /// @param heardStake lamports of those who were heard lately
-  /// @param silent the others, the most stake first
+  /// @param heardStake the stake, in lamports, of the validators that voted recently
+  /// @param silent the other validators, by descending stake
   record Attendance(int heard, long heardStake, List<RankedValidator> silent) {}
 
-  /// @param ageNs since the block was complete here; empty when it was not
+  /// @param ageNs the time since this node completed the block; empty if it has not
   synchronized void heard(Pubkey voter, OptionalLong ageNs, long nowNs) {
     heardNs.put(voter, nowNs);
     ageNs.ifPresent(ns -> agesNs[votes++ % RECENT] = ns);
@@ -43,7 +43,7 @@ final class VoterTable {
     return new Attendance(ranks.validators().size() - silent.size(), stake, silent);
   }
 
-  /// The median of the last votes.
+  /// The median latency of the recent votes.
   synchronized OptionalLong medianAgeNs() {
     int count = Math.min(votes, RECENT);
     long[] sorted = Arrays.copyOf(agesNs, count);

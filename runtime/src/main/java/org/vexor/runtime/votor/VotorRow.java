@@ -13,7 +13,7 @@ import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.solana.certificate.RankMap;
 import org.vexor.votor.VotorNode;
 
-/// The row of votor: who was heard of those who vote, how old votes are, who is silent.
+/// The Votor status row: participation, vote latency and silent validators.
 public final class VotorRow implements ComponentSource {
   private static final double NS_PER_MS = 1e6;
   private static final int NAMED = 3;
@@ -22,7 +22,7 @@ public final class VotorRow implements ComponentSource {
   private final VotorWatch watch;
   private final Supplier<Optional<RankMap>> ranks;
 
-  /// @param ranks who votes now; empty while that is not known
+  /// @param ranks the current validator set; empty while it is unknown
   public VotorRow(VotorNode node, VotorWatch watch, Supplier<Optional<RankMap>> ranks) {
     this.node = node;
     this.watch = watch;

@@ -12,7 +12,7 @@ import org.vexor.solana.certificate.Finality;
 import org.vexor.solana.certificate.Vote;
 import org.vexor.votor.VotorListener;
 
-/// Hears of votes and certificates, and passes on what gets final.
+/// Collects vote statistics, and passes finalizations to the [FinalityTracker].
 public final class VotorWatch implements VotorListener {
   private final FinalityTracker finality;
   private final VoterTable voters = new VoterTable();
@@ -45,7 +45,7 @@ public final class VotorWatch implements VotorListener {
     return voters;
   }
 
-  /// Messages that were not taken, by reason. Any thread.
+  /// The number of rejected messages by reason. Thread-safe.
   public Map<String, Long> refusals() {
     Map<String, Long> counts = new TreeMap<>();
     refused.forEach((why, count) -> counts.put(why, count.sum()));

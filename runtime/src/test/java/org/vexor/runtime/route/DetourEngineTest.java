@@ -18,7 +18,7 @@ import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.quic.path.RouteDecision;
 import org.vexor.quic.path.RoutePolicy;
 
-/// A peer that answers what comes from the tunnel, and what comes directly when the wall is open.
+/// The peer always responds through the tunnel, and directly only while `isOpen`.
 final class DetourEngineTest {
   private static final EngineOptions FEW = EngineOptions.DEFAULT.withFrames(64, 64);
   private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);

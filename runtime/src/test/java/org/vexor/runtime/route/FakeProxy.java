@@ -8,7 +8,7 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.quic.path.RoutePolicy;
 
-/// Sockets that stand for a tunnel.
+/// A proxy whose tunnels are plain sockets.
 final class FakeProxy implements ProxyPath {
   private final RoutePolicy policy;
   private final BooleanSupplier usable;
@@ -19,7 +19,7 @@ final class FakeProxy implements ProxyPath {
     this.usable = usable;
   }
 
-  /// Those that were asked for.
+  /// The engines created so far.
   List<PacketEngine> engines() {
     return engines;
   }

@@ -17,7 +17,7 @@ import org.vexor.packet.PortOptions;
 import org.vexor.packet.channel.ChannelEngine;
 import org.vexor.quic.path.RoutePolicy;
 
-/// Votes by a port of sockets, and by another that stands for a tunnel.
+/// Sends votes directly and through a [FakeProxy].
 final class VotePortsTest {
   private static final EngineOptions FEW = EngineOptions.DEFAULT.withFrames(64, 64);
 

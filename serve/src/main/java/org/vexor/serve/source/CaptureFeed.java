@@ -10,8 +10,8 @@ import org.vexor.turbine.capture.CaptureReader;
 import org.vexor.turbine.capture.DatagramSink;
 import org.vexor.turbine.source.ShredSource;
 
-/// Shreds out of a capture, as fast as they came when it was taken, or as they are taken now where
-/// the file does not tell.
+/// Replays the shreds of a capture file at their original pace, or as fast as they are consumed if
+/// it has no timestamps.
 final class CaptureFeed implements Feed, DatagramSink {
   private static final long FULL_NS = 200_000;
 
@@ -22,15 +22,14 @@ final class CaptureFeed implements Feed, DatagramSink {
   private volatile Condition condition;
   private long datagrams;
 
-  /// When the first datagram was captured, and when it was played; both in nanoseconds, on clocks
-  /// of their own.
+  /// The first datagram's capture time (since the epoch) and replay time (monotonic).
   private long firstNs = Long.MIN_VALUE;
 
   private long startNs;
 
-  /// Starts to play.
+  /// Starts the replay.
   ///
-  /// @param wakeup says that something was brought
+  /// @param wakeup tells the receiver that datagrams are queued
   CaptureFeed(Path file, ShredSource source, Runnable wakeup) {
     this.file = file;
     this.source = source;
@@ -93,7 +92,7 @@ final class CaptureFeed implements Feed, DatagramSink {
     return condition;
   }
 
-  /// Reading ends, too, since a file is closed under a thread that is interrupted.
+  /// Interrupts the replay thread, which also closes the file.
   @Override
   public void close() {
     thread.interrupt();

@@ -2,19 +2,19 @@ package org.vexor.serve.source;
 
 import org.vexor.runtime.status.ComponentStatus.State;
 
-/// Brings shreds from one place, on threads of its own, until it is closed.
+/// Supplies shreds from one source, on its own threads, until it is closed.
 interface Feed extends AutoCloseable {
-  /// How it is.
+  /// A feed's status.
   ///
-  /// @param why where from, or what is wrong
-  /// @param action what somebody has to do; empty when nothing
+  /// @param why the origin of the shreds, or the problem
+  /// @param action what the operator should do; empty if nothing
   record Condition(State state, String why, String action) {
     static Condition ready(String why) {
       return new Condition(State.READY, why, "");
     }
   }
 
-  /// Any thread.
+  /// Thread-safe.
   Condition condition();
 
   /// Datagrams lost before this feed could read them. Thread-safe.

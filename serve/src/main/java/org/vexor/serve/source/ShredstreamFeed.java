@@ -8,13 +8,14 @@ import org.vexor.packet.Endpoint;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.solana.crypto.Ed25519Signer;
 
-/// Has a block engine send shreds to a port, by telling it again and again that they are wanted.
+/// Subscribes a UDP port to a block engine's shreds by sending it heartbeats.
 final class ShredstreamFeed implements Feed {
   private static final Duration AGAIN = Duration.ofSeconds(5);
   private static final Duration SHORTEST = Duration.ofMillis(100);
   private static final Duration LONGEST = Duration.ofSeconds(30);
 
-  /// An engine that was started anew may take heartbeats and send nothing.
+  /// Reconnects after this long without shreds: a restarted engine may accept heartbeats and send
+  /// nothing.
   private static final Duration SILENT = Duration.ofSeconds(30);
 
   private final SourceAddress.Shredstream address;
@@ -24,9 +25,9 @@ final class ShredstreamFeed implements Feed {
   private final Thread thread;
   private volatile Condition condition;
 
-  /// Starts to ask.
+  /// Starts the subscription.
   ///
-  /// @param port gets the shreds; closed with this
+  /// @param port receives the shreds; closed with this feed
   ShredstreamFeed(
       SourceAddress.Shredstream address, Sources.Subscription subscription, UdpFeed port) {
     this.address = address;
@@ -61,7 +62,7 @@ final class ShredstreamFeed implements Feed {
     }
   }
 
-  /// Returns when no shreds come.
+  /// Sends heartbeats, and returns when shreds have stopped arriving.
   private void keepAlive(ShredstreamSession session) throws IOException, InterruptedException {
     Endpoint to = reached.orElse(Endpoint.of(session.localAddress())).withPort(port.bound().port());
     long received = port.received();

@@ -7,36 +7,36 @@ import java.util.List;
 import java.util.Optional;
 import org.vexor.packet.Endpoint;
 
-/// What `--source` names.
+/// A parsed `--source` value.
 public sealed interface SourceAddress {
-  /// Comes before the address where shreds must not be passed on.
+  /// The prefix of a source whose shreds must not be passed to other nodes.
   String PRIVATE = "private+";
 
-  /// A port that shreds are sent to, or a group that they are sent to.
+  /// A local UDP port or a multicast group.
   ///
-  /// @param interfaceName on which a group is joined
+  /// @param interfaceName the interface on which to join the group
   record Udp(Endpoint at, Optional<String> interfaceName) implements SourceAddress {
     public Udp(Endpoint at) {
       this(at, Optional.empty());
     }
   }
 
-  /// A block engine of Jito's, which sends shreds to who is logged in.
+  /// A Jito block engine, which sends shreds to authenticated subscribers.
   ///
-  /// @param server its gRPC, not resolved yet
-  /// @param regions where it takes them from
+  /// @param server its unresolved gRPC address
+  /// @param regions the regions to receive shreds from
   record Shredstream(InetSocketAddress server, List<String> regions) implements SourceAddress {
     public Shredstream {
       regions = List.copyOf(regions);
     }
   }
 
-  /// A capture.
+  /// A capture file.
   record CaptureFile(Path file) implements SourceAddress {}
 
-  /// Reads one, without what says that its shreds stay here.
+  /// Parses a source, ignoring the [#PRIVATE] prefix.
   ///
-  /// @throws IllegalArgumentException when it is none; says why
+  /// @throws IllegalArgumentException if it is malformed
   static SourceAddress parse(String text) {
     String address = text.startsWith(PRIVATE) ? text.substring(PRIVATE.length()) : text;
     int colon = address.indexOf(':');
@@ -54,7 +54,7 @@ public sealed interface SourceAddress {
     };
   }
 
-  /// Whether shreds that come from there must not be passed on.
+  /// Whether the source's shreds must not be passed to other nodes.
   static boolean isPrivate(String text) {
     return text.startsWith(PRIVATE);
   }
@@ -101,7 +101,7 @@ public sealed interface SourceAddress {
   }
 
   private static SourceAddress file(String text, String rest) {
-    String path = rest.startsWith("///") ? rest.substring(2) : rest; // file:///PATH is a URL, too
+    String path = rest.startsWith("///") ? rest.substring(2) : rest; // the URL form, file:///PATH
     if (path.isEmpty()) {
       throw new IllegalArgumentException("'%s' has no file path".formatted(text));
     }

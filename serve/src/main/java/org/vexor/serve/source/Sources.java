@@ -23,7 +23,7 @@ import org.vexor.solana.crypto.Keypair;
 import org.vexor.turbine.source.ShredSource;
 import org.vexor.turbine.source.Standing;
 
-/// All further sources of a running node.
+/// Runs a node's shred sources besides turbine and repair.
 public final class Sources implements Service {
   private static final double NS_PER_US = 1e3;
 
@@ -35,17 +35,17 @@ public final class Sources implements Service {
   private final Subscription subscription;
   private final List<Feed> feeds = new ArrayList<>();
 
-  /// How a block engine knows this node.
+  /// The settings of a block engine subscription.
   ///
-  /// @param key with which to log in
-  /// @param bind where its shreds are to arrive
-  /// @param reached by which address others reach this host, if that is known
+  /// @param key the key to authenticate with
+  /// @param bind the local address that receives the shreds
+  /// @param reached this host's public address, if known
   public record Subscription(Keypair key, Endpoint bind, Optional<Endpoint> reached) {}
 
   /// @param urls valid for [SourceAddress#parse]
-  /// @param idle of threads that receive
+  /// @param idle the idle mode of the receive threads
   /// @param defaultInterface for multicast sources that name none; empty for the group's route
-  /// @param subscription for sources that want a login
+  /// @param subscription for `shredstream://` sources
   public Sources(
       List<String> urls,
       IdleMode idle,

@@ -10,7 +10,7 @@ import org.vexor.packet.PacketPort;
 import org.vexor.packet.PortOptions;
 import org.vexor.turbine.source.ShredSource;
 
-/// Shreds that somebody sends to a port, or to a multicast group. Allocates nothing for them.
+/// Receives shreds on a UDP port or from a multicast group, without allocating.
 final class UdpFeed implements Feed, Agent {
   private final PacketEngine engine;
   private final Endpoint bound;
@@ -19,7 +19,7 @@ final class UdpFeed implements Feed, Agent {
   private final Runnable wakeup;
   private final Optional<MulticastMembership> membership;
 
-  /// Since the receiver was last told.
+  /// Whether datagrams were queued since the last wakeup.
   private boolean hasBrought;
 
   /// @param engine closed with this agent
@@ -79,12 +79,12 @@ final class UdpFeed implements Feed, Agent {
     engine.close();
   }
 
-  /// Where it is bound.
+  /// The local address.
   Endpoint bound() {
     return bound;
   }
 
-  /// Datagrams that came.
+  /// The number of datagrams received.
   long received() {
     return engine.counters().received();
   }
@@ -96,7 +96,7 @@ final class UdpFeed implements Feed, Agent {
         .orElseGet(() -> Condition.ready("at " + bound));
   }
 
-  /// The engine is closed by whoever runs the agent.
+  /// Does nothing: [#onClose] closes the engine.
   @Override
   public void close() {}
 

@@ -6,12 +6,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.vexor.gossip.crds.SocketKey;
 
-/// Rows for spreadsheets: a column for each socket that is known to gossip. No field has a comma or
-/// a quote in it.
+/// Prints contacts as CSV, with a column for each gossip socket. No field contains a comma or a
+/// quote.
 public final class ContactCsv {
   private ContactCsv() {}
 
-  /// A header and a line for each row.
+  /// Prints a header and one line per row.
   public static void print(List<ContactRow> rows, PrintWriter out) {
     String sockets =
         Stream.of(SocketKey.values()).map(SocketKey::text).collect(Collectors.joining(","));

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 
-/// Rows for programs.
+/// Converts contacts to JSON.
 public final class ContactJson {
   private ContactJson() {}
 

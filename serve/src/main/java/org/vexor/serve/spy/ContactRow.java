@@ -10,10 +10,10 @@ import org.vexor.gossip.crds.ContactSocket;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.gossip.node.KnownContact;
 
-/// One node as it is shown.
+/// A gossip contact, prepared for display.
 ///
-/// @param ageMs since it was heard of last
-/// @param sockets address by the name of what it is for
+/// @param ageMs the time since its last update
+/// @param sockets addresses by socket name
 public record ContactRow(
     String identity,
     int shredVersion,
@@ -23,7 +23,7 @@ public record ContactRow(
     long ageMs,
     Map<String, String> sockets) {
 
-  /// How rows can be ordered.
+  /// The sort order.
   public enum Order {
     IDENTITY,
     VERSION,
@@ -42,7 +42,7 @@ public record ContactRow(
     }
   }
 
-  /// The rows of contacts that have `filter` somewhere in identity, version, client or addresses.
+  /// The sorted rows whose identity, version, client or addresses contain `filter`, ignoring case.
   public static List<ContactRow> of(
       List<KnownContact> contacts, String filter, Order order, long nowMs) {
     String wanted = filter.toLowerCase(Locale.ROOT);

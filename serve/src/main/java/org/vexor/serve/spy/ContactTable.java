@@ -7,14 +7,14 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.vexor.gossip.crds.SocketKey;
 
-/// Rows for people, and what they sum up to.
+/// Prints contacts as a text table.
 public final class ContactTable {
   private static final String FORMAT = "%-44s  %-16s %-13s %-21s %-21s %-21s %6s%n";
   private static final long MS_PER_SECOND = 1000;
 
   private ContactTable() {}
 
-  /// The table, at most `limit` rows of it, and a summary.
+  /// Prints at most `limit` rows, and a summary of all of them.
   public static void print(List<ContactRow> rows, int limit, PrintWriter out) {
     out.printf(FORMAT, "identity", "version", "client", "gossip", "tvu", "tpu_quic", "age s");
     for (ContactRow row : rows.subList(0, Math.min(limit, rows.size()))) {

@@ -1,10 +1,5 @@
-/// What `vexor spy` prints: the nodes of a cluster as a table, as JSON, as CSV.
-///
-/// ```
-/// KnownContact ─ContactRow─▶ filter, sort ─▶ ContactTable (people) | ContactJson | ContactCsv
-/// ```
-///
-/// Entry type: [org.vexor.serve.spy.ContactRow]. Knows gossip's contacts, nothing of its network.
+/// The output of `vexor spy`: a cluster's nodes as a table, JSON or CSV. Entry type:
+/// [org.vexor.serve.spy.ContactRow].
 @NullMarked
 package org.vexor.serve.spy;
 

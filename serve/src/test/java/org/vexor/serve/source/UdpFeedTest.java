@@ -18,7 +18,7 @@ import org.vexor.testkit.net.RequiresRoot;
 import org.vexor.testkit.net.VirtualHosts;
 import org.vexor.turbine.source.ShredSource;
 
-/// Shreds that are sent to a group.
+/// Reception from a multicast group.
 @RequiresRoot
 final class UdpFeedTest {
   private static final long PATIENCE_NS = 60_000_000_000L;

@@ -16,16 +16,18 @@ import org.vexor.tpu.send.Submission;
 import org.vexor.tpu.send.TpuTarget;
 import org.vexor.tpu.send.TransactionSender;
 
-/// Sends transactions to whoever leads until they are seen in a block or too old, and keeps their
-/// history. Any thread, but for [#doWork].
+/// Sends transactions to the current leaders until they land or expire, and records their history.
+/// Thread-safe, except for [#doWork].
 public final class TpuClient {
   private final TransactionSender sender;
   private final LeaderTracker tracker;
   private final TransactionHistory history;
   private final LongSupplier clockNs;
 
-  /// @param sender with [#leaders] as its source and `history` as its listener
-  /// @param clockNs of the tracker's slot clock
+  /// Creates a client.
+  ///
+  /// @param sender must use [#leaders] as its source and `history` as its listener
+  /// @param clockNs the time source of the tracker's slot clock
   public TpuClient(
       TransactionSender sender,
       LeaderTracker tracker,
@@ -37,7 +39,7 @@ public final class TpuClient {
     this.clockNs = clockNs;
   }
 
-  /// The leaders of a tracker, as a sender asks for them.
+  /// Adapts a tracker to the [LeaderSource] of a sender.
   public static LeaderSource leaders(LeaderTracker tracker, LongSupplier clockNs) {
     return () -> targets(tracker.plan(clockNs.getAsLong()).targets());
   }
@@ -53,16 +55,16 @@ public final class TpuClient {
     return targets;
   }
 
-  /// Takes a transaction, or says why not; what follows is in the history.
+  /// Submits a transaction. Its progress is recorded in the history.
   ///
-  /// @param transaction its bytes, which must not change any more
-  /// @param lastValidSlot after which it cannot land; [SendRequest#NO_LIMIT] where unknown
+  /// @param transaction the serialized transaction, which must not be modified afterwards
+  /// @param lastValidSlot the last slot in which it can land; [SendRequest#NO_LIMIT] if unknown
   public Submission submit(Signature signature, byte[] transaction, long lastValidSlot) {
     return submit(SendRequest.of(signature, transaction, lastValidSlot));
   }
 
-  /// Takes a request, or says why not; what follows is in the history. A duplicate of one under way
-  /// is sent once more.
+  /// Submits a request. Its progress is recorded in the history. A duplicate of a pending
+  /// transaction triggers one more send.
   public Submission submit(SendRequest request) {
     Signature signature = request.signature();
     boolean isNew = history.accepted(signature);
@@ -76,9 +78,9 @@ public final class TpuClient {
     return submission;
   }
 
-  /// A block holds a transaction, of this client or of others.
+  /// Reports a transaction in a block, and stops resending it if it is this client's.
   ///
-  /// @return true when it is one of this client's, seen for the first time
+  /// @return true if it is this client's, and was not seen before
   public boolean seen(Signature signature, Sighting sighting) {
     boolean isOurs = history.seen(signature, sighting);
     if (isOurs) {
@@ -87,68 +89,68 @@ public final class TpuClient {
     return isOurs;
   }
 
-  /// A block holds a transaction, and may still be dropped: it is not sent until it is known that
-  /// it was.
+  /// Reports a transaction in a block that is not final yet. Resending pauses until [#dropped] is
+  /// called.
   public void included(Signature signature, Sighting sighting) {
     boolean _ = sender.rest(signature);
     boolean _ = history.seen(signature, sighting);
   }
 
-  /// The fork whose block held a transaction is gone: it is sent again.
+  /// Reports that a transaction's block was on an abandoned fork. Resending resumes.
   public void dropped(Signature signature, String why) {
     history.dropped(signature, why);
     boolean _ = sender.resume(signature);
   }
 
-  /// The block that holds a transaction is there for good.
+  /// Reports that a transaction's block is final.
   public void settled(Signature signature) {
     boolean _ = sender.landed(signature);
   }
 
-  /// A transaction did not land, and cannot any more.
+  /// Reports that a transaction has expired without landing.
   public void expired(Signature signature, String why) {
     history.expired(signature, why);
     boolean _ = sender.expire(signature);
   }
 
-  /// Nobody will ever tell what became of a transaction.
+  /// Stops sending a transaction whose outcome cannot be determined.
   public void giveUp(Signature signature, String why) {
     history.givenUp(signature, why);
     boolean _ = sender.cancel(signature);
   }
 
-  /// A transaction has become too old to land: nobody knows its last valid slot, but its blockhash
-  /// is not valid any more.
+  /// Stops sending a transaction whose blockhash has expired, for when its last valid slot is
+  /// unknown.
   ///
-  /// @return false when it is over already, or not of this client
+  /// @return false if it is not pending
   public boolean expire(Signature signature) {
     return sender.expire(signature);
   }
 
-  /// Tells the sender the slot, and opens connections to those who lead soon. A few times a second,
+  /// Updates the sender's slot, and connects to the upcoming leaders. Call a few times per second,
   /// from one thread.
   ///
-  /// @return the plan of this moment, with what is not known
+  /// @return the current plan, including missing information
   public LeaderPlan doWork() {
     LeaderPlan plan = tracker.plan(clockNs.getAsLong());
-    // The earliest that it may be: what may still land is not given up.
+    // Use the earliest estimate, so that no transaction expires while it can still land.
     plan.estimate().ifPresent(estimate -> sender.slot(estimate.earliest()));
     sender.warm(targets(Stream.concat(plan.targets().stream(), plan.warm().stream()).toList()));
     return plan;
   }
 
-  /// Whether it knows whom to send to now, and is connected to all of them.
+  /// Whether the current leaders are known and all connected.
   public boolean isConnected() {
     List<TpuTarget> now = targets(tracker.plan(clockNs.getAsLong()).targets());
     return !now.isEmpty() && now.stream().allMatch(sender::isConnected);
   }
 
-  /// What became of the transactions.
+  /// The history of the submitted transactions.
   public TransactionHistory history() {
     return history;
   }
 
-  /// Transactions that are not over yet.
+  /// The number of pending transactions.
   public int pending() {
     return sender.pending();
   }

@@ -1,14 +1,5 @@
-/// A client that knows whom to send to, and what became of what it sent.
-///
-/// ```
-/// LeaderTracker -> LeaderSource -+
-/// submit ------------------------+-> TransactionSender -> leaders
-///                                        | SendListener
-/// seen in a block -> TpuClient           v
-///                      `---------> TransactionHistory
-/// ```
-///
-/// Entry type: [TpuClient]. Its parts are made by whoever uses it, and are theirs to ask.
+/// A TPU client that combines leader tracking, sending and transaction history. Entry type:
+/// [TpuClient]; the caller creates and owns its parts.
 @NullMarked
 package org.vexor.tpu.client;
 

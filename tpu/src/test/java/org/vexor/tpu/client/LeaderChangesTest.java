@@ -40,13 +40,13 @@ import org.vexor.tpu.server.ServerLimits;
 import org.vexor.tpu.server.Stakes;
 import org.vexor.tpu.server.TpuServer;
 
-/// A client whose leaders go away, move or change with the epoch while transactions are under way.
-/// Slots pass by the test's hand; connections are real.
+/// Leaders fail, move or change with the epoch while transactions are pending. The test sets the
+/// slot; connections are real.
 final class LeaderChangesTest {
   private static final long SLOT_NS = 400_000_000L;
   private static final Epochs EPOCHS = new Epochs(64, false);
 
-  /// Only who leads now, so that what arrives elsewhere came there because something changed.
+  /// Only the current leader, so that an arrival elsewhere proves a change.
   private static final FanOut ONE = new FanOut(1, 0, 0);
 
   private final TpuLab lab = new TpuLab();
@@ -106,7 +106,7 @@ final class LeaderChangesTest {
     return server;
   }
 
-  /// The two leaders take turns, window by window.
+  /// Adds a schedule in which the two leaders alternate by window.
   private void schedule(long epoch, Keypair one, Keypair other) {
     List<Pubkey> leaders = new ArrayList<>();
     for (int slot = 0; slot < 64; slot++) {
@@ -198,10 +198,10 @@ final class LeaderChangesTest {
     serve(first);
     serve(second);
     schedule(0, first, second);
-    slot(44); // second leads 44 to 47
+    slot(44); // the second leader has slots 44 to 47
     Signature early = submit();
     arrives(early, second);
-    // The truth is slot 10, as three slots in a row will say; the first leads 8 to 11.
+    // Three consecutive slots correct the clock to slot 10. The first leader has slots 8 to 11.
     for (long slot = 8; slot <= 10; slot++) {
       nowNs.addAndGet(SLOT_NS);
       boolean _ = clock.observe(SlotSource.SHREDS, slot, nowNs.get());

@@ -32,7 +32,8 @@ import org.vexor.turbine.fec.ShredFate;
 import org.vexor.turbine.shred.ShredLayout;
 import org.vexor.turbine.shred.ShredView;
 
-/// Entries in mid-slot, against what Agave's code says of the same blocks.
+/// Streams entries while their slot is arriving, and compares them with Agave's results for the
+/// same blocks.
 final class EntryStreamTest {
   private final Told told = new Told();
   private final EntryStream stream = new EntryStream(told);
@@ -43,7 +44,7 @@ final class EntryStreamTest {
           stream,
           stream);
 
-  /// Keeps what a client would have of each slot.
+  /// Records what a client would hold of each slot.
   private static final class Told implements EntryListener {
     final Map<Long, TreeMap<Integer, byte[]>> live = new HashMap<>();
     final Map<Long, Optional<Hash>> finished = new HashMap<>();

@@ -11,13 +11,13 @@ final class ProtoWriter {
   private byte[] bytes = new byte[512];
   private int length;
 
-  /// Begins another message in the same place.
+  /// Starts a new message, reusing the buffer.
   ProtoWriter clear() {
     length = 0;
     return this;
   }
 
-  /// An integer, enum or flag.
+  /// Writes a varint field: an integer, enum or boolean.
   ProtoWriter number(int field, long value) {
     raw((long) field << 3 | VARINT);
     raw(value);
@@ -33,16 +33,15 @@ final class ProtoWriter {
     return this;
   }
 
-  /// Begins a message inside this one, which takes the fields that follow.
+  /// Starts a nested message, which holds the fields that follow.
   ///
-  /// @return what [#end] wants
+  /// @return the argument for [#end]
   int begin(int field) {
     raw((long) field << 3 | BYTES);
     return length;
   }
 
-  /// Ends the message begun last. Its length, which stands in front, takes as many bytes as it
-  /// must.
+  /// Ends the innermost nested message, moving it to make room for its length prefix.
   ProtoWriter end(int begun) {
     int count = length - begun;
     int prefix = (Integer.SIZE - Integer.numberOfLeadingZeros(count | 1) + 6) / 7;
