@@ -19,11 +19,11 @@ import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.turbine.shred.ShredLayout;
 
 final class ForwardServiceTest {
-  private static final int PATIENCE_MS = 120_000;
+  private static final int TIMEOUT_MS = 120_000;
   private static final int SHREDS = 50;
 
   @Test
-  void everyAddressGetsEveryShredAsItIs() throws Exception {
+  void everyDestinationGetsEveryShredUnchanged() throws Exception {
     var random = new Random(1);
     try (var one = new DatagramSocket(0, InetAddress.getLoopbackAddress());
         var other = new DatagramSocket(0, InetAddress.ofLiteral("::1"));
@@ -80,14 +80,14 @@ final class ForwardServiceTest {
 
   private static void sendUntil(VexorNode node, String status) throws InterruptedException {
     for (int ms = 0; !VexorNodeTest.row(node, "forward").why().contains(status); ms += 100) {
-      assertTrue(ms < PATIENCE_MS, () -> VexorNodeTest.row(node, "forward").why());
+      assertTrue(ms < TIMEOUT_MS, () -> VexorNodeTest.row(node, "forward").why());
       node.context().subscribe().forward.accept(new byte[1203], 0, 1203);
       Thread.sleep(100);
     }
   }
 
   private static byte[] next(DatagramSocket socket) throws Exception {
-    socket.setSoTimeout(PATIENCE_MS);
+    socket.setSoTimeout(TIMEOUT_MS);
     var packet = new DatagramPacket(new byte[ShredLayout.MAX_SHRED_BYTES + 1], 1229);
     socket.receive(packet);
     return Arrays.copyOf(packet.getData(), packet.getLength());

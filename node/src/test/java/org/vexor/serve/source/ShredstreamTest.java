@@ -19,8 +19,8 @@ import org.vexor.solana.crypto.KeypairFile;
 /// `--source shredstream://…` against a fake block engine.
 final class ShredstreamTest {
   @Test
-  void logsInAndIsSentShredsAsLongAsItAsks(@TempDir Path folder) throws Exception {
-    Path file = folder.resolve("key.json");
+  void authenticatesAndSendsHeartbeats(@TempDir Path directory) throws Exception {
+    Path file = directory.resolve("key.json");
     Keypair key = KeypairFile.generate(file, false);
     try (var engine = new MadeEngine(key.publicKey());
         VexorProcess node =
@@ -35,9 +35,9 @@ final class ShredstreamTest {
         var sender = new DatagramSocket()) {
       node.await(() -> engine.heartbeats.size() > 2);
       assertEquals(List.of(), engine.refused);
-      String wanted = engine.heartbeats.getFirst();
-      assertTrue(wanted.matches("127\\.0\\.0\\.1:\\d+ \\[ny, tokyo]"), wanted);
-      int port = Integer.parseInt(wanted.replaceAll(".*:(\\d+) .*", "$1"));
+      String heartbeat = engine.heartbeats.getFirst();
+      assertTrue(heartbeat.matches("127\\.0\\.0\\.1:\\d+ \\[ny, tokyo]"), heartbeat);
+      int port = Integer.parseInt(heartbeat.replaceAll(".*:(\\d+) .*", "$1"));
       sender.send(new DatagramPacket(new byte[9], 9, InetAddress.getLoopbackAddress(), port));
       assertEquals(0, node.terminate());
       assertTrue(
@@ -47,7 +47,7 @@ final class ShredstreamTest {
   }
 
   @Test
-  void whoIsNotKnownHearsWhy() throws Exception {
+  void anUnknownKeyIsRejectedWithTheReason() throws Exception {
     try (var engine = new MadeEngine(Keypair.generate().publicKey());
         var session =
             new ShredstreamSession(

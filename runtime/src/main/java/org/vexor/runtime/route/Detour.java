@@ -13,25 +13,25 @@ final class Detour {
   /// without a response.
   private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(3);
 
-  private static final int LEAST_ASKED = 5;
+  private static final int MIN_UNANSWERED = 5;
 
   /// How often the direct path is probed while the tunnel is in use.
-  private static final long PROBE_NS = TimeUnit.SECONDS.toNanos(1);
+  private static final long PROBE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
   /// If the direct path fails again within this time, returning to it was a mistake.
-  private static final long TRUSTED_NS = TimeUnit.MINUTES.toNanos(1);
+  private static final long STABLE_NS = TimeUnit.MINUTES.toNanos(1);
 
-  private static final long FIRST_HOLD_NS = TimeUnit.SECONDS.toNanos(10);
-  private static final long LONGEST_HOLD_NS = TimeUnit.MINUTES.toNanos(5);
+  private static final long MIN_HOLD_NS = TimeUnit.SECONDS.toNanos(10);
+  private static final long MAX_HOLD_NS = TimeUnit.MINUTES.toNanos(5);
 
   /// How many recent destinations are remembered; a power of two.
-  private static final int REMEMBERED = 256;
+  private static final int RECENT_PEERS = 256;
 
   private static final long HASH = 0x9e3779b97f4a7c15L;
 
-  private final boolean only;
-  private final long[] asked = new long[REMEMBERED];
-  private int nextAsked;
+  private final boolean tunnelOnly;
+  private final long[] recentPeers = new long[RECENT_PEERS];
+  private int nextPeer;
   private int unanswered;
   private long unansweredSinceNs;
   private boolean tunnel;
@@ -43,7 +43,7 @@ final class Detour {
   private long heldUntilNs;
 
   /// The result of [#evaluate].
-  enum Turn {
+  enum Change {
     NONE,
     TO_TUNNEL,
     TO_DIRECT,
@@ -51,9 +51,9 @@ final class Detour {
   }
 
   /// @param tunnelOnly whether the direct path must never be used
-  Detour(boolean only) {
-    this.only = only;
-    this.tunnel = only;
+  Detour(boolean tunnelOnly) {
+    this.tunnelOnly = tunnelOnly;
+    this.tunnel = tunnelOnly;
   }
 
   boolean isTunnel() {
@@ -62,7 +62,7 @@ final class Detour {
 
   /// Whether to also send a tunnelled datagram directly, as a probe.
   boolean takeProbe(long nowNs) {
-    boolean due = !only && tunnel && nowNs - probedNs >= PROBE_NS;
+    boolean due = !tunnelOnly && tunnel && nowNs - probedNs >= PROBE_INTERVAL_NS;
     if (due) {
       probedNs = nowNs;
     }
@@ -71,8 +71,8 @@ final class Detour {
 
   /// Records a datagram that was sent directly.
   void sent(long high, long low, int port, long nowNs) {
-    asked[nextAsked] = key(high, low, port);
-    nextAsked = (nextAsked + 1) & (REMEMBERED - 1);
+    recentPeers[nextPeer] = key(high, low, port);
+    nextPeer = (nextPeer + 1) & (RECENT_PEERS - 1);
     if (unanswered == 0) {
       unansweredSinceNs = nowNs;
     }
@@ -85,7 +85,7 @@ final class Detour {
       return;
     }
     long key = key(high, low, port);
-    for (long each : asked) {
+    for (long each : recentPeers) {
       if (each == key) {
         unanswered = 0;
         answered = true;
@@ -97,32 +97,32 @@ final class Detour {
   /// Switches the path if necessary, and returns the change.
   ///
   /// @param usable whether the tunnel is available
-  Turn judge(long nowNs, boolean usable) {
-    if (only) {
-      return Turn.NONE;
+  Change evaluate(long nowNs, boolean usable) {
+    if (tunnelOnly) {
+      return Change.NONE;
     }
-    boolean isFree = answered && (holdNs == 0 || nowNs - heldUntilNs >= 0);
+    boolean hasRecovered = answered && (holdNs == 0 || nowNs - heldUntilNs >= 0);
     answered = false;
-    if (tunnel && (isFree || !usable)) {
+    if (tunnel && (hasRecovered || !usable)) {
       tunnel = false;
       unanswered = 0;
-      returned = isFree;
+      returned = hasRecovered;
       returnedNs = nowNs;
-      return isFree ? Turn.TO_DIRECT : Turn.PROXY_LOST;
+      return hasRecovered ? Change.TO_DIRECT : Change.PROXY_LOST;
     }
-    boolean isShut = unanswered >= LEAST_ASKED && nowNs - unansweredSinceNs >= SILENCE_NS;
-    if (!tunnel && usable && isShut) {
+    boolean isBlocked = unanswered >= MIN_UNANSWERED && nowNs - unansweredSinceNs >= SILENCE_NS;
+    if (!tunnel && usable && isBlocked) {
       tunnel = true;
       probedNs = nowNs;
       hold(nowNs);
-      return Turn.TO_TUNNEL;
+      return Change.TO_TUNNEL;
     }
-    return Turn.NONE;
+    return Change.NONE;
   }
 
   private void hold(long nowNs) {
-    boolean wasMistaken = returned && nowNs - returnedNs < TRUSTED_NS;
-    holdNs = wasMistaken ? Math.clamp(2 * holdNs, FIRST_HOLD_NS, LONGEST_HOLD_NS) : 0;
+    boolean wasMistaken = returned && nowNs - returnedNs < STABLE_NS;
+    holdNs = wasMistaken ? Math.clamp(2 * holdNs, MIN_HOLD_NS, MAX_HOLD_NS) : 0;
     heldUntilNs = nowNs + holdNs;
   }
 

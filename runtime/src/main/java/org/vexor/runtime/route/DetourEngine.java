@@ -21,7 +21,7 @@ import org.vexor.quic.path.RoutePolicy;
 /// through the tunnel (RFC 9298 §3).
 final class DetourEngine implements PacketEngine {
   /// Limits the wait in the direct engine, which tunnel traffic does not wake.
-  private static final long NAP_NS = TimeUnit.MILLISECONDS.toNanos(2);
+  private static final long TUNNEL_POLL_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
   private static final long TUNNEL_FRAME = 1L << 62;
 
@@ -30,12 +30,12 @@ final class DetourEngine implements PacketEngine {
   private final PacketEngine tunnel;
   private final ProxyPath proxy;
   private final EngineOptions options;
-  private final RouteListener told;
+  private final RouteListener listener;
   private final LongSupplier clockNs;
   private final Detour detour;
   private final TrafficCounters counters = new TrafficCounters();
   private Optional<DetourPort> port = Optional.empty();
-  private volatile boolean byTunnel;
+  private volatile boolean usesTunnel;
 
   /// @param direct closed with this engine
   DetourEngine(
@@ -43,20 +43,22 @@ final class DetourEngine implements PacketEngine {
       PacketEngine direct,
       ProxyPath proxy,
       EngineOptions options,
-      RouteListener told,
+      RouteListener listener,
       LongSupplier clockNs) {
     this.role = role;
     this.direct = direct;
     this.proxy = proxy;
     this.options = options;
-    this.told = told;
+    this.listener = listener;
     this.clockNs = clockNs;
-    boolean only = proxy.policy() == RoutePolicy.TUNNEL_ONLY;
-    detour = new Detour(only);
-    byTunnel = only;
+    boolean tunnelOnly = proxy.policy() == RoutePolicy.TUNNEL_ONLY;
+    detour = new Detour(tunnelOnly);
+    usesTunnel = tunnelOnly;
     tunnel = proxy.engine(options);
-    told.turned(
-        role, only ? proxy.name() : "direct", only ? "required by the route policy" : "preferred");
+    listener.turned(
+        role,
+        tunnelOnly ? proxy.name() : "direct",
+        tunnelOnly ? "required by the route policy" : "preferred");
   }
 
   @Override
@@ -66,14 +68,15 @@ final class DetourEngine implements PacketEngine {
           "port " + portOptions.bind() + " not opened: this engine supports only one port");
     }
     var inbound = new Inbound(handler);
-    PacketPort straight = direct.open(portOptions, inbound.from(false));
-    PacketPort through =
+    PacketPort directPort = direct.open(portOptions, inbound.from(false));
+    PacketPort tunnelPort =
         tunnel.open(
-            PortOptions.bind(straight.localEndpoint().anyLocal().withPort(0)), inbound.from(true));
+            PortOptions.bind(directPort.localEndpoint().anyLocal().withPort(0)),
+            inbound.from(true));
     var opened =
         new DetourPort(
             options,
-            new DetourPort.Ways(straight, through),
+            new DetourPort.Paths(directPort, tunnelPort),
             detour,
             clockNs,
             new TrafficCounters(counters));
@@ -92,14 +95,14 @@ final class DetourEngine implements PacketEngine {
     }
 
     private DatagramHandler from(boolean throughTunnel) {
-      var lent = new LentDatagram(throughTunnel ? TUNNEL_FRAME : 0);
+      var view = new TaggedDatagram(throughTunnel ? TUNNEL_FRAME : 0);
       return (_, datagram) -> {
         DetourPort to = port.orElseThrow();
         if (!throughTunnel) {
           detour.received(datagram.sourceHigh(), datagram.sourceLow(), datagram.sourcePort());
         }
         to.counters().received(datagram.length());
-        handler.onDatagram(to, lent.of(datagram));
+        handler.onDatagram(to, view.of(datagram));
       };
     }
   }
@@ -107,23 +110,23 @@ final class DetourEngine implements PacketEngine {
   @Override
   public int doWork() {
     int work = direct.doWork() + tunnel.doWork();
-    switch (detour.judge(clockNs.getAsLong(), proxy.isUsable())) {
+    switch (detour.evaluate(clockNs.getAsLong(), proxy.isUsable())) {
       case NONE -> {}
-      case TO_TUNNEL -> turn(proxy.name(), "because direct requests get no response");
-      case TO_DIRECT -> turn("direct", "because the direct path has recovered");
-      case PROXY_LOST -> turn("direct", "because the proxy is unavailable");
+      case TO_TUNNEL -> switchRoute(proxy.name(), "because direct requests get no response");
+      case TO_DIRECT -> switchRoute("direct", "because the direct path has recovered");
+      case PROXY_LOST -> switchRoute("direct", "because the proxy is unavailable");
     }
     return work + (port.isPresent() ? port.get().flush() : 0);
   }
 
-  private void turn(String route, String why) {
-    byTunnel = detour.isTunnel();
-    told.turned(role, route, why);
+  private void switchRoute(String route, String reason) {
+    usesTunnel = detour.isTunnel();
+    listener.turned(role, route, reason);
   }
 
   @Override
   public void await(long timeoutNs) {
-    direct.await(byTunnel ? Math.min(timeoutNs, NAP_NS) : timeoutNs);
+    direct.await(usesTunnel ? Math.min(timeoutNs, TUNNEL_POLL_NS) : timeoutNs);
   }
 
   @Override
@@ -142,7 +145,7 @@ final class DetourEngine implements PacketEngine {
 
   @Override
   public BackendReport report() {
-    return (byTunnel ? tunnel : direct).report();
+    return (usesTunnel ? tunnel : direct).report();
   }
 
   @Override

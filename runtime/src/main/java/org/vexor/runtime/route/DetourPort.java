@@ -13,50 +13,50 @@ import org.vexor.packet.frame.SendRing;
 /// The port of a [DetourEngine]. It queues datagrams and chooses their path at the flush. A
 /// datagram counts as sent once that path's port accepts it; later drops are counted there.
 final class DetourPort extends RingPort {
-  private final Ways ways;
+  private final Paths paths;
   private final Detour detour;
   private final LongSupplier clockNs;
 
   /// The underlying port of each path.
-  record Ways(PacketPort direct, PacketPort tunnel) {}
+  record Paths(PacketPort direct, PacketPort tunnel) {}
 
   DetourPort(
       EngineOptions options,
-      Ways ways,
+      Paths paths,
       Detour detour,
       LongSupplier clockNs,
       TrafficCounters counters) {
     super(
         SendRing.allocate(options, counters),
         counters,
-        Math.min(ways.direct().maxPayloadBytes(), ways.tunnel().maxPayloadBytes()));
-    this.ways = ways;
+        Math.min(paths.direct().maxPayloadBytes(), paths.tunnel().maxPayloadBytes()));
+    this.paths = paths;
     this.detour = detour;
     this.clockNs = clockNs;
   }
 
   @Override
   public Endpoint localEndpoint() {
-    return ways.direct().localEndpoint();
+    return paths.direct().localEndpoint();
   }
 
   @Override
   public int flush() {
     SendRing ring = ring();
-    int handed = 0;
+    int accepted = 0;
     long nowNs = clockNs.getAsLong();
     boolean isFull = false;
     while (ring.size() > 0 && !isFull) {
       int slot = ring.slot(0);
-      boolean straight = !detour.isTunnel();
-      PacketPort way = straight ? ways.direct() : ways.tunnel();
-      long taken = hand(way, slot);
-      isFull = taken == PacketPort.FULL;
+      boolean isDirect = !detour.isTunnel();
+      PacketPort path = isDirect ? paths.direct() : paths.tunnel();
+      long result = transfer(path, slot);
+      isFull = result == PacketPort.FULL;
       if (!isFull) {
-        if (taken >= 0) {
-          handed++;
+        if (result >= 0) {
+          accepted++;
           counters().sent(ring.length(slot));
-          if (straight || (detour.takeProbe(nowNs) && hand(ways.direct(), slot) >= 0)) {
+          if (isDirect || (detour.takeProbe(nowNs) && transfer(paths.direct(), slot) >= 0)) {
             detour.sent(ring.high(slot), ring.low(slot), ring.port(slot), nowNs);
           }
         } else {
@@ -65,30 +65,30 @@ final class DetourPort extends RingPort {
         ring.pop(1);
       }
     }
-    int _ = ways.direct().flush();
-    int _ = ways.tunnel().flush();
-    return handed;
+    int _ = paths.direct().flush();
+    int _ = paths.tunnel().flush();
+    return accepted;
   }
 
   /// Copies a queued datagram to `path`, and returns the result of its `reserve`.
-  private long hand(PacketPort way, int slot) {
+  private long transfer(PacketPort path, int slot) {
     SendRing ring = ring();
     int length = ring.length(slot);
-    long room = way.reserve(length);
-    if (room == PacketPort.FULL) {
-      int _ = way.flush();
-      room = way.reserve(length);
+    long offset = path.reserve(length);
+    if (offset == PacketPort.FULL) {
+      int _ = path.flush();
+      offset = path.reserve(length);
     }
-    if (room >= 0) {
-      MemorySegment.copy(ring.segment(), ring.offset(slot), way.sendSegment(), room, length);
-      way.commit(length, ring.high(slot), ring.low(slot), ring.port(slot));
+    if (offset >= 0) {
+      MemorySegment.copy(ring.segment(), ring.offset(slot), path.sendSegment(), offset, length);
+      path.commit(length, ring.high(slot), ring.low(slot), ring.port(slot));
     }
-    return room;
+    return offset;
   }
 
   @Override
   protected void release() {
-    ways.direct().close();
-    ways.tunnel().close();
+    paths.direct().close();
+    paths.tunnel().close();
   }
 }

@@ -11,7 +11,7 @@ import org.vexor.solana.crypto.Keypair;
 /// The paths that a node's roles may send on. Thread-safe.
 ///
 /// @param proxy the node's proxy, if any; owned by the caller
-/// @param listener notified of each routing decision
+/// @param told notified of each routing decision
 public record Egress(Optional<ProxyPath> proxy, RouteListener told) {
   /// Direct paths only.
   public static final Egress DIRECT = new Egress(Optional.empty(), RouteListener.NONE);

@@ -23,17 +23,17 @@ public final class LeaderRoutes implements AutoCloseable {
   }
 
   static LeaderRoutes open(
-      Egress way, PortLoops loops, InetSocketAddress local, int ports, Keypair identity) {
-    if (way.proxy().isEmpty()) {
+      Egress egress, PortLoops loops, InetSocketAddress local, int ports, Keypair identity) {
+    if (egress.proxy().isEmpty()) {
       return new LeaderRoutes(LeaderPaths.direct(loops, local, ports, identity));
     }
-    ProxyPath proxy = way.proxy().get();
+    ProxyPath proxy = egress.proxy().get();
     RoutePolicy policy = proxy.policy();
     Tunnel tunnel = new Tunnel(proxy, local.getAddress(), identity);
     try {
       LeaderPaths paths =
           LeaderPaths.routed(
-              loops, local, ports, identity, tunnel, _ -> policy, way.told()::decided);
+              loops, local, ports, identity, tunnel, _ -> policy, egress.told()::decided);
       return new LeaderRoutes(paths.closing(tunnel::close));
     } catch (IllegalStateException e) {
       tunnel.close();

@@ -19,14 +19,14 @@ import org.vexor.runtime.status.ComponentStatus;
 /// Remembers the last route to each recent peer, logs changes and provides the `routes` status row.
 /// Thread-safe.
 public final class RouteBook implements RouteListener, ComponentSource {
-  private static final int PEERS = 4_096;
-  private static final int TURNS = 24;
+  private static final int MAX_PEERS = 4_096;
+  private static final int MAX_CHANGES = 24;
 
   /// The name of the direct route.
   public static final String DIRECT = "direct";
 
   private final Consumer<String> lines;
-  private final Map<InetSocketAddress, Optional<String>> peers = BoundedMaps.lru(PEERS);
+  private final Map<InetSocketAddress, Optional<String>> peers = BoundedMaps.lru(MAX_PEERS);
 
   /// The current route of each role that sends datagrams.
   private final Map<String, String> roles = new TreeMap<>();
@@ -51,25 +51,25 @@ public final class RouteBook implements RouteListener, ComponentSource {
 
   @Override
   public void decided(RouteDecision decision) {
-    boolean isNews;
+    boolean isChanged;
     String line = line(decision);
     synchronized (this) {
       Optional<String> before = peers.put(decision.remote(), decision.route());
-      isNews = before == null || !before.equals(decision.route());
-      if (isNews) {
+      isChanged = before == null || !before.equals(decision.route());
+      if (isChanged) {
         remember(line);
       }
       count(decision.route());
     }
-    if (isNews) {
+    if (isChanged) {
       lines.accept(line);
     }
   }
 
   @Override
-  public void turned(String role, String route, String why) {
+  public void turned(String role, String route, String reason) {
     String line =
-        role + " is routed " + (route.equals(DIRECT) ? "directly" : "via " + route) + ", " + why;
+        role + " is routed " + (route.equals(DIRECT) ? "directly" : "via " + route) + ", " + reason;
     synchronized (this) {
       roles.put(role, route);
       remember(line);
@@ -79,7 +79,7 @@ public final class RouteBook implements RouteListener, ComponentSource {
 
   private void remember(String line) {
     turns.addFirst(new Turn(System.currentTimeMillis(), line));
-    if (turns.size() > TURNS) {
+    if (turns.size() > MAX_CHANGES) {
       turns.removeLast();
     }
   }
@@ -125,29 +125,29 @@ public final class RouteBook implements RouteListener, ComponentSource {
 
   @Override
   public synchronized List<ComponentStatus> status() {
-    long straight = peers.values().stream().filter(Optional.of(DIRECT)::equals).count();
-    long nowhere = peers.values().stream().filter(Optional::isEmpty).count();
-    long tunnelled = peers.size() - straight - nowhere;
+    long directPeers = peers.values().stream().filter(Optional.of(DIRECT)::equals).count();
+    long unreachable = peers.values().stream().filter(Optional::isEmpty).count();
+    long tunnelled = peers.size() - directPeers - unreachable;
     var figures = new LinkedHashMap<String, Number>();
-    figures.put("peers_direct_now", straight);
+    figures.put("peers_direct_now", directPeers);
     figures.put("peers_tunnel_now", tunnelled);
-    figures.put("peers_unreached_now", nowhere);
+    figures.put("peers_unreached_now", unreachable);
     figures.put("direct_decisions", direct);
     figures.put("tunnel_decisions", tunnel);
     figures.put("unreached_decisions", unreached);
     return List.of(
         new ComponentStatus(
             "routes",
-            nowhere > 0 && straight + tunnelled == 0
+            unreachable > 0 && directPeers + tunnelled == 0
                 ? ComponentStatus.State.OFF
-                : nowhere > 0 ? ComponentStatus.State.DEGRADED : ComponentStatus.State.READY,
+                : unreachable > 0 ? ComponentStatus.State.DEGRADED : ComponentStatus.State.READY,
             turns.isEmpty() ? "" : turns.getFirst().line(),
             "leaders: "
-                + straight
+                + directPeers
                 + " direct, "
                 + tunnelled
                 + " tunnelled, "
-                + nowhere
+                + unreachable
                 + " unreachable"
                 + String.join(
                     "",

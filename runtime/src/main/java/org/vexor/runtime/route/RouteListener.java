@@ -13,7 +13,7 @@ public interface RouteListener {
         }
 
         @Override
-        public void turned(String role, String route, String why) {
+        public void turned(String role, String route, String reason) {
           // Ignored.
         }
       };
@@ -25,5 +25,5 @@ public interface RouteListener {
   ///
   /// @param role its name in logs, such as `gossip`
   /// @param route `direct`, or the tunnel's name
-  void turned(String role, String route, String why);
+  void turned(String role, String route, String reason);
 }

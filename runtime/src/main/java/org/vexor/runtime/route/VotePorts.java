@@ -16,32 +16,33 @@ import org.vexor.tpu.vote.VoteDatagrams;
 /// harmless, so with a proxy each vote takes both paths, or only the tunnel if the policy requires
 /// it. Not thread-safe.
 public final class VotePorts implements VoteDatagrams, AutoCloseable {
-  private final Egress way;
-  private final Optional<Way> direct;
-  private final Optional<Way> tunnel;
+  private final Egress egress;
+  private final Optional<Sender> direct;
+  private final Optional<Sender> tunnel;
 
   /// Opens the ports.
   ///
   /// @param bind the local address
   /// @throws org.vexor.packet.PortException if a port cannot be opened
-  public VotePorts(Egress way, Endpoint bind) {
-    this.way = way;
-    boolean only = way.proxy().filter(p -> p.policy() == RoutePolicy.TUNNEL_ONLY).isPresent();
+  public VotePorts(Egress egress, Endpoint bind) {
+    this.egress = egress;
+    boolean tunnelOnly =
+        egress.proxy().filter(p -> p.policy() == RoutePolicy.TUNNEL_ONLY).isPresent();
     direct =
-        only
+        tunnelOnly
             ? Optional.empty()
-            : Optional.of(new Way(PacketEngines.local(EngineOptions.DEFAULT), bind));
-    tunnel = way.proxy().map(proxy -> new Way(proxy.engine(EngineOptions.DEFAULT), bind));
+            : Optional.of(new Sender(PacketEngines.local(EngineOptions.DEFAULT), bind));
+    tunnel = egress.proxy().map(proxy -> new Sender(proxy.engine(EngineOptions.DEFAULT), bind));
   }
 
   @Override
   public boolean send(byte[] transaction, InetSocketAddress to) {
-    boolean taken = direct.isPresent() && direct.get().send(transaction, to);
-    boolean usable = way.proxy().filter(ProxyPath::isUsable).isPresent();
+    boolean accepted = direct.isPresent() && direct.get().send(transaction, to);
+    boolean usable = egress.proxy().filter(ProxyPath::isUsable).isPresent();
     if (usable && tunnel.isPresent()) {
-      taken |= tunnel.get().send(transaction, to);
+      accepted |= tunnel.get().send(transaction, to);
     }
-    return taken;
+    return accepted;
   }
 
   @Override
@@ -50,20 +51,21 @@ public final class VotePorts implements VoteDatagrams, AutoCloseable {
     tunnel.ifPresent(each -> each.engine.close());
   }
 
-  private static final class Way {
+  private static final class Sender {
     private final PacketEngine engine;
     private final PacketPort port;
 
-    private Way(PacketEngine engine, Endpoint bind) {
+    private Sender(PacketEngine engine, Endpoint bind) {
       this.engine = engine;
       this.port = engine.open(PortOptions.bind(bind), (from, datagram) -> {});
     }
 
     private boolean send(byte[] payload, InetSocketAddress to) {
-      boolean taken = port.send(MemorySegment.ofArray(payload), 0, payload.length, Endpoint.of(to));
+      boolean accepted =
+          port.send(MemorySegment.ofArray(payload), 0, payload.length, Endpoint.of(to));
       port.flush();
       engine.doWork();
-      return taken;
+      return accepted;
     }
   }
 }

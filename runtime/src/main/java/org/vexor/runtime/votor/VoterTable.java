@@ -13,39 +13,39 @@ import org.vexor.solana.certificate.RankedValidator;
 /// The time of each validator's last vote, and the latency of recent votes. Thread-safe.
 final class VoterTable {
   private static final long SILENT_AFTER_NS = 10_000_000_000L;
-  private static final int RECENT = 256;
+  private static final int MAX_SAMPLES = 256;
 
-  private final Map<Pubkey, Long> heardNs = new HashMap<>();
-  private final long[] agesNs = new long[RECENT];
+  private final Map<Pubkey, Long> lastVoteNs = new HashMap<>();
+  private final long[] agesNs = new long[MAX_SAMPLES];
   private int votes;
 
   /// @param heardStake the stake, in lamports, of the validators that voted recently
   /// @param silent the other validators, by descending stake
-  record Attendance(int heard, long heardStake, List<RankedValidator> silent) {}
+  record Participation(int heard, long heardStake, List<RankedValidator> silent) {}
 
   /// @param ageNs the time since this node completed the block; empty if it has not
   synchronized void heard(Pubkey voter, OptionalLong ageNs, long nowNs) {
-    heardNs.put(voter, nowNs);
-    ageNs.ifPresent(ns -> agesNs[votes++ % RECENT] = ns);
+    lastVoteNs.put(voter, nowNs);
+    ageNs.ifPresent(ns -> agesNs[votes++ % MAX_SAMPLES] = ns);
   }
 
-  synchronized Attendance attendance(RankMap ranks, long nowNs) {
+  synchronized Participation participation(RankMap ranks, long nowNs) {
     List<RankedValidator> silent = new ArrayList<>();
     long stake = 0;
     for (RankedValidator each : ranks.validators()) {
-      Long lastNs = heardNs.get(each.identity());
+      Long lastNs = lastVoteNs.get(each.identity());
       if (lastNs != null && nowNs - lastNs < SILENT_AFTER_NS) {
         stake += each.stake();
       } else {
         silent.add(each);
       }
     }
-    return new Attendance(ranks.validators().size() - silent.size(), stake, silent);
+    return new Participation(ranks.validators().size() - silent.size(), stake, silent);
   }
 
   /// The median latency of the recent votes.
   synchronized OptionalLong medianAgeNs() {
-    int count = Math.min(votes, RECENT);
+    int count = Math.min(votes, MAX_SAMPLES);
     long[] sorted = Arrays.copyOf(agesNs, count);
     Arrays.sort(sorted);
     return count == 0 ? OptionalLong.empty() : OptionalLong.of(sorted[count / 2]);

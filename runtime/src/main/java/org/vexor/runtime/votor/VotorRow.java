@@ -16,7 +16,7 @@ import org.vexor.votor.VotorNode;
 /// The Votor status row: participation, vote latency and silent validators.
 public final class VotorRow implements ComponentSource {
   private static final double NS_PER_MS = 1e6;
-  private static final int NAMED = 3;
+  private static final int MAX_NAMED_VALIDATORS = 3;
 
   private final VotorNode node;
   private final VotorWatch watch;
@@ -49,7 +49,7 @@ public final class VotorRow implements ComponentSource {
               "use --rpc URL of a node that has getVatActiveSetRankMap, or --rank-map FILE",
               figures));
     }
-    VoterTable.Attendance now = watch.voters().attendance(map.get(), System.nanoTime());
+    VoterTable.Participation now = watch.voters().participation(map.get(), System.nanoTime());
     double percent = 100.0 * now.heardStake() / map.get().totalStake();
     figures.put("heard", now.heard());
     figures.put("heard_stake_percent", percent);
@@ -58,11 +58,13 @@ public final class VotorRow implements ComponentSource {
             .formatted(now.heard(), map.get().validators().size(), percent);
     String silent =
         now.silent().stream()
-            .limit(NAMED)
+            .limit(MAX_NAMED_VALIDATORS)
             .map(each -> each.identity().toString())
             .collect(Collectors.joining(", "));
     String more =
-        now.silent().size() > NAMED ? " and " + (now.silent().size() - NAMED) + " more" : "";
+        now.silent().size() > MAX_NAMED_VALIDATORS
+            ? " and " + (now.silent().size() - MAX_NAMED_VALIDATORS) + " more"
+            : "";
     String age =
         watch.voters().medianAgeNs().isPresent()
             ? "votes %.0f ms after the last shred"

@@ -20,11 +20,11 @@ import org.vexor.quic.path.RoutePolicy;
 
 /// The peer always responds through the tunnel, and directly only while `isOpen`.
 final class DetourEngineTest {
-  private static final EngineOptions FEW = EngineOptions.DEFAULT.withFrames(64, 64);
+  private static final EngineOptions SMALL = EngineOptions.DEFAULT.withFrames(64, 64);
   private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 
-  private final ChannelEngine peerEngine = new ChannelEngine(FEW);
-  private final List<String> turns = new ArrayList<>();
+  private final ChannelEngine peerEngine = new ChannelEngine(SMALL);
+  private final List<String> routes = new ArrayList<>();
   private List<PacketEngine> tunnels = List.of();
   private long nowNs = 1;
   private boolean isOpen = true;
@@ -49,7 +49,7 @@ final class DetourEngineTest {
             }
           });
 
-  private final class Turns implements RouteListener {
+  private final class RouteRecorder implements RouteListener {
     @Override
     public void decided(RouteDecision decision) {
       throw new AssertionError(decision.toString());
@@ -57,14 +57,15 @@ final class DetourEngineTest {
 
     @Override
     public void turned(String role, String route, String why) {
-      turns.add(route);
+      routes.add(route);
     }
   }
 
   private DetourEngine engine() {
     var proxy = new FakeProxy(policy, () -> isUsable);
     tunnels = proxy.engines();
-    return new DetourEngine("test", new ChannelEngine(FEW), proxy, FEW, new Turns(), () -> nowNs);
+    return new DetourEngine(
+        "test", new ChannelEngine(SMALL), proxy, SMALL, new RouteRecorder(), () -> nowNs);
   }
 
   private PacketPort port(DetourEngine engine) {
@@ -102,25 +103,25 @@ final class DetourEngineTest {
   }
 
   @Test
-  void goesByTheTunnelWhileNothingComesBackAndReturnsWhenSomethingDoes() {
+  void usesTheTunnelUntilTheDirectPathRecovers() {
     try (DetourEngine engine = engine()) {
       PacketPort port = port(engine);
       exchange(engine, port, 5);
-      assertEquals(List.of("direct"), turns);
+      assertEquals(List.of("direct"), routes);
       assertEquals(0, tunnelAtPeer);
       isOpen = false;
       exchange(engine, port, 5);
-      assertEquals(List.of("direct", "tunnel"), turns);
+      assertEquals(List.of("direct", "tunnel"), routes);
       assertTrue(tunnelAtPeer >= 10, () -> tunnelAtPeer + " through the tunnel");
       isOpen = true;
       exchange(engine, port, 3);
-      assertEquals(List.of("direct", "tunnel", "direct"), turns);
+      assertEquals(List.of("direct", "tunnel", "direct"), routes);
       assertEquals(0, port.queued());
     }
   }
 
   @Test
-  void aReturnThatWasNoneKeepsItInTheTunnelForLonger() {
+  void aFalseRecoveryDelaysTheNextReturn() {
     try (DetourEngine engine = engine()) {
       PacketPort port = port(engine);
       for (int i = 0; i < 2; i++) {
@@ -129,34 +130,34 @@ final class DetourEngineTest {
         isOpen = true;
         exchange(engine, port, 3);
       }
-      assertEquals(List.of("direct", "tunnel", "direct", "tunnel"), turns);
+      assertEquals(List.of("direct", "tunnel", "direct", "tunnel"), routes);
       exchange(engine, port, 8);
-      assertEquals(List.of("direct", "tunnel", "direct", "tunnel", "direct"), turns);
+      assertEquals(List.of("direct", "tunnel", "direct", "tunnel", "direct"), routes);
     }
   }
 
   @Test
-  void withoutAUsableProxyThereIsNoOtherWay() {
+  void staysDirectWhileTheProxyIsUnavailable() {
     isOpen = false;
     isUsable = false;
     try (DetourEngine engine = engine()) {
       PacketPort port = port(engine);
       exchange(engine, port, 5);
-      assertEquals(List.of("direct"), turns);
+      assertEquals(List.of("direct"), routes);
       isUsable = true;
       exchange(engine, port, 1);
       isUsable = false;
       exchange(engine, port, 1);
-      assertEquals(List.of("direct", "tunnel", "direct"), turns);
+      assertEquals(List.of("direct", "tunnel", "direct"), routes);
     }
   }
 
   @Test
-  void whereTheProxyIsRequiredNothingGoesStraight() {
+  void tunnelOnlyNeverSendsDirectly() {
     policy = RoutePolicy.TUNNEL_ONLY;
     try (DetourEngine engine = engine()) {
       exchange(engine, port(engine), 8);
-      assertEquals(List.of("tunnel"), turns);
+      assertEquals(List.of("tunnel"), routes);
       assertEquals(0, directAtPeer);
       assertEquals(80, engine.counters().sent());
     }

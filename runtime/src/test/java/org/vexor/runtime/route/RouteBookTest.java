@@ -34,7 +34,7 @@ final class RouteBookTest {
   }
 
   @Test
-  void aChangeIsALineAndTheSameAgainIsNone() {
+  void logsOnlyRouteChanges() {
     decide(1, Optional.of("direct"), Reason.DIRECT_PREFERRED);
     decide(1, Optional.of("direct"), Reason.DIRECT_PREFERRED);
     decide(1, Optional.of("tunnel by p:443"), Reason.DIRECT_FAILED);

@@ -19,9 +19,9 @@ import org.vexor.quic.path.RoutePolicy;
 
 /// Sends votes directly and through a [FakeProxy].
 final class VotePortsTest {
-  private static final EngineOptions FEW = EngineOptions.DEFAULT.withFrames(64, 64);
+  private static final EngineOptions SMALL = EngineOptions.DEFAULT.withFrames(64, 64);
 
-  private final ChannelEngine leader = new ChannelEngine(FEW);
+  private final ChannelEngine leader = new ChannelEngine(SMALL);
   private final Set<Integer> sources = new HashSet<>();
   private final PacketPort at =
       leader.open(
@@ -34,41 +34,41 @@ final class VotePortsTest {
     leader.close();
   }
 
-  private Egress way(RoutePolicy policy) {
+  private Egress egress(RoutePolicy policy) {
     ProxyPath proxy = new FakeProxy(policy, () -> isUsable);
     return new Egress(Optional.of(proxy), RouteListener.NONE);
   }
 
-  private int waysOf(Egress way) {
+  private int countPaths(Egress egress) {
     sources.clear();
-    try (VotePorts ports = new VotePorts(way, Endpoint.loopback(0))) {
-      boolean taken = ports.send(new byte[200], at.localEndpoint().toSocketAddress());
+    try (VotePorts ports = new VotePorts(egress, Endpoint.loopback(0))) {
+      boolean accepted = ports.send(new byte[200], at.localEndpoint().toSocketAddress());
       long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(2);
-      int expected = way.proxy().isPresent() && isUsable ? 2 : 1;
-      while (taken && sources.size() < expected && System.nanoTime() < endNs) {
+      int expected = egress.proxy().isPresent() && isUsable ? 2 : 1;
+      while (accepted && sources.size() < expected && System.nanoTime() < endNs) {
         leader.await(TimeUnit.MILLISECONDS.toNanos(10));
         int _ = leader.doWork();
-        if (way.proxy().filter(p -> p.policy() == RoutePolicy.TUNNEL_ONLY).isPresent()) {
+        if (egress.proxy().filter(p -> p.policy() == RoutePolicy.TUNNEL_ONLY).isPresent()) {
           expected = 1;
         }
       }
-      assertEquals(taken, !sources.isEmpty());
+      assertEquals(accepted, !sources.isEmpty());
     }
     return sources.size();
   }
 
   @Test
-  void goStraightWithoutAProxyAndBothWaysWithOne() {
-    assertEquals(1, waysOf(Egress.DIRECT));
-    assertEquals(2, waysOf(way(RoutePolicy.TUNNEL_IF_DIRECT_FAILS)));
+  void votesTakeBothPathsOnlyWithAUsableProxy() {
+    assertEquals(1, countPaths(Egress.DIRECT));
+    assertEquals(2, countPaths(egress(RoutePolicy.TUNNEL_IF_DIRECT_FAILS)));
     isUsable = false;
-    assertEquals(1, waysOf(way(RoutePolicy.TUNNEL_IF_DIRECT_FAILS)));
+    assertEquals(1, countPaths(egress(RoutePolicy.TUNNEL_IF_DIRECT_FAILS)));
   }
 
   @Test
-  void goNowhereWhereTheProxyIsRequiredAndCannotBeUsed() {
-    Egress required = way(RoutePolicy.TUNNEL_ONLY);
-    assertEquals(1, waysOf(required));
+  void votesAreNotSentWhileARequiredProxyIsUnavailable() {
+    Egress required = egress(RoutePolicy.TUNNEL_ONLY);
+    assertEquals(1, countPaths(required));
     isUsable = false;
     try (VotePorts ports = new VotePorts(required, Endpoint.loopback(0))) {
       assertFalse(ports.send(new byte[200], at.localEndpoint().toSocketAddress()));

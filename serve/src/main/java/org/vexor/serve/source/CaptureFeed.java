@@ -13,7 +13,7 @@ import org.vexor.turbine.source.ShredSource;
 /// Replays the shreds of a capture file at their original pace, or as fast as they are consumed if
 /// it has no timestamps.
 final class CaptureFeed implements Feed, DatagramSink {
-  private static final long FULL_NS = 200_000;
+  private static final long FULL_QUEUE_PAUSE_NS = 200_000;
 
   private final Path file;
   private final ShredSource source;
@@ -35,22 +35,22 @@ final class CaptureFeed implements Feed, DatagramSink {
     this.source = source;
     this.wakeup = wakeup;
     condition = Condition.ready("replaying " + file);
-    thread = Thread.ofPlatform().name("source-file").daemon().start(this::play);
+    thread = Thread.ofPlatform().name("source-file").daemon().start(this::replay);
   }
 
-  private void play() {
+  private void replay() {
     try {
       condition =
           switch (CaptureReader.read(file, this)) {
-            case Capture.Recognised whole ->
+            case Capture.Recognised capture ->
                 Condition.ready(
                     "replayed %s, %,d datagrams%s"
                         .formatted(
                             file,
                             datagrams,
-                            whole.endsShort().map(how -> "; truncated: " + how).orElse("")));
-            case Capture.NotRecognised nothing ->
-                failed("not a shred capture: " + nothing.message());
+                            capture.endsShort().map(how -> "; truncated: " + how).orElse("")));
+            case Capture.NotRecognised unrecognised ->
+                failed("not a shred capture: " + unrecognised.message());
           };
     } catch (IOException e) {
       condition = failed(String.valueOf(e.getMessage()));
@@ -81,7 +81,7 @@ final class CaptureFeed implements Feed, DatagramSink {
     while (!source.offer(segment, 0, bytes.length, System.nanoTime())
         && !Thread.currentThread().isInterrupted()) {
       wakeup.run();
-      LockSupport.parkNanos(FULL_NS);
+      LockSupport.parkNanos(FULL_QUEUE_PAUSE_NS);
     }
     datagrams++;
     wakeup.run();

@@ -10,17 +10,17 @@ import org.vexor.solana.crypto.Ed25519Signer;
 
 /// Subscribes a UDP port to a block engine's shreds by sending it heartbeats.
 final class ShredstreamFeed implements Feed {
-  private static final Duration AGAIN = Duration.ofSeconds(5);
-  private static final Duration SHORTEST = Duration.ofMillis(100);
-  private static final Duration LONGEST = Duration.ofSeconds(30);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
+  private static final Duration MIN_HEARTBEAT_INTERVAL = Duration.ofMillis(100);
+  private static final Duration MAX_HEARTBEAT_INTERVAL = Duration.ofSeconds(30);
 
   /// Reconnects after this long without shreds: a restarted engine may accept heartbeats and send
   /// nothing.
-  private static final Duration SILENT = Duration.ofSeconds(30);
+  private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(30);
 
   private final SourceAddress.Shredstream address;
   private final Ed25519Signer signer;
-  private final Optional<Endpoint> reached;
+  private final Optional<Endpoint> publicAddress;
   private final UdpFeed port;
   private final Thread thread;
   private volatile Condition condition;
@@ -32,7 +32,7 @@ final class ShredstreamFeed implements Feed {
       SourceAddress.Shredstream address, Sources.Subscription subscription, UdpFeed port) {
     this.address = address;
     signer = new Ed25519Signer(subscription.key());
-    reached = subscription.reached();
+    publicAddress = subscription.reached();
     this.port = port;
     condition = new Condition(State.DEGRADED, "not authenticated yet", "");
     System.getLogger(ShredstreamFeed.class.getName())
@@ -55,7 +55,7 @@ final class ShredstreamFeed implements Feed {
                   String.valueOf(e.getMessage()),
                   "check that the block engine has approved the key " + signer.publicKey());
         }
-        Thread.sleep(AGAIN);
+        Thread.sleep(RETRY_DELAY);
       }
     } catch (InterruptedException _) {
       // closed
@@ -64,25 +64,26 @@ final class ShredstreamFeed implements Feed {
 
   /// Sends heartbeats, and returns when shreds have stopped arriving.
   private void keepAlive(ShredstreamSession session) throws IOException, InterruptedException {
-    Endpoint to = reached.orElse(Endpoint.of(session.localAddress())).withPort(port.bound().port());
+    Endpoint to =
+        publicAddress.orElse(Endpoint.of(session.localAddress())).withPort(port.bound().port());
     long received = port.received();
-    long heardNs = System.nanoTime();
-    while (System.nanoTime() - heardNs < SILENT.toNanos()) {
-      Duration asked = session.heartbeat(to, address.regions()).dividedBy(3);
+    long lastShredNs = System.nanoTime();
+    while (System.nanoTime() - lastShredNs < SILENCE_TIMEOUT.toNanos()) {
+      Duration interval = session.heartbeat(to, address.regions()).dividedBy(3);
       condition = Condition.ready("sent to " + to);
       Thread.sleep(
-          asked.compareTo(SHORTEST) < 0
-              ? SHORTEST
-              : asked.compareTo(LONGEST) > 0 ? LONGEST : asked);
+          interval.compareTo(MIN_HEARTBEAT_INTERVAL) < 0
+              ? MIN_HEARTBEAT_INTERVAL
+              : interval.compareTo(MAX_HEARTBEAT_INTERVAL) > 0 ? MAX_HEARTBEAT_INTERVAL : interval);
       if (port.received() != received) {
         received = port.received();
-        heardNs = System.nanoTime();
+        lastShredNs = System.nanoTime();
       }
     }
     condition =
         new Condition(
             State.DEGRADED,
-            "no shreds received on %s for %d s".formatted(to, SILENT.toSeconds()),
+            "no shreds received on %s for %d s".formatted(to, SILENCE_TIMEOUT.toSeconds()),
             "open UDP port %d in the firewall; NAT is not supported".formatted(to.port()));
   }
 

@@ -120,14 +120,14 @@ public final class Sources implements Service {
   @Override
   public List<ComponentStatus> status() {
     List<Standing> standings = statistics.get();
-    int asked = standings.size() - feeds.size();
+    int builtIn = standings.size() - feeds.size();
     List<ComponentStatus> rows = new ArrayList<>();
     for (int i = 0; i < standings.size(); i++) {
       rows.add(
           row(
               standings.get(i),
-              i < asked ? Condition.ready("") : feeds.get(i - asked).condition(),
-              i < asked ? 0 : feeds.get(i - asked).droppedByKernel()));
+              i < builtIn ? Condition.ready("") : feeds.get(i - builtIn).condition(),
+              i < builtIn ? 0 : feeds.get(i - builtIn).droppedByKernel()));
     }
     return rows;
   }

@@ -20,7 +20,7 @@ final class UdpFeed implements Feed, Agent {
   private final Optional<MulticastMembership> membership;
 
   /// Whether datagrams were queued since the last wakeup.
-  private boolean hasBrought;
+  private boolean hasQueued;
 
   /// @param engine closed with this agent
   /// @param wakeup tells the receiver that datagrams are queued
@@ -40,17 +40,17 @@ final class UdpFeed implements Feed, Agent {
       membership =
           Optional.of(
               new MulticastMembership(
-                  engine, bound, address.interfaceName(), this::take, clockNs.getAsLong()));
+                  engine, bound, address.interfaceName(), this::onDatagram, clockNs.getAsLong()));
     } else {
-      bound = engine.open(PortOptions.bind(address.at()), this::take).localEndpoint();
+      bound = engine.open(PortOptions.bind(address.at()), this::onDatagram).localEndpoint();
       membership = Optional.empty();
     }
   }
 
-  private void take(PacketPort from, Datagram datagram) {
+  private void onDatagram(PacketPort from, Datagram datagram) {
     if (source.offer(
         datagram.segment(), datagram.offset(), datagram.length(), datagram.receivedNs())) {
-      hasBrought = true;
+      hasQueued = true;
     } else {
       source.lose();
     }
@@ -62,8 +62,8 @@ final class UdpFeed implements Feed, Agent {
     if (membership.isPresent()) {
       membership.get().tick(clockNs.getAsLong());
     }
-    if (hasBrought) {
-      hasBrought = false;
+    if (hasQueued) {
+      hasQueued = false;
       wakeup.run();
     }
     return work;

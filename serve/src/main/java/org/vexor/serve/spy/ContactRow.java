@@ -45,10 +45,10 @@ public record ContactRow(
   /// The sorted rows whose identity, version, client or addresses contain `filter`, ignoring case.
   public static List<ContactRow> of(
       List<KnownContact> contacts, String filter, Order order, long nowMs) {
-    String wanted = filter.toLowerCase(Locale.ROOT);
+    String needle = filter.toLowerCase(Locale.ROOT);
     return contacts.stream()
         .map(contact -> of(contact, nowMs))
-        .filter(row -> row.text().toLowerCase(Locale.ROOT).contains(wanted))
+        .filter(row -> row.text().toLowerCase(Locale.ROOT).contains(needle))
         .sorted(order.comparator().thenComparing(ContactRow::identity))
         .toList();
   }

@@ -21,7 +21,7 @@ import org.vexor.turbine.source.ShredSource;
 /// Reception from a multicast group.
 @RequiresRoot
 final class UdpFeedTest {
-  private static final long PATIENCE_NS = 60_000_000_000L;
+  private static final long TIMEOUT_NS = 60_000_000_000L;
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
@@ -32,7 +32,7 @@ final class UdpFeedTest {
         hosts.left().ip("route", "add", "239.0.0.0/8", "dev", "v0");
       }
       Endpoint group = Endpoint.parse("239.1.2.3:7733");
-      var brought = new AtomicInteger();
+      var wakeUps = new AtomicInteger();
       UdpFeed feed;
       try (var _ = NetworkNamespace.enter(hosts.left().path())) {
 
@@ -41,21 +41,21 @@ final class UdpFeedTest {
                 PacketEngines.local(EngineOptions.DEFAULT),
                 new SourceAddress.Udp(group, isNamed ? Optional.of("v0") : Optional.empty()),
                 new ShredSource("group", true),
-                brought::incrementAndGet,
+                wakeUps::incrementAndGet,
                 () -> 0);
       }
-      try (PacketEngine far = in(hosts.right())) {
+      try (PacketEngine remote = in(hosts.right())) {
         PacketPort sender;
         try (var _ = NetworkNamespace.enter(hosts.right().path())) {
-          sender = far.open(PortOptions.bind(Endpoint.parse("10.77.0.2:0")), (_, _) -> {});
+          sender = remote.open(PortOptions.bind(Endpoint.parse("10.77.0.2:0")), (_, _) -> {});
         }
-        long deadline = System.nanoTime() + PATIENCE_NS;
-        while (brought.get() == 0 && System.nanoTime() - deadline < 0) {
+        long deadline = System.nanoTime() + TIMEOUT_NS;
+        while (wakeUps.get() == 0 && System.nanoTime() - deadline < 0) {
           assertTrue(sender.send(MemorySegment.ofArray(new byte[9]), 0, 9, group));
-          int _ = far.doWork() + feed.doWork();
+          int _ = remote.doWork() + feed.doWork();
           Thread.sleep(1);
         }
-        assertTrue(brought.get() > 0);
+        assertTrue(wakeUps.get() > 0);
       } finally {
         feed.onClose();
       }

@@ -36,7 +36,7 @@ final class ContactRowTest {
   }
 
   @Test
-  void theTableSumsUpByClientAndVersion() {
+  void theSummaryCountsByClientAndVersion() {
     List<ContactRow> rows = ContactRow.of(CONTACTS, "", ContactRow.Order.IDENTITY, 100);
     var text = new StringWriter();
     ContactTable.print(rows, 1, new PrintWriter(text));

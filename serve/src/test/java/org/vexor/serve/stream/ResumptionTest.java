@@ -66,7 +66,7 @@ final class ResumptionTest {
   }
 
   @Test
-  void theSeamMayLieInsideABlock() throws Exception {
+  void replayMaySwitchToLiveInsideABlock() throws Exception {
     try (var rig = new StreamRig(directory)) {
       rig.advance(TestBlock.of(10, 9));
       rig.receive(TestBlock.of(11, 10).shreds().subList(0, 64));

@@ -47,7 +47,7 @@ final class LeaderChangesTest {
   private static final Epochs EPOCHS = new Epochs(64, false);
 
   /// Only the current leader, so that an arrival elsewhere proves a change.
-  private static final FanOut ONE = new FanOut(1, 0, 0);
+  private static final FanOut CURRENT_LEADER_ONLY = new FanOut(1, 0, 0);
 
   private final TpuLab lab = new TpuLab();
   private final Keypair first = Keypair.generate();
@@ -58,7 +58,8 @@ final class LeaderChangesTest {
   private final SlotClock clock = new SlotClock(SLOT_NS);
   private final ScheduleBook book = new ScheduleBook(EPOCHS);
   private final LeaderTracker tracker =
-      new LeaderTracker(clock, book, key -> Optional.ofNullable(contacts.get(key)), ONE);
+      new LeaderTracker(
+          clock, book, key -> Optional.ofNullable(contacts.get(key)), CURRENT_LEADER_ONLY);
   private final TransactionHistory history =
       new TransactionHistory(
           64,
@@ -110,8 +111,8 @@ final class LeaderChangesTest {
   private void schedule(long epoch, Keypair one, Keypair other) {
     List<Pubkey> leaders = new ArrayList<>();
     for (int slot = 0; slot < 64; slot++) {
-      boolean isOnes = slot / Epochs.LEADER_WINDOW_SLOTS % 2 == 0;
-      leaders.add((isOnes ? one : other).publicKey());
+      boolean isFirst = slot / Epochs.LEADER_WINDOW_SLOTS % 2 == 0;
+      leaders.add((isFirst ? one : other).publicKey());
     }
     book.add(LeaderSchedule.of(EPOCHS.firstSlot(epoch), leaders));
   }
@@ -129,7 +130,7 @@ final class LeaderChangesTest {
     return request.signature();
   }
 
-  private void arrives(Signature signature, Keypair at) {
+  private void awaitArrival(Signature signature, Keypair at) {
     TpuLab.await(
         "arrival",
         () ->
@@ -137,77 +138,77 @@ final class LeaderChangesTest {
                 && received.get(at.publicKey()).transactions.containsKey(signature));
   }
 
-  private void lands(Signature signature, long slot) {
+  private void land(Signature signature, long slot) {
     assertTrue(
         client.seen(
             signature, new Sighting(slot, Sighting.Via.TURBINE, nowNs.get(), Optional.empty())));
   }
 
   @Test
-  void whatALeaderTookWithItMidWindowGoesToTheNext() {
+  void aTransactionLostWithItsLeaderGoesToTheNext() {
     TpuServer dying = serve(first);
     TpuServer next = serve(second);
     schedule(0, first, second);
     slot(8);
-    arrives(submit(), first);
+    awaitArrival(submit(), first);
     dying.close();
     Signature lost = submit();
     slot(9);
     assertEquals(0, next.connections(), "the first one still leads");
     slot(12);
-    arrives(lost, second);
-    lands(lost, 12);
+    awaitArrival(lost, second);
+    land(lost, 12);
     List<Attempt> attempts = history.find(lost).orElseThrow().attempts();
     assertEquals(first.publicKey(), attempts.getFirst().target().identity());
     assertEquals(Stage.SEEN, history.find(lost).orElseThrow().stage());
   }
 
   @Test
-  void whatIsUnderWayFollowsALeaderToItsNewAddress() {
+  void aPendingTransactionFollowsALeaderToItsNewAddress() {
     TpuServer before = serve(first);
     serve(second);
     schedule(0, first, second);
     slot(8);
-    arrives(submit(), first);
+    awaitArrival(submit(), first);
     before.close();
     Signature lost = submit();
     TpuServer after = serve(first);
-    arrives(lost, first);
+    awaitArrival(lost, first);
     assertEquals(1, after.connections());
-    lands(lost, 9);
+    land(lost, 9);
     assertEquals(
         after.localAddress(),
         history.find(lost).orElseThrow().attempts().getLast().target().address());
   }
 
   @Test
-  void theNextEpochsLeaderGetsWhatIsSentInIt() {
+  void theLeaderChangesWithTheEpoch() {
     serve(first);
     TpuServer next = serve(second);
     schedule(0, first, first);
     slot(62);
-    arrives(submit(), first);
+    awaitArrival(submit(), first);
     assertEquals(0, next.connections());
     schedule(1, second, second);
     slot(64);
-    arrives(submit(), second);
+    awaitArrival(submit(), second);
   }
 
   @Test
-  void aSlotThirtyOffIsCorrectedAndTheRightLeaderServed() {
+  void aCorrectedSlotClockRedirectsPendingTransactions() {
     serve(first);
     serve(second);
     schedule(0, first, second);
     slot(44); // the second leader has slots 44 to 47
     Signature early = submit();
-    arrives(early, second);
+    awaitArrival(early, second);
     // Three consecutive slots correct the clock to slot 10. The first leader has slots 8 to 11.
     for (long slot = 8; slot <= 10; slot++) {
       nowNs.addAndGet(SLOT_NS);
       boolean _ = clock.observe(SlotSource.SHREDS, slot, nowNs.get());
     }
     assertEquals(10, clock.estimate(nowNs.get()).orElseThrow().slot());
-    arrives(early, first);
-    lands(early, 10);
+    awaitArrival(early, first);
+    land(early, 10);
   }
 }

@@ -35,8 +35,8 @@ import org.vexor.turbine.shred.ShredView;
 /// Streams entries while their slot is arriving, and compares them with Agave's results for the
 /// same blocks.
 final class EntryStreamTest {
-  private final Told told = new Told();
-  private final EntryStream stream = new EntryStream(told);
+  private final Recorder recorder = new Recorder();
+  private final EntryStream stream = new EntryStream(recorder);
   private final BlockAssembler assembler =
       new BlockAssembler(
           AssemblerOptions.live(new BlockChecks(false, 0, Optional.empty())),
@@ -45,7 +45,7 @@ final class EntryStreamTest {
           stream);
 
   /// Records what a client would hold of each slot.
-  private static final class Told implements EntryListener {
+  private static final class Recorder implements EntryListener {
     final Map<Long, TreeMap<Integer, byte[]>> live = new HashMap<>();
     final Map<Long, Optional<Hash>> finished = new HashMap<>();
     final List<Long> abandoned = new ArrayList<>();
@@ -90,7 +90,8 @@ final class EntryStreamTest {
     "alpenglow/update-parent, 2",
     "alpenglow/tower, 1"
   })
-  void whatStandsAtTheEndIsTheBlock(String name, long seed) throws NoSuchAlgorithmException {
+  void theBatchesThatAreNotVoidFormTheBlock(String name, long seed)
+      throws NoSuchAlgorithmException {
     List<byte[]> shreds = new ArrayList<>(ShredFixtures.datagrams(name + ".shreds.gz"));
     if (seed != 0) {
       Collections.shuffle(shreds, new Random(seed));
@@ -106,37 +107,37 @@ final class EntryStreamTest {
         blocks++;
         long slot = block.get("slot").longValue();
         MessageDigest digest = MessageDigest.getInstance("SHA-256");
-        told.live.getOrDefault(slot, new TreeMap<>()).values().forEach(digest::update);
+        recorder.live.getOrDefault(slot, new TreeMap<>()).values().forEach(digest::update);
         assertEquals(
             block.get("live_entries_sha256").textValue(),
             HexFormat.of().formatHex(digest.digest()));
         assertEquals(
             block.get("block_id").textValue(),
-            told.finished.getOrDefault(slot, Optional.empty()).orElseThrow().toString());
+            recorder.finished.getOrDefault(slot, Optional.empty()).orElseThrow().toString());
       }
     }
-    assertEquals(blocks, told.finished.size());
-    assertEquals(List.of(), told.abandoned);
+    assertEquals(blocks, recorder.finished.size());
+    assertEquals(List.of(), recorder.abandoned);
   }
 
   @Test
-  void aBatchIsToldBeforeItsBlockIsWholeAndTakenBackWithIt() {
+  void aBatchIsDeliveredEarlyAndRetractedWithItsBlock() {
     List<byte[]> shreds = ShredFixtures.datagrams("alpenglow/tower.shreds.gz");
-    for (int i = 0; told.live.isEmpty(); i++) {
+    for (int i = 0; recorder.live.isEmpty(); i++) {
       offer(shreds.get(i));
       stream.doWork();
     }
-    assertEquals(Map.of(), told.finished);
-    List<Long> slots = List.copyOf(told.live.keySet());
+    assertEquals(Map.of(), recorder.finished);
+    List<Long> slots = List.copyOf(recorder.live.keySet());
     assembler.finish();
     stream.doWork();
-    assertEquals(slots, told.abandoned);
-    assertEquals(Map.of(), told.live);
+    assertEquals(slots, recorder.abandoned);
+    assertEquals(Map.of(), recorder.live);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void itsThreadIsAskedToWorkWhenABatchIsWholeAndNotForEachShred(boolean isReversed) {
+  void workIsScheduledPerBatchNotPerShred(boolean isReversed) {
     List<byte[]> batch = new ArrayList<>();
     ShredView view = new ShredView();
     for (byte[] shred : ShredFixtures.datagrams("alpenglow/tower.shreds.gz")) {
@@ -148,47 +149,47 @@ final class EntryStreamTest {
         }
       }
     }
-    List<Runnable> asked = new ArrayList<>();
-    var called = new EntryStream(told, asked::add);
+    List<Runnable> tasks = new ArrayList<>();
+    var scheduled = new EntryStream(recorder, tasks::add);
     int calls = 0;
     for (byte[] shred : isReversed ? batch.reversed() : batch) {
-      assertEquals(Map.of(), told.live);
-      called.accept(shred, 0, shred.length);
-      calls += asked.size();
-      asked.forEach(Runnable::run);
-      asked.clear();
+      assertEquals(Map.of(), recorder.live);
+      scheduled.accept(shred, 0, shred.length);
+      calls += tasks.size();
+      tasks.forEach(Runnable::run);
+      tasks.clear();
     }
-    assertEquals(1, told.live.size());
+    assertEquals(1, recorder.live.size());
     assertTrue(calls <= 1 + batch.size() / ShredLayout.SET_SHREDS * 2, "calls: " + calls);
   }
 
   @Test
-  void itsThreadHasTimeForOtherThingsHoweverMuchCame() {
+  void aBacklogIsProcessedInBoundedTasks() {
     byte[] shred = ShredFixtures.datagrams("alpenglow/tower.shreds.gz").getFirst();
-    ArrayDeque<Runnable> asked = new ArrayDeque<>();
-    var called = new EntryStream(told, asked::add);
+    ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+    var scheduled = new EntryStream(recorder, tasks::add);
     for (int i = 0; i < 1_000; i++) {
-      called.accept(shred, 0, shred.length);
+      scheduled.accept(shred, 0, shred.length);
     }
-    called.finalized(new BlockRef(1, Hash.ZERO));
-    int turns = 0;
-    for (; !asked.isEmpty(); turns++) {
-      assertEquals(1, asked.size());
-      asked.remove().run();
+    scheduled.finalized(new BlockRef(1, Hash.ZERO));
+    int runs = 0;
+    for (; !tasks.isEmpty(); runs++) {
+      assertEquals(1, tasks.size());
+      tasks.remove().run();
     }
-    assertEquals(4, turns);
-    assertEquals(0, called.doWork());
+    assertEquals(4, runs);
+    assertEquals(0, scheduled.doWork());
   }
 
   @Test
-  void aListenerThatDoesNotKeepUpLosesShredsAndIsToldSo() {
+  void aSlowListenerLosesShredsAndIsNotified() {
     byte[] shred = ShredFixtures.datagrams("alpenglow/tower.shreds.gz").getFirst();
     for (int i = 0; i < 20_000; i++) {
       stream.accept(shred, 0, shred.length);
     }
     assertTrue(stream.dropped() > 0);
     stream.close();
-    assertEquals(1, told.abandoned.size());
+    assertEquals(1, recorder.abandoned.size());
   }
 
   @ParameterizedTest
@@ -197,7 +198,7 @@ final class EntryStreamTest {
     List<byte[]> shreds = new ArrayList<>(ShredFixtures.datagrams("alpenglow/alpenglow.shreds.gz"));
     shreds.removeIf(shred -> shred.length != ShredLayout.DATA_SHRED_BYTES);
     Collections.shuffle(shreds, new Random(seed));
-    var woken = new Told();
+    var woken = new Recorder();
     int[] wakeUps = {0};
     var lazy =
         new EntryStream(
@@ -210,7 +211,7 @@ final class EntryStreamTest {
       lazy.accept(shred, 0, shred.length);
       stream.accept(shred, 0, shred.length);
       stream.doWork();
-      told.live.forEach(
+      recorder.live.forEach(
           (slot, batches) ->
               assertEquals(
                   batches.keySet(), woken.live.getOrDefault(slot, new TreeMap<>()).keySet()));

@@ -6,7 +6,7 @@ import java.util.Arrays;
 final class ProtoWriter {
   private static final int VARINT = 0;
   private static final int BYTES = 2;
-  private static final int MOST_VARINT_BYTES = 10;
+  private static final int MAX_VARINT_BYTES = 10;
 
   private byte[] bytes = new byte[512];
   private int length;
@@ -19,14 +19,14 @@ final class ProtoWriter {
 
   /// Writes a varint field: an integer, enum or boolean.
   ProtoWriter number(int field, long value) {
-    raw((long) field << 3 | VARINT);
-    raw(value);
+    varint((long) field << 3 | VARINT);
+    varint(value);
     return this;
   }
 
   ProtoWriter bytes(int field, byte[] source, int offset, int count) {
-    raw((long) field << 3 | BYTES);
-    raw(count);
+    varint((long) field << 3 | BYTES);
+    varint(count);
     reserve(count);
     System.arraycopy(source, offset, bytes, length, count);
     length += count;
@@ -37,30 +37,30 @@ final class ProtoWriter {
   ///
   /// @return the argument for [#end]
   int begin(int field) {
-    raw((long) field << 3 | BYTES);
+    varint((long) field << 3 | BYTES);
     return length;
   }
 
   /// Ends the innermost nested message, moving it to make room for its length prefix.
-  ProtoWriter end(int begun) {
-    int count = length - begun;
+  ProtoWriter end(int start) {
+    int count = length - start;
     int prefix = (Integer.SIZE - Integer.numberOfLeadingZeros(count | 1) + 6) / 7;
     reserve(prefix);
-    System.arraycopy(bytes, begun, bytes, begun + prefix, count);
-    length = begun;
-    raw(count);
+    System.arraycopy(bytes, start, bytes, start + prefix, count);
+    length = start;
+    varint(count);
     length += count;
     return this;
   }
 
-  private void raw(long value) {
-    reserve(MOST_VARINT_BYTES);
-    long left = value;
-    while ((left & ~0x7fL) != 0) {
-      bytes[length++] = (byte) (left | 0x80);
-      left >>>= 7;
+  private void varint(long value) {
+    reserve(MAX_VARINT_BYTES);
+    long remaining = value;
+    while ((remaining & ~0x7fL) != 0) {
+      bytes[length++] = (byte) (remaining | 0x80);
+      remaining >>>= 7;
     }
-    bytes[length++] = (byte) left;
+    bytes[length++] = (byte) remaining;
   }
 
   private void reserve(int more) {

@@ -6,21 +6,21 @@ import org.vexor.packet.Datagram;
 
 /// A view of another engine's datagram, valid as long as that is. Retained frames are tagged with
 /// their engine.
-final class LentDatagram implements Datagram {
-  private final long mark;
+final class TaggedDatagram implements Datagram {
+  private final long tag;
   private @Nullable Datagram datagram;
 
   /// @param tag bits to set in retained frames; no frame of that engine may have them
-  LentDatagram(long mark) {
-    this.mark = mark;
+  TaggedDatagram(long tag) {
+    this.tag = tag;
   }
 
-  LentDatagram of(Datagram lent) {
-    datagram = lent;
+  TaggedDatagram of(Datagram delegate) {
+    datagram = delegate;
     return this;
   }
 
-  private Datagram lent() {
+  private Datagram delegate() {
     Datagram now = datagram;
     if (now == null) {
       throw new IllegalStateException("the datagram was not set");
@@ -30,42 +30,42 @@ final class LentDatagram implements Datagram {
 
   @Override
   public MemorySegment segment() {
-    return lent().segment();
+    return delegate().segment();
   }
 
   @Override
   public long offset() {
-    return lent().offset();
+    return delegate().offset();
   }
 
   @Override
   public int length() {
-    return lent().length();
+    return delegate().length();
   }
 
   @Override
   public long sourceHigh() {
-    return lent().sourceHigh();
+    return delegate().sourceHigh();
   }
 
   @Override
   public long sourceLow() {
-    return lent().sourceLow();
+    return delegate().sourceLow();
   }
 
   @Override
   public int sourcePort() {
-    return lent().sourcePort();
+    return delegate().sourcePort();
   }
 
   @Override
   public long receivedNs() {
-    return lent().receivedNs();
+    return delegate().receivedNs();
   }
 
   @Override
   public long retain() {
-    long frame = lent().retain();
-    return frame == NOT_RETAINED ? frame : frame | mark;
+    long frame = delegate().retain();
+    return frame == NOT_RETAINED ? frame : frame | tag;
   }
 }
