@@ -46,6 +46,12 @@ public final class VexorProcess implements AutoCloseable {
     return start(prefix, Main.class, Map.of(), arguments);
   }
 
+  /// Starts another class of this build through a wrapper command.
+  public static VexorProcess startBehind(List<String> prefix, Class<?> main, List<String> arguments)
+      throws IOException {
+    return start(prefix, main, Map.of(), arguments.toArray(String[]::new));
+  }
+
   /// Starts it with more in its environment.
   public static VexorProcess startWith(Map<String, String> environment, String... arguments)
       throws IOException {

@@ -31,7 +31,8 @@ final class ClusterService extends ReportingService {
             config.cluster,
             () -> host.query(config.cluster.entrypoints()),
             host::sleep,
-            node.log());
+            node.log(),
+            host::onStartupWait);
     if (config.hasRpc()) {
       clients =
           Optional.of(
@@ -48,7 +49,9 @@ final class ClusterService extends ReportingService {
                   node.bindAddress(),
                   config.shredVersion.map(OptionalInt::of).orElseGet(OptionalInt::empty),
                   config.contacts,
-                  follower));
+                  follower,
+                  config.ports.publicAddress().isPresent(),
+                  host.proxyUsage()));
     }
   }
 

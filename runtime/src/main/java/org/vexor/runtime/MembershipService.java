@@ -3,11 +3,13 @@ package org.vexor.runtime;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.vexor.gossip.crds.SocketKey;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.EngineOptions;
 import org.vexor.runtime.cluster.GossipRow;
 import org.vexor.runtime.cluster.GossipVisibility;
+import org.vexor.runtime.cluster.JoinPlan;
 import org.vexor.runtime.cluster.Membership;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.supervisor.NodeFailure;
@@ -21,16 +23,11 @@ final class MembershipService extends ReportingService {
     NodeEnvironment host = node.environment();
     Map<SocketKey, Endpoint> served = new EnumMap<>(SocketKey.class);
     node.sockets.forEach((key, local) -> served.put(key, local.get()));
+    JoinPlan plan = node.cluster.join().orElseThrow();
     Membership gossip =
         Membership.open(
-            node.cluster
-                .join()
-                .orElseThrow()
-                .withSharedAddress(node.config.ports.advertiseSharedTvu())
-                .withAdvertised(
-                    reached ->
-                        node.config.ports.advertised(
-                            reached, node.receiver().port().localEndpoint().port())),
+            plan.withSharedAddress(node.config.ports.advertiseSharedTvu())
+                .withAdvertised(reached -> advertised(node, plan, reached)),
             new Membership.Host(
                 host.engine("gossip", EngineOptions.DEFAULT),
                 host::currentTimeMillis,
@@ -52,6 +49,17 @@ final class MembershipService extends ReportingService {
             });
     node.watch().hearing().joined(new GossipVisibility(gossip));
     rows.add(new GossipRow(gossip));
+  }
+
+  /// With a required proxy, the proxy's address replaces a configured bind address.
+  private static Endpoint advertised(NodeContext node, JoinPlan plan, Endpoint reached) {
+    boolean isHidden =
+        node.environment().proxyUsage().isRequired()
+            && Stream.concat(Stream.of(node.bindAddress(), plan.bind()), node.config.votor.stream())
+                .anyMatch(own -> own.withPort(reached.port()).equals(reached));
+    return node.config.ports.advertised(
+        isHidden ? plan.seen().withPort(reached.port()) : reached,
+        node.receiver().port().localEndpoint().port());
   }
 
   @Override

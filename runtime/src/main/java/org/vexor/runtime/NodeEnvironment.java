@@ -10,6 +10,7 @@ import org.vexor.packet.PacketEngine;
 import org.vexor.packet.select.PacketEngines;
 import org.vexor.packet.select.Selection;
 import org.vexor.runtime.cluster.Entrypoints;
+import org.vexor.runtime.cluster.ProxyUsage;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.crypto.Ed25519Verifier;
 import org.vexor.solana.crypto.SignatureVerifier;
@@ -52,6 +53,14 @@ public interface NodeEnvironment {
   default boolean isDirect(String role) throws ConfigException {
     return equals(SYSTEM);
   }
+
+  /// How the engines of this environment use a proxy.
+  default ProxyUsage proxyUsage() {
+    return ProxyUsage.NONE;
+  }
+
+  /// Called during start-up with what the node is waiting for, and with empty when it continues.
+  default void onStartupWait(Optional<String> reason) {}
 
   /// Queries the entrypoints for the shred version and this host's address. May block.
   default Entrypoints.Survey query(Entrypoints entrypoints) {

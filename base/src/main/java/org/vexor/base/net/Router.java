@@ -15,6 +15,10 @@ public interface Router {
 
   /// Resolves the name of a target that is also contacted over UDP.
   default InetAddress resolve(Target target) throws UnknownHostException {
-    return InetAddress.getByName(target.host());
+    try {
+      return InetAddress.getByName(target.host());
+    } catch (UnknownHostException _) {
+      throw new UnknownHostException("host name '" + target.host() + "' does not resolve");
+    }
   }
 }

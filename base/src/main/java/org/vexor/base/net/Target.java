@@ -44,6 +44,11 @@ public record Target(String host, int port, Kind kind) {
     return LOOPBACK.matcher(host).matches();
   }
 
+  /// Whether the host of `HOST:PORT` is `localhost` or a loopback address.
+  public static boolean isLoopbackAuthority(String authority) {
+    return new Target(authority.replaceFirst(":\\d+$", ""), 0, Kind.STREAM).isLoopback();
+  }
+
   /// `HOST:PORT`, as in a CONNECT request.
   public String authority() {
     return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;

@@ -13,17 +13,15 @@ import org.vexor.masque.uri.UdpTarget;
 import org.vexor.quic.path.RoutePolicy;
 import org.vexor.runtime.status.ConfigException;
 
-/// What a node is told about its proxy, from wherever.
+/// A node's MASQUE settings, from the file and the command line.
 ///
-/// @param enabled whether there is one at all
-/// @param host of the proxy, or its URL, which may have user and password; empty when nobody said
-/// @param port of the proxy
-/// @param ca PEM file of the authorities of its certificate
-/// @param key its Ed25519 key, instead of any authority
-/// @param auth credentials, as [ProxyAccess] takes them
-/// @param http versions that may be used; empty for all
-/// @param policy when the proxy is used, and what to do while it cannot be
-/// @param echo something behind the proxy that sends back what it gets, to verify it by
+/// @param host the proxy's name, or its URL, which may contain credentials
+/// @param ca PEM file with the CAs of the proxy's certificate
+/// @param key the proxy's pinned Ed25519 key, instead of a CA
+/// @param auth credentials, in the form of [ProxyAccess]
+/// @param http the allowed HTTP versions; empty for all
+/// @param echo a UDP echo server for the health check
+/// @param bind whether to receive on bound ports, whatever the policy
 public record MasqueConfig(
     boolean enabled,
     Optional<String> host,
@@ -33,7 +31,8 @@ public record MasqueConfig(
     Optional<String> auth,
     List<String> http,
     Policy policy,
-    Optional<String> echo) {
+    Optional<String> echo,
+    boolean bind) {
   private static final int HTTPS_PORT = 443;
   private static final Pattern WITH_PORT_OR_PATH = Pattern.compile(":[0-9]+/?$|/");
 
@@ -47,7 +46,8 @@ public record MasqueConfig(
           "auth",
           "http",
           "policy",
-          "echo");
+          "echo",
+          "bind");
 
   /// When nothing is said.
   public static final MasqueConfig DEFAULT =
@@ -60,7 +60,8 @@ public record MasqueConfig(
           Optional.empty(),
           List.of(),
           Policy.DIRECT,
-          Optional.empty());
+          Optional.empty(),
+          false);
 
   /// When the proxy is used, and what to do while it cannot be.
   public enum Policy {
@@ -119,7 +120,8 @@ public record MasqueConfig(
         table.text("auth"),
         table.texts("http").orElse(List.of()),
         policy.isPresent() ? Policy.of(policy.get()) : DEFAULT.policy,
-        table.text("echo"));
+        table.text("echo"),
+        table.flag("bind").orElse(false));
   }
 
   /// Checks all settings of an enabled proxy and reads their files, without connecting.
@@ -128,6 +130,34 @@ public record MasqueConfig(
       var _ = access().options();
       var _ = echoTarget();
     }
+  }
+
+  /// Whether the node receives on public ports of the proxy.
+  public boolean hasBoundPorts() {
+    return bind || policy == Policy.BIND;
+  }
+
+  /// Whether no traffic may bypass the proxy.
+  public boolean isRequired() {
+    return policy == Policy.REQUIRE;
+  }
+
+  /// Describes the settings that have no effect.
+  public List<String> warnings() {
+    if (!enabled) {
+      return equals(DEFAULT)
+          ? List.of()
+          : List.of(
+              "the MASQUE settings (--masque-*, [masque]) have no effect without --enable-masque"
+                  + (isRequired()
+                      ? "; all traffic is sent directly despite the policy 'require'"
+                      : ""));
+    }
+    boolean hasOwnPort = host.filter(name -> !address(name).endsWith(":" + port)).isPresent();
+    return port != HTTPS_PORT && hasOwnPort
+        ? List.of(
+            "--masque-proxy-port has no effect, because --masque-proxy-host is a URL with a port or path")
+        : List.of();
   }
 
   /// How the proxy is reached.

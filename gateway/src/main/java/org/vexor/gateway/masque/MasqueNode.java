@@ -1,5 +1,6 @@
 package org.vexor.gateway.masque;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -10,10 +11,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import org.vexor.base.net.Connector;
 import org.vexor.base.net.Target;
 import org.vexor.gateway.masque.ProxyVerdict.Kind;
 import org.vexor.masque.ProxyClient;
 import org.vexor.masque.client.ClientOptions;
+import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.tunnel.BoundEngine;
 import org.vexor.masque.tunnel.TunnelEngine;
 import org.vexor.masque.tunnel.TunnelOptions;
@@ -35,9 +38,8 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
   private static final long LOOK_NS = 20_000_000;
   private static final double NS_A_MS = 1e6;
 
-  /// For a handshake that fails by its own patience, and a second one: a node that does not start
-  /// is the costlier mistake.
-  private static final Duration PORT_PATIENCE = Duration.ofSeconds(25);
+  /// In effect unlimited: an outage of the proxy is retried until it ends.
+  private static final Duration BIND_TIMEOUT = Duration.ofDays(365);
 
   private final MasqueConfig config;
   private final String proxy;
@@ -75,6 +77,9 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
       MasqueConfig config, Optional<Keypair> identity, BiConsumer<ProxyVerdict, String> lines)
       throws ConfigException {
     ClientOptions options = config.access().options();
+    if (config.isRequired()) {
+      options = withoutHttp3BehindHttpProxy(options);
+    }
     if (identity.isPresent() && options.tls().identity().isEmpty()) {
       Ed25519Key key = Ed25519Key.of(identity.get().publicKey().bytes());
       options =
@@ -84,15 +89,33 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
     return new MasqueNode(config, options, config.echoTarget(), lines);
   }
 
+  /// An HTTP proxy cannot relay QUIC, which would therefore leave the host directly.
+  private static ClientOptions withoutHttp3BehindHttpProxy(ClientOptions options)
+      throws ConfigException {
+    var target =
+        new Target(options.template().host(), options.template().port(), Target.Kind.MASQUE);
+    HttpVersion[] overTcp =
+        options.versions().stream()
+            .filter(version -> version != HttpVersion.HTTP_3)
+            .toArray(HttpVersion[]::new);
+    try {
+      return overTcp.length > 0 && Connector.SYSTEM.route(target).isPresent()
+          ? options.withVersions(overTcp)
+          : options;
+    } catch (IOException e) {
+      throw new ConfigException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
   private String line(ProxyVerdict verdict) {
     String otherwise =
         verdict.isUsable()
             ? ""
-            : switch (config.policy()) {
-              case REQUIRE -> "; traffic is blocked";
-              case BIND -> "; this node is unreachable until the proxy recovers";
-              case DIRECT, RACE -> "; continuing without the proxy";
-            };
+            : config.isRequired()
+                ? "; traffic is blocked"
+                : config.hasBoundPorts()
+                    ? "; this node is unreachable until the proxy recovers"
+                    : "; continuing without the proxy";
     return "MASQUE proxy " + proxy + " " + verdict + echo(verdict) + otherwise;
   }
 
@@ -118,6 +141,11 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
   /// What is known of the proxy now.
   public ProxyVerdict verdict() {
     return watch.verdict();
+  }
+
+  /// The proxy's `HOST:PORT`.
+  public String authority() {
+    return proxy;
   }
 
   @Override
@@ -151,8 +179,8 @@ public final class MasqueNode implements AutoCloseable, ComponentSource, ProxyPa
 
   @Override
   public Optional<PacketEngine> publicPorts(EngineOptions options) {
-    return config.policy() == MasqueConfig.Policy.BIND
-        ? Optional.of(new BoundEngine(run.client(), options, TunnelOptions.DEFAULT, PORT_PATIENCE))
+    return config.hasBoundPorts()
+        ? Optional.of(new BoundEngine(run.client(), options, TunnelOptions.DEFAULT, BIND_TIMEOUT))
         : Optional.empty();
   }
 

@@ -14,7 +14,7 @@ import org.vexor.base.net.Target;
 
 /// Selects the first route that applies. Thread-safe.
 ///
-/// 1. Loopback is reached directly.
+/// 1. Loopback is reached directly. An IP echo follows gossip into a required tunnel, however.
 /// 2. A required tunnel carries everything but its own connection.
 /// 3. The HTTP proxy of the environment or of the JVM's properties is used, except for an IP echo.
 /// 4. The target is reached directly, with failover to the tunnel. Without a tunnel, an IP echo
@@ -65,12 +65,13 @@ public final class OutboundRouter implements Router {
 
   @Override
   public Optional<HttpProxy> route(Target target) {
-    if (target.isLoopback()) {
+    Optional<Tunnel> masque = tunnel.filter(_ -> target.kind() != Target.Kind.MASQUE);
+    boolean isRequired = masque.filter(Tunnel::isRequired).isPresent();
+    if (target.isLoopback() && !(isRequired && target.kind() == Target.Kind.IP_ECHO)) {
       return Optional.empty();
     }
-    Optional<Tunnel> masque = tunnel.filter(_ -> target.kind() != Target.Kind.MASQUE);
-    if (masque.isPresent() && masque.get().isRequired()) {
-      return Optional.of(masque.get().require().proxy());
+    if (isRequired) {
+      return Optional.of(masque.orElseThrow().require().proxy());
     }
     if (target.kind() == Target.Kind.IP_ECHO) {
       return masque.isPresent()

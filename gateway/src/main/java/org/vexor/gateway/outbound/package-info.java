@@ -5,8 +5,8 @@
 ///                     the node's MASQUE proxy ─▶ TunnelRoute ─────┴▶ OutboundRouter ─▶ Connector
 /// ```
 ///
-/// Invariants: loopback is always reached directly; neither an invalid variable nor an unavailable
-/// required tunnel falls back to a direct connection. Entry point: [OutboundRouter].
+/// Invariant: neither an invalid variable nor an unavailable required tunnel falls back to a direct
+/// connection. Entry point: [OutboundRouter].
 @NullMarked
 package org.vexor.gateway.outbound;
 

@@ -94,7 +94,8 @@ final class ProxyAccessTest {
             none.auth(),
             none.http(),
             none.policy(),
-            none.echo());
+            none.echo(),
+            false);
     ClientOptions options = config.access().options();
     assertEquals(authority, options.template().authority());
     assertFalse(config.toString().contains(SECRET), config.toString());

@@ -9,7 +9,6 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,7 +80,9 @@ final class OutboundRouterTest {
     try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       var target = new Target(REMOTE, isReachable ? server.getLocalPort() : closedPort(), kind);
       assertEquals(expected, router.route(target).map(HttpProxy::host).orElse("direct"));
-      assertEquals(Optional.empty(), router.route(new Target("localhost", 1, kind)));
+      assertEquals(
+          kind == Target.Kind.IP_ECHO && tunnel.equals("required"),
+          router.route(new Target("localhost", 1, kind)).isPresent());
     }
   }
 

@@ -34,7 +34,13 @@ import org.vexor.packet.frame.FrameDatagram;
 /// engines may share one client, which is the caller's.
 public final class BoundEngine implements PacketEngine {
   private static final int RECEIVE_LIMIT = 256;
+  private static final System.Logger LOG = System.getLogger(BoundEngine.class.getName());
+  private static final long FIRST_WARNING_NS = TimeUnit.SECONDS.toNanos(5);
+  private static final long WARNING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(60);
+
+  /// The only status that is retried: the proxy is full or draining.
   private static final int BUSY = 503;
+
   private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final MasqueClient client;
@@ -86,40 +92,53 @@ public final class BoundEngine implements PacketEngine {
                 arrivals.signal();
               }
             });
-    long untilNs = System.nanoTime() + patience.toNanos();
-    while (tunnel.publicAddresses().isEmpty()) {
-      if (System.nanoTime() - untilNs > 0
-          || isRefused(tunnel)
-          || Thread.currentThread().isInterrupted()) {
-        String why = why(tunnel);
-        tunnel.close();
-        throw new PortException(
-            "the proxy "
-                + client.options().template().authority()
-                + " did not allocate a bound UDP port: "
-                + why,
-            "start the proxy with --bound-udp, and check its log");
-      }
-      LockSupport.parkNanos(LOOK_NS);
-    }
+    awaitPort(tunnel);
     var port = new BoundPort(this, options, number, tunnel, handler, new TrafficCounters(counters));
     ports.add(port);
     return port;
   }
 
-  /// Whether it does not help to wait; a proxy that is full or about to stop may have room later.
-  private static boolean isRefused(UdpTunnel tunnel) {
-    return tunnel.state() instanceof TunnelState.Refused refused && refused.status() != BUSY;
+  private void awaitPort(UdpTunnel tunnel) {
+    long startNs = System.nanoTime();
+    long warnedNs = startNs - WARNING_INTERVAL_NS + FIRST_WARNING_NS;
+    while (tunnel.publicAddresses().isEmpty()) {
+
+      long nowNs = System.nanoTime();
+      boolean isRefused =
+          tunnel.state() instanceof TunnelState.Refused refused && refused.status() != BUSY;
+      if (isRefused
+          || nowNs - startNs > patience.toNanos()
+          || Thread.currentThread().isInterrupted()) {
+        String failure = failure(tunnel, nowNs - startNs);
+        tunnel.close();
+        throw new PortException(
+            failure,
+            isRefused
+                ? "start the proxy with --bound-udp, and check its log"
+                : "check that the proxy is running and reachable");
+      }
+      if (nowNs - warnedNs >= WARNING_INTERVAL_NS) {
+        warnedNs = nowNs;
+        LOG.log(System.Logger.Level.WARNING, failure(tunnel, nowNs - startNs) + "; retrying");
+      }
+      LockSupport.parkNanos(LOOK_NS);
+    }
   }
 
-  private String why(UdpTunnel tunnel) {
-    return switch (tunnel.state()) {
-      case TunnelState.Refused refused -> refused.reason();
-      case TunnelState.Lost lost -> lost.reason();
-      case TunnelState.Open _ -> "it does not support bound UDP";
-      case TunnelState.Opening _, TunnelState.Closed _ ->
-          "no response within " + patience.toSeconds() + " s; connection state: " + client.status();
-    };
+  private String failure(UdpTunnel tunnel, long waitedNs) {
+    return "the proxy "
+        + client.options().template().authority()
+        + " did not allocate a bound UDP port: "
+        + switch (tunnel.state()) {
+          case TunnelState.Refused refused -> refused.reason();
+          case TunnelState.Lost lost -> lost.reason();
+          case TunnelState.Open _ -> "it does not support bound UDP";
+          case TunnelState.Opening _, TunnelState.Closed _ ->
+              "no response within "
+                  + TimeUnit.NANOSECONDS.toSeconds(waitedNs)
+                  + " s; connection state: "
+                  + client.status();
+        };
   }
 
   @Override

@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +24,8 @@ import org.vexor.masque.bind.proxy.BindAddress;
 import org.vexor.masque.bind.proxy.BindService;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.client.MasqueClient;
+import org.vexor.masque.client.TunnelState;
+import org.vexor.masque.client.UdpTunnel;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.http.RecordedTunnel;
 import org.vexor.masque.link.TcpTransport;
@@ -94,15 +98,17 @@ final class BoundEngineTest {
   }
 
   private PacketEngine bound(MasqueProxy proxy, HttpVersion version, Duration patience) {
+    return add(new BoundEngine(client(proxy, version), OPTIONS, TunnelOptions.DEFAULT, patience));
+  }
+
+  private MasqueClient client(MasqueProxy proxy, HttpVersion version) {
     var template = UriTemplate.ofProxy("https://127.0.0.1:" + proxy.localAddress().getPort());
-    MasqueClient client =
-        lab.also(
-            MasqueClient.start(
-                ClientOptions.of(template, MasqueLab.clientTls()).withVersions(version),
-                Optional.of(lab.transport),
-                Optional.of(TcpTransport.nio(lab.loops()))),
-            MasqueClient::close);
-    return add(new BoundEngine(client, OPTIONS, TunnelOptions.DEFAULT, patience));
+    return lab.also(
+        MasqueClient.start(
+            ClientOptions.of(template, MasqueLab.clientTls()).withVersions(version),
+            Optional.of(lab.transport),
+            Optional.of(TcpTransport.nio(lab.loops()))),
+        MasqueClient::close);
   }
 
   private PacketEngine add(PacketEngine engine) {
@@ -182,5 +188,27 @@ final class BoundEngineTest {
     PortException refused = assertThrows(PortException.class, () -> port(engine));
     assertTrue(refused.toString().contains("did not allocate"), refused.toString());
     assertEquals(List.of(), engine.ports());
+  }
+
+  @Test
+  void allocatesFromTheRangeAndSkipsPortsInUse() throws IOException {
+    InetAddress here = InetAddress.getLoopbackAddress();
+    int first = 21_700; // below the ephemeral range
+    var service = new BindService(List.of(new BindAddress(here, here)), first, first + 3);
+    try (var _ = new DatagramSocket(first + 1, here)) {
+      MasqueClient client = client(proxy(Optional.of(service)), HttpVersion.HTTP_2);
+      PacketEngine engine =
+          add(new BoundEngine(client, OPTIONS, TunnelOptions.DEFAULT, Duration.ofMinutes(1)));
+      PacketPort closing = port(engine);
+      assertEquals(first, closing.localEndpoint().port());
+      assertEquals(first + 2, port(engine).localEndpoint().port());
+      UdpTunnel third = client.bind((_, _) -> {});
+      MasqueLab.await(
+          () -> "503, not " + third.state(),
+          () -> third.state() instanceof TunnelState.Refused refused && refused.status() == 503);
+      third.close();
+      closing.close();
+      assertEquals(first, port(engine).localEndpoint().port());
+    }
   }
 }

@@ -83,6 +83,14 @@ final class BackendOptions {
     return networkInterface == null ? selection : selection.withInterface(networkInterface);
   }
 
+  /// Whether no option names a backend, XDP mode, interface or address.
+  static boolean isAutomatic(Selection selection) {
+    return selection.wanted() == Wanted.AUTO
+        && selection.xdpMode() == DeviceMode.AUTO
+        && selection.networkInterface().isEmpty()
+        && selection.bind().isAnyLocal();
+  }
+
   private int seconds() throws UserException {
     if (confirmSeconds < 0) {
       throw new UserException("--xdp-confirm " + confirmSeconds + ": must not be negative");

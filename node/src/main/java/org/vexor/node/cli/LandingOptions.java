@@ -13,6 +13,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.net.Connector;
+import org.vexor.base.net.Target;
 import org.vexor.packet.Endpoint;
 import org.vexor.packet.PortException;
 import org.vexor.runtime.route.Egress;
@@ -149,7 +151,7 @@ final class LandingOptions {
   /// Where to send from: loopback to a cluster on this machine.
   Endpoint local() throws UserException {
     try {
-      InetAddress node = InetAddress.getByName(url().uri().getHost());
+      InetAddress node = Connector.SYSTEM.router().resolve(Target.of(url().uri()));
       return node.isLoopbackAddress() ? Endpoint.loopback(0) : Endpoint.of(node, 0).anyLocal();
     } catch (UnknownHostException _) {
       // A proxy may know it; whoever asks it tells when nobody does.

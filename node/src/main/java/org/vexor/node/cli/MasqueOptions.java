@@ -3,11 +3,14 @@ package org.vexor.node.cli;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.vexor.base.net.Target;
 import org.vexor.gateway.masque.MasqueConfig;
 import org.vexor.gateway.masque.MasqueNode;
 import org.vexor.gateway.masque.ProxyUse;
@@ -16,15 +19,18 @@ import org.vexor.packet.PortException;
 import org.vexor.runtime.route.Egress;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.solana.crypto.Keypair;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /// The proxy of what sends; each option goes before what the file says.
 final class MasqueOptions implements Validated {
-  /// For what can go on without the proxy: most handshakes, and the verification after them.
-  private static final Duration PATIENCE = Duration.ofSeconds(6);
+  /// Covers most handshakes and the health check.
+  private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
-  /// For what cannot: a handshake's own patience, so that it is known why there is none.
-  private static final Duration PATIENCE_IF_REQUIRED = Duration.ofSeconds(12);
+  /// Exceeds the handshake timeout, so that the cause of a failure is known.
+  private static final Duration TIMEOUT_IF_REQUIRED = Duration.ofSeconds(12);
 
   @Option(
       names = "--enable-masque",
@@ -68,8 +74,14 @@ final class MasqueOptions implements Validated {
       names = "--masque-policy",
       paramLabel = "direct|race|bind|require",
       description =
-          "When to use the MASQUE proxy: direct (as failover), race (try both paths), bind (failover and public ports on the proxy) or require (always) (default: direct)")
+          "When to use the MASQUE proxy: direct (as failover), race (try both paths), bind (direct with --masque-bind) or require (always) (default: direct)")
   private @Nullable String policy;
+
+  @Option(
+      names = "--masque-bind",
+      description =
+          "Receive on public UDP ports of the MASQUE proxy (NAT traversal), with any --masque-policy; only for 'vexor run' (default: off)")
+  private boolean bind;
 
   @Option(
       names = "--masque-echo",
@@ -83,6 +95,9 @@ final class MasqueOptions implements Validated {
       description = "TOML configuration file with this command's table and [masque]")
   private @Nullable Path file;
 
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
+
   /// The file, with the command line laid over it.
   MasqueConfig config() throws ConfigException {
     MasqueConfig base = file == null ? MasqueConfig.DEFAULT : MasqueConfig.read(file);
@@ -95,7 +110,8 @@ final class MasqueOptions implements Validated {
         over(auth, base.auth()),
         base.http(),
         policy == null ? base.policy() : MasqueConfig.Policy.of(policy),
-        over(echo, base.echo()));
+        over(echo, base.echo()),
+        bind || base.bind());
   }
 
   /// Whether the options, rather than the file, select a proxy.
@@ -115,29 +131,71 @@ final class MasqueOptions implements Validated {
     }
   }
 
-  /// For a command that sends at once: waits until it is known whether the proxy can be used.
+  /// Starts the proxy of a short-lived command, and waits for its first health check.
   ///
-  /// @throws UserException when something is wrong, or the proxy is required and cannot be used
+  /// @throws UserException if a setting is invalid, or a required proxy is unavailable
   Outward open(PrintWriter messages) throws UserException {
-    Optional<ProxyUse> proxy = start(messages);
-    if (proxy.isPresent()) {
-      ProxyStart.route(wanted().orElseThrow(), CompletableFuture.completedFuture(proxy.get()));
+    requireNoBypass();
+    warn(messages);
+    Optional<MasqueConfig> wanted = wanted();
+    if (wanted.isEmpty()) {
+      return new Outward(Egress.DIRECT, Optional.empty());
     }
-    proxy.ifPresent(
-        use -> {
-          ProxyVerdict _ = use.node().awaitVerdict(PATIENCE);
-        });
-    return new Outward(proxy.map(ProxyUse::way).orElse(Egress.DIRECT), proxy);
+    if (bind) {
+      messages.println("warning: --masque-bind has no effect on this command");
+    }
+    MasqueConfig config = wanted.get();
+    var isStarting = new AtomicBoolean(config.isRequired());
+    ProxyUse proxy = start(config, Optional.empty(), messages, isStarting::get);
+    ProxyStart.route(config, CompletableFuture.completedFuture(proxy));
+    ProxyVerdict verdict =
+        proxy.node().awaitVerdict(config.isRequired() ? TIMEOUT_IF_REQUIRED : TIMEOUT);
+    if (config.isRequired() && !verdict.isUsable()) {
+      proxy.close();
+      throw new UserException("cannot use the required MASQUE proxy: " + verdict);
+    }
+    isStarting.set(false);
+    return new Outward(proxy.way(), Optional.of(proxy));
   }
 
-  /// Starts it, if asked to; then it says each change in one line.
-  ///
-  /// @throws UserException when something is wrong, or the proxy is required and cannot be used
-  Optional<ProxyUse> start(PrintWriter messages) throws UserException {
-    Optional<MasqueConfig> config = wanted();
-    return config.isEmpty()
-        ? Optional.empty()
-        : Optional.of(start(config.get(), Optional.empty(), messages));
+  /// Refuses the options of the command that would send past a required proxy.
+  void requireNoBypass() throws UserException {
+    if (wanted().filter(MasqueConfig::isRequired).isEmpty()) {
+      return;
+    }
+    if (!command.name().equals("run") && !values("--entrypoint").isEmpty()) {
+      throw bypass("--entrypoint", "use --rpc, or send through the --rpc-bind port of 'vexor run'");
+    }
+    if (!values("--forward").stream().allMatch(Target::isLoopbackAuthority)) {
+      throw bypass("--forward", "forward only to loopback");
+    }
+    if (!values("--report-proxy").stream()
+        .map(url -> url.replaceFirst(".*[@/](?=.)", ""))
+        .allMatch(Target::isLoopbackAuthority)) {
+      throw bypass(
+          "--report-proxy",
+          "remove it, and set HTTPS_PROXY if the MASQUE proxy is behind an HTTP proxy");
+    }
+  }
+
+  private List<String> values(String option) {
+    OptionSpec found = command.findOption(option);
+    return found == null ? List.of() : found.stringValues();
+  }
+
+  private static UserException bypass(String option, String fix) {
+    return new UserException(
+        option + " would bypass the proxy, which --masque-policy require forbids; " + fix);
+  }
+
+  /// Prints a warning for each setting that has no effect.
+  void warn(PrintWriter messages) throws UserException {
+    try {
+      config().warnings().forEach(warning -> messages.println("warning: " + warning));
+      messages.flush();
+    } catch (ConfigException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
+    }
   }
 
   /// What is asked for; empty where no proxy is.
@@ -151,48 +209,36 @@ final class MasqueOptions implements Validated {
     }
   }
 
-  /// Starts it; then it says each change in one line.
+  /// Starts the client, which logs each change of the proxy's health.
   ///
-  /// @param identity that the proxy may see
-  /// @throws UserException when something is wrong, or the proxy is required and cannot be used
-  static ProxyUse start(MasqueConfig config, Optional<Keypair> identity, PrintWriter messages)
+  /// @param identity the client certificate's key, if the proxy requests one
+  /// @param callerReportsFailure while true, a failure is not logged
+  /// @throws UserException if a setting is invalid
+  static ProxyUse start(
+      MasqueConfig config,
+      Optional<Keypair> identity,
+      PrintWriter messages,
+      BooleanSupplier callerReportsFailure)
       throws UserException {
-    try {
-      return connect(config, identity, messages);
-    } catch (ConfigException | PortException e) {
-      throw new UserException(String.valueOf(e.getMessage()), e);
-    }
-  }
-
-  private static ProxyUse connect(
-      MasqueConfig config, Optional<Keypair> identity, PrintWriter messages)
-      throws ConfigException, UserException {
-    boolean required = config.policy() == MasqueConfig.Policy.REQUIRE;
-    var starting = new AtomicBoolean(required);
     Consumer<String> lines =
         line -> {
           messages.println(line);
           messages.flush();
         };
-    MasqueNode node =
-        MasqueNode.start(
-            config,
-            identity,
-            (verdict, line) -> {
-              // One that is required and fails at once is told of by the exception.
-              if (verdict.isUsable() || !starting.get()) {
-                lines.accept(line);
-              }
-            });
-    if (required) {
-      ProxyVerdict verdict = node.awaitVerdict(PATIENCE_IF_REQUIRED);
-      if (!verdict.isUsable()) {
-        node.close();
-        throw new UserException("cannot use the required MASQUE proxy: " + verdict);
-      }
+    try {
+      MasqueNode node =
+          MasqueNode.start(
+              config,
+              identity,
+              (verdict, line) -> {
+                if (verdict.isUsable() || !callerReportsFailure.getAsBoolean()) {
+                  lines.accept(line);
+                }
+              });
+      return new ProxyUse(node, lines);
+    } catch (ConfigException | PortException e) {
+      throw new UserException(String.valueOf(e.getMessage()), e);
     }
-    starting.set(false);
-    return new ProxyUse(node, lines);
   }
 
   @Override

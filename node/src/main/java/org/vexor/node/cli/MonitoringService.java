@@ -67,7 +67,9 @@ final class MonitoringService implements Service {
     var components = new Components();
     components.add(node::status);
     try {
-      servers.push(http.serve(watched(node, components), messages, node.supervisor()));
+      Watched watched = watched(node, components);
+      proxy.startup().close();
+      servers.push(http.serve(watched, messages, node.supervisor()));
     } catch (UserException e) {
       throw new ConfigException(String.valueOf(e.getMessage()), e);
     }

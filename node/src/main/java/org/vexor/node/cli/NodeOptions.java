@@ -1,7 +1,12 @@
 package org.vexor.node.cli;
 
 import org.vexor.packet.Endpoint;
+import org.vexor.packet.select.Selection;
+import org.vexor.packet.select.Wanted;
 import org.vexor.runtime.NodeConfig;
+import org.vexor.runtime.NodeContext;
+import org.vexor.runtime.PortConfig;
+import org.vexor.runtime.Service;
 import org.vexor.runtime.cluster.ClusterConfig;
 import org.vexor.turbine.tvu.TvuReceiver;
 import picocli.CommandLine.Mixin;
@@ -27,13 +32,22 @@ final class NodeOptions {
   NodeConfig.Builder configure() throws UserException {
     ClusterConfig access = cluster.access();
     Endpoint tvu = ports.tvu(access);
+    PortConfig advertised = ports.config();
+    Selection selection = backend.selection(tvu, TvuReceiver.engineOptions(threads.threading()));
+    boolean isLocal =
+        access.entrypoints().areLoopback()
+            && advertised.publicAddress().isEmpty()
+            && advertised.publicTvu().isEmpty();
     NodeConfig.Builder node =
         NodeConfig.builder()
             .cluster(ports.withGossip(access, tvu))
-            .ports(ports.config())
-            .tvu(backend.selection(tvu, TvuReceiver.engineOptions(threads.threading())))
+            .ports(advertised)
+            .tvu(selection)
             .threading(threads.threading())
             .idle(threads.idle());
+    if (isLocal && BackendOptions.isAutomatic(selection)) {
+      node.tvu(selection.withWanted(Wanted.UDP)).service(new LoopbackNotice());
+    }
     leader.slotLeaders().ifPresent(node::leaders);
     threads.configure(node);
     cluster.configure(node);
@@ -46,5 +60,13 @@ final class NodeOptions {
     retransmit.configure(node);
     source.configure(node, threads.idle(), backend.networkInterface(), cluster.identity());
     return node;
+  }
+
+  /// No shred of a cluster on this host arrives on a NIC, so XDP is attached only on request.
+  private static final class LoopbackNotice implements Service {
+    @Override
+    public void prepare(NodeContext node) {
+      node.log().info("all entrypoints are on loopback: defaulting to --backend udp");
+    }
   }
 }

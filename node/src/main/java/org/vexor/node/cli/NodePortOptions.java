@@ -120,19 +120,24 @@ final class NodePortOptions {
   }
 
   private Optional<PortConfig.Range> range() throws UserException {
+    return range("--dynamic-port-range", range);
+  }
+
+  /// Parses `MIN-MAX`, if it is given.
+  static Optional<PortConfig.Range> range(String option, @Nullable String range)
+      throws UserException {
     if (range == null) {
       return Optional.empty();
     }
     if (!range.matches("[0-9]{1,5}-[0-9]{1,5}")) {
-      throw new UserException(
-          "--dynamic-port-range " + range + ": expected MIN-MAX, such as 9000-9020");
+      throw new UserException(option + " " + range + ": expected MIN-MAX, such as 9000-9020");
     }
     String[] bounds = range.split("-", -1);
     try {
       return Optional.of(
           new PortConfig.Range(Integer.parseInt(bounds[0]), Integer.parseInt(bounds[1])));
     } catch (IllegalArgumentException e) {
-      throw new UserException("--dynamic-port-range " + range + ": " + e.getMessage(), e);
+      throw new UserException(option + " " + range + ": " + e.getMessage(), e);
     }
   }
 

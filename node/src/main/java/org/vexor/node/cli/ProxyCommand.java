@@ -38,6 +38,7 @@ import org.vexor.packet.PortException;
 import org.vexor.runtime.status.ComponentStatus.State;
 import org.vexor.runtime.status.Components;
 import org.vexor.runtime.status.ConfigException;
+import org.vexor.serve.aggregate.Uplink;
 import org.vexor.serve.metrics.ProxyMetrics;
 import org.vexor.serve.page.TrafficJson;
 import org.vexor.serve.page.Watched;
@@ -178,11 +179,18 @@ final class ProxyCommand implements Callable<Integer>, Validated {
   }
 
   private static Watched watched(Components components, MasqueProxy proxy) throws UserException {
+    // An unreachable aggregator must not take the proxy out of service.
+    var essential = new Components();
+    essential.add(
+        () ->
+            components.status().stream()
+                .filter(row -> !row.component().equals(Uplink.COMPONENT))
+                .toList());
     return new Watched(
         HttpOptions.feed("proxy", components)
             .add("traffic", 2, () -> TrafficJson.of(ProxyFigures.of(proxy))),
         new ProxyMetrics("proxy", () -> ProxyFigures.of(proxy)),
-        () -> components.worse(State.READY));
+        () -> essential.worse(State.READY));
   }
 
   private List<Path> files(ProxyConfig config) {

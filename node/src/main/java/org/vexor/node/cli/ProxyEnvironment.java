@@ -6,11 +6,12 @@ import org.vexor.packet.EngineOptions;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.select.Selection;
 import org.vexor.runtime.NodeEnvironment;
+import org.vexor.runtime.cluster.ProxyUsage;
 import org.vexor.runtime.route.Egress;
 import org.vexor.runtime.status.ConfigException;
 
-/// Routes a node's ports through its MASQUE proxy, if it has one.
-record ProxyEnvironment(ProxyStart proxy) implements NodeEnvironment {
+/// Routes a node's ports through its MASQUE proxy, if it has one, and publishes its start-up waits.
+record ProxyEnvironment(ProxyStart proxy, StartupMonitor startup) implements NodeEnvironment {
   /// Waits until the proxy's client has started.
   Optional<ProxyUse> use() throws ConfigException {
     try {
@@ -25,24 +26,39 @@ record ProxyEnvironment(ProxyStart proxy) implements NodeEnvironment {
   }
 
   @Override
+  public ProxyUsage proxyUsage() {
+    return proxy.usage();
+  }
+
+  @Override
+  public void onStartupWait(Optional<String> reason) {
+    startup.waitingFor(reason);
+  }
+
+  @Override
   public PacketEngine tvuEngine(Selection selection) throws ConfigException {
-    return proxy.isBound()
-        ? routes().engine("tvu", selection.engine())
-        : SYSTEM.tvuEngine(selection);
+    return isDirect("tvu") ? SYSTEM.tvuEngine(selection) : engine("tvu", selection.engine());
   }
 
   @Override
   public PacketEngine engine(String role, EngineOptions options) throws ConfigException {
-    boolean isDirect = role.equals("forward") || (role.equals("votor") && !proxy.isBound());
-    return isDirect ? SYSTEM.engine(role, options) : routes().engine(role, options);
+    if (isDirect(role)) {
+      return SYSTEM.engine(role, options);
+    }
+    if (proxyUsage().hasBoundPorts()) {
+      startup.waitingFor(Optional.of("waiting for a bound UDP port of the MASQUE proxy: " + role));
+    }
+    return routes().engine(role, options);
   }
 
   @Override
-  public boolean isDirect(String role) throws ConfigException {
+  public boolean isDirect(String role) {
+    ProxyUsage usage = proxyUsage();
     return switch (role) {
-      case "tvu" -> !proxy.isBound();
+      case "tvu" -> !usage.hasBoundPorts();
+      case "votor" -> !usage.hasBoundPorts() && !usage.isRequired();
       case "forward" -> true;
-      default -> use().isEmpty();
+      default -> !usage.isAvailable();
     };
   }
 }

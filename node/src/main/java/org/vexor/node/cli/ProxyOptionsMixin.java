@@ -17,6 +17,7 @@ import org.vexor.masque.proxy.policy.Network;
 import org.vexor.masque.proxy.policy.Rule;
 import org.vexor.masque.proxy.request.Wanted.Transport;
 import org.vexor.node.settings.OptionTable;
+import org.vexor.runtime.PortConfig;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -114,6 +115,13 @@ final class ProxyOptionsMixin {
               + "behind a one-to-one NAT; repeatable (default: disabled)")
   private List<String> bindAddresses = List.of();
 
+  @Option(
+      names = "--bound-udp-ports",
+      paramLabel = "MIN-MAX",
+      description =
+          "UDP ports that --bound-udp offers; a node takes up to 6, and MAX is excluded (default: ephemeral ports)")
+  private @Nullable String bindPortRange;
+
   @Mixin private UpstreamOptions upstreamOptions = new UpstreamOptions();
 
   @Option(
@@ -196,11 +204,19 @@ final class ProxyOptionsMixin {
   }
 
   /// @throws ConfigException when one is no address
-  Optional<BindService> ports() throws ConfigException {
+  Optional<BindService> ports() throws ConfigException, UserException {
+    Optional<PortConfig.Range> range = NodePortOptions.range("--bound-udp-ports", bindPortRange);
+    if (range.isPresent() && bindAddresses.isEmpty()) {
+      throw new UserException("--bound-udp-ports requires --bound-udp");
+    }
     try {
       return bindAddresses.isEmpty()
           ? Optional.empty()
-          : Optional.of(new BindService(bindAddresses.stream().map(BindAddress::parse).toList()));
+          : Optional.of(
+              new BindService(
+                  bindAddresses.stream().map(BindAddress::parse).toList(),
+                  range.map(PortConfig.Range::min).orElse(0),
+                  range.map(PortConfig.Range::max).orElse(0)));
     } catch (IllegalArgumentException e) {
       throw new ConfigException("--bound-udp: " + e.getMessage(), e);
     }

@@ -1,59 +1,102 @@
 package org.vexor.node.cli;
 
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.vexor.gateway.masque.MasqueConfig;
+import org.vexor.gateway.masque.MasqueNode;
 import org.vexor.gateway.masque.ProxyUse;
+import org.vexor.gateway.masque.ProxyVerdict;
 import org.vexor.gateway.outbound.OutboundRouter;
+import org.vexor.runtime.cluster.ProxyUsage;
+import org.vexor.runtime.status.NodeLog;
 import org.vexor.solana.crypto.Keypair;
 
-/// A proxy that is started and connected to while the rest of a program starts: in a young JVM most
-/// of the way to a proxy is the loading of code. One thread begins, awaits and closes.
+/// Starts a node's MASQUE client in the background, since loading its classes takes longer than
+/// connecting. Only [#await] is thread-safe.
 final class ProxyStart implements AutoCloseable {
-  private final boolean bound;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final long WARNING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
+
+  private final ProxyUsage usage;
   private final Optional<FutureTask<ProxyUse>> starting;
+  private volatile boolean isAwaited;
   private boolean closed;
 
-  private ProxyStart(boolean bound, Optional<FutureTask<ProxyUse>> starting) {
-    this.bound = bound;
-    this.starting = starting;
+  private ProxyStart(
+      Optional<MasqueConfig> config, Optional<Keypair> identity, PrintWriter messages) {
+    usage =
+        config
+            .map(proxy -> new ProxyUsage(true, proxy.isRequired(), proxy.hasBoundPorts()))
+            .orElse(ProxyUsage.NONE);
+    isAwaited = usage.isRequired() || usage.hasBoundPorts();
+    starting =
+        config.map(
+            proxy ->
+                new FutureTask<>(
+                    () -> MasqueOptions.start(proxy, identity, messages, () -> isAwaited)));
   }
 
   /// Makes the proxy a route for outbound TCP.
   static void route(MasqueConfig config, Future<ProxyUse> started) {
-    OutboundRouter.installed()
-        .ifPresent(
-            router -> router.useTunnel(started, config.policy() == MasqueConfig.Policy.REQUIRE));
+    OutboundRouter.installed().ifPresent(router -> router.useTunnel(started, config.isRequired()));
   }
 
-  /// Begins, where a proxy is asked for.
+  /// Starts the client, if a proxy is enabled.
   ///
-  /// @param identity that the proxy may see
-  /// @throws UserException when the options are wrong
+  /// @param identity the client certificate's key, if the proxy requests one
+  /// @throws UserException if the options are invalid
   static ProxyStart begin(MasqueOptions options, Optional<Keypair> identity, PrintWriter messages)
       throws UserException {
+    options.warn(messages);
     Optional<MasqueConfig> wanted = options.wanted();
-    var start =
-        new ProxyStart(
-            wanted.filter(config -> config.policy() == MasqueConfig.Policy.BIND).isPresent(),
-            wanted.map(
-                config -> new FutureTask<>(() -> MasqueOptions.start(config, identity, messages))));
+    var start = new ProxyStart(wanted, identity, messages);
     start.starting.ifPresent(task -> route(wanted.orElseThrow(), task));
     start.starting.ifPresent(task -> Thread.ofPlatform().daemon().name("masque-start").start(task));
     return start;
   }
 
-  /// Whether others are to reach the node by the proxy's ports.
-  boolean isBound() {
-    return bound;
+  ProxyUsage usage() {
+    return usage;
   }
 
-  /// Waits until it is started, and verified where it is required. Empty where none is asked for.
+  /// Waits until the proxy is usable, if the node cannot start without it.
   ///
-  /// @throws UserException when something is wrong, or the proxy is required and cannot be used
+  /// @param onWait receives the current reason, and empty at the end
+  /// @throws UserException if the proxy rejects the credentials
+  void awaitUsable(Consumer<Optional<String>> onWait, NodeLog log)
+      throws UserException, InterruptedException {
+    if (!isAwaited) {
+      return;
+    }
+    MasqueNode node = await().orElseThrow().node();
+    long warnedNs = System.nanoTime() - WARNING_INTERVAL_NS;
+    for (ProxyVerdict verdict = node.verdict(); !verdict.isUsable(); verdict = node.verdict()) {
+      if (verdict.kind() == ProxyVerdict.Kind.REFUSED) {
+        throw new UserException(
+            "MASQUE proxy " + node.authority() + " " + verdict + "; check --masque-auth");
+      }
+      String reason = "waiting for the MASQUE proxy " + node.authority() + ": " + verdict;
+      onWait.accept(Optional.of(reason));
+      if (verdict.kind() != ProxyVerdict.Kind.TRYING
+          && System.nanoTime() - warnedNs >= WARNING_INTERVAL_NS) {
+        warnedNs = System.nanoTime();
+        log.warn(reason + "; retrying");
+      }
+      Thread.sleep(POLL_INTERVAL);
+    }
+    isAwaited = false;
+    onWait.accept(Optional.empty());
+  }
+
+  /// Waits until the client has started; empty without a proxy.
+  ///
+  /// @throws UserException if a setting is invalid
   Optional<ProxyUse> await() throws UserException {
     return starting.isEmpty() ? Optional.empty() : Optional.of(result(starting.get()));
   }
@@ -73,7 +116,6 @@ final class ProxyStart implements AutoCloseable {
     }
   }
 
-  /// Closes it, if it came up.
   @Override
   public void close() {
     if (closed) {
@@ -83,7 +125,7 @@ final class ProxyStart implements AutoCloseable {
     try {
       await().ifPresent(ProxyUse::close);
     } catch (UserException _) {
-      // It did not come up; whoever waited for it was told why.
+      // The client did not start, and await() has reported why.
     }
   }
 }

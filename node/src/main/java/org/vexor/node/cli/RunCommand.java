@@ -50,20 +50,27 @@ final class RunCommand implements Callable<Integer>, Validated {
     switchUser();
     options.threads.hurry();
     PrintWriter messages = spec.commandLine().getErr();
+    masque.requireNoBypass();
     NodeConfig.Builder config = options.configure().log(ProcessLog.of(messages));
     masque.wanted().ifPresent(_ -> config.warmUp(Optional.of(WARM_UP_AFTER_PROXY)));
     try (var _ = UserOption.lowerCapabilities(ProcessLog.of(messages));
         var signals = new NodeSignals(SHUTDOWN_TIMEOUT);
         var _ = events.open(config, LogOptions.isTerse(spec));
+        var startup = new StartupMonitor();
         ProxyStart proxy = ProxyStart.begin(masque, options.cluster.identity(), messages)) {
-      var environment = new ProxyEnvironment(proxy);
+      var environment = new ProxyEnvironment(proxy, startup);
       Optional<RpcProxyService> rpc = front.service(options.cluster, environment::routes);
       rpc.ifPresent(config::service);
       config
           .environment(environment)
           .service(signals.service())
           .service(new MonitoringService(http, status, environment, rpc, options, messages));
-      try (VexorNode node = VexorNode.start(config.build())) {
+      NodeConfig built = config.build();
+      if (built.joins() || built.hasRpc() || proxy.usage().isAvailable()) {
+        startup.open(http, status, messages);
+      }
+      proxy.awaitUsable(startup::waitingFor, ProcessLog.of(messages));
+      try (VexorNode node = VexorNode.start(built)) {
         confirm(node.context(), messages);
         signals.await(node);
       }
@@ -74,6 +81,7 @@ final class RunCommand implements Callable<Integer>, Validated {
   @Override
   public void validate() throws UserException, ConfigException {
     var _ = options.configure().build();
+    masque.requireNoBypass();
     front.validate(options.cluster);
     TcpListeners.requireDistinct(spec, "--grpc", "--sse", "--rpc-bind", "--http", "--metrics");
   }

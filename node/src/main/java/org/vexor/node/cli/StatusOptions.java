@@ -32,6 +32,12 @@ final class StatusOptions {
 
   /// Starts to answer. A node that cannot be asked runs all the same, and says so.
   Served serve(Components components, Supplier<EngineStatus> engine, PrintWriter messages) {
+    return serve(components, Optional.of(engine), messages);
+  }
+
+  /// @param engine empty while a node is starting
+  Served serve(
+      Components components, Optional<Supplier<EngineStatus>> engine, PrintWriter messages) {
     if (NONE.equals(socket)) {
       return () -> {};
     }

@@ -132,6 +132,11 @@ final class VoteSendCommand implements Callable<Integer>, Validated {
     PrintWriter messages = spec.commandLine().getErr();
     Optional<Vote> named = content.named();
     if (named.isPresent()) {
+      masque.requireNoBypass();
+      masque.warn(messages);
+      if (masque.wanted().isPresent()) {
+        messages.println("warning: the MASQUE settings have no effect on Alpenglow votes");
+      }
       return new AlpenglowVote(cluster, spec.commandLine().getOut(), messages)
           .send(
               named.get(), payer, voter, account, guardFolder, Duration.ofSeconds(timeoutSeconds));

@@ -36,7 +36,11 @@ public record ConfigKey(String name, String sample, String says) {
               new ConfigKey(
                   "policy",
                   "\"direct\"",
-                  "When to use the proxy: direct (as failover), race (try both paths), bind (failover and public ports on the proxy) or require (always)"),
+                  "When to use the proxy: direct (as failover), race (try both paths), bind (direct with bind = true) or require (always)"),
+              new ConfigKey(
+                  "bind",
+                  "false",
+                  "Receive on public UDP ports of the proxy (NAT traversal), with any policy"),
               new ConfigKey(
                   "echo", "\"HOST:PORT\"", "UDP echo server for the health check of the proxy")),
           "proxy",

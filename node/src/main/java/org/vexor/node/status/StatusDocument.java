@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.runtime.status.ComponentStatus;
@@ -16,11 +17,17 @@ import org.vexor.serve.page.PartsJson;
 public final class StatusDocument implements Supplier<String> {
   private final String version;
   private final Components components;
-  private final Supplier<EngineStatus> engine;
+  private final Optional<Supplier<EngineStatus>> engine;
   private final Instant started = Instant.now();
 
   /// @param version of the program
   public StatusDocument(String version, Components components, Supplier<EngineStatus> engine) {
+    this(version, components, Optional.of(engine));
+  }
+
+  /// @param engine empty while a node is starting
+  public StatusDocument(
+      String version, Components components, Optional<Supplier<EngineStatus>> engine) {
     this.version = version;
     this.components = components;
     this.engine = engine;
@@ -55,7 +62,7 @@ public final class StatusDocument implements Supplier<String> {
                 }
               });
     }
-    json.set("engine", StatusJson.of(engine.get()));
+    engine.ifPresent(status -> json.set("engine", StatusJson.of(status.get())));
     return json.toString();
   }
 }

@@ -60,7 +60,8 @@ final class MasqueNodeTest {
         auth,
         versions,
         MasqueConfig.Policy.DIRECT,
-        withEcho ? Optional.of("127.0.0.1:" + echo.port()) : Optional.empty());
+        withEcho ? Optional.of("127.0.0.1:" + echo.port()) : Optional.empty(),
+        false);
   }
 
   private void await(String what, BooleanSupplier condition) {

@@ -3,32 +3,48 @@ package org.vexor.gateway.outbound;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// A company's proxy: HTTP/1.1 only, with Basic authentication, and alone in knowing any names;
-/// each is this host to it.
+/// A corporate HTTP/1.1 proxy with Basic authentication, which maps every host to loopback.
 final class OfficeProxy implements AutoCloseable {
   private static final String LOGIN =
       "Basic " + Base64.getEncoder().encodeToString("me:p@ss".getBytes(StandardCharsets.UTF_8));
 
-  private final ServerSocket door;
+  private final ServerSocket listener;
   private final List<String> served = new CopyOnWriteArrayList<>();
 
+  private final Set<Socket> clients = ConcurrentHashMap.newKeySet();
+
+  /// Serves on `ADDRESS PORT` for five minutes.
+  public static void main(String[] arguments) throws IOException, InterruptedException {
+    try (var _ =
+        new OfficeProxy(new InetSocketAddress(arguments[0], Integer.parseInt(arguments[1])))) {
+      Thread.sleep(Duration.ofMinutes(5));
+    }
+  }
+
   OfficeProxy() throws IOException {
-    door = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    this(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+  }
+
+  OfficeProxy(InetSocketAddress address) throws IOException {
+    listener = new ServerSocket(address.getPort(), 50, address.getAddress());
     Thread.startVirtualThread(this::accept);
   }
 
   String url(String login) {
-    return "http://" + login + "@127.0.0.1:" + door.getLocalPort();
+    return "http://" + login + "@127.0.0.1:" + listener.getLocalPort();
   }
 
   /// Request lines of those who were let through.
@@ -39,7 +55,8 @@ final class OfficeProxy implements AutoCloseable {
   private void accept() {
     try {
       while (true) {
-        Socket client = door.accept();
+        Socket client = listener.accept();
+        clients.add(client);
         Thread.startVirtualThread(() -> serve(client));
       }
     } catch (IOException _) {
@@ -72,8 +89,8 @@ final class OfficeProxy implements AutoCloseable {
         pass(node, client);
         up.join();
       }
-    } catch (IOException | UncheckedIOException _) {
-      // one of them went
+    } catch (IOException _) {
+      // one side has closed
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
@@ -99,8 +116,8 @@ final class OfficeProxy implements AutoCloseable {
     try {
       from.getInputStream().transferTo(to.getOutputStream());
       to.shutdownOutput();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    } catch (IOException _) {
+      // one side has closed
     }
   }
 
@@ -130,6 +147,9 @@ final class OfficeProxy implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    door.close();
+    listener.close();
+    for (Socket client : clients) {
+      client.close();
+    }
   }
 }

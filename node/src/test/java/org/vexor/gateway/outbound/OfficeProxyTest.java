@@ -31,7 +31,7 @@ import org.vexor.solana.rpc.WebSockets;
 /// A node that has a name which only the company's proxy can look up. The proxies of a process are
 /// read once in its life, hence one for each question.
 final class OfficeProxyTest {
-  private static final String RESULT = "{\"jsonrpc\":\"2.0\",\"id\":1,\"result\":40}";
+  static final String RESULT = "{\"jsonrpc\":\"2.0\",\"id\":1,\"result\":40}";
 
   @TempDir private Path folder;
 
@@ -60,7 +60,7 @@ final class OfficeProxyTest {
     }
   }
 
-  private static final class Silent implements SocketListener {
+  static final class Silent implements SocketListener {
     @Override
     public void joined(HttpCall call, SocketClient client) {}
 

@@ -13,7 +13,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.vexor.gateway.proxy.LocalProxy;
+import org.vexor.gossip.bootstrap.IpEchoServer;
+import org.vexor.masque.proxy.MasqueProxy;
 import org.vexor.node.VexorProcess;
+import org.vexor.packet.Endpoint;
+import org.vexor.solana.crypto.KeypairFile;
 
 @EnabledOnOs(OS.LINUX)
 final class RunWithMasqueTest {
@@ -83,7 +90,7 @@ final class RunWithMasqueTest {
   }
 
   @Test
-  void aRequiredProxyThatCannotBeReachedIsOneLineAndTheEnd() throws Exception {
+  void waitsForARequiredProxy() throws Exception {
     Path file =
         Files.writeString(
             folder.resolve("vexor.toml"),
@@ -96,11 +103,91 @@ final class RunWithMasqueTest {
             policy = "require"
             """);
     try (VexorProcess required = run("--config", file.toString())) {
-      assertEquals(2, required.awaitEnd());
-      List<String> said = required.err().stream().filter(line -> line.contains("MASQUE")).toList();
-      assertEquals(1, said.size(), said::toString);
+      String line = required.awaitErr(each -> each.contains("MASQUE"));
       assertTrue(
-          said.getFirst().startsWith("vexor: cannot use the required MASQUE proxy: unreachable"));
+          line.startsWith("warning: waiting for the MASQUE proxy 127.0.0.1:9: unreachable"), line);
+      assertTrue(required.err().stream().noneMatch(each -> each.contains("TVU started")));
+    }
+  }
+
+  @Test
+  void warnsOfOptionsWithoutEffect() throws Exception {
+    try (VexorProcess node = run("--masque-policy", "require")) {
+      String line = node.awaitErr(each -> each.contains("MASQUE"));
+      assertTrue(
+          line.contains("no effect without --enable-masque; all traffic is sent directly"), line);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--forward", "--report-proxy"})
+  void refusesOptionsThatBypassARequiredProxy(String option) throws Exception {
+    try (VexorProcess node =
+        run(
+            "--enable-masque",
+            "--masque-proxy-host=127.0.0.1",
+            "--masque-policy=require",
+            option + "=[::ffff:127.0.0.1]:9")) {
+      assertEquals(2, node.awaitEnd());
+      assertTrue(node.err().getLast().startsWith("vexor: " + option), node.err()::toString);
+    }
+  }
+
+  @Test
+  void aRequiredProxyHidesTheBindAddress() throws Exception {
+    try (MasqueProxy proxy = LocalProxy.start(folder, 0, "");
+        var entrypoint = IpEchoServer.start(Endpoint.loopback(0), 1);
+        VexorProcess node =
+            VexorProcess.start(
+                "run",
+                "--entrypoint=" + entrypoint.localEndpoint(),
+                "--bind-address=127.0.0.9",
+                "--dynamic-port-range=21710-21730",
+                "--backend=udp",
+                "--status-socket=none",
+                "--enable-masque",
+                "--masque-proxy-host=https://127.0.0.1:" + proxy.localAddress().getPort(),
+                "--masque-ca=" + LocalProxy.authority(folder),
+                "--masque-policy=require")) {
+      for (String socket : List.of("  gossip ", "  tvu ")) {
+        String line = node.awaitErr(each -> each.startsWith(socket));
+        assertTrue(line.contains(" 127.0.0.1:"), line);
+      }
+    }
+  }
+
+  @Test
+  void sendersRefuseGossipWithARequiredProxy() throws Exception {
+    Path payer = folder.resolve("payer.json");
+    String to = KeypairFile.generate(payer, false).publicKey().toString();
+    CliRun run =
+        CliRun.of(
+            "transfer",
+            "--rpc=http://127.0.0.1:9",
+            "--entrypoint=127.0.0.1:9",
+            "--identity=" + payer,
+            "--to=" + to,
+            "--lamports=5",
+            "--enable-masque",
+            "--masque-proxy-host=127.0.0.1",
+            "--masque-policy=require");
+    assertEquals(2, run.exitCode());
+    assertTrue(run.err().contains("--entrypoint would bypass the proxy"), run.err());
+  }
+
+  @Test
+  void aClusterOnLoopbackUsesSockets() throws Exception {
+    try (var entrypoint = IpEchoServer.start(Endpoint.loopback(0), 1);
+        VexorProcess node =
+            VexorProcess.start(
+                "run",
+                "--entrypoint=" + entrypoint.localEndpoint(),
+                "--tvu-bind=0.0.0.0:0",
+                "--status-socket=none")) {
+      assertEquals(
+          "TVU started with UDP",
+          node.awaitErr(line -> line.startsWith("TVU started")),
+          node.err()::toString);
     }
   }
 }

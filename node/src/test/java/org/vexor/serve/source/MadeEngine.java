@@ -1,9 +1,11 @@
 package org.vexor.serve.source;
 
+import io.grpc.InsecureServerCredentials;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
+import io.grpc.ServerCredentials;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
@@ -36,9 +38,14 @@ final class MadeEngine
   private volatile String authorization = "";
 
   MadeEngine(Pubkey known) throws IOException {
+    this(known, InsecureServerCredentials.create());
+  }
+
+  MadeEngine(Pubkey known, ServerCredentials credentials) throws IOException {
     this.known = known;
     server =
-        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+        NettyServerBuilder.forAddress(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), credentials)
             .addService(AuthServiceGrpc.bindService(this))
             .addService(ShredstreamGrpc.bindService(this))
             .intercept(this)

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -33,9 +34,21 @@ public final class ClusterStartup {
   private final Supplier<Entrypoints.Survey> query;
   private final Sleeper sleeper;
   private final NodeLog log;
+  private final Consumer<Optional<String>> onWait;
 
   public ClusterStartup(
       ClusterConfig config, Supplier<Entrypoints.Survey> query, Sleeper sleeper, NodeLog log) {
+    this(config, query, sleeper, log, _ -> {});
+  }
+
+  /// @param onWait receives the reason of each failed attempt, and empty when a step has succeeded
+  public ClusterStartup(
+      ClusterConfig config,
+      Supplier<Entrypoints.Survey> query,
+      Sleeper sleeper,
+      NodeLog log,
+      Consumer<Optional<String>> onWait) {
+    this.onWait = onWait;
     this.query = query;
     this.config = config;
     this.sleeper = sleeper;
@@ -49,7 +62,9 @@ public final class ClusterStartup {
       throws ConfigException, InterruptedException {
     for (int attempt = 0; ; attempt++) {
       try {
-        return new EpochFollower(client, clockNs, log);
+        var follower = new EpochFollower(client, clockNs, log);
+        onWait.accept(Optional.empty());
+        return follower;
       } catch (RpcException e) {
         // A missing method is retried: a validator that is starting serves only a few.
         if (e.code() == RpcException.WRONG_CLUSTER || e.said().startsWith("HTTP status 401")) {
@@ -73,7 +88,26 @@ public final class ClusterStartup {
       Optional<Path> contacts,
       Optional<EpochFollower> follower)
       throws ConfigException, InterruptedException {
-    Entrypoints.Survey survey = awaitEntrypoints(pinned.isPresent(), !tvu.isAnyLocal());
+    return plan(identity, tvu, pinned, contacts, follower, false, ProxyUsage.NONE);
+  }
+
+  /// Plans the join of a node that may be behind a proxy or NAT.
+  ///
+  /// @param hasPublicAddress whether the address to advertise is configured
+  /// @throws ConfigException if the entrypoints contradict `pinned`
+  public JoinPlan plan(
+      Keypair identity,
+      Endpoint tvu,
+      OptionalInt pinned,
+      Optional<Path> contacts,
+      Optional<EpochFollower> follower,
+      boolean hasPublicAddress,
+      ProxyUsage proxy)
+      throws ConfigException, InterruptedException {
+    Endpoint fallback = proxy.isRequired() ? tvu.anyLocal() : tvu;
+    boolean knowsAddress = hasPublicAddress || proxy.hasBoundPorts() || !fallback.isAnyLocal();
+    Entrypoints.Survey survey = awaitEntrypoints(pinned.isPresent(), knowsAddress, proxy);
+    onWait.accept(Optional.empty());
     int version = pinned.orElseGet(() -> survey.shredVersion().orElseThrow());
     if (!survey.versions().isEmpty() && !survey.versions().contains(version)) {
       throw new ConfigException(
@@ -81,8 +115,17 @@ public final class ClusterStartup {
               .formatted(version, survey.versions().getFirst()));
     }
     Endpoint gossip = config.gossip(tvu);
-    Endpoint seen = survey.addresses().stream().findFirst().orElse(tvu);
-    boolean checksPorts = !survey.answers().isEmpty() && !seen.address().isLoopbackAddress();
+    Optional<Endpoint> own = survey.addresses().stream().findFirst();
+    Endpoint seen =
+        own.or(
+                () ->
+                    survey.answers().stream()
+                        .filter(_ -> proxy.isAvailable())
+                        .map(proxied -> proxied.answer().address().withPort(0))
+                        .findFirst())
+            .orElse(fallback);
+    boolean checksPorts =
+        own.isPresent() && !seen.address().isLoopbackAddress() && !proxy.hasBoundPorts();
     List<Endpoint> unreachable =
         Stream.of(gossip, tvu)
             .filter(bind -> checksPorts && bind.port() != 0)
@@ -101,10 +144,20 @@ public final class ClusterStartup {
         identity, version, gossip, seen, survey.resolved(), contacts, Optional.of(supervision));
   }
 
-  private Entrypoints.Survey awaitEntrypoints(boolean knowsVersion, boolean knowsAddress)
-      throws InterruptedException {
+  private Entrypoints.Survey awaitEntrypoints(
+      boolean knowsVersion, boolean knowsAddress, ProxyUsage proxy) throws InterruptedException {
     for (int attempt = 0; ; attempt++) {
       Entrypoints.Survey survey = query.get();
+      if (!survey.answers().isEmpty()
+          && survey.addresses().isEmpty()
+          && !knowsAddress
+          && !proxy.isAvailable()) {
+        // Advertising an HTTP proxy's address would direct the cluster's UDP traffic at it.
+        backOff(
+            attempt,
+            "waiting for the cluster (--entrypoint): it is reachable only through an HTTP proxy, which hides this host's address; set --public-address, or use a MASQUE proxy with --masque-bind");
+        continue;
+      }
       if (survey.shredVersion().isPresent() || (knowsVersion && !survey.answers().isEmpty())) {
         survey.failures().forEach(failure -> log.warn("no response from entrypoint " + failure));
         return survey;
@@ -118,6 +171,7 @@ public final class ClusterStartup {
   }
 
   private void backOff(int attempt, String why) throws InterruptedException {
+    onWait.accept(Optional.of(why));
     if (attempt % ATTEMPTS_PER_MESSAGE == 0) {
       log.warn(why + "; retrying");
     }

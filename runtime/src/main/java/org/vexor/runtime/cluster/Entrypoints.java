@@ -1,11 +1,14 @@
 package org.vexor.runtime.cluster;
 
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.vexor.base.net.Connector;
+import org.vexor.base.net.Target;
 import org.vexor.gossip.bootstrap.Bootstrap;
 import org.vexor.gossip.bootstrap.IpEchoClient;
 import org.vexor.gossip.bootstrap.IpEchoClient.Outcome.Answered;
@@ -70,6 +73,11 @@ public record Entrypoints(List<String> names) {
     }
   }
 
+  /// Whether there are entrypoints, and all are on this host. Does not resolve names.
+  public boolean areLoopback() {
+    return !names.isEmpty() && names.stream().allMatch(Target::isLoopbackAuthority);
+  }
+
   public boolean isEmpty() {
     return names.isEmpty();
   }
@@ -80,8 +88,8 @@ public record Entrypoints(List<String> names) {
     List<String> failures = new ArrayList<>();
     for (String name : names) {
       try {
-        resolved.add(Endpoint.parse(name));
-      } catch (IllegalArgumentException e) {
+        resolved.add(resolve(name));
+      } catch (IllegalArgumentException | UnknownHostException e) {
         failures.add(name + " (" + e.getMessage() + ")");
       }
     }
@@ -95,5 +103,13 @@ public record Entrypoints(List<String> names) {
       }
     }
     return new Survey(distinct, List.copyOf(answers), List.copyOf(failures));
+  }
+
+  /// Uses the connector's resolver, so that no DNS query bypasses a required proxy.
+  private static Endpoint resolve(String name) throws UnknownHostException {
+    int colon = name.lastIndexOf(':');
+    int port = Integer.parseInt(name.substring(colon + 1));
+    var target = new Target(name.substring(0, colon), port, Target.Kind.IP_ECHO);
+    return Endpoint.of(Connector.SYSTEM.router().resolve(target), port);
   }
 }

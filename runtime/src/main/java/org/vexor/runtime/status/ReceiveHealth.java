@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import org.vexor.packet.Backend;
 import org.vexor.packet.DropReason;
 import org.vexor.turbine.tvu.IntakeCounters;
 import org.vexor.turbine.tvu.TvuReceiver;
@@ -174,7 +175,10 @@ public final class ReceiveHealth {
                 what,
                 others.peers(),
                 others.address()),
-            "check that peers can reach this address, and that firewalls and NAT pass UDP port "
-                + port);
+            receiver.engine().report().backend() == Backend.TUNNEL
+                ? "set --bound-udp-ports on the MASQUE proxy, and open that UDP range in its firewall"
+                : "check that peers can reach this address, and that firewalls and NAT pass UDP port "
+                    + port
+                    + "; without port forwarding, use a MASQUE proxy with --masque-bind or --masque-policy bind");
   }
 }

@@ -12,7 +12,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.vexor.gossip.bootstrap.EchoAnswer;
+import org.vexor.gossip.bootstrap.IpEchoClient.Outcome.Answered;
 import org.vexor.gossip.bootstrap.IpEchoServer;
+import org.vexor.gossip.crds.IpAddress;
 import org.vexor.packet.Endpoint;
 import org.vexor.runtime.status.ConfigException;
 import org.vexor.runtime.status.NodeLog;
@@ -119,5 +124,58 @@ final class ClusterStartupTest {
     assertEquals("[https://api.mainnet-beta.solana.com]", preset.rpc().toString());
     assertEquals(preset, preset.withDefaults(PublicCluster.DEVNET));
     assertEquals(9001, preset.gossip(Endpoint.parse("0.0.0.0:9004")).port());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // IP echo, TVU address, public address, MASQUE, the address seen or the reason to wait
+    "direct,  0.0.0.0,  false, failover, 203.0.113.1",
+    "proxied, 0.0.0.0,  false, none,     set --public-address",
+    "proxied, 0.0.0.0,  true,  none,     0.0.0.0",
+    "proxied, 10.0.0.1, false, none,     10.0.0.1",
+    "proxied, 10.0.0.1, false, required, 203.0.113.1",
+    "silent,  0.0.0.0,  false, none,     no entrypoint answers",
+    "silent,  0.0.0.0,  true,  none,     0.0.0.0",
+    "silent,  0.0.0.0,  false, bound,    0.0.0.0",
+    "silent,  10.0.0.1, false, required, no entrypoint answers"
+  })
+  void takesTheAddressOnlyFromAPathThatGossipUses(
+      String echo, String tvu, boolean hasPublicAddress, String masque, String expected)
+      throws Exception {
+    Endpoint entrypoint = Endpoint.loopback(1);
+    var answer = new EchoAnswer(IpAddress.of(Endpoint.parse("203.0.113.1:0")), OptionalInt.of(7));
+    var survey =
+        new Entrypoints.Survey(
+            List.of(entrypoint),
+            echo.equals("silent")
+                ? List.of()
+                : List.of(new Answered(entrypoint, answer, echo.equals("proxied"))),
+            List.of());
+    var reason = new StringBuilder();
+    var startup =
+        new ClusterStartup(
+            config(List.of(), List.of(), Optional.empty()),
+            () -> survey,
+            _ -> {
+              throw new InterruptedException();
+            },
+            NodeLog.to(new PrintWriter(log)),
+            why -> why.ifPresent(reason::append));
+    var proxy =
+        new ProxyUsage(!masque.equals("none"), masque.equals("required"), masque.equals("bound"));
+    try {
+      JoinPlan plan =
+          startup.plan(
+              identity,
+              Endpoint.parse(tvu + ":0"),
+              OptionalInt.of(7),
+              Optional.empty(),
+              Optional.empty(),
+              hasPublicAddress,
+              proxy);
+      assertEquals(expected + ":0", plan.seen().toString());
+    } catch (InterruptedException _) {
+      assertTrue(reason.toString().contains(expected), reason.toString());
+    }
   }
 }

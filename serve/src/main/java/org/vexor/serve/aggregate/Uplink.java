@@ -6,21 +6,30 @@ import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.vexor.base.net.Connector;
 import org.vexor.base.net.HttpProxy;
+import org.vexor.base.net.Target;
+import org.vexor.runtime.status.ComponentSource;
+import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.NodeLog;
 import org.vexor.serve.page.Watched;
 
 /// Reports to an aggregator what the program's own page shows, by one connection outwards, which is
 /// made again when it is lost. The program never waits for it. While nobody looks at this node
 /// there, it tells every five seconds what the page of all nodes needs.
-public final class Uplink implements AutoCloseable {
+public final class Uplink implements ComponentSource, AutoCloseable {
+  /// The name of the status row.
+  public static final String COMPONENT = "aggregator";
+
   static final String PATH = "/nodes";
   static final String METRICS = "metrics";
 
@@ -60,6 +69,11 @@ public final class Uplink implements AutoCloseable {
   private boolean isReading;
   private String said = "";
 
+  /// Why no reports are delivered; empty while they are.
+  private volatile String failure = "not connected yet";
+
+  private final AtomicLong connections = new AtomicLong();
+
   /// To whom, and as whom.
   ///
   /// @param aggregator its address, `http` or `https`
@@ -98,6 +112,7 @@ public final class Uplink implements AutoCloseable {
   public static Uplink start(To to, Watched program, NodeLog log) {
     var uplink = new Uplink(to, program, log);
     program.feed().recordHistory();
+    program.feed().addComponent(uplink);
     var _ = uplink.thread.scheduleWithFixedDelay(uplink::turn, 0, TICK_MS, TimeUnit.MILLISECONDS);
     return uplink;
   }
@@ -125,6 +140,7 @@ public final class Uplink implements AutoCloseable {
     Optional<String> end = open.end();
     if (end.isPresent()) {
       open.abort();
+      failure = end.get();
       line = Optional.empty();
       read(false);
       ticks = 0;
@@ -134,6 +150,10 @@ public final class Uplink implements AutoCloseable {
           "cannot report to " + address.getAuthority() + ", retrying: " + end.get());
     } else if (open.isWelcome()) {
       say(System.Logger.Level.INFO, "reporting to " + address.getAuthority() + " as " + to.name());
+      if (!failure.isEmpty()) {
+        failure = "";
+        connections.incrementAndGet();
+      }
       pause = 0;
       report(open);
     }
@@ -168,6 +188,22 @@ public final class Uplink implements AutoCloseable {
       said = now;
       log.log(level, now);
     }
+  }
+
+  @Override
+  public List<ComponentStatus> status() {
+    String why = failure;
+    String server = Target.of(address).authority();
+    return List.of(
+        new ComponentStatus(
+            COMPONENT,
+            why.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
+            why.isEmpty()
+                ? "reporting to " + server + " as " + to.name()
+                : "cannot report to " + server + ": " + why,
+            "",
+            why.isEmpty() ? "" : "check --report-to, the aggregator, and any proxy in between",
+            Map.of("connections", connections.get())));
   }
 
   @Override

@@ -173,6 +173,9 @@ public final class MetricCatalog {
                       "withheld",
                       "Packets for excluded addresses, and shreds of epochs with unknown stakes"))),
           entry(
+              "aggregator",
+              List.of(counter("connections", "Connections that the aggregator accepted"))),
+          entry(
               "routes",
               List.of(
                   gauge("peers_direct_now", "Leaders last reached directly"),

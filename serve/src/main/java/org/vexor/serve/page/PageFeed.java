@@ -65,6 +65,11 @@ public final class PageFeed implements EventSource, AutoCloseable {
     return components;
   }
 
+  /// Appends status rows.
+  public void addComponent(ComponentSource source) {
+    components.add(source);
+  }
+
   /// The metrics that every program has.
   String metrics(boolean isReady) {
     return ComponentMetrics.text(program, version, isReady, components.status());

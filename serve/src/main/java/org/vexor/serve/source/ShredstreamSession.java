@@ -7,7 +7,6 @@ import io.grpc.TlsChannelCredentials;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.nio.channels.DatagramChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -53,12 +52,7 @@ final class ShredstreamSession implements AutoCloseable {
 
   /// The source address of the route to the engine.
   InetSocketAddress localAddress() throws IOException {
-    InetAddress engine;
-    try {
-      engine = Connector.SYSTEM.router().resolve(server);
-    } catch (UnknownHostException e) {
-      throw new IOException("host name '%s' does not resolve".formatted(server.host()), e);
-    }
+    InetAddress engine = Connector.SYSTEM.router().resolve(server);
     try (var probe = DatagramChannel.open()) {
       return (InetSocketAddress)
           probe.connect(new InetSocketAddress(engine, server.port())).getLocalAddress();

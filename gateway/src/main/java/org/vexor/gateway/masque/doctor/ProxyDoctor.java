@@ -4,6 +4,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -11,6 +12,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.vexor.base.net.Connector;
+import org.vexor.base.net.HttpProxy;
+import org.vexor.base.net.Target;
 import org.vexor.masque.client.ClientOptions;
 import org.vexor.masque.http.HttpVersion;
 import org.vexor.masque.link.Destination;
@@ -67,20 +71,51 @@ public final class ProxyDoctor implements AutoCloseable {
   private ProxyDiagnosis examine(Optional<UdpTarget> echo) throws InterruptedException {
     var findings = new ArrayList<Finding>();
     var usable = new ArrayList<HttpVersion>();
-    List<InetAddress> addresses = resolve(findings);
-    if (!addresses.isEmpty()) {
-      for (HttpVersion version : options.versions()) {
-        var check =
-            new VersionCheck(options, version, addresses, dialer(version), echo, findings::add);
-        if (check.run()) {
-          usable.add(version);
-        }
+    Optional<HttpProxy> via = httpProxy(findings);
+    List<InetAddress> addresses = resolve(findings, via.isPresent());
+    List<HttpVersion> overTcp =
+        options.versions().stream().filter(version -> version != HttpVersion.HTTP_3).toList();
+    ClientOptions tried =
+        via.isPresent() && addresses.isEmpty() && !overTcp.isEmpty()
+            ? options.withVersions(overTcp.toArray(HttpVersion[]::new))
+            : options;
+    for (HttpVersion version : tried.versions()) {
+      boolean isRelayed = via.isPresent() && version != HttpVersion.HTTP_3;
+      if ((isRelayed || !addresses.isEmpty())
+          && new VersionCheck(tried, version, addresses, dialer(version), echo, findings::add)
+              .run(isRelayed)) {
+        usable.add(version);
       }
     }
-    return new ProxyDiagnosis(options.template().authority(), findings, options.versions(), usable);
+    return new ProxyDiagnosis(options.template().authority(), findings, tried.versions(), usable);
   }
 
-  private List<InetAddress> resolve(List<Finding> findings) {
+  private Optional<HttpProxy> httpProxy(List<Finding> findings) {
+    try {
+      Optional<HttpProxy> via =
+          Connector.SYSTEM.route(new Target(proxy.host(), proxy.port(), Target.Kind.MASQUE));
+      via.ifPresent(
+          http ->
+              findings.add(
+                  Finding.of(
+                      "http_proxy",
+                      State.OK,
+                      http.toString(),
+                      "relays HTTP/2 and HTTP/1.1, but not HTTP/3")));
+      return via;
+    } catch (IOException e) {
+      findings.add(
+          Finding.of(
+              "http_proxy",
+              State.PROBLEM,
+              String.valueOf(e.getMessage()),
+              "HTTP/2 and HTTP/1.1 cannot connect",
+              Remedy.advice("correct or unset the variable")));
+      return Optional.empty();
+    }
+  }
+
+  private List<InetAddress> resolve(List<Finding> findings, boolean hasHttpProxy) {
     String host = proxy.host();
     long beganNs = System.nanoTime();
     try {
@@ -97,6 +132,15 @@ public final class ProxyDoctor implements AutoCloseable {
                   : "resolved in %.1f ms".formatted((System.nanoTime() - beganNs) / NS_A_MS)));
       return addresses;
     } catch (UnknownHostException _) {
+      if (hasHttpProxy) {
+        findings.add(
+            Finding.of(
+                "dns",
+                State.OK,
+                host + " does not resolve on this host",
+                "the HTTP proxy resolves it; HTTP/3 is not tried"));
+        return List.of();
+      }
       findings.add(
           Finding.of(
               "dns",

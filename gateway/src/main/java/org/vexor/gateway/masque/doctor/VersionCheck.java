@@ -54,7 +54,9 @@ final class VersionCheck {
   }
 
   /// Whether a tunnel went through, or would to a target that is there.
-  boolean run() throws InterruptedException {
+  ///
+  /// @param isRelayed whether an HTTP proxy relays the connection
+  boolean run(boolean isRelayed) throws InterruptedException {
     int port = options.template().port();
     Optional<Integer> pathBytes = Optional.empty();
     Optional<Finding> doubt = Optional.empty();
@@ -70,7 +72,7 @@ final class VersionCheck {
           return false;
         }
       }
-    } else {
+    } else if (!isRelayed) {
       Reach.Result reach = Reach.byTcp(addresses, port, options.times().handshake());
       if (!reach.works()) {
         findings.accept(tcpTrouble(reach, port));
@@ -124,7 +126,7 @@ final class VersionCheck {
     long beganNs = System.nanoTime();
     // Each address has its time, twice: for the handshake and for SETTINGS.
     Duration patience =
-        options.times().handshake().multipliedBy(2L * addresses.size()).plusSeconds(1);
+        options.times().handshake().multipliedBy(2L * Math.max(2, addresses.size())).plusSeconds(1);
     try {
       ProxyLink link =
           dialer.dial().toCompletableFuture().get(patience.toNanos(), TimeUnit.NANOSECONDS);
@@ -172,6 +174,12 @@ final class VersionCheck {
 
   private Remedy trust(String why) {
     String words = why.toLowerCase(Locale.ROOT);
+    if (words.startsWith("http proxy")) {
+      return Remedy.advice(
+          "check the address and password in HTTPS_PROXY, and that it permits CONNECT to port "
+              + options.template().port()
+              + "; NO_PROXY bypasses it");
+    }
     if (words.contains("certificate required") || words.contains("0x174")) {
       return Remedy.advice(
           "the proxy requires a client certificate (mTLS): set --cert FILE --key FILE");

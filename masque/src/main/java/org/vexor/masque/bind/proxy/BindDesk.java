@@ -1,15 +1,21 @@
 package org.vexor.masque.bind.proxy;
 
+import io.netty.channel.EventLoop;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.vexor.masque.bind.BoundRequest;
 import org.vexor.masque.http.RequestHead;
 import org.vexor.masque.http.ServerStream;
 import org.vexor.masque.http.StreamListener;
 import org.vexor.masque.http.Unheard;
+import org.vexor.masque.proxy.outbound.PublicPort;
 import org.vexor.masque.proxy.outbound.TargetSockets;
 import org.vexor.masque.proxy.request.Gatekeeper;
 import org.vexor.masque.proxy.request.Refusal;
@@ -22,12 +28,18 @@ import org.vexor.masque.proxy.tunnel.TunnelKind;
 import org.vexor.masque.proxy.tunnel.TunnelService;
 import org.vexor.masque.uri.UriTemplate;
 import org.vexor.packet.Endpoint;
+import org.vexor.packet.PortException;
 
 /// Takes requests for ports of the proxy's own. Any thread.
 public final class BindDesk implements TunnelService {
+  /// Other processes may hold ports of the range.
+  private static final int MAX_BIND_ATTEMPTS = 32;
+
   private final Gatekeeper gate;
   private final TargetSockets sockets;
   private final AddressBook addresses;
+  private final BindService service;
+  private final AtomicInteger nextPort = new AtomicInteger();
 
   /// The bound ports, through which clients may always reach each other.
   private final Map<Endpoint, Endpoint> localByPublic = new ConcurrentHashMap<>();
@@ -36,6 +48,7 @@ public final class BindDesk implements TunnelService {
 
   public BindDesk(Gatekeeper gate, TargetSockets sockets, BindService service) {
     this.gate = gate;
+    this.service = service;
     this.sockets = sockets;
     this.addresses = new AddressBook(service.addresses());
   }
@@ -86,6 +99,38 @@ public final class BindDesk implements TunnelService {
     // The listener is attached when this returns; the tunnel must not begin earlier.
     stream.eventLoop().execute(tunnel::begin);
     return tunnel.listener();
+  }
+
+  /// Opens a free port of the configured range; the stage completes on `loop`.
+  CompletionStage<PublicPort> openPort(
+      EventLoop loop, InetAddress local, PublicPort.Listener listener) {
+    return service.minPort() == 0
+        ? sockets.openPublic(loop, Endpoint.of(local, 0), listener)
+        : openInRange(loop, local, listener, 1);
+  }
+
+  /// Allocates in rotation, so that a closed port does not get a new client while peers still send
+  /// to it.
+  private CompletionStage<PublicPort> openInRange(
+      EventLoop loop, InetAddress local, PublicPort.Listener listener, int attempt) {
+    int size = service.maxPort() - service.minPort();
+    int first = nextPort.get();
+    for (int i = 0; i < size; i++) {
+      int offset = (first + i) % size;
+      Endpoint bind = Endpoint.of(local, service.minPort() + offset);
+      if (!publicByLocal.containsKey(bind)) {
+        nextPort.set(offset + 1);
+        CompletionStage<PublicPort> opened = sockets.openPublic(loop, bind, listener);
+        return attempt == MAX_BIND_ATTEMPTS
+            ? opened
+            : opened.exceptionallyComposeAsync(
+                _ -> openInRange(loop, local, listener, attempt + 1), loop);
+      }
+    }
+    return CompletableFuture.failedStage(
+        new PortException(
+            "all ports in " + service.minPort() + "-" + service.maxPort() + " are in use",
+            "widen --bound-udp-ports"));
   }
 
   TargetSockets sockets() {

@@ -2,15 +2,24 @@ package org.vexor.masque.bind.proxy;
 
 import java.util.List;
 
-/// What a proxy needs to offer ports of its own.
+/// The configuration of bound UDP on a proxy.
 ///
-/// @param addresses clients are spread over them: of a network that lets in one node for an
-///   address, each wants one of its own
-public record BindService(List<BindAddress> addresses) {
+/// @param addresses clients are spread over them, because turbine admits one node per IP address
+/// @param minPort the first port to allocate; 0, with `maxPort` 0, for ephemeral ports
+/// @param maxPort the end of the range, exclusive
+public record BindService(List<BindAddress> addresses, int minPort, int maxPort) {
   public BindService {
     addresses = List.copyOf(addresses);
     if (addresses.isEmpty()) {
       throw new IllegalArgumentException("bound UDP needs an address to bind");
     }
+    if ((minPort != 0 || maxPort != 0) && (minPort < 1 || maxPort <= minPort || maxPort > 0xffff)) {
+      throw new IllegalArgumentException("expected MIN-MAX with 0 < MIN < MAX < 65536");
+    }
+  }
+
+  /// With ephemeral ports.
+  public BindService(List<BindAddress> addresses) {
+    this(addresses, 0, 0);
   }
 }

@@ -5,7 +5,9 @@ import java.net.Inet4Address;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 import org.vexor.masque.bind.BindCapsule;
@@ -76,12 +78,13 @@ final class BindSession implements UdpFlowHandler, PublicPort.Listener {
       return;
     }
     var _ =
-        desk.sockets()
-            .openPublic(stream.eventLoop(), Endpoint.of(address.local(), 0), this)
+        desk.openPort(stream.eventLoop(), address.local(), this)
             .whenComplete(
                 (opened, failure) -> {
                   if (opened == null) {
-                    refuse(String.valueOf(failure.getMessage()));
+                    Throwable cause =
+                        failure instanceof CompletionException ? failure.getCause() : failure;
+                    refuse(String.valueOf(Objects.requireNonNullElse(cause, failure).getMessage()));
                   } else if (over) {
                     opened.close();
                   } else {

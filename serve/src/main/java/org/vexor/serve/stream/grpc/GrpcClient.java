@@ -111,7 +111,9 @@ public final class GrpcClient implements AutoCloseable {
   public static String describe(Status status) {
     Throwable cause = status.getCause();
     return status.getCode()
-        + (status.getDescription() == null ? "" : ": " + status.getDescription())
+        + (status.getDescription() == null
+            ? ""
+            : ": " + status.getDescription().lines().findFirst().orElse(""))
         + (cause == null
             ? ""
             : ": " + com.google.common.base.Throwables.getRootCause(cause).getMessage());

@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +70,11 @@ final class NatsConnector {
       try {
         return connect(server, pool, options.create());
       } catch (IOException e) {
-        failures.add(pool.tlsFailure == null ? e.getMessage() : pool.tlsFailure);
+        // The client's message has the URL with its password, or the address of the relay.
+        String reason =
+            String.valueOf(e.getMessage())
+                .replaceAll("\\[?\\w+://\\S*", Matcher.quoteReplacement(target.authority()));
+        failures.add(Objects.requireNonNullElse(pool.tlsFailure, reason));
       }
     }
     throw new IOException(String.join("; ", failures));

@@ -1,0 +1,191 @@
+package org.vexor.gateway.outbound;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.vexor.node.Main;
+import org.vexor.node.VexorProcess;
+import org.vexor.node.status.StatusClient;
+import org.vexor.node.status.StatusException;
+import org.vexor.node.status.StatusTable;
+import org.vexor.testkit.net.RequiresRoot;
+import org.vexor.testkit.net.VirtualHosts;
+
+/// The setup of docs/firewall.md. The node's host may send only to one proxy; the other host runs
+/// the proxies, a localnet and an aggregator, and alone resolves their names.
+@RequiresRoot
+final class EgressFirewallTest {
+  private static final String SERVER = "10.77.0.2";
+
+  @TempDir private Path directory;
+  private final ArrayDeque<VexorProcess> processes = new ArrayDeque<>();
+
+  @AfterEach
+  void close() {
+    processes.forEach(VexorProcess::close);
+  }
+
+  @Test
+  void aNodeFollowsAClusterThroughItsOnlyPermittedProxy() throws Exception {
+    assumeTrue(Files.isExecutable(Path.of("/usr/sbin/nft")), "nft is not installed");
+    Files.writeString(directory.resolve("clients"), "basic node-1 secret\n");
+    Files.writeString(directory.resolve("token"), "0123456789abcdef0123456789abcdef\n");
+    Files.writeString(directory.resolve("hosts"), "127.0.0.1 cluster.example proxy.example\n");
+    try (var hosts =
+        VirtualHosts.create("vxegress", new VirtualHosts.Options(1, 1500, false, false))) {
+      VirtualHosts.Host office = hosts.left();
+      VirtualHosts.Host server = hosts.right();
+      office.ip("route", "add", "default", "via", SERVER);
+      VexorProcess proxy = startProxy(server);
+      VexorProcess localnet =
+          start(server, "", Main.class, "localnet --nodes 2 --tps 10 --seconds 240");
+      var _ = start(server, "", OfficeProxy.class, SERVER + " 3128");
+      var _ = find(proxy, "(allowed)");
+      VexorProcess aggregator =
+          start(
+              server,
+              "",
+              Main.class,
+              "aggregate --listen 127.0.0.1:9100 --cert DIR/pki/cert.pem --key DIR/pki/key.pem --token DIR/token");
+      String entrypoint = "cluster.example:" + find(localnet, "--entrypoint 127.0.0.1:(\\d+)");
+      String httpProxy = "HTTPS_PROXY=http://me:p%40ss@" + SERVER + ":3128";
+      VexorProcess doctor =
+          start(
+              office,
+              httpProxy + " JDK_JAVA_OPTIONS=-Djdk.net.hosts.file=/dev/null",
+              Main.class,
+              "doctor --proxy proxy.example:4443 --ca DIR/pki/ca.pem --auth DIR/clients");
+      assertEquals(0, doctor.awaitEnd(), () -> doctor.out() + " " + doctor.err());
+      int _ = proxy.terminate();
+
+      permitOnly(office, "tcp dport 3128");
+      VexorProcess node = startNode(office, httpProxy, "proxy.example", entrypoint, "behind-http");
+      var _ = find(node, "(waiting for the MASQUE proxy)");
+      assertTrue(status().contains("waiting for the MASQUE proxy proxy.example"), status());
+      assertTrue(get(office, "livez").startsWith("HTTP/1.1 200"));
+      assertTrue(get(office, "readyz").matches("(?s)HTTP/1.1 503.*waiting for the MASQUE proxy.*"));
+      var _ = startProxy(server);
+      var _ = find(node, "(ready over HTTP/2)");
+      assertFollows(node, office, aggregator, "behind-http");
+
+      permitOnly(office, "th dport 4443");
+      node = startNode(office, "", SERVER, entrypoint, "behind-masque");
+      var _ = find(node, "(ready over HTTP/3)");
+      assertFollows(node, office, aggregator, "behind-masque");
+    }
+  }
+
+  private VexorProcess startProxy(VirtualHosts.Host server) throws IOException {
+    return start(
+        server,
+        "JDK_JAVA_OPTIONS=-Djdk.net.hosts.file=DIR/hosts",
+        Main.class,
+        "proxy --listen 0.0.0.0:4443 --self-signed DIR/pki --name proxy.example --auth DIR/clients"
+            + " --allow 127.0.0.0/8 --bound-udp 127.0.0.1 --bound-udp-ports 10000-10010"
+            + " --status-socket none");
+  }
+
+  private VexorProcess startNode(
+      VirtualHosts.Host office, String environment, String proxy, String entrypoint, String name)
+      throws IOException {
+    return start(
+        office,
+        environment + " SSL_CERT_FILE=DIR/pki/ca.pem",
+        Main.class,
+        ("run --entrypoint %s --rpc http://cluster.example:8899 --enable-masque"
+                + " --masque-proxy-host %s --masque-proxy-port 4443 --masque-ca DIR/pki/ca.pem"
+                + " --masque-auth DIR/clients --masque-policy require --masque-bind"
+                + " --report-to https://proxy.example:9100 --report-token DIR/token --report-as %s"
+                + " --http 8080 --status-socket DIR/status.sock")
+            .formatted(entrypoint, proxy, name));
+  }
+
+  private void assertFollows(
+      VexorProcess node, VirtualHosts.Host office, VexorProcess aggregator, String name)
+      throws InterruptedException {
+    var _ = find(node, "(tvu +127\\.0\\.0\\.1:1000\\d)");
+    var _ = find(aggregator, "(" + name + " connected)");
+    var _ = find(node, "(final: in [a-z ]+, [0-9.]+ % of stake)");
+    node.await(() -> status().matches("(?s).*aggregator +ready.*"));
+    String bypassed = office.run("nft", "list", "counter", "ip", "egress", "bypassed");
+    assertTrue(bypassed.contains("packets 0 "), bypassed);
+    assertEquals(0, node.terminate());
+    assertFalse(node.err().toString().contains(office.ipv4()), node.err()::toString);
+  }
+
+  /// Drops and counts all other packets, including queries to a name server on loopback. Segments
+  /// of the previous node's TCP connection are not counted.
+  private static void permitOnly(VirtualHosts.Host office, String match) {
+    office.run(
+        "nft",
+        """
+        flush ruleset
+        add table ip egress
+        add counter ip egress bypassed
+        add chain ip egress out { type filter hook output priority 0; }
+        add rule ip egress out ip daddr %s %s accept
+        add rule ip egress out oif lo th dport != 53 accept
+        add rule ip egress out tcp flags & syn == 0 drop
+        add rule ip egress out counter name bypassed drop
+        """
+            .formatted(SERVER, match));
+  }
+
+  private String status() {
+    try {
+      return StatusTable.of(StatusClient.ask(directory.resolve("status.sock")));
+    } catch (StatusException e) {
+      return e.toString();
+    }
+  }
+
+  private static String get(VirtualHosts.Host office, String path) {
+    return office.run(
+        "bash",
+        "-c",
+        "exec 3<>/dev/tcp/127.0.0.1/8080; printf 'GET /%s HTTP/1.1\\r\\nHost: localhost\\r\\nConnection: close\\r\\n\\r\\n' >&3; cat <&3"
+            .formatted(path));
+  }
+
+  /// `DIR` in the arguments stands for the test's directory.
+  private VexorProcess start(
+      VirtualHosts.Host host, String environment, Class<?> main, String arguments)
+      throws IOException {
+    List<String> prefix =
+        words(
+            "ip netns exec %s env JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 %s"
+                .formatted(host.namespace(), environment));
+    processes.push(VexorProcess.startBehind(prefix, main, words(arguments)));
+    return processes.getFirst();
+  }
+
+  private List<String> words(String line) {
+    return Stream.of(line.strip().split(" +", -1))
+        .map(word -> word.replace("DIR", directory.toString()))
+        .toList();
+  }
+
+  /// Waits for output that matches, and returns the first group.
+  private static String find(VexorProcess process, String regex) {
+    Pattern pattern = Pattern.compile(regex);
+    process.await(() -> pattern.matcher(process.out() + " " + process.err()).find());
+    return pattern
+        .matcher(process.out() + " " + process.err())
+        .results()
+        .findFirst()
+        .orElseThrow()
+        .group(1);
+  }
+}

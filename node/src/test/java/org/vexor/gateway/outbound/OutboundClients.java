@@ -1,0 +1,151 @@
+package org.vexor.gateway.outbound;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.WebSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.vexor.base.net.Connector;
+import org.vexor.gateway.masque.MasqueConfig;
+import org.vexor.gateway.masque.MasqueNode;
+import org.vexor.gateway.masque.ProxyUse;
+import org.vexor.gossip.bootstrap.IpEchoClient;
+import org.vexor.node.run.SystemTrust;
+import org.vexor.packet.Endpoint;
+import org.vexor.runtime.status.ComponentStatus;
+import org.vexor.runtime.status.Components;
+import org.vexor.serve.aggregate.Uplink;
+import org.vexor.serve.page.PageFeed;
+import org.vexor.serve.page.Watched;
+import org.vexor.serve.source.ShredstreamProbe;
+import org.vexor.serve.stream.nats.NatsProbe;
+import org.vexor.solana.crypto.Keypair;
+import org.vexor.solana.crypto.KeypairFile;
+import org.vexor.solana.rpc.RpcClient;
+import org.vexor.solana.rpc.WebSockets;
+
+/// A process that keeps using every kind of outbound connection, and prints `KIND: RESULT` whenever
+/// a result changes. Routing and trust are process-wide, so a test cannot do this itself.
+final class OutboundClients {
+  static final String HOST = "server.example";
+  static final String WRONG_HOST = "other.example";
+  static final String OK = "ok";
+  static final List<String> TLS_KINDS = List.of("https", "wss", "report", "nats", "shredstream");
+  static final List<String> PLAIN_KINDS = List.of("http", "ws", "ip-echo");
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration INTERVAL = Duration.ofMillis(700);
+  private static final Duration LIFETIME = Duration.ofMinutes(3);
+
+  private OutboundClients() {}
+
+  private interface Client {
+    void use() throws Exception;
+  }
+
+  /// The arguments are the test's directory, and the ports of HTTP, HTTPS, IP echo, NATS and gRPC.
+  public static void main(String[] arguments) throws Exception {
+    Path directory = Path.of(arguments[0]);
+    SystemTrust.install();
+    var router = new OutboundRouter(System.getenv());
+    Connector.install(router);
+    MasqueConfig masque = MasqueConfig.read(directory.resolve("client.toml"));
+    if (masque.enabled()) {
+      var proxy = new ProxyUse(MasqueNode.start(masque, (_, _) -> {}), _ -> {});
+      router.useTunnel(CompletableFuture.completedFuture(proxy), masque.isRequired());
+    }
+    Keypair key = KeypairFile.read(directory.resolve("key.json"));
+    Map<String, Client> clients = new LinkedHashMap<>();
+    clients.put("http", rpc("http://" + HOST + ":" + arguments[1]));
+    clients.put("ws", webSocket("ws://" + HOST + ":" + arguments[1]));
+    clients.put("ip-echo", ipEcho(arguments[3], masque.enabled()));
+    for (String host : List.of(HOST, WRONG_HOST)) {
+      String suffix = host.equals(HOST) ? "" : "@" + WRONG_HOST;
+      clients.put("https" + suffix, rpc("https://" + host + ":" + arguments[2]));
+      clients.put("wss" + suffix, webSocket("wss://" + host + ":" + arguments[2]));
+      clients.put("report" + suffix, report("https://" + host + ":" + arguments[2]));
+      clients.put(
+          "nats" + suffix,
+          () -> NatsProbe.ping(URI.create("tls://me:secret@" + host + ":" + arguments[4])));
+      clients.put(
+          "shredstream" + suffix,
+          () -> ShredstreamProbe.logIn(host, Integer.parseInt(arguments[5]), key));
+    }
+    clients.forEach((kind, client) -> Thread.ofPlatform().daemon().start(() -> run(kind, client)));
+    Thread.sleep(LIFETIME);
+  }
+
+  private static void run(String kind, Client client) {
+    String last = "";
+    try {
+      while (!last.contains("No subject alternative")) {
+        String result = attempt(client);
+        if (!result.equals(last)) {
+          System.out.println(kind + ": " + result);
+          last = result;
+        }
+        Thread.sleep(INTERVAL);
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static String attempt(Client client) {
+    try {
+      client.use();
+      return OK;
+    } catch (Exception e) {
+      return e.toString();
+    }
+  }
+
+  private static Client rpc(String url) {
+    var client = new RpcClient(URI.create(url), TIMEOUT).withoutWaiting();
+    return () -> {
+      var _ = client.call("getSlot");
+    };
+  }
+
+  private static Client webSocket(String url) {
+    HttpClient http = Connector.SYSTEM.httpClient(url.startsWith("wss"), TIMEOUT);
+    return () ->
+        WebSockets.open(
+                http, URI.create(url), TIMEOUT, Optional.empty(), new WebSocket.Listener() {})
+            .join()
+            .abort();
+  }
+
+  /// The router always reaches loopback directly unless a tunnel is required. Behind the HTTP proxy
+  /// the wildcard address stands in for a remote one: without a local host name in the hosts file,
+  /// the JDK cannot connect to it.
+  private static Client ipEcho(String port, boolean hasTunnel) {
+    boolean hasHttpProxy = System.getenv("ALL_PROXY") != null;
+    Endpoint server = Endpoint.parse((hasHttpProxy ? "0.0.0.0:" : "127.0.0.1:") + port);
+    return () -> {
+      IpEchoClient.Outcome outcome = IpEchoClient.ask(server, (int) TIMEOUT.toMillis());
+      if (!(outcome instanceof IpEchoClient.Outcome.Answered answered)
+          || answered.isProxied() != (hasHttpProxy || hasTunnel)) {
+        throw new IOException(outcome.toString());
+      }
+    };
+  }
+
+  private static Client report(String url) {
+    var to = new Uplink.To(URI.create(url), "node", Optional.empty(), Optional.empty());
+    var feed = new PageFeed("run", "1", new Components());
+    var _ = Uplink.start(to, new Watched(feed, () -> "", Optional::empty), (_, _) -> {});
+    return () -> {
+      ComponentStatus row = feed.components().status().getFirst();
+      if (row.state() != ComponentStatus.State.READY) {
+        throw new IOException(row.why());
+      }
+    };
+  }
+}

@@ -1,0 +1,237 @@
+package org.vexor.gateway.outbound;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.vexor.gateway.outbound.OutboundClients.HOST;
+import static org.vexor.gateway.outbound.OutboundClients.OK;
+import static org.vexor.gateway.outbound.OutboundClients.PLAIN_KINDS;
+import static org.vexor.gateway.outbound.OutboundClients.TLS_KINDS;
+import static org.vexor.gateway.outbound.OutboundClients.WRONG_HOST;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.vexor.gateway.proxy.ProxyConfig;
+import org.vexor.gateway.proxy.ProxySetup;
+import org.vexor.gossip.bootstrap.IpEchoServer;
+import org.vexor.masque.proxy.MasqueProxy;
+import org.vexor.masque.proxy.resolve.Resolution;
+import org.vexor.masque.proxy.tunnel.AccessLog;
+import org.vexor.node.VexorProcess;
+import org.vexor.packet.Endpoint;
+import org.vexor.quic.tls.LocalAuthority;
+import org.vexor.quic.tls.TcpTlsContext;
+import org.vexor.quic.tls.TlsOptions;
+import org.vexor.runtime.status.Components;
+import org.vexor.serve.aggregate.Aggregator;
+import org.vexor.serve.aggregate.NodeRegistry;
+import org.vexor.serve.http.HttpAnswer;
+import org.vexor.serve.http.HttpPort;
+import org.vexor.serve.http.HttpSite;
+import org.vexor.serve.page.PageFeed;
+import org.vexor.serve.source.ShredstreamProbe;
+import org.vexor.solana.crypto.KeypairFile;
+
+/// Every kind of outbound connection over every route. Behind a proxy the clients cannot resolve
+/// the servers' name, so a connection that bypasses it fails.
+final class OutboundRoutesTest {
+  private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+
+  enum Route {
+    DIRECT,
+    HTTP_PROXY,
+    MASQUE_HTTP_3,
+    MASQUE_HTTP_2
+  }
+
+  @TempDir private Path directory;
+  private final ArrayDeque<AutoCloseable> resources = new ArrayDeque<>();
+
+  @AfterEach
+  void close() throws Exception {
+    for (AutoCloseable resource : resources) {
+      resource.close();
+    }
+  }
+
+  private <T extends AutoCloseable> T own(T resource) {
+    resources.push(resource);
+    return resource;
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void connectsVerifiesNamesAndSurvivesProxyOutages(Route route) throws Exception {
+    var pki =
+        LocalAuthority.create(List.of(HOST), List.of(LOOPBACK), Instant.now(), new SecureRandom());
+    pki.save(directory.resolve("pki"));
+    int proxyPort = freePort();
+    VexorProcess clients = startClients(route, proxyPort, startServers(pki));
+    for (int outage = 0; outage < (route == Route.DIRECT ? 1 : 2); outage++) {
+      if (route != Route.DIRECT) {
+        awaitAll(clients, result -> !result.equals(OK));
+      }
+      try (var _ = startProxy(route, proxyPort)) {
+        awaitAll(clients, OK::equals);
+        for (String kind : TLS_KINDS) {
+          await(
+              clients,
+              kind + "@" + WRONG_HOST,
+              result -> result.contains("No subject alternative"));
+        }
+      }
+    }
+    for (String line : clients.out()) {
+      assertFalse(line.endsWith(WRONG_HOST + ": " + OK), line);
+      assertFalse(line.matches(".*(secret|p@ss|p%40ss).*"), line);
+    }
+  }
+
+  private static void awaitAll(VexorProcess clients, Predicate<String> result) {
+    Stream.concat(PLAIN_KINDS.stream(), TLS_KINDS.stream())
+        .forEach(kind -> await(clients, kind, result));
+  }
+
+  private static void await(VexorProcess clients, String kind, Predicate<String> result) {
+    clients.await(
+        () ->
+            clients.out().stream()
+                .filter(line -> line.startsWith(kind + ": "))
+                .reduce((_, latest) -> latest)
+                .map(line -> line.substring(kind.length() + 2))
+                .filter(result)
+                .isPresent());
+  }
+
+  /// Returns the ports, in the order of the clients' arguments.
+  private List<Integer> startServers(LocalAuthority pki) throws Exception {
+    HttpSite site =
+        new Aggregator(
+                Optional.empty(),
+                new NodeRegistry(Optional.empty(), (_, _) -> {}, System::nanoTime),
+                own(new PageFeed("aggregate", "1", new Components())))
+            .site()
+            .on("POST", "/", _ -> HttpAnswer.of("application/json", OfficeProxyTest.RESULT))
+            .socket("/", new OfficeProxyTest.Silent());
+    var any = new InetSocketAddress(LOOPBACK, 0);
+    var tls = TcpTlsContext.server(TlsOptions.of("http/1.1").withIdentity(pki.server()));
+    Path certificate = directory.resolve("pki/cert.pem");
+    Path key = directory.resolve("pki/key.pem");
+    var client = KeypairFile.generate(directory.resolve("key.json"), false);
+    return List.of(
+        own(HttpPort.start(site, any)).address().getPort(),
+        own(HttpPort.start(site, Optional.of(tls), any)).address().getPort(),
+        own(IpEchoServer.start(Endpoint.loopback(0), 7)).localEndpoint().port(),
+        startNats(certificate, key),
+        own(new ShredstreamProbe(client, certificate, key)).port());
+  }
+
+  private int startNats(Path certificate, Path key) throws IOException {
+    Optional<Path> program =
+        Stream.of((System.getenv("PATH") + ":/usr/sbin").split(File.pathSeparator, -1))
+            .map(each -> Path.of(each, "nats-server"))
+            .filter(Files::isExecutable)
+            .findFirst();
+    assumeTrue(program.isPresent(), "nats-server is not installed");
+    int port = freePort();
+    Process server =
+        new ProcessBuilder(
+                program.get().toString(),
+                "--addr=127.0.0.1",
+                "--port=" + port,
+                "--user=me",
+                "--pass=secret",
+                "--tls",
+                "--tlscert=" + certificate,
+                "--tlskey=" + key)
+            .redirectError(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    resources.push(server::destroyForcibly);
+    return port;
+  }
+
+  private VexorProcess startClients(Route route, int proxyPort, List<Integer> ports)
+      throws IOException {
+    Path hosts =
+        Files.writeString(
+            directory.resolve("hosts"),
+            route == Route.DIRECT ? "127.0.0.1 " + HOST + " " + WRONG_HOST + "\n" : "");
+    Files.writeString(
+        directory.resolve("client.toml"),
+        """
+        [masque]
+        enabled = %s
+        proxy_host = "https://me:secret@127.0.0.1:%d"
+        ca = "pki/ca.pem"
+        http = ["%s"]
+        policy = "require"
+        """
+            .formatted(
+                route == Route.MASQUE_HTTP_3 || route == Route.MASQUE_HTTP_2,
+                proxyPort,
+                route == Route.MASQUE_HTTP_3 ? "3" : "2"));
+    var environment = new HashMap<String, String>();
+    environment.put("SSL_CERT_FILE", directory.resolve("pki/ca.pem").toString());
+    environment.put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=" + hosts);
+    if (route == Route.HTTP_PROXY) {
+      environment.put("ALL_PROXY", "http://me:p%40ss@127.0.0.1:" + proxyPort);
+    }
+    String[] arguments =
+        Stream.concat(Stream.of(directory), ports.stream())
+            .map(Object::toString)
+            .toArray(String[]::new);
+    return own(VexorProcess.startClass(OutboundClients.class, environment, arguments));
+  }
+
+  private AutoCloseable startProxy(Route route, int port) throws Exception {
+    return switch (route) {
+      case DIRECT -> () -> {};
+      case HTTP_PROXY -> new OfficeProxy(new InetSocketAddress(LOOPBACK, port));
+      case MASQUE_HTTP_3, MASQUE_HTTP_2 -> startMasqueProxy(port);
+    };
+  }
+
+  private MasqueProxy startMasqueProxy(int port) throws Exception {
+    Files.writeString(directory.resolve("clients"), "basic me secret\n");
+    String table =
+        """
+        [proxy]
+        listen = "127.0.0.1:%d"
+        cert = "pki/cert.pem"
+        key = "pki/key.pem"
+        auth = "clients"
+        allow = ["127.0.0.0/8"]
+        """
+            .formatted(port);
+    ProxyConfig config =
+        ProxyConfig.read(Files.writeString(directory.resolve("proxy.toml"), table));
+    return MasqueProxy.start(
+        ProxySetup.options(config),
+        ProxySetup.settings(config),
+        _ -> CompletableFuture.completedStage(new Resolution.Addresses(List.of(LOOPBACK))),
+        AccessLog.NONE);
+  }
+
+  private static int freePort() throws IOException {
+    try (var socket = new ServerSocket(0, 1, LOOPBACK)) {
+      return socket.getLocalPort();
+    }
+  }
+}

@@ -1,0 +1,39 @@
+package org.vexor.serve.source;
+
+import io.grpc.TlsServerCredentials;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import org.vexor.packet.Endpoint;
+import org.vexor.solana.crypto.Ed25519Signer;
+import org.vexor.solana.crypto.Keypair;
+
+/// Gives other packages' tests access to both sides of a ShredStream login over TLS.
+public final class ShredstreamProbe implements AutoCloseable {
+  private final MadeEngine engine;
+
+  /// Starts a block engine that approves `client`.
+  public ShredstreamProbe(Keypair client, Path certificate, Path key) throws IOException {
+    engine =
+        new MadeEngine(
+            client.publicKey(), TlsServerCredentials.create(certificate.toFile(), key.toFile()));
+  }
+
+  public int port() {
+    return engine.address().getPort();
+  }
+
+  /// Logs in, and sends one heartbeat.
+  public static void logIn(String host, int port, Keypair client) throws IOException {
+    var server = InetSocketAddress.createUnresolved(host, port);
+    try (var session = new ShredstreamSession(server, new Ed25519Signer(client))) {
+      var _ = session.heartbeat(Endpoint.loopback(9), List.of("ny"));
+    }
+  }
+
+  @Override
+  public void close() {
+    engine.close();
+  }
+}

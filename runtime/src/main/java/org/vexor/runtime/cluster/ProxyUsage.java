@@ -1,0 +1,11 @@
+package org.vexor.runtime.cluster;
+
+/// How a node's UDP ports use a proxy, which determines the address that it advertises.
+///
+/// @param isAvailable whether gossip can go through a proxy
+/// @param isRequired whether the node's own address must stay hidden
+/// @param hasBoundPorts whether the node receives on ports of the proxy
+public record ProxyUsage(boolean isAvailable, boolean isRequired, boolean hasBoundPorts) {
+  /// No proxy.
+  public static final ProxyUsage NONE = new ProxyUsage(false, false, false);
+}
