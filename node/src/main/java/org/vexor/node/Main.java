@@ -12,14 +12,14 @@ import org.vexor.gateway.outbound.OutboundRouter;
 import org.vexor.node.cli.VexorCommand;
 import org.vexor.node.run.SystemTrust;
 
-/// Entry point of the program. Everything it can do is listed by `vexor --help`.
+/// The entry point of `vexor`.
 public final class Main {
-  /// One line for each message; the JDK's default is two.
+  /// Selects one line per record; the JDK's default is two.
   private static final String LOG_FORMAT = "java.util.logging.SimpleFormatter.format";
 
   private static final String ONE_LINE = "%1$tFT%1$tT.%1$tL %4$s %3$s: %5$s%6$s%n";
 
-  /// Kept here since the JDK forgets the level of a logger that nobody holds.
+  /// Strong references, because the JDK forgets the level of a logger that is garbage collected.
   private static final Logger OURS = Logger.getLogger("org.vexor");
 
   private static final Logger DEVICES = Logger.getLogger("org.vexor.packet.xdp.device");
@@ -27,23 +27,23 @@ public final class Main {
   /// Logs a stack trace for every malformed request or failed handshake of a client.
   private static final Logger GRPC = Logger.getLogger("io.grpc");
 
-  /// By which Netty names its channels. It would take that from a network card, and complain at
-  /// length where there is none.
+  /// Part of Netty's channel IDs. By default it comes from a MAC address, with a long warning if
+  /// there is none.
   private static final String MACHINE = "io.netty.machineId";
 
-  /// Netty tries a key store once, to learn what the JDK's TLS is like, and the JDK turns its
-  /// password 10,000 times for that: a tenth of a proxy's start. We keep no such stores.
+  /// Netty builds a temporary key store to probe the JDK's TLS. Its 10,000 PBE iterations would
+  /// take a tenth of a proxy's start-up, and Vexor stores no key stores.
   private static final String KEY_STORE_TURNS = "keystore.pkcs12.keyPbeIterationCount";
 
   private Main() {}
 
-  /// Runs one command and ends the process with its exit code.
+  /// Runs one command and exits with its status.
   public static void main(String[] arguments) {
     byDefault(LOG_FORMAT, ONE_LINE);
     if (System.getProperty("java.util.logging.config.file") == null) {
-      // What goes well the commands say in their own words.
+      // Commands report normal progress themselves.
       OURS.setLevel(Level.WARNING);
-      // AF_XDP lost and regained is a change of backend, which `run` tells of in one line.
+      // `run` logs the loss and recovery of AF_XDP as a change of backend.
       DEVICES.setLevel(Level.SEVERE);
       GRPC.setLevel(Level.SEVERE);
     }

@@ -1,11 +1,8 @@
-/// The program `vexor`: where the floors below are wired together and driven from a shell.
+/// The `vexor` program, which wires the library modules together. Entry point:
+/// [org.vexor.node.Main].
 ///
-/// ```
-/// ./vexor (launcher) -> Main -> cli (one class a command) -> the library floors
-/// ```
-///
-/// Invariants: an expected failure ends in one line and exit code 2; a stack trace never reaches
-/// the terminal. Entry type: [org.vexor.node.Main]. Nothing depends on this package.
+/// A usage or configuration error prints one line and exits with status 2. No other module depends
+/// on this one.
 @NullMarked
 package org.vexor.node;
 

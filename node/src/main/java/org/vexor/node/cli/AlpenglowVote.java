@@ -22,7 +22,7 @@ import org.vexor.turbine.verify.SlotLeaders;
 import org.vexor.votor.transport.VotorClose;
 import org.vexor.votor.voter.VoteHistory;
 
-/// The part of `vexor vote send` that speaks to clusters of Alpenglow.
+/// The Alpenglow mode of `vexor vote send`.
 final class AlpenglowVote {
   private final LandingOptions cluster;
   private final PrintWriter out;
@@ -34,7 +34,7 @@ final class AlpenglowVote {
     this.messages = messages;
   }
 
-  /// Tower votes are of no use where nobody takes them.
+  /// Refuses a Tower vote on an Alpenglow cluster, where it would fail and still cost a fee.
   static void refuseTower(RpcClient rpc) throws UserException, RpcException {
     OptionalLong genesis = AlpenglowGenesis.slot(rpc);
     if (genesis.isPresent()) {
@@ -45,7 +45,7 @@ final class AlpenglowVote {
     }
   }
 
-  /// Sends a vote to all who vote.
+  /// Sends a vote to the validator set.
   ///
   /// @return the exit code
   int send(Vote vote, Keypair identity, Keypair voter, Pubkey account, Path guard, Duration timeout)

@@ -12,7 +12,7 @@ import org.vexor.packet.select.Wanted;
 import org.vexor.packet.xdp.device.DeviceMode;
 import picocli.CommandLine.Option;
 
-/// What is to carry the packets: the same options wherever an engine is opened.
+/// The options that select the packet I/O backend.
 final class BackendOptions {
   @Option(
       names = "--backend",
@@ -57,7 +57,7 @@ final class BackendOptions {
               + " against losing a remote host (default: off)")
   private int confirmSeconds;
 
-  /// How long AF_XDP waits to be confirmed; 0 for not at all.
+  /// The timeout for confirming AF_XDP; 0 if no confirmation is required.
   int confirmSeconds() {
     return confirmSeconds;
   }
@@ -66,12 +66,11 @@ final class BackendOptions {
     return backend.equals(Wanted.AUTO.word()) || backend.equals(Wanted.AF_XDP.word());
   }
 
-  /// The interface that was named.
   Optional<String> networkInterface() {
     return Optional.ofNullable(networkInterface);
   }
 
-  /// What they ask for, for a port that will be bound there.
+  /// The backend selection for a port at `bind`.
   Selection selection(Endpoint bind, EngineOptions engine) throws UserException {
     Selection selection =
         Selection.automatic(bind)
@@ -106,7 +105,7 @@ final class BackendOptions {
     }
   }
 
-  /// The value whose word was given.
+  /// Parses an option whose value is one of a fixed set of words.
   static <T> T word(String option, String given, T[] values, Function<T, String> word)
       throws UserException {
     try {

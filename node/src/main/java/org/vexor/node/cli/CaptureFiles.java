@@ -13,17 +13,16 @@ import org.vexor.turbine.capture.Capture;
 import org.vexor.turbine.capture.CaptureReader;
 import org.vexor.turbine.capture.DatagramSink;
 
-/// Capture files as commands name them.
+/// Reads capture files for commands, with errors that name the file.
 final class CaptureFiles {
-  /// What an array takes besides its bytes, and its place in a list.
+  /// The heap overhead of one array in a list.
   private static final int OBJECT_BYTES = 24;
 
   private CaptureFiles() {}
 
-  /// Reads a file.
+  /// Streams the datagrams of a file to a sink.
   ///
-  /// @param datagrams takes what is in it, as it is read
-  /// @throws UserException when it cannot be read or is in none of the formats
+  /// @throws UserException if the file is unreadable or its format unknown
   static Capture.Recognised read(Path file, DatagramSink datagrams) throws UserException {
     if (Files.isDirectory(file)) {
       throw new UserException(file + ": is a directory; specify the capture files in it");
@@ -48,9 +47,9 @@ final class CaptureFiles {
     }
   }
 
-  /// Reads a file whose datagrams all have to be in memory at once.
+  /// Loads all datagrams of a file.
   ///
-  /// @throws UserException also when they do not fit there
+  /// @throws UserException also if they need more than half of the heap
   static List<byte[]> readAll(Path file, PrintWriter remarks) throws UserException {
     List<byte[]> datagrams = new ArrayList<>();
     long most = Runtime.getRuntime().maxMemory() / 2;
@@ -73,7 +72,7 @@ final class CaptureFiles {
     return datagrams;
   }
 
-  /// Says what of a capture is not whole.
+  /// Warns about a truncated file or truncated frames.
   static void remark(Path file, Capture.Recognised read, PrintWriter remarks) {
     read.endsShort()
         .ifPresent(

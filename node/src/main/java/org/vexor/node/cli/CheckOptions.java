@@ -3,7 +3,7 @@ package org.vexor.node.cli;
 import org.vexor.runtime.NodeConfig;
 import picocli.CommandLine.Option;
 
-/// What a node finds out about its blocks, beyond what is free.
+/// Optional, expensive verification of blocks.
 final class CheckOptions {
   @Option(
       names = "--check-transactions",

@@ -47,17 +47,17 @@ final class ClusterOptions {
     }
   }
 
-  /// The identity that was given.
+  /// The identity of `--identity`, if it is set.
   Optional<Keypair> identity() throws UserException {
     return nodeOptions.given();
   }
 
-  /// Whether there is a cluster to join by gossip.
+  /// Whether gossip entrypoints are configured.
   boolean joins() {
     return access.hasEntrypoints();
   }
 
-  /// Whether there is a node to ask.
+  /// Whether an RPC node is configured.
   boolean asksRpc() {
     return access.hasRpc();
   }

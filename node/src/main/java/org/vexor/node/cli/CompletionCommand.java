@@ -18,7 +18,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `vexor completion SHELL`: what a shell needs to complete commands and options.
+/// `vexor completion SHELL`: prints a shell completion script.
 @Command(
     name = "completion",
     description = {
@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true)
 final class CompletionCommand implements Callable<Integer> {
-  /// zsh finds a file of its folders by its first line, and calls it to complete at once.
+  /// zsh autoloads a file in its `fpath` by this first line, and calls it for the first completion.
   private static final String ZSH_BEGIN = "#compdef vexor\n";
 
   private static final String ZSH_END =
@@ -72,7 +72,7 @@ final class CompletionCommand implements Callable<Integer> {
   }
 
   private static String forZsh(String script) {
-    // An alias made while the functions behind it are read is none to them.
+    // An alias does not apply to functions that are parsed together with its definition.
     return ZSH_BEGIN + script.replace("alias compopt=complete", "compopt() { :; }") + ZSH_END;
   }
 

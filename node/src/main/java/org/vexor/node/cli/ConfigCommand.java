@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
-/// `vexor config`: the file for all commands.
+/// `vexor config`: creates, validates and shows `vexor.toml`.
 @Command(
     name = "config",
     description = {

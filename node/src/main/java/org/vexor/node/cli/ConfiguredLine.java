@@ -15,13 +15,12 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/// A command line that also takes what a file and the environment say, as if it had been typed in
-/// front.
+/// A command line that prepends the settings of `vexor.toml` and the environment to its arguments.
 final class ConfiguredLine extends CommandLine {
   private final Supplier<CommandLine> another;
   private final Map<String, String> environment;
 
-  /// @param another of the same commands, to look at arguments without a trace
+  /// @param another creates a separate parser for the same commands, for trial parses
   ConfiguredLine(Object command, Supplier<CommandLine> another, Map<String, String> environment) {
     super(command);
     this.another = another;
@@ -77,9 +76,9 @@ final class ConfiguredLine extends CommandLine {
     return all.toArray(String[]::new);
   }
 
-  /// What was typed, right or wrong.
+  /// Parses arguments and collects the errors instead of throwing.
   ///
-  /// @param line that nobody else uses
+  /// @param line a parser that is discarded afterwards
   static ParseResult look(CommandLine line, String... arguments) {
     CommandTree.all(line.getCommandSpec()).forEach(each -> each.parser().collectErrors(true));
     ParseResult result = line.parseArgs(arguments);

@@ -4,16 +4,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 
-/// Asks the operator to say that the machine still answers. Who has lost it cannot press Enter, and
-/// that is the point.
+/// Asks the operator to confirm that the host is still reachable. If XDP has cut off the session,
+/// no confirmation arrives and the program is detached.
 final class Confirmation {
   private static final System.Logger LOG = System.getLogger(Confirmation.class.getName());
 
   private Confirmation() {}
 
-  /// Asks, and calls `confirmed` on a thread of its own when a line comes.
+  /// Prompts, and calls `confirmed` on another thread when a line is entered.
   ///
-  /// @param seconds how long AF_XDP waits for it, for the question
+  /// @param seconds the timeout to show in the prompt
   static void ask(int seconds, InputStream answers, PrintWriter messages, Runnable confirmed) {
     messages.println(
         "press Enter within "

@@ -25,7 +25,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `vexor shreds decode`: the blocks in captured shreds.
+/// `vexor shreds decode`: reassembles and verifies the blocks in a capture.
 @Command(
     name = "decode",
     description = {
@@ -36,8 +36,8 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true)
 final class DecodeCommand implements Callable<Integer> {
-  /// Sixteen ticks of the slowest-ticking cluster: no honest entry has as many, and a file cannot
-  /// keep us busy for longer than its size warrants.
+  /// Sixteen ticks at the highest hash rate. No valid entry has more, and the limit keeps
+  /// verification time proportional to the file size.
   private static final long MAX_HASHES_OF_AN_ENTRY = 1_000_000;
 
   @Spec private CommandSpec spec;
@@ -98,7 +98,7 @@ final class DecodeCommand implements Callable<Integer> {
     return decoder.finish();
   }
 
-  /// Everything that can be found out about a block.
+  /// Enables all block checks.
   static BlockChecks checks() {
     return new BlockChecks(true, MAX_HASHES_OF_AN_ENTRY, Optional.empty())
         .withSignatures(new Ed25519Verifier());

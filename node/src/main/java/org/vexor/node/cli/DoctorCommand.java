@@ -41,7 +41,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `vexor doctor`: what stands between this host and the best backend, and what mends it.
+/// `vexor doctor`: diagnoses the host, a cluster connection or a MASQUE proxy, and prints fixes.
 @Command(
     name = "doctor",
     description = {
@@ -71,7 +71,7 @@ final class DoctorCommand implements Callable<Integer> {
 
   @Mixin private MasqueOptions masque = new MasqueOptions();
 
-  /// How it is printed.
+  /// The output format.
   static final class Form {
     @Option(names = "--json", description = "Print one JSON object")
     private boolean json;
@@ -86,7 +86,7 @@ final class DoctorCommand implements Callable<Integer> {
   @ArgGroup(exclusive = true)
   private Form form = new Form();
 
-  /// Another validator to examine the host for.
+  /// Selects the check for another validator client.
   static final class Other {
     @Option(
         names = "--for",
@@ -105,7 +105,7 @@ final class DoctorCommand implements Callable<Integer> {
   @ArgGroup(exclusive = false, heading = "%nFor another validator:%n")
   private @Nullable Other other;
 
-  /// The proxy to examine instead.
+  /// Selects the proxy check.
   static final class ProxyQuestion {
     @ArgGroup(exclusive = false, multiplicity = "1")
     private ProxyAccessOptions access = new ProxyAccessOptions();
@@ -259,7 +259,7 @@ final class DoctorCommand implements Callable<Integer> {
     return diagnosis.isBest() ? 0 : SOMETHING_BETTER;
   }
 
-  /// What `vexor run` would ask for with the same options.
+  /// The backend selection of `vexor run` with the same options.
   private Selection selection() throws UserException {
     try {
       return backendOptions.selection(

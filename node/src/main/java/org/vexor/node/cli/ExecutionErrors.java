@@ -12,8 +12,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.ParseResult;
 
-/// What a command could not do, in one line. A [UserException] speaks for itself; anything else is
-/// a fault of ours, whose details go to a file that the line names.
+/// Reports a failed command in one line. Anything but a usage or configuration error has its stack
+/// trace saved to a file, which the line names.
 final class ExecutionErrors implements IExecutionExceptionHandler {
   @Override
   public int handleExecutionException(

@@ -9,7 +9,7 @@ import org.vexor.solana.bls.BlsLibrary;
 import org.vexor.solana.certificate.RankMapJson;
 import picocli.CommandLine.Option;
 
-/// How a node learns which blocks are final.
+/// The options for verifying Alpenglow finality.
 final class FinalityOptions {
   @Option(
       names = "--rank-map",

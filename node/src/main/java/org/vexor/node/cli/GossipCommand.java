@@ -5,7 +5,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// `vexor gossip`: gossip without a node around it.
+/// `vexor gossip`: the parent of the gossip-only commands.
 @Command(
     name = "gossip",
     description = {

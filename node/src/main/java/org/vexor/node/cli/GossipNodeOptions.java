@@ -11,7 +11,7 @@ import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Who we are in gossip, and where.
+/// The gossip identity and the contacts file.
 final class GossipNodeOptions {
   private static final System.Logger LOG = System.getLogger(GossipNodeOptions.class.getName());
 

@@ -24,7 +24,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `vexor gossip serve`: an entrypoint, by which others join.
+/// `vexor gossip serve`: runs a gossip entrypoint.
 @Command(
     name = "serve",
     description = {

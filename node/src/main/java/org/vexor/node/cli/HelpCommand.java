@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/// `vexor help [COMMAND…]`: what `--help` of that command says.
+/// `vexor help [COMMAND…]`: prints the `--help` of a command.
 @Command(
     name = "help",
     description = {"Show the help of a command.", "Example: vexor help tpu serve"},

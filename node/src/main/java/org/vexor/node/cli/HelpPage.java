@@ -20,7 +20,7 @@ final class HelpPage extends Help {
   /// Commands with fewer options have no topics.
   private static final int MANY = 16;
 
-  /// Where descriptions begin.
+  /// The column of the descriptions.
   private static final int INDENT = 26;
 
   private static final String GENERAL = "Options";

@@ -7,7 +7,7 @@ import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.crypto.KeypairFile;
 import picocli.CommandLine.Option;
 
-/// The key that a command acts under.
+/// The `--identity` option.
 final class IdentityOption implements Validated {
   @Option(
       names = "--identity",

@@ -8,8 +8,7 @@ import org.vexor.runtime.io.FileFailure;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/// The name of a file that a command reads: one that is not there, or closed to us, is told before
-/// anything is started.
+/// Converts the path of an input file, and fails early if the file is missing or unreadable.
 final class InputFile implements ITypeConverter<Path> {
   @Override
   public Path convert(String text) {

@@ -19,7 +19,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `vexor keygen`: key files as Solana's command line has them.
+/// `vexor keygen`: creates and inspects keypair files in the format of the Solana CLI.
 @Command(
     name = "keygen",
     description = {

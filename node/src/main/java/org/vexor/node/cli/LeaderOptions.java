@@ -10,12 +10,12 @@ import org.vexor.turbine.verify.SlotLeaders;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
-/// Whose signatures shreds must carry.
+/// A leader schedule that is given on the command line.
 final class LeaderOptions implements Validated {
   /// Slots in an epoch of the public clusters.
   private static final int EPOCH_SLOTS = 432_000;
 
-  /// Who signs.
+  /// The two mutually exclusive sources.
   static final class Leaders {
     @Option(
         names = "--leader",
@@ -41,12 +41,12 @@ final class LeaderOptions implements Validated {
           "First slot of the epoch of --leader-schedule (default: the lowest absolute slot in the file, or 0)")
   private @Nullable Long epochStart;
 
-  /// Whether somebody said who leads.
+  /// Whether `--leader` or `--leader-schedule` is set.
   boolean areGiven() {
     return leaders != null;
   }
 
-  /// Who leads which slot; empty when nobody said.
+  /// The configured leaders, if any.
   Optional<SlotLeaders> slotLeaders() throws UserException {
     if (leaders == null) {
       return Optional.empty();

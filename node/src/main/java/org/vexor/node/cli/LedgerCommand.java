@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// `vexor ledger`: shreds on disk, as `run --ledger` keeps them.
+/// `vexor ledger`: the parent of the commands for the ledger of `run --ledger`.
 @Command(
     name = "ledger",
     description = {
@@ -41,7 +41,7 @@ final class LedgerCommand implements Runnable {
         spec.commandLine(), "missing subcommand: info, slot, verify, export or import");
   }
 
-  /// Opens a ledger to read it.
+  /// Opens a ledger read-only.
   static StoreContent open(Path folder) throws UserException {
     if (!Files.isDirectory(folder)) {
       throw new UserException(folder + ": no such directory");

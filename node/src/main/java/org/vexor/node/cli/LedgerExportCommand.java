@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true)
 final class LedgerExportCommand implements Callable<Integer> {
-  /// As the ports of a capture are nobody's, those of turbine are shown.
+  /// The ledger stores no addresses, so the pcap headers use the default TVU port.
   private static final int TVU_PORT = 9004;
 
   @Spec private CommandSpec spec;

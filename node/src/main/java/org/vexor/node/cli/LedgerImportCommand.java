@@ -44,7 +44,7 @@ final class LedgerImportCommand implements Callable<Integer> {
 
   private final ShredView view = new ShredView();
 
-  /// By slot the shreds that the ledger has.
+  /// The stored shreds of each slot.
   private final Map<Long, Set<Integer>> known = new HashMap<>();
 
   private long added;

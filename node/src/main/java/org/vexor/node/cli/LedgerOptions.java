@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.vexor.runtime.NodeConfig;
 import picocli.CommandLine.Option;
 
-/// Whether a node keeps its shreds.
+/// The options of the node's ledger.
 final class LedgerOptions {
   @Option(
       names = "--ledger",

@@ -13,7 +13,7 @@ import org.vexor.serve.landing.ClusterLink;
 import org.vexor.solana.crypto.Keypair;
 import picocli.CommandLine.Option;
 
-/// How a command that sends to leaders takes part in the cluster itself, besides asking a node.
+/// The gossip and turbine options of commands that send transactions.
 final class LinkOptions {
   private static final int ECHO_TIMEOUT_MS = 3_000;
 
@@ -37,20 +37,20 @@ final class LinkOptions {
           "UDP address for shreds, to confirm transactions from turbine; requires --entrypoint. Public clusters serve one node per IP address")
   private @Nullable String tvuBind;
 
-  /// Whether there is a cluster to join.
+  /// Whether gossip entrypoints are configured.
   boolean isGiven() {
     return !entrypoints.isEmpty();
   }
 
-  /// Where to send from and to bind what is not named: loopback to a cluster on this machine.
+  /// The default bind address: loopback if the first entrypoint is on loopback.
   Endpoint local() throws UserException {
     Endpoint first = GossipNodeOptions.entrypoints(entrypoints).getFirst();
     InetSocketAddress address = first.toSocketAddress();
     return address.getAddress().isLoopbackAddress() ? Endpoint.loopback(0) : first.anyLocal();
   }
 
-  /// The way in where there is no node to ask: blocks are received on any port if on none that is
-  /// named, as nobody else tells what has landed.
+  /// A cluster connection for use without RPC. It always has a TVU port, since only blocks can then
+  /// confirm transactions.
   ClusterLink alone(Keypair identity, PrintWriter messages) throws UserException {
     if (tvuBind == null) {
       tvuBind = local().toString();
@@ -58,10 +58,10 @@ final class LinkOptions {
     return link(identity, local(), messages).orElseThrow();
   }
 
-  /// The way in, not opened yet; empty when none is wanted.
+  /// An unopened cluster connection; empty without `--entrypoint`.
   ///
-  /// @param identity under which gossip is joined
-  /// @param local where to bind what is not named
+  /// @param identity the gossip identity
+  /// @param local the default bind address
   Optional<ClusterLink> link(Keypair identity, Endpoint local, PrintWriter messages)
       throws UserException {
     if (entrypoints.isEmpty()) {

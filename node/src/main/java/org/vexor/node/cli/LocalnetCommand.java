@@ -25,7 +25,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `vexor localnet`: a cluster in this process, slot by slot, and where every shred went.
+/// `vexor localnet`: runs a cluster in this process, and reports its slots and shred counters.
 @Command(
     name = "localnet",
     description = {
@@ -43,7 +43,7 @@ final class LocalnetCommand implements Callable<Integer> {
 
   private static final long WARM_UP_NS = 2 * NS_PER_SECOND;
 
-  /// Where SDKs and the Solana tools look for a cluster of one's own.
+  /// The default RPC port of SDKs and the Solana CLI.
   private static final int USUAL_RPC_PORT = 8899;
 
   @Option(
@@ -179,8 +179,8 @@ final class LocalnetCommand implements Callable<Integer> {
     }
   }
 
-  /// Ctrl-C and SIGTERM end the run, not the process, which still has a summary to print and its
-  /// own exit code to give.
+  /// Ctrl-C and SIGTERM stop the cluster instead of the JVM, so that the command can print its
+  /// summary and set the exit status.
   private static void onStop(Runnable stop) {
     SystemSignal.on("INT", stop);
     SystemSignal.on("TERM", stop);

@@ -15,7 +15,7 @@ import org.vexor.serve.page.Watched;
 import org.vexor.turbine.tvu.TvuReceiver;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// What `vexor localnet` shows of itself: the cluster as its first node sees it.
+/// The dashboard and metrics of `vexor localnet`, from the view of its first node.
 final class LocalnetPage {
   private LocalnetPage() {}
 

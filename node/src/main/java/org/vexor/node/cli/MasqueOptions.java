@@ -24,7 +24,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// The proxy of what sends; each option goes before what the file says.
+/// The MASQUE client options of sending commands. Each overrides its key in `[masque]`.
 final class MasqueOptions implements Validated {
   /// Covers most handshakes and the health check.
   private static final Duration TIMEOUT = Duration.ofSeconds(6);
@@ -123,7 +123,7 @@ final class MasqueOptions implements Validated {
     return own == null ? base : Optional.of(own);
   }
 
-  /// The ways out of a command, and the proxy that belongs to them.
+  /// A command's outbound routes and the proxy client that they use.
   record Outward(Egress way, Optional<ProxyUse> proxy) implements AutoCloseable {
     @Override
     public void close() {
@@ -198,9 +198,9 @@ final class MasqueOptions implements Validated {
     }
   }
 
-  /// What is asked for; empty where no proxy is.
+  /// The configuration, if the proxy is enabled.
   ///
-  /// @throws UserException when something is wrong
+  /// @throws UserException if it is invalid
   Optional<MasqueConfig> wanted() throws UserException {
     try {
       return Optional.of(config()).filter(MasqueConfig::enabled);

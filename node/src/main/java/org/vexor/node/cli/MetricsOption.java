@@ -19,7 +19,7 @@ import org.vexor.serve.page.PageFeed;
 import org.vexor.serve.page.Watched;
 import picocli.CommandLine.Option;
 
-/// Where one can look at a running program, if at all.
+/// The HTTP port for the dashboard, metrics and health checks.
 class MetricsOption implements Validated {
   @Option(
       names = "--metrics",
@@ -112,7 +112,7 @@ class MetricsOption implements Validated {
 
   /// Creates the dashboard feed, and adds the outputs of the process to `components`.
   ///
-  /// @param program as its command is called
+  /// @param program the name of the command
   static PageFeed feed(String program, Components components) throws UserException {
     components.add(LineOutput::statusOfAll);
     try {
@@ -122,7 +122,7 @@ class MetricsOption implements Validated {
     }
   }
 
-  /// An address, of this host where only a port is given.
+  /// Parses `[ADDR:]PORT`; the default address is 127.0.0.1.
   static InetSocketAddress address(String text) {
     return Endpoint.parse(text.contains(":") ? text : "127.0.0.1:" + text).toSocketAddress();
   }

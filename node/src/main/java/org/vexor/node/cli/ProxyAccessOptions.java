@@ -8,7 +8,7 @@ import org.vexor.gateway.masque.ProxyAccess;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Option;
 
-/// How a proxy is reached: the same options wherever one is used.
+/// The options for connecting to a MASQUE proxy, shared by `tunnel` and `doctor`.
 final class ProxyAccessOptions implements Validated {
   @Option(
       names = "--proxy",

@@ -21,7 +21,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `vexor shreds replay`: a capture, sent again by UDP.
+/// `vexor shreds replay`: sends a capture over UDP.
 @Command(
     name = "replay",
     description = {
@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true)
 final class ReplayCommand implements Callable<Integer> {
-  /// Well below what a receiver with a default socket buffer takes without loss.
+  /// Well below the rate at which a default socket buffer overflows.
   private static final String DEFAULT_RATE = "10000";
 
   @Spec private CommandSpec spec;

@@ -18,7 +18,7 @@ import org.vexor.serve.aggregate.Uplink;
 import org.vexor.serve.page.Watched;
 import picocli.CommandLine.Option;
 
-/// To whom a program reports, if to anybody.
+/// The options for reporting to an aggregator.
 final class ReportOptions {
   @Option(
       names = "--report-to",

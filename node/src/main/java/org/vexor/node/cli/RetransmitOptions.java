@@ -3,7 +3,7 @@ package org.vexor.node.cli;
 import org.vexor.runtime.NodeConfig;
 import picocli.CommandLine.Option;
 
-/// Whether a node passes shreds on.
+/// The options of turbine retransmit.
 final class RetransmitOptions {
   private static final long BYTES_PER_MBIT = 1_000_000 / Byte.SIZE;
 

@@ -10,7 +10,7 @@ import org.vexor.serve.page.Watched;
 import org.vexor.serve.rpc.RpcServer;
 import org.vexor.serve.rpc.RpcSource;
 
-/// JSON-RPC where the user asked for it, else nothing.
+/// The optional JSON-RPC server of a localnet.
 final class RpcPort implements AutoCloseable {
   private static final int TRIES = 20;
 
@@ -20,10 +20,10 @@ final class RpcPort implements AutoCloseable {
     this.server = server;
   }
 
-  /// Starts to serve.
+  /// Starts the server on loopback.
   ///
-  /// @param port of loopback; 0 for none
-  /// @param program whose page is there too
+  /// @param port 0 to disable it
+  /// @param program whose dashboard is served on the same port
   static RpcPort open(int port, Supplier<RpcSource> source, Watched program) throws UserException {
     if (port == 0) {
       return new RpcPort(Optional.empty());
@@ -44,10 +44,9 @@ final class RpcPort implements AutoCloseable {
     }
   }
 
-  /// A port that is free, with the one after it.
+  /// Finds two consecutive free ports at or above `from`.
   ///
-  /// @param from the first that will do
-  /// @return 0 when there is none near
+  /// @return the first, or 0 if none is free within 40 ports
   static int free(int from) {
     for (int port = from; port < from + 2 * TRIES; port += 2) {
       if (isFree(port) && isFree(port + 1)) {

@@ -6,11 +6,11 @@ import java.util.List;
 import org.vexor.solana.rpc.RpcClient;
 import org.vexor.solana.rpc.RpcUrl;
 
-/// The nodes that a user names.
+/// Parses the values of `--rpc`.
 final class RpcUrls {
   private RpcUrls() {}
 
-  /// Asks the first of them that answers.
+  /// A client with failover in the given order.
   static RpcClient client(List<String> given, Duration timeout) throws UserException {
     return new RpcClient(read(given), timeout);
   }

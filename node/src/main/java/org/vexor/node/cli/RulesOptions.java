@@ -15,7 +15,7 @@ import org.vexor.localnet.Fault;
 import org.vexor.localnet.LocalnetRules;
 import picocli.CommandLine.Option;
 
-/// How a localnet agrees, how fast, and what goes wrong on purpose.
+/// The consensus, slot duration and fault injection options of a localnet.
 final class RulesOptions {
   private static final long NS_PER_MS = 1_000_000;
   private static final double NS_PER_SECOND = 1e9;
@@ -92,7 +92,7 @@ final class RulesOptions {
     }
   }
 
-  /// @param nodes how many there are
+  /// @param nodes the number of validators
   LocalnetRules rules(int nodes) throws UserException {
     List<Fault> faults = new ArrayList<>();
     for (double second : killed) {

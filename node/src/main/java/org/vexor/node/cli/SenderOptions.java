@@ -6,7 +6,7 @@ import org.vexor.packet.Subnet;
 import org.vexor.runtime.NodeConfig;
 import picocli.CommandLine.Option;
 
-/// Who may send to the port of a receiver.
+/// The allowlist of the TVU port.
 final class SenderOptions {
   @Option(
       names = "--tvu-allow",

@@ -5,7 +5,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// `vexor shreds`: captured shreds, read or sent again.
+/// `vexor shreds`: the parent of the commands for shred captures.
 @Command(
     name = "shreds",
     description = {

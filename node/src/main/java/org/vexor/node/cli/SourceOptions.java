@@ -17,7 +17,7 @@ import org.vexor.solana.crypto.KeypairFile;
 import org.vexor.turbine.source.ShredSources;
 import picocli.CommandLine.Option;
 
-/// Where a node gets shreds besides turbine and repair.
+/// The options for shred sources other than turbine and repair.
 final class SourceOptions {
   @Option(
       names = "--source",
@@ -48,8 +48,8 @@ final class SourceOptions {
 
   private final List<SourceAddress> addresses = new ArrayList<>();
 
-  /// @param networkInterface on which multicast groups are joined
-  /// @param identity the node's, if it was given
+  /// @param networkInterface the default interface for multicast groups
+  /// @param identity the node's identity, if it is configured
   void configure(
       NodeConfig.Builder node,
       IdleMode idle,

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// `vexor spy`: joins a cluster's gossip for a while and lists who is there.
+/// `vexor spy`: joins gossip for a limited time and lists the nodes.
 @Command(
     name = "spy",
     description = {
@@ -130,7 +130,7 @@ final class SpyCommand implements Callable<Integer> {
     };
   }
 
-  /// @return the exit code
+  /// @return the exit status
   private int spy(List<Endpoint> asked, Bootstrap.Outcome.Learned learned) throws UserException {
     Endpoint local = GossipNodeOptions.endpoint("--gossip-bind", bind);
     Endpoint seen = seen(local, learned.address());
@@ -160,7 +160,7 @@ final class SpyCommand implements Callable<Integer> {
     }
   }
 
-  /// The entrypoints answered by TCP, or this would not be reached.
+  /// Explains an empty result. IP echo over TCP has succeeded by now, so UDP is probably blocked.
   private void sayNobody(Endpoint local, Endpoint seen) {
     PrintWriter messages = spec.commandLine().getErr();
     messages.println(
@@ -169,7 +169,8 @@ final class SpyCommand implements Callable<Integer> {
     messages.flush();
   }
 
-  /// Where others reach us: what we bind, or as the entrypoints see us when that is any address.
+  /// The address to advertise: the bind address or, for a wildcard, the one that the entrypoints
+  /// see.
   private static Endpoint seen(Endpoint local, IpAddress address) {
     return local.isAnyLocal() ? address.withPort(local.port()) : local;
   }

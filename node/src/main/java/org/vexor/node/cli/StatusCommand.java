@@ -13,7 +13,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `vexor status`: asks a running node how its parts are.
+/// `vexor status`: queries the status socket of a running process.
 @Command(
     name = "status",
     description = {

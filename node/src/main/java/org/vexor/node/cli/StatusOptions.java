@@ -13,7 +13,7 @@ import org.vexor.packet.report.EngineStatus;
 import org.vexor.runtime.status.Components;
 import picocli.CommandLine.Option;
 
-/// Where a running node can be asked how it is.
+/// The `--status-socket` option.
 final class StatusOptions {
   private static final String NONE = "none";
 
@@ -24,13 +24,13 @@ final class StatusOptions {
           "Unix socket for 'vexor status', in a directory with mode 0700, or none (default: PID.sock in /run/vexor, $XDG_RUNTIME_DIR/vexor or /tmp/vexor-UID)")
   private @Nullable String socket;
 
-  /// Nothing to close, or the server.
+  /// A started service, whose `close` throws no checked exception.
   interface Served extends AutoCloseable {
     @Override
     void close();
   }
 
-  /// Starts to answer. A node that cannot be asked runs all the same, and says so.
+  /// Opens the status socket. A failure is only a warning.
   Served serve(Components components, Supplier<EngineStatus> engine, PrintWriter messages) {
     return serve(components, Optional.of(engine), messages);
   }

@@ -5,7 +5,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// `vexor tpu`: transaction ports, without a node around them.
+/// `vexor tpu`: the parent of the standalone TPU client and server.
 @Command(
     name = "tpu",
     description = {

@@ -27,7 +27,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `vexor tpu serve`: a transaction port that counts.
+/// `vexor tpu serve`: a TPU server that counts and discards transactions.
 @Command(
     name = "serve",
     description = {
@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
 final class TpuServeCommand implements Callable<Integer>, Validated {
   private static final long LOOK_NS = 20_000_000;
 
-  /// Of version 1, as validators take them (agave-validator tpu_config.rs).
+  /// The size limit of version 1 transactions (Agave, tpu_config.rs).
   private static final int TRANSACTION_BYTES = 4_096;
 
   private static final int MAX_CORES = 256;
@@ -94,7 +94,7 @@ final class TpuServeCommand implements Callable<Integer>, Validated {
   @Option(
       names = "--v1",
       description = "Deprecated and ignored: version 1 transactions are always accepted")
-  @SuppressWarnings("UnusedVariable") // scripts give it
+  @SuppressWarnings("UnusedVariable") // accepted for compatibility
   private boolean versionOne;
 
   @Option(names = "--json", description = "Print one JSON object per line")

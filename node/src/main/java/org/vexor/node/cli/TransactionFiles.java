@@ -11,7 +11,7 @@ import org.vexor.solana.crypto.Keypair;
 import org.vexor.solana.crypto.KeypairFile;
 import org.vexor.solana.transaction.TransactionView;
 
-/// Reads what commands are given to sign with and to send.
+/// Reads the keypairs and transactions that commands name.
 final class TransactionFiles {
 
   private static final int LONGEST_NAME = 1_024;

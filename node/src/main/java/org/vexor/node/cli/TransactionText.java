@@ -14,8 +14,8 @@ import org.vexor.solana.internal.JsonInput;
 import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionView;
 
-/// A signed transaction as wallets, explorers and SDKs give it: its bytes, or their base64, base58,
-/// hex, or JSON of numbers. Which of them it is shows by what is a transaction then.
+/// Decodes signed transactions from binary, base64, base58, hex or a JSON byte array. The encoding
+/// is the first that yields a valid transaction.
 final class TransactionText {
   /// A JSON byte array is the longest encoding, with five characters for each byte.
   private static final int MAX_TEXT_LENGTH = 32 * 1024;
@@ -27,9 +27,8 @@ final class TransactionText {
 
   private TransactionText() {}
 
-  /// Turns a text into bytes.
   private interface Form {
-    /// @throws IllegalArgumentException when it is of another form
+    /// @throws IllegalArgumentException if the text has another encoding
     byte[] bytes(String text);
   }
 
@@ -101,7 +100,7 @@ final class TransactionText {
       try {
         bytes = each.form().bytes(text);
       } catch (IllegalArgumentException e) {
-        continue; // another form
+        continue; // try the next encoding
       }
       TransactionRefusal refusal = refusal(view, bytes);
       if (refusal == TransactionRefusal.NONE) {

@@ -8,16 +8,17 @@ import org.vexor.serve.rpc.TransactionErrorText;
 import org.vexor.solana.rpc.ClusterRpc;
 import org.vexor.solana.rpc.RpcException;
 
-/// Tries a transaction before it is sent: a time-out would not say that the payer has nothing.
+/// Runs the preflight simulation, which reports errors such as an unfunded fee payer that would
+/// otherwise appear as a timeout.
 final class Trial {
-  /// What only time tells: a node that lags does not know a new blockhash yet.
+  /// Errors that do not prevent sending. A lagging node may not know a new blockhash yet.
   private static final Set<String> LEFT_TO_TIME = Set.of("BlockhashNotFound", "AlreadyProcessed");
 
   private Trial() {}
 
-  /// Where the node cannot try it, it is sent untried.
+  /// Simulates a transaction. If the RPC call fails, the simulation is skipped.
   ///
-  /// @throws UserException with the reason when it would fail
+  /// @throws UserException with the reason if the transaction would fail
   static void require(ClusterRpc rpc, byte[] transaction) throws UserException {
     Optional<JsonNode> failure;
     try {
@@ -26,7 +27,7 @@ final class Trial {
       return;
     }
     if (failure.isPresent() && !LEFT_TO_TIME.contains(failure.get().path("err").asText())) {
-      // What programs say themselves tells more than who called whom.
+      // Keep the programs' own log messages, and drop the invocation trace.
       String said =
           failure
               .get()

@@ -5,7 +5,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// `vexor tunnel`: ports on this host that lead through a proxy.
+/// `vexor tunnel`: the parent of the MASQUE client commands.
 @Command(
     name = "tunnel",
     description = {

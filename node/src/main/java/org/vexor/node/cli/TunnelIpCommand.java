@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `vexor tunnel ip`: a network interface that leads through the proxy.
+/// `vexor tunnel ip`: a VPN interface over CONNECT-IP.
 @Command(
     name = "ip",
     description = {

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `vexor tunnel socks`: a SOCKS5 server that leads through the proxy.
+/// `vexor tunnel socks`: a local SOCKS5 and HTTP proxy over MASQUE.
 @Command(
     name = "socks",
     description = {

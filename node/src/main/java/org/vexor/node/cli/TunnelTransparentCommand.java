@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `vexor tunnel transparent`: programs go through the proxy without knowing.
+/// `vexor tunnel transparent`: a transparent proxy (TPROXY) over MASQUE.
 @Command(
     name = "transparent",
     description = {

@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `vexor tunnel udp`: local UDP ports, each for a target behind the proxy.
+/// `vexor tunnel udp`: forwards local UDP ports over CONNECT-UDP.
 @Command(
     name = "udp",
     description = {
@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
     },
     mixinStandardHelpOptions = true)
 final class TunnelUdpCommand implements Callable<Integer> {
-  /// One port.
+  /// A listen address and its target.
   static final class Pair {
     @Option(
         names = "--target",

@@ -10,7 +10,7 @@ import org.vexor.masque.client.ClientOptions;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Option;
 
-/// The proxy behind a proxy.
+/// The options for chaining `vexor proxy` through an upstream proxy.
 final class UpstreamOptions implements Validated {
   @Option(
       names = "--upstream",

@@ -1,7 +1,7 @@
 package org.vexor.node.cli;
 
-/// Something the user can mend: the message is the one line that they read, so it says what, with
-/// which values, and how to mend it.
+/// A usage or configuration error, which exits with status 2. The message is one line that says
+/// what failed, on which value, and how to fix it.
 final class UserException extends Exception {
   private static final long serialVersionUID = 1;
 

@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `vexor version`: which program, on which JVM and system.
+/// `vexor version`: prints the versions of Vexor, the JVM and the kernel.
 @Command(
     name = "version",
     description = {

@@ -60,7 +60,7 @@ public final class VexorCommand implements Runnable {
           CompletionCommand.class,
           HelpCommand.class);
 
-  /// Those that need the others to be there.
+  /// Commands that need the whole command tree.
   private static final Set<Class<?>> ABOUT_ALL =
       Set.of(CompletionCommand.class, ConfigCommand.class, HelpCommand.class);
 
@@ -74,8 +74,8 @@ public final class VexorCommand implements Runnable {
 
   VexorCommand() {}
 
-  /// The command line of the program, with its error handling; the caller executes it and ends the
-  /// process with the returned code. A new one for each use: picocli's model is not thread-safe.
+  /// Creates the command line with its error handling. The caller executes it and exits with the
+  /// result. Not thread-safe.
   public static CommandLine commandLine() {
     return commandLine(COMMANDS, System.getenv());
   }
@@ -110,7 +110,7 @@ public final class VexorCommand implements Runnable {
         commands);
   }
 
-  /// The same for what is typed alone, whatever files and the environment say.
+  /// A command line that ignores `vexor.toml` and the environment.
   static CommandLine typedAlone() {
     return set(new CommandLine(new VexorCommand()), COMMANDS);
   }
@@ -133,7 +133,7 @@ public final class VexorCommand implements Runnable {
         .setExecutionExceptionHandler(new ExecutionErrors());
   }
 
-  /// Whether a command does something that is set up once and done often.
+  /// Whether a command needs a `--config` option added.
   private static boolean isConfigured(CommandSpec command) {
     return command.subcommands().isEmpty()
         && !UNCONFIGURED.contains(command.qualifiedName(" ").split(" ", -1)[1])

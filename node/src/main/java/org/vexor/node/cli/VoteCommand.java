@@ -5,7 +5,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// `vexor vote`: what belongs to voting.
+/// `vexor vote`: the parent of the voting commands.
 @Command(
     name = "vote",
     description = {

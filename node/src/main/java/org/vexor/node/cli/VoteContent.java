@@ -10,7 +10,7 @@ import org.vexor.solana.vote.VoteReading;
 import org.vexor.solana.vote.VoteTransactions;
 import picocli.CommandLine.Option;
 
-/// What a vote is to say: one of these.
+/// The mutually exclusive options that specify a vote.
 final class VoteContent {
   @Option(
       names = "--like",
@@ -33,7 +33,7 @@ final class VoteContent {
   @Option(names = "--skip", paramLabel = "SLOT", description = "Alpenglow: vote to skip this slot")
   private @Nullable Long skip;
 
-  /// A statement of Alpenglow; empty when a Tower vote is to be copied.
+  /// The Alpenglow vote; empty if a Tower vote is to be copied.
   Optional<Vote> named() throws UserException {
     if (finalize != null) {
       return Optional.of(Vote.of(VoteKind.FINALIZE, slot("--finalize", finalize)));

@@ -36,7 +36,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `vexor vote send`: one vote, whose content is another's, or a statement about a slot.
+/// `vexor vote send`: sends one Alpenglow vote, or a copy of a Tower vote.
 @Command(
     name = "send",
     description = {

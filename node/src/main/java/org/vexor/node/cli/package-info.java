@@ -1,14 +1,8 @@
-/// The commands of `vexor`, one class each, and how they fail.
+/// The commands of `vexor`, one class each, with their option groups and error handling.
 ///
-/// ```
-/// arguments -> VexorCommand (picocli) -> command.call() -> exit code
-///                    |                        |
-///              UsageErrors              ExecutionErrors        one line on stderr each
-/// ```
-///
-/// Invariants: results go to stdout, everything else to stderr; exit codes are 0 (done), 1 (the
-/// program's own failure) and 2 (the user can mend it). A command reads the world only through what
-/// picocli hands it. Entry type: [VexorCommand].
+/// Results go to standard output and messages to standard error. The exit status is 0 for success,
+/// 1 for a failure, and 2 for a usage or configuration error, which [UsageErrors] or
+/// [ExecutionErrors] reports in one line. Entry point: [VexorCommand].
 @NullMarked
 package org.vexor.node.cli;
 

@@ -12,7 +12,7 @@ import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.block.BlockSummary.Content;
 import org.vexor.turbine.block.SetSummary;
 
-/// A block in a few lines for people.
+/// Formats decoded blocks for the terminal.
 public final class BlockText {
   private static final int ROOT_CHARACTERS = 8;
 
@@ -30,7 +30,7 @@ public final class BlockText {
     out.flush();
   }
 
-  /// Prints the block, with a line for each thing that can be wrong with it.
+  /// Prints one block as text.
   public static void print(PrintWriter out, DecodedBlock reported) {
     BlockSummary block = reported.block();
     Content content = block.content();
@@ -106,7 +106,7 @@ public final class BlockText {
                     certificate.isFast() ? "in one round" : "in two rounds"));
   }
 
-  /// What a stranger wrote, without what a terminal would obey.
+  /// Replaces control characters in untrusted text.
   private static String printable(String text) {
     return text.replaceAll("\\p{C}", "?");
   }

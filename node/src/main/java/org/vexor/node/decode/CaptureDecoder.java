@@ -20,7 +20,7 @@ import org.vexor.turbine.merkle.MerkleHasher;
 import org.vexor.turbine.shred.ShredRefusal;
 import org.vexor.turbine.shred.ShredView;
 
-/// Decodes one capture; made anew for each. Not for more than one thread.
+/// Reassembles the blocks of one capture. Not reusable, and not thread-safe.
 public final class CaptureDecoder {
   private final Optional<LeaderCheck> leaderCheck;
   private final BlockAssembler assembler;
@@ -33,8 +33,7 @@ public final class CaptureDecoder {
   private final byte[] root = new byte[Hash.LENGTH];
   private int datagrams;
 
-  /// @param checks what to find out about the blocks
-  /// @param leaderCheck who must have signed the shreds; none to take their signatures as they are
+  /// @param leaderCheck verifies shred signatures; empty to skip that
   public CaptureDecoder(BlockChecks checks, Optional<LeaderCheck> leaderCheck) {
     this.leaderCheck = leaderCheck;
     assembler =
@@ -56,13 +55,13 @@ public final class CaptureDecoder {
     };
   }
 
-  /// Decodes the datagrams, in their order.
+  /// Decodes a whole capture.
   public Decoded decode(List<byte[]> datagrams) {
     datagrams.forEach(this::take);
     return finish();
   }
 
-  /// Ends the capture.
+  /// Returns the result, including incomplete blocks.
   public Decoded finish() {
     assembler.finish();
     return new Decoded(
@@ -76,7 +75,7 @@ public final class CaptureDecoder {
         withoutBlock());
   }
 
-  /// Takes the next datagram.
+  /// Adds the next datagram.
   public void take(byte[] datagram) {
     datagrams++;
     ShredRefusal refusal = shred.parse(datagram, 0, datagram.length);

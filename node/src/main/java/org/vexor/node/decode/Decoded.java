@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Map;
 import org.vexor.turbine.shred.ShredRefusal;
 
-/// What was in a capture.
+/// The result of decoding a capture.
 ///
-/// @param blocks one for each slot of which a shred was kept, lowest first
-/// @param datagrams how many there were
-/// @param refused datagrams that are no shreds, by reason
-/// @param legacy shreds of the first generation, which have no Merkle root and belong to no set
-/// @param withoutBlock shreds dropped whose slot has no block, by reason or for their signature
+/// @param blocks one for each slot with an accepted shred, in slot order
+/// @param datagrams the number of datagrams
+/// @param refused the counts of invalid shreds, by reason
+/// @param legacy the number of legacy shreds, which have no Merkle root
+/// @param withoutBlock the counts of dropped shreds whose slot has no block, by reason
 public record Decoded(
     List<DecodedBlock> blocks,
     int datagrams,

@@ -10,15 +10,14 @@ import org.vexor.serve.json.BlockJson;
 import org.vexor.solana.Pubkey;
 import org.vexor.turbine.block.BlockSummary;
 
-/// A block and what its reader knows beyond the assembler.
+/// A block with the result of its signature checks.
 ///
-/// @param block what the assembler saw
-/// @param leader whose signatures were checked; none if they were not
-/// @param badSignatures shreds dropped because the leader did not sign their root
+/// @param leader the key that signatures were checked against; empty if they were not
+/// @param badSignatures the number of shreds dropped for an invalid signature
 public record DecodedBlock(BlockSummary block, Optional<Pubkey> leader, int badSignatures) {
   static final String BAD_SIGNATURE = "bad_signature";
 
-  /// The block as JSON, as `run` gives it, and the shreds that the leader did not sign.
+  /// The JSON of `vexor run --events`, plus the count of invalid signatures.
   public ObjectNode toJson() {
     ObjectNode json = BlockJson.of(block, leader);
     if (badSignatures > 0) {
@@ -27,7 +26,7 @@ public record DecodedBlock(BlockSummary block, Optional<Pubkey> leader, int badS
     return json;
   }
 
-  /// Shreds of the slot that were dropped, by reason, in alphabetical order.
+  /// The counts of dropped shreds, by reason.
   SortedMap<String, Integer> rejected() {
     var rejected = new TreeMap<String, Integer>();
     block.rejected().forEach((fate, count) -> rejected.put(name(fate), count));
@@ -37,7 +36,7 @@ public record DecodedBlock(BlockSummary block, Optional<Pubkey> leader, int badS
     return rejected;
   }
 
-  /// Constants as they are written in reports: lower case.
+  /// An enum constant in lower case, as in reports.
   static String name(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT);
   }

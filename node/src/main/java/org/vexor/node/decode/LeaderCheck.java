@@ -6,13 +6,12 @@ import org.vexor.solana.Hash;
 import org.vexor.solana.Pubkey;
 import org.vexor.solana.Signature;
 
-/// Whether the leader signed a root; each pair of root and signature is checked once. Not for more
-/// than one thread.
+/// Verifies the leader's signatures of Merkle roots, and caches the results. Not thread-safe.
 public final class LeaderCheck {
-  /// Ed25519 of one signature.
+  /// Verifies one Ed25519 signature.
   @FunctionalInterface
   public interface Verifier {
-    /// Whether `signature` is that of `key` over the 32 bytes of `root`.
+    /// Whether `key` has signed the 32 bytes of `root`.
     boolean verify(Pubkey key, Hash root, Signature signature);
   }
 
@@ -22,7 +21,6 @@ public final class LeaderCheck {
   private final Verifier verifier;
   private final Map<Signed, Boolean> known = new HashMap<>();
 
-  /// @param leader whose signature the shreds must bear
   public LeaderCheck(Pubkey leader, Verifier verifier) {
     this.leader = leader;
     this.verifier = verifier;

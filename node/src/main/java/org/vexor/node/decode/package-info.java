@@ -1,14 +1,7 @@
-/// Captured datagrams made into blocks, all at once.
+/// Reassembles blocks from captured datagrams, offline. Entry point: [CaptureDecoder].
 ///
-/// ```
-/// datagrams -> ShredView -> MerkleHasher -> LeaderCheck (if there is a leader) -> BlockAssembler -> Decoded
-///                 | refused                     | bad
-///                 +-----------------------------+--> counted by name
-/// ```
-///
-/// Invariants: datagrams = shreds offered to the assembler + refused + badly signed, and each
-/// offered shred has a fate; any bytes are an answer, never an exception. Shreds of any age are
-/// read, whatever a live node would make of them. Entry type: [CaptureDecoder]. Reads no files.
+/// Every datagram is either offered to the assembler or counted as invalid or badly signed, and no
+/// input causes an exception. The slot window of a live node does not apply.
 @NullMarked
 package org.vexor.node.decode;
 

@@ -17,14 +17,14 @@ import org.vexor.packet.select.Prospect;
 public final class DiagnosisText {
   private DiagnosisText() {}
 
-  /// Prints findings alone.
+  /// Prints findings without the backend selection.
   ///
   /// @param root how this user runs a command as root
   public static void print(PrintWriter out, AsRoot root, List<Finding> findings) {
     new FindingLines(out, root).print("process and host", "interface ", findings);
   }
 
-  /// Prints all of it.
+  /// Prints the findings and the backend selection.
   public static void print(PrintWriter out, Diagnosis diagnosis) {
     var lines = new FindingLines(out, diagnosis.surroundings().root());
     lines.print("process and host", "interface ", diagnosis.findings());

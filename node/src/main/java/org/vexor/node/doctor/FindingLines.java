@@ -8,7 +8,7 @@ import org.vexor.packet.doctor.Remedy;
 import org.vexor.packet.doctor.State;
 import org.vexor.packet.probe.AsRoot;
 
-/// Findings and what follows from them, in columns.
+/// Prints findings and their fixes in columns.
 final class FindingLines {
   private static final int STATE_WIDTH = 9;
   private static final int TOPIC_WIDTH = 27;
@@ -21,8 +21,8 @@ final class FindingLines {
     this.root = root;
   }
 
-  /// @param heading over those without a subject
-  /// @param subjects what stands in front of each subject
+  /// @param heading the heading of findings without a subject
+  /// @param subjects the prefix of each subject's heading
   void print(String heading, String subjects, List<Finding> findings) {
     Optional<String> subject = Optional.empty();
     out.println(heading);

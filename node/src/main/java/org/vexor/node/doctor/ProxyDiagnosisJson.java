@@ -9,12 +9,11 @@ import org.vexor.packet.doctor.Finding;
 import org.vexor.packet.probe.AsRoot;
 import org.vexor.serve.json.FindingJson;
 
-/// What `vexor doctor --proxy URL --json` prints: one object. Topics, states and field names are
-/// stable; facts, meanings and remedies are for people and may change.
+/// The output of `vexor doctor --proxy URL --json`. Topics, states and field names are stable; the
+/// descriptive texts may change.
 public final class ProxyDiagnosisJson {
   private ProxyDiagnosisJson() {}
 
-  /// All that a diagnosis says.
   public static ObjectNode of(ProxyDiagnosis diagnosis) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("proxy", diagnosis.proxy());

@@ -6,13 +6,12 @@ import org.vexor.masque.http.HttpVersion;
 import org.vexor.packet.doctor.Finding;
 import org.vexor.packet.probe.AsRoot;
 
-/// A diagnosis of a proxy for people: each step in columns, then which HTTP version would be used.
+/// Prints the steps of a proxy diagnosis in columns, and the HTTP version that would be used.
 public final class ProxyDiagnosisText {
   private ProxyDiagnosisText() {}
 
-  /// Prints all of it.
   public static void print(PrintWriter out, ProxyDiagnosis diagnosis) {
-    // Nothing here is for root to run.
+    // None of these fixes needs root.
     var lines = new FindingLines(out, AsRoot.DIRECTLY);
     lines.print("proxy " + diagnosis.proxy(), "over ", diagnosis.findings());
     out.println();

@@ -25,20 +25,20 @@ import org.vexor.solana.transaction.Transaction;
 import org.vexor.solana.transaction.TransactionRefusal;
 import org.vexor.solana.transaction.TransactionView;
 
-/// The methods of JSON-RPC about accounts (solana.com/docs/rpc/http), by the accounts that a
-/// localnet keeps. Any thread.
+/// The JSON-RPC account methods (solana.com/docs/rpc/http), served from a localnet's banks.
+/// Thread-safe.
 final class AccountMethods {
   private static final int INVALID_PARAMS = -32602;
   private static final int INTERNAL = -32603;
 
-  /// As in agave (rpc-client-api/src/request.rs).
+  /// As in Agave (rpc-client-api/src/request.rs).
   private static final int MOST_ACCOUNTS = 100;
 
-  /// Of an account that need not pay rent any more: the highest u64.
+  /// The `rentEpoch` of a rent-exempt account: the maximum u64.
   private static final BigInteger RENT_EXEMPT =
       BigInteger.ONE.shiftLeft(Long.SIZE).subtract(BigInteger.ONE);
 
-  /// Of each call of the system program (agave, DEFAULT_COMPUTE_UNITS).
+  /// The cost of a system program instruction (Agave's DEFAULT_COMPUTE_UNITS).
   private static final int COMPUTE_UNITS = 150;
 
   private static final JsonMapper MAPPER = new JsonMapper();
@@ -47,14 +47,14 @@ final class AccountMethods {
   private final Banks banks;
   private final ToLongFunction<Commitment> slots;
 
-  /// @param slots the highest slot of a commitment
+  /// @param slots the highest slot at a commitment level
   AccountMethods(Localnet localnet, Banks banks, ToLongFunction<Commitment> slots) {
     this.localnet = localnet;
     this.banks = banks;
     this.slots = slots;
   }
 
-  /// The answer to one of these methods; empty for others.
+  /// The result of an account method; empty for other methods.
   Optional<JsonNode> call(String method, JsonNode params) throws RpcException {
     return switch (method) {
       case "getBalance" -> {
@@ -147,10 +147,11 @@ final class AccountMethods {
     return Arrays.copyOfRange(data, from, from + length);
   }
 
-  /// The signatures that a message asks for are the first of its header's counts.
+  /// The first byte of the message header is the number of required signatures.
   private JsonNode fee(JsonNode params) throws RpcException {
     byte[] message = base64(params.path(0));
-    int header = message.length > 0 && message[0] < 0 ? 1 : 0; // a version byte has the highest bit
+    int header =
+        message.length > 0 && message[0] < 0 ? 1 : 0; // a version prefix has the high bit set
     if (message.length <= header) {
       throw new RpcException("Invalid params: no message", INVALID_PARAMS);
     }

@@ -10,16 +10,16 @@ import org.vexor.solana.certificate.RankMap;
 import org.vexor.solana.certificate.RankedValidator;
 import org.vexor.solana.entry.BlsAggregate;
 
-/// What only nodes of Alpenglow clusters are asked (agave 4.5, rpc).
+/// The JSON-RPC methods that only Alpenglow clusters have (Agave 4.5).
 final class AlpenglowMethods {
-  /// The sum of no signatures: the point at infinity, uncompressed.
+  /// The flag of the point at infinity, which is the aggregate of no signatures.
   private static final int INFINITY = 0x40;
 
   private AlpenglowMethods() {}
 
-  /// getVatActiveSetRankMap: a null value where the slot's epoch is not that of the map.
+  /// getVatActiveSetRankMap. The value is null for a slot of another epoch.
   ///
-  /// @param now slot at which it is answered
+  /// @param now the context slot
   static JsonNode rankMap(RankMap ranks, JsonNode slot, long now) {
     ObjectNode whole = JsonNodeFactory.instance.objectNode();
     whole.putObject("context").put("slot", now);
@@ -41,7 +41,7 @@ final class AlpenglowMethods {
     return whole;
   }
 
-  /// getAgGenesisCert: the first block, for which nobody had to vote.
+  /// getAgGenesisCert: the genesis block, with an empty set of signers.
   static JsonNode genesisCertificate(Hash genesis) {
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     ObjectNode block = answer.putObject("block").put("slot", 0);

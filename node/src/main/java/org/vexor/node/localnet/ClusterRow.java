@@ -10,8 +10,8 @@ import org.vexor.runtime.status.ComponentSource;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
 
-/// The cluster as a part of the program: degraded while nothing becomes final. Hears what its
-/// output hears, and passes it on. One thread tells it, any asks.
+/// The status row of a localnet, which is degraded while no block is finalized. Forwards all events
+/// to the output. One thread sends events; the status is thread-safe.
 public final class ClusterRow implements LocalnetListener, ComponentSource {
   private final LocalnetListener output;
   private volatile String trouble = "the nodes are discovering each other";
@@ -68,7 +68,7 @@ public final class ClusterRow implements LocalnetListener, ComponentSource {
     output.standstill(forNs, why);
   }
 
-  /// Why nothing becomes final; empty while blocks do.
+  /// Why finality has stalled; empty if it has not.
   public String trouble() {
     return trouble;
   }

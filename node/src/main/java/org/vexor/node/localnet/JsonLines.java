@@ -15,8 +15,7 @@ import org.vexor.localnet.LocalnetSummary;
 import org.vexor.localnet.ShredAccount;
 import org.vexor.localnet.SlotReport;
 
-/// An object a line: "event" is "start", "discovered", "slot", "skipped", "standstill" or
-/// "summary". Nodes are numbered from 1.
+/// Prints one JSON object per line, with the kind in `event`. Nodes are numbered from 1.
 final class JsonLines implements LocalnetOutput {
   private static final double NS_PER_MS = 1e6;
 

@@ -4,9 +4,9 @@ import java.io.PrintWriter;
 import java.util.ArrayDeque;
 import org.vexor.localnet.SlotReport;
 
-/// The newest slots, drawn over in place with ANSI sequences, below them the totals so far.
+/// A table of the newest slots and the totals, redrawn in place with ANSI sequences.
 final class LiveTable extends TextOutput {
-  /// Fits the smallest usual terminal of 24 lines together with head and totals.
+  /// Fits a terminal of 24 lines together with the header and the totals.
   private static final int ROWS = 14;
 
   private final ArrayDeque<String> rows = new ArrayDeque<>();
@@ -51,7 +51,7 @@ final class LiveTable extends TextOutput {
       rows.removeFirst();
     }
     if (drawnLines > 0) {
-      // Cursor to the start of the line that many up, then erase to the end of the screen.
+      // Move the cursor up to the first row, and erase to the end of the screen.
       out.print("\u001b[" + drawnLines + "F\u001b[J");
     }
     rows.forEach(out::println);

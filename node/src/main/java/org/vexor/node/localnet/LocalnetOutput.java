@@ -7,23 +7,23 @@ import org.vexor.localnet.LocalnetListener;
 import org.vexor.localnet.LocalnetOptions;
 import org.vexor.localnet.LocalnetSummary;
 
-/// Shows a localnet from its start to its summary. One thread.
+/// Prints the progress and the summary of a localnet. Not thread-safe.
 public interface LocalnetOutput extends LocalnetListener {
-  /// At once: what is about to begin.
+  /// Called before the nodes start.
   default void prepare(LocalnetOptions options) {}
 
-  /// Before the first slot.
+  /// Called before the first slot.
   void start(LocalnetOptions options, Localnet localnet);
 
-  /// JSON-RPC is served.
+  /// Called when JSON-RPC is available.
   ///
-  /// @param address of HTTP; WebSockets are on the next port too
+  /// @param address the HTTP address; WebSocket is also on the next port
   void rpc(InetSocketAddress address);
 
-  /// After the last slot.
+  /// Called after the last slot.
   void end(LocalnetSummary summary);
 
-  /// The form that fits: JSON when wanted, a table that is drawn over in a terminal, else lines.
+  /// Selects JSON lines, a live table on a terminal, or plain lines.
   static LocalnetOutput of(PrintWriter out, boolean json, boolean isTerminal) {
     if (json) {
       return new JsonLines(out);

@@ -52,7 +52,7 @@ final class Text {
         "  gossip entrypoint " + localnet.entrypoint());
   }
 
-  /// Where it is, and what one can do with it.
+  /// The RPC addresses and example commands.
   static List<String> rpc(InetSocketAddress address, String entrypoint) {
     String url = http(address);
     return List.of(
@@ -80,7 +80,7 @@ final class Text {
         tookNs / NS_PER_MS);
   }
 
-  /// Of the columns of [#line].
+  /// The column headings for [#line].
   static String header(Consensus consensus) {
     String header =
         String.format(

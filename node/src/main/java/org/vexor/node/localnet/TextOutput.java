@@ -7,8 +7,7 @@ import org.vexor.localnet.Localnet;
 import org.vexor.localnet.LocalnetOptions;
 import org.vexor.localnet.LocalnetSummary;
 
-/// Text for a person: what stands before the slots and after them. What comes of a slot is for who
-/// extends it.
+/// The banner and summary of the text outputs. Subclasses print the slots.
 abstract class TextOutput implements LocalnetOutput {
   private final PrintWriter out;
   private int nodes;

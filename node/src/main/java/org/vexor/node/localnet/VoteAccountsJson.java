@@ -6,15 +6,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.vexor.localnet.Cluster;
 import org.vexor.localnet.chain.ChainView;
 
-/// getVoteAccounts (solana.com/docs/rpc/http/getvoteaccounts): the stake behind each member and how
-/// far it voted.
+/// getVoteAccounts (solana.com/docs/rpc/http/getvoteaccounts): each validator's stake and last
+/// vote.
 final class VoteAccountsJson {
-  /// A vote account so far behind the newest block is delinquent (solana.com/docs/rpc).
+  /// A vote account that lags the newest block by more slots is delinquent.
   private static final long DELINQUENT_SLOTS = 128;
 
   private VoteAccountsJson() {}
 
-  /// @param options of the call; `votePubkey` asks for a single one
+  /// @param options the request's configuration; `votePubkey` selects one account
   static JsonNode of(Cluster cluster, ChainView view, JsonNode options) {
     ObjectNode answer = JsonNodeFactory.instance.objectNode();
     var current = answer.putArray("current");

@@ -147,7 +147,10 @@ public final class ProcessLog extends Handler {
     String text = format == LogFormat.JSON ? message : component + ": " + message;
     output.offer(
         format.line(
-            entry.getLevel(), component, text, entry.getThrown())); // the logger has filtered it
+            entry.getLevel(),
+            component,
+            text,
+            entry.getThrown())); // already filtered by its logger
   }
 
   @Override

@@ -10,13 +10,13 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// The commands of a program, and what its users are told of.
+/// Queries the command model for the help, man pages and completions.
 public final class CommandTree {
   private static final String EXAMPLE = "Example: ";
 
   private CommandTree() {}
 
-  /// A command and all below it, each before its own.
+  /// A command and all its descendants, in pre-order.
   public static List<CommandSpec> all(CommandSpec top) {
     var all = new ArrayList<CommandSpec>();
     all.add(top);
@@ -26,7 +26,7 @@ public final class CommandTree {
     return all;
   }
 
-  /// The commands right below, in the order of the help; a second name is none of its own.
+  /// The visible subcommands in the order of the help, without aliases.
   static List<CommandSpec> subcommands(CommandSpec of) {
     return new LinkedHashSet<>(of.subcommands().values())
         .stream()
@@ -35,7 +35,7 @@ public final class CommandTree {
             .toList();
   }
 
-  /// The options that the help shows, by their names.
+  /// The visible options, sorted by name.
   public static List<OptionSpec> options(CommandSpec of) {
     return of.options().stream()
         .filter(option -> !option.hidden())

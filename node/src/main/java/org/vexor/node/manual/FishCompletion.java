@@ -6,12 +6,11 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// What the fish shell needs to complete a program's words. (picocli has the same for bash and
-/// zsh.)
+/// Generates the completion script for fish. picocli generates those for bash and zsh.
 public final class FishCompletion {
   private FishCompletion() {}
 
-  /// A file for fish's folder of completions.
+  /// The script for a command and its subcommands.
   public static String of(CommandSpec top) {
     var lines = new ArrayList<String>();
     for (CommandSpec command : CommandTree.all(top)) {
@@ -28,7 +27,7 @@ public final class FishCompletion {
     return String.join("\n", lines) + "\n";
   }
 
-  /// Holds where this command is the one that was typed: its own words are there, none below it.
+  /// The condition that this command has been typed, but none of its subcommands.
   private static String condition(CommandSpec command) {
     var conditions = new ArrayList<String>();
     for (CommandSpec each = command; each.parent() != null; ) {

@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/// The manual page of a command, for `man` (roff with the macros of man(7)).
+/// Generates the man page of a command, in roff with the man(7) macros.
 public final class ManPage {
   private final CommandSpec command;
   private final String version;
@@ -21,7 +21,7 @@ public final class ManPage {
     this.version = version;
   }
 
-  /// Its file: `vexor-tpu-serve.1`.
+  /// The file name, such as `vexor-tpu-serve.1`.
   public static String fileName(CommandSpec command) {
     return name(command) + ".1";
   }
@@ -30,7 +30,7 @@ public final class ManPage {
     return command.qualifiedName("-");
   }
 
-  /// Its text.
+  /// The roff source.
   public static String of(CommandSpec command, String version) {
     return new ManPage(command, version).write();
   }
@@ -121,7 +121,7 @@ public final class ManPage {
     }
   }
 
-  /// No letter of it is a command to roff, and what is typed stays one to copy.
+  /// Escapes roff syntax, and keeps hyphens and quotes as ASCII so that commands can be copied.
   private static String escaped(String plain) {
     String escaped = plain.strip().replace("\\", "\\e").replace("-", "\\-").replace("'", "\\(aq");
     return escaped.startsWith(".") ? "\\&" + escaped : escaped;

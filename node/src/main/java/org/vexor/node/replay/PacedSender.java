@@ -8,13 +8,12 @@ import org.vexor.packet.Endpoint;
 import org.vexor.packet.PacketEngine;
 import org.vexor.packet.PacketPort;
 
-/// Sends datagrams at an even rate. Runs on the thread that owns the engine.
+/// Sends datagrams at a constant rate. Runs on the thread that owns the engine.
 public final class PacedSender {
-  /// Between two looks at the clock; short against the receive buffer of any receiver.
+  /// The pacing interval, short enough that a burst fits any receive buffer.
   private static final long WAIT_NS = 200_000;
 
-  /// How long a port may take nothing before the rest is given up: the system takes datagrams in
-  /// microseconds, or something is broken for good.
+  /// The timeout for a port that accepts nothing. The kernel normally takes microseconds.
   private static final long STUCK_NS = 5_000_000_000L;
 
   private static final double NS_PER_SECOND = 1e9;
@@ -24,10 +23,8 @@ public final class PacedSender {
   private final LongSupplier clockNs;
   private final LongConsumer waitNs;
 
-  /// @param engine moves what the port committed
-  /// @param port sends
-  /// @param clockNs a clock that never goes back, in nanoseconds
-  /// @param waitNs lets about that many nanoseconds pass
+  /// @param clockNs a monotonic clock
+  /// @param waitNs sleeps for about that many nanoseconds
   public PacedSender(
       PacketEngine engine, PacketPort port, LongSupplier clockNs, LongConsumer waitNs) {
     this.engine = engine;
@@ -36,11 +33,11 @@ public final class PacedSender {
     this.waitNs = waitNs;
   }
 
-  /// Sends all of them and returns when the port has none queued any more. Datagrams longer than
-  /// the port carries are counted by it as dropped.
+  /// Sends all datagrams, and waits until the port's queue is empty. The port counts oversized ones
+  /// as dropped.
   ///
-  /// @param perSecond datagrams a second; 0 for as fast as the system takes them
-  /// @return how many were handed to the port; fewer than given when it took none for five seconds
+  /// @param perSecond the rate; 0 is unlimited
+  /// @return the number passed to the port, which is lower if it stalled for five seconds
   public int send(List<byte[]> datagrams, Endpoint to, int perSecond) {
     long start = clockNs.getAsLong();
     long lastProgress = start;

@@ -5,21 +5,18 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/// Which datagrams are sent, in which order.
+/// The datagrams to send, in order.
 ///
-/// @param datagrams what is left to send; not copied, not to be changed
-/// @param lost how many were taken out by the injected loss
+/// @param datagrams the arrays are shared, and must not be modified
+/// @param lost the number removed by injected packet loss
 public record ReplayPlan(List<byte[]> datagrams, int lost) {
   public ReplayPlan {
     datagrams = List.copyOf(datagrams);
   }
 
-  /// Draws a plan.
+  /// Applies loss and reordering to a capture. Equal arguments give equal plans.
   ///
-  /// @param all the datagrams in the order of the capture
-  /// @param loss probability in 0..1 with which each is lost
-  /// @param shuffle whether the order is drawn too
-  /// @param seed of both draws; equal arguments give equal plans
+  /// @param loss the probability, from 0 to 1, that a datagram is removed
   public static ReplayPlan draw(List<byte[]> all, double loss, boolean shuffle, long seed) {
     if (!(loss >= 0 && loss <= 1)) {
       throw new IllegalArgumentException("loss " + loss + " is not between 0 and 1");

@@ -1,13 +1,5 @@
-/// Captured datagrams sent again, as a network would bring them.
-///
-/// ```
-/// datagrams of a file -> ReplayPlan (lost, shuffled: by a seed) -> PacedSender -> PacketPort
-/// ```
-///
-/// Invariants: the same seed gives the same datagrams in the same order; datagrams of the file =
-/// sent
-/// + lost by injection + each send drop of the port. Entry types: [ReplayPlan], [PacedSender].
-///   Knows nothing of what is in a datagram.
+/// Sends captured datagrams again, with seeded loss and reordering ([ReplayPlan]) at a constant
+/// rate ([PacedSender]). Every datagram is sent, lost by injection or counted as a send drop.
 @NullMarked
 package org.vexor.node.replay;
 

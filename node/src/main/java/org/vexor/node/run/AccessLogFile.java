@@ -15,8 +15,8 @@ import org.vexor.masque.proxy.tunnel.AccessLog;
 import org.vexor.masque.proxy.tunnel.TunnelRecord;
 import org.vexor.node.log.LineOutput;
 
-/// Writes a JSON object a line for each request that is over, on a thread of its own. What that
-/// thread cannot keep up with is dropped and counted.
+/// Writes one JSON line for each completed request, on its own thread. Records are dropped and
+/// counted when the queue is full.
 public final class AccessLogFile implements AccessLog, AutoCloseable {
   private static final int WAITING = 8_192;
   private static final double NS_PER_MS = 1e6;
@@ -39,7 +39,7 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
         LineOutput.file("access-log", file, LineOutput.JSON_MARKER).flushingWriter());
   }
 
-  /// Writes to `out`, which stays the caller's.
+  /// Writes to `out`, and does not close it.
   public static AccessLogFile to(PrintWriter out) {
     return new AccessLogFile(out);
   }
@@ -51,7 +51,7 @@ public final class AccessLogFile implements AccessLog, AutoCloseable {
     }
   }
 
-  /// Records that were lost.
+  /// The number of dropped records.
   public long dropped() {
     return dropped.sum();
   }

@@ -11,8 +11,7 @@ import org.vexor.serve.json.BlockJson;
 import org.vexor.serve.json.StatusJson;
 import org.vexor.turbine.block.BlockSummary;
 
-/// Tells of each slot in one line: JSON for programs, or text for a person. Every line is flushed,
-/// since somebody waits for it.
+/// Prints one line for each slot, as JSON or text, and flushes it.
 public final class BlockEvents implements NodeListener {
   private final PrintWriter output;
   private final boolean json;
@@ -23,7 +22,7 @@ public final class BlockEvents implements NodeListener {
     this.json = json;
   }
 
-  /// The backend that carries datagrams from now on.
+  /// Prints a change of the packet backend.
   @Override
   public void backend(BackendReport report) {
     if (json) {

@@ -6,14 +6,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.vexor.node.log.LineOutput;
 
-/// Turns SIGINT and SIGTERM into a request that a running loop sees, and holds the end of the
-/// process back until the loop has said its last word. Who ends by SIGTERM did as it was told: the
-/// exit code is then the command's own, 0, as service managers expect it; after SIGINT it is 130.
+/// Turns SIGINT and SIGTERM into a stop request, and delays the JVM's exit until the command has
+/// finished. After SIGTERM the exit status is the command's own, normally 0, as service managers
+/// expect. After SIGINT it is 130.
 public final class StopSignal {
   /// SIGTERM must end the process in under a second.
   private static final long PATIENCE_MS = 800;
 
-  /// What a shell sees of a process that SIGTERM ended.
+  /// The exit status of a process killed by SIGTERM.
   private static final int TERMINATED = 143;
 
   private final CountDownLatch finished = new CountDownLatch(1);
@@ -25,17 +25,17 @@ public final class StopSignal {
     this.patienceMs = patienceMs;
   }
 
-  /// Listens from now on, for a loop that has nothing to wait for.
+  /// Installs the handlers with the default timeout.
   ///
-  /// @param wakeup called once when the request comes, on another thread
+  /// @param wakeup called once on a signal, on another thread
   public static StopSignal install(Runnable wakeup) {
     return install(wakeup, Duration.ZERO);
   }
 
-  /// Listens from now on.
+  /// Installs the handlers.
   ///
-  /// @param wakeup called once when the request comes, on another thread
-  /// @param more that the loop may take to end, as its user wants it
+  /// @param wakeup called once on a signal, on another thread
+  /// @param more added to the shutdown timeout
   public static StopSignal install(Runnable wakeup, Duration more) {
     var signal = new StopSignal(PATIENCE_MS + more.toMillis());
     Runtime.getRuntime()
@@ -57,7 +57,8 @@ public final class StopSignal {
     return signal;
   }
 
-  /// Whether the loop has ended in time, which runs from the first signal.
+  /// Requests the stop, and returns whether the command finished within the timeout of the first
+  /// signal.
   private boolean stop(Runnable wakeup) {
     request();
     long now = System.nanoTime();
@@ -67,17 +68,17 @@ public final class StopSignal {
     return awaitFinished(deadlineNs.get() - now);
   }
 
-  /// Asks the loop to end.
+  /// Requests a stop.
   public void request() {
     requested = true;
   }
 
-  /// Whether the loop was asked to end.
+  /// Whether a stop was requested.
   public boolean isRequested() {
     return requested;
   }
 
-  /// The loop has ended and printed what it had to.
+  /// Marks the command as finished, which lets the JVM exit.
   public void finished() {
     finished.countDown();
   }

@@ -3,17 +3,17 @@ package org.vexor.node.run;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 
-/// Signals of the system as calls. The JDK's class for signals is not part of its documented
-/// interface, so that it is looked for when the program runs.
+/// Installs signal handlers. `sun.misc.Signal` is not a supported API, so it is called by
+/// reflection.
 public final class SystemSignal {
   private static final System.Logger LOG = System.getLogger(SystemSignal.class.getName());
 
   private SystemSignal() {}
 
-  /// Calls `action` on each signal of a name, on a thread of the JVM; where that cannot be had,
-  /// says so once, and the signal does what it does by itself.
+  /// Calls `action` on a JVM thread for each signal. If the JVM cannot catch it, this logs a
+  /// warning and the default action remains.
   ///
-  /// @param name as `HUP`, without `SIG`
+  /// @param name without `SIG`, such as `HUP`
   public static void on(String name, Runnable action) {
     try {
       Class<?> signal = Class.forName("sun.misc.Signal");

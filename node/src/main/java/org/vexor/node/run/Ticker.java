@@ -4,7 +4,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// Calls something once a second on a thread of its own, away from the packets, until it is closed.
+/// Runs a task once a second on its own thread, until it is closed.
 public final class Ticker implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Ticker.class.getName());
 
@@ -12,7 +12,7 @@ public final class Ticker implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("vexor-watch").factory());
 
-  /// Starts; a call that fails is logged, and does not end the ticking.
+  /// Starts the thread. An exception is logged and does not stop it.
   public Ticker(Runnable tick) {
     var _ =
         executor.scheduleAtFixedRate(
@@ -31,7 +31,7 @@ public final class Ticker implements AutoCloseable {
             TimeUnit.SECONDS);
   }
 
-  /// Ends the ticking; a call that is under way ends first, within a second.
+  /// Interrupts the task, and waits up to a second for it.
   @Override
   public void close() {
     executor.shutdownNow();

@@ -6,13 +6,13 @@ import java.util.List;
 import org.vexor.gateway.config.VexorToml;
 import picocli.CommandLine.Model.CommandSpec;
 
-/// A `vexor.toml` in which every key of every table stands, explained and not in force.
+/// Generates a `vexor.toml` with every key described and commented out.
 public final class ConfigTemplate {
   private static final int COLUMNS = 80;
 
   private ConfigTemplate() {}
 
-  /// Its text.
+  /// The template for a command tree.
   public static String of(CommandSpec top) {
     var tables = new LinkedHashMap<String, List<ConfigKey>>();
     tables.put("run", List.of()); // first in the file

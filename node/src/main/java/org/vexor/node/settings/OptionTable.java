@@ -11,18 +11,18 @@ import org.vexor.node.manual.CommandTree;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// The table of a command in `vexor.toml`, with a key for each of its options.
+/// The table of a command in `vexor.toml`, with a key for each option.
 ///
-/// @param name `run`, or `tpu.serve`
-/// @param options by their keys: that of `--tvu-bind` is `tvu_bind`
+/// @param name such as `run` or `tpu.serve`
+/// @param options by key, such as `tvu_bind` for `--tvu-bind`
 public record OptionTable(String name, CommandSpec command, Map<String, OptionSpec> options) {
-  /// Who has this option is told by files, and by the environment.
+  /// A command with this option takes settings from the file and the environment.
   public static final String FILE = "--config";
 
-  /// What belongs to one call.
+  /// Options that have no key.
   private static final Set<String> OF_A_CALL = Set.of("--help", "--version", FILE);
 
-  /// That of a command.
+  /// The table of a command.
   public static OptionTable of(CommandSpec command) {
     var options = new TreeMap<String, OptionSpec>();
     for (OptionSpec option : command.options()) {
@@ -58,13 +58,13 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
     return accepted;
   }
 
-  /// The proxy of what sends has a table of its own, for all commands.
+  /// The MASQUE client options of all commands share the table `[masque]`.
   private static boolean isOfMasque(String option) {
     return option.equals("--enable-masque") || option.startsWith("--masque-");
   }
 
-  /// All options that the environment can say, by their variables: `VEXOR_RUN_TVU_BIND`, and
-  /// `VEXOR_MASQUE_PROXY_HOST` for each command that sends.
+  /// The options by environment variable, such as `VEXOR_RUN_TVU_BIND` and
+  /// `VEXOR_MASQUE_PROXY_HOST`.
   Map<String, OptionSpec> variables() {
     var variables = new TreeMap<String, OptionSpec>();
     acceptedKeys()
@@ -80,7 +80,7 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
     return variables;
   }
 
-  /// What the variables of this command alone begin with.
+  /// The prefix of this command's environment variables.
   String prefix() {
     return "VEXOR_" + name.replace('.', '_').toUpperCase(Locale.ROOT) + "_";
   }
@@ -90,12 +90,12 @@ public record OptionTable(String name, CommandSpec command, Map<String, OptionSp
     return command.optionsMap().containsKey(FILE) && !command.parent().name().equals("config");
   }
 
-  /// Those of all commands that are told so.
+  /// The tables of all commands that have one.
   public static List<OptionTable> all(CommandSpec top) {
     return CommandTree.all(top).stream().filter(OptionTable::exists).map(OptionTable::of).toList();
   }
 
-  /// Whether the proxy reads this key itself, and again while it runs.
+  /// Whether the proxy reads and reloads this key itself.
   boolean isReadByItsOwner(String key) {
     return name.equals("proxy") && ProxyConfig.KEYS.contains(key);
   }

@@ -1,10 +1,10 @@
 package org.vexor.node.settings;
 
-/// picocli's messages for those who do not know Java.
+/// Removes Java's terms from picocli's error messages.
 public final class PlainWords {
   private PlainWords() {}
 
-  /// One line that names the option, the value, and what it should be.
+  /// One line with the option, its value and what was expected.
   public static String of(String message) {
     return message
         .lines()

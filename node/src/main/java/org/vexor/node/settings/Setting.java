@@ -8,18 +8,18 @@ import java.util.stream.Collectors;
 import org.vexor.runtime.status.ConfigException;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// An option that was said elsewhere than on the command line.
+/// The value of an option from `vexor.toml` or the environment.
 ///
-/// @param values as they would be typed; several only where the option may be given again
-/// @param source for messages: `VEXOR_RUN_TVU_BIND`, or `vexor.toml: run.tvu_bind`
+/// @param values in command-line syntax; several only for a repeatable option
+/// @param source for messages, such as `VEXOR_RUN_TVU_BIND` or `vexor.toml: run.tvu_bind`
 public record Setting(OptionSpec option, List<String> values, String source) {
   public Setting {
     values = List.copyOf(values);
   }
 
-  /// Checks besides that the option may have so many values, and of this kind.
+  /// Creates a setting.
   ///
-  /// @throws ConfigException when it may not
+  /// @throws ConfigException if a flag is not a boolean, or the number of values is wrong
   static Setting of(OptionSpec option, List<String> values, String source) throws ConfigException {
     if (isFlag(option) && !(values.equals(List.of("true")) || values.equals(List.of("false")))) {
       throw new ConfigException(source + " is not true or false");
@@ -34,7 +34,7 @@ public record Setting(OptionSpec option, List<String> values, String source) {
     return option.arity().max() == 0;
   }
 
-  /// As it would be typed.
+  /// The equivalent command-line arguments.
   public List<String> arguments() {
     if (isFlag(option)) {
       return values.getFirst().equals("true") ? List.of(option.longestName()) : List.of();

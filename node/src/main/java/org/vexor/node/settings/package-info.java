@@ -1,14 +1,8 @@
-/// Every option of every command, said by other ways than the command line: a table of `vexor.toml`
-/// for each command, and variables of the environment.
+/// Settings from `vexor.toml` and environment variables, for every option of every command.
 ///
-/// ```
-/// command line  ──────────────────────────▶ picocli ─▶ command
-/// environment, file ─▶ Settings ─▶ as arguments ─┘        the command line comes first, then the environment
-/// ```
-///
-/// All of it is made of the same model of commands as `--help`, and so is the file that `vexor
-/// config init` writes. Tables `[proxy]` and `[masque]` are read by their owners, who read them
-/// again while they run. Entry types: [Settings], [OptionTable], [ConfigTemplate].
+/// [Settings] turns them into arguments, so picocli parses all sources alike. The command line
+/// overrides the environment, which overrides the file. `ProxyConfig` and `MasqueConfig` read
+/// `[proxy]` and `[masque]` themselves. [ConfigTemplate] generates the file of `vexor config init`.
 @NullMarked
 package org.vexor.node.settings;
 

@@ -16,18 +16,18 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Asks a running node of this user how it is.
+/// Finds and queries the status socket of a running process.
 public final class StatusClient {
   private static final long PATIENCE_NS = 5_000_000_000L;
 
-  /// A document is some thousand bytes.
+  /// A typical document has a few kilobytes.
   private static final int MOST_BYTES = 1 << 20;
 
   private StatusClient() {}
 
-  /// The socket of the one node of this user that runs.
+  /// The socket of this user's only running node.
   ///
-  /// @throws StatusException when none runs, or several do
+  /// @throws StatusException if there is none, or more than one
   public static Path find() throws StatusException {
     StatusFolder own = StatusFolder.ofThisUser();
     return find(own, StatusFolder.alternatives());
@@ -46,7 +46,7 @@ public final class StatusClient {
       }
     }
     if (alive.size() > 1) {
-      // Of sockets with names of their own only an answer tells.
+      // A socket that is not named after a PID may be stale, which only a query reveals.
       alive = alive.stream().filter(StatusClient::answers).toList();
     }
     if (alive.isEmpty()) {
@@ -71,9 +71,9 @@ public final class StatusClient {
     }
   }
 
-  /// What the node behind a socket answers.
+  /// Fetches the status document.
   ///
-  /// @throws StatusException when nobody answers, or not within five seconds
+  /// @throws StatusException if the connection fails or takes more than five seconds
   public static JsonNode ask(Path socket) throws StatusException {
     try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
       byte[] answer = read(channel, socket);

@@ -13,14 +13,13 @@ import org.vexor.runtime.status.Components;
 import org.vexor.serve.json.StatusJson;
 import org.vexor.serve.page.PartsJson;
 
-/// What a node answers: who it is, a row for each component, and its engine in full.
+/// The response of the status socket: the process, a row for each component, and the packet engine.
 public final class StatusDocument implements Supplier<String> {
   private final String version;
   private final Components components;
   private final Optional<Supplier<EngineStatus>> engine;
   private final Instant started = Instant.now();
 
-  /// @param version of the program
   public StatusDocument(String version, Components components, Supplier<EngineStatus> engine) {
     this(version, components, Optional.of(engine));
   }
@@ -33,7 +32,7 @@ public final class StatusDocument implements Supplier<String> {
     this.engine = engine;
   }
 
-  /// One JSON object in one line, true at this moment.
+  /// The current status as one line of JSON.
   @Override
   public String get() {
     ObjectNode json = JsonNodeFactory.instance.objectNode();

@@ -1,6 +1,6 @@
 package org.vexor.node.status;
 
-/// A node could not be asked, or cannot be asked: what was tried, and what to do.
+/// The status socket cannot be opened or queried. The message includes the fix.
 public final class StatusException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -16,14 +16,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The folder of this user's sockets, one for each running process: `PID.sock`. Nobody else can
-/// enter it.
-///
-/// | user | folder |
-/// |---|---|
-/// | root | `/run/vexor` |
-/// | with XDG_RUNTIME_DIR | `$XDG_RUNTIME_DIR/vexor` |
-/// | others | `/tmp/vexor-UID` |
+/// The private directory of a user's status sockets, with one `PID.sock` for each process. It is
+/// `/run/vexor` for root, and otherwise `$XDG_RUNTIME_DIR/vexor` or `/tmp/vexor-UID`.
 final class StatusFolder {
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rwx------");
@@ -35,7 +29,7 @@ final class StatusFolder {
     this.folder = folder;
   }
 
-  /// That of the user of this process.
+  /// The directory of this process's user.
   static StatusFolder ofThisUser() {
     return new StatusFolder(place(uid(), System.getenv(), Path.of("/")));
   }
@@ -67,7 +61,7 @@ final class StatusFolder {
     return found;
   }
 
-  /// @param root of the file system, so that a test can have its own
+  /// @param root the file system root, which tests replace
   static Path place(long uid, Map<String, String> environment, Path root) {
     if (uid == 0) {
       return root.resolve("run/vexor");
@@ -82,7 +76,7 @@ final class StatusFolder {
     try {
       return ((Number) Files.getAttribute(Path.of("/proc/self"), "unix:uid")).longValue();
     } catch (IOException | UnsupportedOperationException e) {
-      // Only a part of a name where there is no /proc: any that is the same each time will do.
+      // Without /proc, any stable number will do for the directory name.
       return Integer.toUnsignedLong(System.getProperty("user.name", "").hashCode());
     }
   }
@@ -96,9 +90,9 @@ final class StatusFolder {
     return folder.resolve(pid + SUFFIX);
   }
 
-  /// Makes the folder if it is not there.
+  /// Creates the directory if it is missing.
   ///
-  /// @throws StatusException when it cannot be made, or is another's or open to others
+  /// @throws StatusException if that fails, or the directory is not private to this user
   void prepare() throws StatusException {
     try {
       Files.createDirectory(folder, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
@@ -110,7 +104,7 @@ final class StatusFolder {
     }
   }
 
-  /// @throws StatusException unless it is a folder of this user that nobody else can enter
+  /// @throws StatusException unless only this user can access the directory
   static void requirePrivate(Path folder) throws StatusException {
     try {
       PosixFileAttributes found =
@@ -127,17 +121,16 @@ final class StatusFolder {
     }
   }
 
-  /// Sockets that may have a node behind them: those of processes that are alive, and those with
-  /// another name, as of a service that was given one. Changes nothing.
+  /// The sockets that may be in use: those named after a live PID, and those with another name.
   ///
-  /// @throws StatusException when the folder cannot be read
+  /// @throws StatusException if the directory is unreadable
   List<Path> alive() throws StatusException {
     return sockets().stream().filter(socket -> !isLeftBehind(socket)).toList();
   }
 
-  /// Removes sockets that processes left here under their numbers, and that are dead now.
+  /// Removes the sockets of dead processes.
   ///
-  /// @throws StatusException when the folder cannot be read
+  /// @throws StatusException if the directory is unreadable
   void clean() throws StatusException {
     try {
       for (Path socket : sockets()) {

@@ -18,13 +18,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import jdk.net.ExtendedSocketOptions;
 
-/// Answers whoever connects to a Unix socket, if it is this process's own user, with a document,
-/// and hangs up: a connection is the question. On a thread of its own, one at a time, each for at
-/// most a second, so that nobody can hold it up or fill its memory.
+/// Writes a document to each client of a Unix socket, and closes the connection. Only this
+/// process's user and root are served. One thread serves one client at a time, for at most a
+/// second, which bounds time and memory.
 public final class StatusServer implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(StatusServer.class.getName());
 
-  /// Whoever does not read so long is hung up on.
+  /// The write timeout.
   private static final long PATIENCE_NS = 1_000_000_000L;
 
   private final Path socket;
@@ -42,10 +42,10 @@ public final class StatusServer implements AutoCloseable {
     thread = Thread.ofPlatform().daemon().name("vexor-status").unstarted(this::serve);
   }
 
-  /// Listens in the folder of this user, under the number of this process.
+  /// Listens on `PID.sock` in this user's directory.
   ///
-  /// @param document what it answers; called on the server's thread for each connection
-  /// @throws StatusException when there is no safe place for the socket
+  /// @param document called on the server's thread for each connection
+  /// @throws StatusException if the directory is not private
   public static StatusServer start(Supplier<String> document) throws StatusException {
     StatusFolder folder = StatusFolder.ofThisUser();
     folder.prepare();
@@ -53,14 +53,14 @@ public final class StatusServer implements AutoCloseable {
     return start(folder.socket(ProcessHandle.current().pid()), document);
   }
 
-  /// Listens at a path, whose folder only this user can enter.
+  /// Listens on a path.
   ///
-  /// @throws StatusException when others can enter the folder, or the socket cannot be made
+  /// @throws StatusException if its directory is not private, or binding fails
   public static StatusServer start(Path socket, Supplier<String> document) throws StatusException {
     Path folder = socket.toAbsolutePath().getParent();
     StatusFolder.requirePrivate(folder == null ? Path.of("/") : folder);
     try {
-      // Another process of the same number is dead, as this one is alive.
+      // An existing socket was left by an earlier process.
       Files.deleteIfExists(socket);
       ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
       try {
@@ -78,7 +78,7 @@ public final class StatusServer implements AutoCloseable {
     }
   }
 
-  /// Where it listens.
+  /// The path of the socket.
   public Path socket() {
     return socket;
   }
@@ -94,13 +94,13 @@ public final class StatusServer implements AutoCloseable {
       } catch (ClosedChannelException e) {
         return;
       } catch (IOException | RuntimeException e) {
-        // Who asked has gone, or a component failed to say how it is; the next one is served.
+        // The client disconnected, or a component's status threw. Continue with the next client.
         LOG.log(System.Logger.Level.WARNING, "a status request failed: " + e);
       }
     }
   }
 
-  /// The folder keeps others out; the kernel says once more who it is.
+  /// Checks the peer's credentials, in addition to the directory's permissions.
   private boolean isOwner(SocketChannel client) throws IOException {
     if (!client.supportedOptions().contains(ExtendedSocketOptions.SO_PEERCRED)) {
       return true;
@@ -128,7 +128,7 @@ public final class StatusServer implements AutoCloseable {
     }
   }
 
-  /// Ends it and removes the socket.
+  /// Stops the server and removes the socket.
   @Override
   public void close() {
     try {

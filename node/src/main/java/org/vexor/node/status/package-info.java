@@ -1,14 +1,7 @@
-/// How a running node is, for who asks: `vexor status`.
+/// The status socket behind `vexor status`: [StatusServer] sends a [StatusDocument], [StatusClient]
+/// fetches it, and [StatusTable] formats it.
 ///
-/// ```
-///  BackendRows, TvuRow, ... (ComponentSource) ─▶ Components ─▶ StatusDocument ─▶ StatusServer
-///                                                                                   │ Unix socket, this user only
-///                                              StatusTable or JSON ◀─ StatusClient ─┘
-/// ```
-///
-/// A later part of the node adds its rows with [Components#add]. Invariants: answering never makes
-/// a thread that moves packets wait; one request at a time, each with a time limit; nobody but the
-/// node's own user gets an answer. Entry types: [Components], [StatusServer], [StatusClient].
+/// A request never blocks a packet thread.
 @NullMarked
 package org.vexor.node.status;
 

@@ -7,7 +7,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.Locale;
 
-/// Why a file cannot be used, in words: the JDK's own message is mostly the file's name alone.
+/// Describes file errors, for which the JDK's message is often only the path.
 public final class FileFailure {
   private FileFailure() {}
 
@@ -23,8 +23,8 @@ public final class FileFailure {
     };
   }
 
-  /// A message for people about a failure that has one of the JDK's in its causes: where it ends
-  /// with that exception's text, the cause in words stands there instead.
+  /// The message of a failure. If it ends with the bare path of a `FileSystemException` among its
+  /// causes, the reason replaces that path.
   public static String explain(Throwable failure) {
     String message = withCause(failure);
     if (message.toLowerCase(Locale.ROOT).endsWith("permission denied")) {

@@ -17,15 +17,15 @@ import org.vexor.packet.report.EngineStatus;
 import org.vexor.packet.report.Rates;
 import org.vexor.runtime.status.ComponentStatus.State;
 
-/// A row for each backend that an engine may run on: the one in use is ready; a better one that is
-/// not in use is off for the reason that was met; a worse one waits.
+/// A status row for each packet backend. The one in use is ready, and each other one is off, with
+/// the reason.
 public final class BackendRows implements ComponentSource {
   private static final List<Backend> BACKENDS =
       List.of(Backend.AF_XDP, Backend.IO_URING, Backend.UDP);
 
   private final Supplier<EngineStatus> engine;
 
-  /// @param engine what is true now; called for each request
+  /// @param engine supplies the current status for each request
   public BackendRows(Supplier<EngineStatus> engine) {
     this.engine = engine;
   }
@@ -62,8 +62,7 @@ public final class BackendRows implements ComponentSource {
     return new ComponentStatus(backend.label(), State.OFF, why, "", "");
   }
 
-  /// Ready, though of one device it may be in a mode that is not the best; degraded when the
-  /// packets come by another way.
+  /// The row of the backend in use, which is degraded if packets bypass it.
   private static ComponentStatus inUse(EngineStatus status) {
     BackendReport report = status.backend();
     String on =

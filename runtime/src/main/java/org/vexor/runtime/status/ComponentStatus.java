@@ -5,13 +5,13 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/// How one part of the node is at this moment.
+/// A snapshot of one component's health.
 ///
-/// @param component its name, as people know it: `AF_XDP`, `TVU`
-/// @param why what the state comes of; empty when it needs no reason
-/// @param performance what was measured, in words with units; empty where nothing is
-/// @param action what somebody has to do; empty when nothing
-/// @param figures the measured numbers for programs, by name; names end in their unit
+/// @param component the display name, such as `AF_XDP` or `TVU`
+/// @param why the reason for the state; may be empty
+/// @param performance measurements as text, with units; may be empty
+/// @param action what the operator should do; empty if nothing
+/// @param figures the measurements by name; a name ends in its unit
 public record ComponentStatus(
     String component,
     State state,
@@ -23,22 +23,22 @@ public record ComponentStatus(
     figures = Collections.unmodifiableMap(new LinkedHashMap<>(figures));
   }
 
-  /// One without figures.
+  /// A status without figures.
   public ComponentStatus(
       String component, State state, String why, String performance, String action) {
     this(component, state, why, performance, action, Map.of());
   }
 
-  /// Whether it does what it is there for.
+  /// The health of a component.
   public enum State {
-    /// As well as it can.
+    /// Fully working.
     READY,
-    /// It does, and could do better: `why` says what is lost, `action` what brings it back.
+    /// Working with reduced function or performance.
     DEGRADED,
-    /// It does not, and something else may do its work.
+    /// Not working. Another component may have taken over.
     OFF;
 
-    /// The word for it in tables and JSON.
+    /// The name in tables and JSON.
     public String word() {
       return name().toLowerCase(Locale.ROOT);
     }

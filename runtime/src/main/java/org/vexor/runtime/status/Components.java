@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.vexor.runtime.status.ComponentStatus.State;
 
-/// All parts of a node that say how they are, in the order in which they were added. Any thread.
+/// The status sources of a process, in the order of their addition. Thread-safe.
 public final class Components implements ComponentSource {
   private final List<ComponentSource> sources = new CopyOnWriteArrayList<>();
 
@@ -14,7 +14,7 @@ public final class Components implements ComponentSource {
     sources.add(source);
   }
 
-  /// Why the first of them is in a worse state than this; empty when none is.
+  /// Describes the first component whose state is worse than `than`, if any.
   public Optional<String> worse(State than) {
     return status().stream()
         .filter(row -> row.state().compareTo(than) > 0)

@@ -1,6 +1,6 @@
 package org.vexor.runtime.status;
 
-/// A configuration file that cannot be used; the message is for its writer.
+/// An invalid configuration or input file. The message is meant for the operator.
 public final class ConfigException extends Exception {
   private static final long serialVersionUID = 1;
 

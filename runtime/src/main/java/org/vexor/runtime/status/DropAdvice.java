@@ -3,11 +3,11 @@ package org.vexor.runtime.status;
 import java.util.Map;
 import org.vexor.packet.DropReason;
 
-/// What the most frequent loss of a receiver means, and what mends it.
+/// Explains the most frequent drop reason of a receiver.
 ///
-/// @param isLoss whether anything was lost that was wanted
-/// @param what became of the datagrams
-/// @param action empty when there is nothing to do
+/// @param isLoss false if the packets were unwanted
+/// @param what a phrase for the status row
+/// @param action the fix; empty if none is needed
 record DropAdvice(boolean isLoss, String what, String action) {
   private static final DropAdvice SLOW =
       new DropAdvice(

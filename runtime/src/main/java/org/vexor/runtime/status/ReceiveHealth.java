@@ -10,25 +10,25 @@ import org.vexor.packet.DropReason;
 import org.vexor.turbine.tvu.IntakeCounters;
 import org.vexor.turbine.tvu.TvuReceiver;
 
-/// Why a receiver that runs gets no shreds: judged by what was counted since it got the last one.
+/// Diagnoses why a receiver gets no valid shreds, from the counters since the last one.
 ///
-/// One thread calls [#tick], once a second; the rest is for any.
+/// One thread calls [#tick] once a second; the other methods are thread-safe.
 public final class ReceiveHealth {
-  /// What keeps shreds away, as far as it can be seen from here.
+  /// A diagnosis.
   ///
-  /// @param why with the values that tell
-  /// @param action what to look at or change
+  /// @param why the cause, with the relevant values
+  /// @param action what to check or change
   public record Trouble(String why, String action) {}
 
-  /// How a node that joined a cluster is known there.
+  /// The node's gossip membership, as far as it affects the delivery of shreds.
   public interface Company {
-    /// Nodes that gossip knows.
+    /// The number of known gossip peers.
     int peers();
 
-    /// Where others were told to send shreds.
+    /// The advertised TVU address.
     String address();
 
-    /// Another node that tells the same address as its own.
+    /// Another node that advertises the same TVU address, if any.
     Optional<String> twin();
 
     /// Called on every tick with whether valid shreds have stopped arriving.
@@ -42,12 +42,12 @@ public final class ReceiveHealth {
 
   private static final long SECOND_NS = 1_000_000_000L;
 
-  /// What came was of no use: so long, and so many.
+  /// Invalid packets are reported once they are all that has arrived for this long.
   private static final long USELESS_NS = 5 * SECOND_NS;
 
   private static final int MANY = 8;
 
-  /// Nothing came at all. A cluster takes some seconds to hear of a node.
+  /// The timeout for receiving nothing. A cluster needs several seconds to discover a node.
   private static final long SILENT_NS = 30 * SECOND_NS;
 
   private final TvuReceiver receiver;
@@ -66,17 +66,17 @@ public final class ReceiveHealth {
     goodNs = clockNs.getAsLong();
   }
 
-  /// The node has joined a cluster.
+  /// Adds gossip to the diagnosis.
   public void joined(Company others) {
     company = Optional.of(others);
   }
 
-  /// What is the matter; empty while shreds come, or nothing can be said yet.
+  /// The diagnosis; empty while shreds arrive, and before a timeout.
   public Optional<Trouble> trouble() {
     return trouble;
   }
 
-  /// Looks at the counters.
+  /// Updates the diagnosis from the counters.
   public void tick() {
     IntakeCounters counters = receiver.counters();
     long nowNs = clockNs.getAsLong();

@@ -11,9 +11,9 @@ public final class RejectedSources {
 
   private RejectedSources() {}
 
-  /// A clause to append to the row's reason; empty when nothing was rejected.
+  /// A clause to append to the row's reason; empty if nothing was rejected.
   ///
-  /// @param top gives so many addresses with their counts
+  /// @param top returns up to the given number of addresses, with their counts
   public static String clause(IntFunction<Map<String, Long>> top) {
     var clause =
         new StringJoiner(", ", "; top sources of rejected packets: ", "").setEmptyValue("");

@@ -15,24 +15,24 @@ import org.vexor.turbine.tvu.IntakeCounters;
 import org.vexor.turbine.tvu.ShedReason;
 import org.vexor.turbine.tvu.TvuReceiver;
 
-/// The row of the receiving side: degraded while it loses datagrams, gets none of use, or runs on
-/// something less than what it started with.
+/// The TVU's status row. It is degraded while packets are lost, no valid shreds arrive, or the
+/// backend has fallen back.
 public final class TvuRow implements ComponentSource {
   private final TvuReceiver receiver;
   private final Supplier<EngineStatus> engine;
 
-  /// What it ran on when it started: less than that is a loss.
+  /// The backend at start-up, against which a fallback is detected.
   private final Backend first;
 
   private final Supplier<Optional<ReceiveHealth.Trouble>> trouble;
 
-  /// @param engine what is true now of the receiver's engine
+  /// @param engine supplies the current status of the receiver's engine
   public TvuRow(TvuReceiver receiver, Supplier<EngineStatus> engine) {
     this(receiver, engine, Optional::empty);
   }
 
-  /// @param engine what is true now of the receiver's engine
-  /// @param trouble why no shreds come, if none do
+  /// @param engine supplies the current status of the receiver's engine
+  /// @param trouble supplies the diagnosis while no shreds arrive
   public TvuRow(
       TvuReceiver receiver,
       Supplier<EngineStatus> engine,

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The metrics of many nodes as one text for Prometheus: a metric is described once, and each
-/// sample says of which node it is. What is no metric is left out. One thread.
+/// Merges the Prometheus texts of many nodes. Each metric keeps one description, each sample gets a
+/// `node` label, and invalid lines are dropped. Not thread-safe.
 final class MergedMetrics {
   private static final String NAME = "[a-zA-Z_:][a-zA-Z0-9_:]*";
   private static final Pattern ABOUT = Pattern.compile("# (HELP|TYPE) (" + NAME + ") .*");
@@ -17,7 +17,7 @@ final class MergedMetrics {
           "(%s)(?:\\{((?:%s,?)*+)\\})? ([-+]?(?:[0-9]+(?:[.][0-9]*)?(?:[eE][-+]?[0-9]+)?|Inf|NaN))"
               .formatted(NAME, LABEL));
 
-  /// Those of a histogram have names of their own.
+  /// The suffixes of a histogram's samples.
   private static final Pattern PART = Pattern.compile("(?:_bucket|_sum|_count)?");
 
   private static final Pattern TAKEN = Pattern.compile("(^|,)node=");
@@ -27,7 +27,7 @@ final class MergedMetrics {
 
   private record Metric(StringBuilder about, StringBuilder samples) {}
 
-  /// Adds those of a node.
+  /// Adds the metrics of a node.
   MergedMetrics add(String node, String text) {
     String label = "node=\"" + node.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
     String described = "";
@@ -70,7 +70,7 @@ final class MergedMetrics {
     return metrics.computeIfAbsent(name, _ -> new Metric(new StringBuilder(), new StringBuilder()));
   }
 
-  /// All of it.
+  /// The merged text.
   String text() {
     var text = new StringBuilder();
     metrics.values().forEach(metric -> text.append(metric.about()).append(metric.samples()));

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// What the page of all nodes shows of one, made of [Uplink#SUMMARY]. One thread at a time.
+/// One node's row in the fleet table, built from the topics of [Uplink#SUMMARY]. Not thread-safe.
 final class NodeRow {
   private static final double MS_PER_SECOND = 1e3;
   private static final int LONGEST = 500;
@@ -38,7 +38,7 @@ final class NodeRow {
       }
       case "traffic" -> traffic(state);
       default -> {
-        // For the page of this node alone.
+        // Other topics appear only on the node's own page.
       }
     }
   }

@@ -10,11 +10,11 @@ import java.util.function.LongSupplier;
 import org.vexor.serve.http.SocketClient;
 import org.vexor.serve.page.Broadcast;
 
-/// A node as it told of itself last. Any thread.
+/// The latest reports of one node. Thread-safe.
 final class NodeView {
   private static final int MOST_TOPICS = 32;
 
-  /// All topics of a node in a large cluster have room twice.
+  /// Twice the size of all topics of a node in a large cluster.
   private static final int MOST_CHARACTERS = 4 << 20;
 
   private final String name;
@@ -45,9 +45,9 @@ final class NodeView {
     }
   }
 
-  /// A connection of the node; the one before it, if any, is over.
+  /// Replaces the node's connection, and closes the previous one.
   ///
-  /// @param which of the processes that had this name
+  /// @param which identifies the process, to detect two nodes with one name
   synchronized void connected(SocketClient now, String which) {
     reportedNs = clockNs.getAsLong();
     client.ifPresent(SocketClient::close);
@@ -76,14 +76,14 @@ final class NodeView {
             .toString());
   }
 
-  /// Whether another process has this name now.
+  /// Whether another live process reports under this name.
   boolean isTaken(String by) {
     return isLive() && !run.equals(by);
   }
 
-  /// The node says something.
+  /// Stores a report.
   ///
-  /// @return whether it has said too much
+  /// @return whether the node has exceeded the limit of topics or size
   synchronized boolean told(String topic, JsonNode state) {
     reportedNs = clockNs.getAsLong();
     String text = state.toString();
@@ -111,7 +111,7 @@ final class NodeView {
     pace();
   }
 
-  /// Who is looked at tells more often.
+  /// Asks the node for all topics while its page is open, and for the summary otherwise.
   private void pace() {
     client.ifPresent(node -> node.send(broadcast.isRead() ? Uplink.LIVELY : Uplink.CALM));
   }
@@ -128,7 +128,7 @@ final class NodeView {
     return metrics;
   }
 
-  /// The node in a line.
+  /// The node's row in the fleet table.
   synchronized ObjectNode row() {
     return row.json().put("name", name).put("live", isLive()).put("sinceMs", sinceMs);
   }

@@ -6,17 +6,18 @@ import java.util.List;
 import java.util.Map;
 import org.vexor.serve.http.SocketClient;
 
-/// What waits to be reported: of each topic the last word, however slow the way is. Any thread.
+/// The pending reports. Only the latest event of each topic is kept, which bounds the queue.
+/// Thread-safe.
 final class Outbox implements SocketClient {
   private final Map<String, String> waiting = new LinkedHashMap<>();
 
-  /// Takes an event, whose first line is its topic.
+  /// Queues an event, whose first line names its topic.
   @Override
   public synchronized void send(String event) {
     waiting.put(event.substring(0, event.indexOf('\n')), event);
   }
 
-  /// What waited, which then waits no more.
+  /// Removes and returns the pending events.
   synchronized List<String> take() {
     var events = new ArrayList<>(waiting.values());
     waiting.clear();

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.vexor.base.net.Connector;
 
-/// A connection to an aggregator, from the first try to its end. One thread looks after it.
+/// One WebSocket connection to an aggregator, driven by one thread.
 final class ReportLine implements WebSocket.Listener {
   private static final Duration CONNECT = Duration.ofSeconds(20);
   private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(60);
@@ -26,7 +26,7 @@ final class ReportLine implements WebSocket.Listener {
   private CompletableFuture<WebSocket> socket = new CompletableFuture<>();
   private CompletableFuture<?> sending = CompletableFuture.completedFuture(null);
 
-  /// What it said; the last of these comes from the client's threads.
+  /// This field and the following ones are written by the HTTP client's threads.
   private volatile Optional<String> end = Optional.empty();
 
   private volatile boolean isLively;
@@ -35,7 +35,7 @@ final class ReportLine implements WebSocket.Listener {
 
   private ReportLine() {}
 
-  /// Begins to connect.
+  /// Starts connecting.
   static ReportLine open(
       Connector connector, HttpClient http, URI address, Optional<String> token) {
     var line = new ReportLine();
@@ -44,7 +44,7 @@ final class ReportLine implements WebSocket.Listener {
     return line;
   }
 
-  /// Why it is over; empty while it is not.
+  /// Why the connection has ended; empty while it is open or connecting.
   Optional<String> end() {
     if (end.isPresent()) {
       return end;
@@ -85,22 +85,22 @@ final class ReportLine implements WebSocket.Listener {
     return cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
   }
 
-  /// Whether it takes reports, and said so.
+  /// Whether the aggregator has accepted this node.
   boolean isWelcome() {
     return isWelcome;
   }
 
-  /// Whether somebody looks at this node there.
+  /// Whether this node's page is open at the aggregator.
   boolean isLively() {
     return isLively;
   }
 
-  /// Whether all is on its way that was to be sent.
+  /// Whether all earlier sends have completed.
   boolean isIdle() {
     return sending.isDone();
   }
 
-  /// Sends, and asks for a sign of life.
+  /// Sends events, followed by a ping.
   void send(List<String> events) {
     CompletableFuture<WebSocket> sent = socket;
     for (String event : events) {

@@ -33,13 +33,13 @@ public final class Uplink implements ComponentSource, AutoCloseable {
   static final String PATH = "/nodes";
   static final String METRICS = "metrics";
 
-  /// What an aggregator says.
+  /// Messages from the aggregator.
   static final String LIVELY = "lively";
 
   static final String CALM = "calm";
   static final String REFUSED = "refused: ";
 
-  /// Of which the page of all nodes makes a row.
+  /// The topics of the fleet table.
   static final Set<String> SUMMARY = Set.of("about", "parts", "slots", "traffic");
 
   private static final System.Logger LOG = System.getLogger(Uplink.class.getName());
@@ -61,7 +61,8 @@ public final class Uplink implements ComponentSource, AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("vexor-report").factory());
 
-  /// Of the thread, as all that follows: since the line began or ended.
+  /// Ticks since the last connect or disconnect. This field and the following ones belong to the
+  /// reporting thread.
   private long ticks;
 
   private int pause;
@@ -76,12 +77,12 @@ public final class Uplink implements ComponentSource, AutoCloseable {
 
   /// To whom, and as whom.
   ///
-  /// @param aggregator its address, `http` or `https`
-  /// @param name by which the node is known there
-  /// @param token that the aggregator wants, if it does
-  /// @param proxy an HTTP proxy on the way, if one is needed
+  /// @param aggregator an `http` or `https` URL
+  /// @param name the node's name at the aggregator
+  /// @param token the bearer token, if one is required
+  /// @param proxy an HTTP proxy to connect through
   public record To(URI aggregator, String name, Optional<String> token, Optional<HttpProxy> proxy) {
-    /// Without the token.
+    /// Omits the token.
     @Override
     public String toString() {
       return name + " to " + aggregator;
@@ -89,7 +90,7 @@ public final class Uplink implements ComponentSource, AutoCloseable {
 
     private URI address() {
       String base = aggregator.toString().replaceFirst("^http", "ws").replaceFirst("/+$", "");
-      // Two nodes of one name would otherwise push each other out for ever.
+      // The run ID keeps two nodes with one name from displacing each other indefinitely.
       return URI.create(
           "%s%s?name=%s&run=%s"
               .formatted(
@@ -106,7 +107,7 @@ public final class Uplink implements ComponentSource, AutoCloseable {
     http = connector.httpClient(address.getScheme().equals("wss"), CONNECT);
   }
 
-  /// Begins to report.
+  /// Starts reporting.
   ///
   /// @param log receives a line for each change of the connection
   public static Uplink start(To to, Watched program, NodeLog log) {
@@ -173,7 +174,7 @@ public final class Uplink implements ComponentSource, AutoCloseable {
     ticks++;
   }
 
-  /// Whether all is wanted that the page shows, as soon as it changes.
+  /// Subscribes to all topics of the feed, or unsubscribes.
   private void read(boolean wanted) {
     if (wanted && !isReading) {
       program.feed().join(outbox);

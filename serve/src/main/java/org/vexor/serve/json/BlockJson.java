@@ -13,17 +13,17 @@ import org.vexor.turbine.block.BatchSummary;
 import org.vexor.turbine.block.BlockSummary;
 import org.vexor.turbine.block.SetSummary;
 
-/// A block as JSON, the same for `shreds decode` and `run`. Hashes and keys are base58, digests
-/// hex; what is not known is null. Where a leader changed its block's parent, `live_` counts and
-/// digests leave out what it took back.
+/// The JSON of a block, shared by `shreds decode` and `run`. Hashes and keys are base58, digests
+/// are hex, and unknown values are null. The `live_` fields exclude entries that the leader
+/// discarded by changing the block's parent.
 public final class BlockJson {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
   private BlockJson() {}
 
-  /// All that a summary says.
+  /// Converts a block.
   ///
-  /// @param leader whose signatures were checked, when they were checked against one key
+  /// @param leader the key that the signatures were checked against, if there was a single one
   public static ObjectNode of(BlockSummary block, Optional<Pubkey> leader) {
     ObjectNode json = NODES.objectNode();
     json.put("slot", block.slot());

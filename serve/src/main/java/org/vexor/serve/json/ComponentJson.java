@@ -20,7 +20,7 @@ import org.vexor.solana.entry.BlockComponent.UpdateParent;
 import org.vexor.solana.entry.BlsAggregate;
 import org.vexor.solana.entry.FinalCertificate;
 
-/// What a block holds between its ends of data. Signatures and bitmaps are hex.
+/// The JSON of a block's components: entry batches and markers. Signatures and bitmaps are hex.
 final class ComponentJson {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 

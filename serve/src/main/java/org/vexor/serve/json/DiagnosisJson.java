@@ -9,12 +9,12 @@ import org.vexor.packet.doctor.Finding;
 import org.vexor.packet.probe.AsRoot;
 import org.vexor.packet.select.Prospect;
 
-/// What `vexor doctor --json` prints: one object. Topics, states and field names are stable; facts,
-/// meanings and notes are for people and may change.
+/// The output of `vexor doctor --json`. Topics, states and field names are stable; the descriptive
+/// texts may change.
 public final class DiagnosisJson {
   private DiagnosisJson() {}
 
-  /// All that a diagnosis says.
+  /// Converts the findings and the backend selection.
   public static ObjectNode of(Diagnosis diagnosis) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     AsRoot root = diagnosis.surroundings().root();
@@ -33,7 +33,7 @@ public final class DiagnosisJson {
     return json;
   }
 
-  /// Findings alone.
+  /// Converts findings only.
   ///
   /// @param root how this user runs a command as root
   public static ObjectNode of(List<Finding> found, AsRoot root) {

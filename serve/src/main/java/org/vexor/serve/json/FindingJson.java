@@ -7,13 +7,13 @@ import org.vexor.packet.doctor.Finding;
 import org.vexor.packet.doctor.Remedy;
 import org.vexor.packet.probe.AsRoot;
 
-/// A finding as an object.
+/// The JSON of one finding of `vexor doctor`.
 public final class FindingJson {
   private FindingJson() {}
 
-  /// All of it.
+  /// Converts a finding.
   ///
-  /// @param subject the name of the field that says what the finding is about
+  /// @param subject the name of the field for the finding's subject
   public static ObjectNode of(Finding finding, String subject, AsRoot root) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("topic", finding.topic());

@@ -9,13 +9,13 @@ import org.vexor.packet.BackendReport.Attempt;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.packet.report.Rates;
 
-/// An engine's state as JSON, the same for `status` and the events of `run`.
+/// The JSON of a packet engine's status, shared by `status` and the events of `run`.
 public final class StatusJson {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
   private StatusJson() {}
 
-  /// All that a status says; rates that were not measured yet are null.
+  /// Converts a status. Rates are null until they have been measured.
   public static ObjectNode of(EngineStatus status) {
     ObjectNode json = NODES.objectNode();
     ArrayNode ports = json.putArray("ports");
@@ -42,7 +42,7 @@ public final class StatusJson {
     return json;
   }
 
-  /// What is in use, and what was tried.
+  /// Converts the backend in use and the attempts that led to it.
   public static ObjectNode of(BackendReport report) {
     ObjectNode json = NODES.objectNode();
     json.put("backend", report.backend().label());

@@ -1,7 +1,5 @@
-/// What the program says in JSON: the field names that its users' scripts rely on.
-///
-/// Pure functions from the records of other modules to trees of Jackson; who prints them, and
-/// where, is not known here. Entry type: [BlockJson].
+/// The JSON outputs that scripts depend on, as pure functions from records to Jackson trees. Field
+/// names are stable.
 @NullMarked
 package org.vexor.serve.json;
 

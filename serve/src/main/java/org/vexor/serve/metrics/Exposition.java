@@ -4,19 +4,18 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.vexor.tpu.history.LatencyCounts;
 
-/// Text in the form that Prometheus reads (exposition format 0.0.4): for each metric a line of
-/// help, its type, and a sample for each set of labels. Not for several threads.
+/// Builds the Prometheus text exposition format 0.0.4. Not thread-safe.
 final class Exposition {
   private static final double NS_PER_SECOND = 1e9;
 
   private final StringBuilder text = new StringBuilder();
 
-  /// Begins a metric that only grows; its name ends in `_total`.
+  /// Begins a counter, whose name ends in `_total`.
   Exposition counter(String name, String help) {
     return begin(name, help, "counter");
   }
 
-  /// Begins a metric that goes up and down.
+  /// Begins a gauge.
   Exposition gauge(String name, String help) {
     return begin(name, help, "gauge");
   }
@@ -26,12 +25,12 @@ final class Exposition {
     gauge(name, help).sample(name, value, Map.of());
   }
 
-  /// Begins a metric that may be a counter or a gauge.
+  /// Begins an untyped metric.
   Exposition untyped(String name, String help) {
     return begin(name, help, "untyped");
   }
 
-  /// Begins a metric of times; its samples are given by [#buckets].
+  /// Begins a histogram of durations; see [#buckets].
   Exposition histogram(String name, String help) {
     return begin(name, help, "histogram");
   }
@@ -42,12 +41,12 @@ final class Exposition {
     return this;
   }
 
-  /// A sample of a metric that was begun.
+  /// Writes an integer sample.
   Exposition sample(String name, long value, Map<String, String> labels) {
     return sample(name, Long.toString(value), labels);
   }
 
-  /// The same with a part after the point.
+  /// Writes a floating-point sample.
   Exposition sample(String name, double value, Map<String, String> labels) {
     return sample(name, Double.toString(value), labels);
   }
@@ -97,7 +96,6 @@ final class Exposition {
     }
   }
 
-  /// All of it.
   String text() {
     return text.toString();
   }

@@ -5,7 +5,7 @@ import java.util.Map;
 import org.vexor.runtime.finality.FinalBlock.How;
 import org.vexor.runtime.finality.FinalityFigures;
 
-/// Which blocks are final.
+/// The metrics of the finalized chain.
 final class FinalityMetrics implements MetricsSource {
   private static final double NS_PER_SECOND = 1e9;
 

@@ -3,7 +3,7 @@ package org.vexor.serve.metrics;
 import java.util.Map;
 import org.vexor.gossip.node.GossipNode;
 
-/// Who is known by gossip, and what its datagrams and values came to.
+/// The gossip peer count and counters.
 final class GossipMetrics implements MetricsSource {
   private final GossipNode node;
 

@@ -5,17 +5,17 @@ import java.util.function.Supplier;
 import org.vexor.serve.http.HttpAnswer;
 import org.vexor.serve.http.HttpSite;
 
-/// What monitoring systems ask for: `/metrics` for Prometheus; `/livez`, which answers as long as
-/// the program does; `/readyz`, which says with status 503 why it does not do its work.
+/// The monitoring routes: `/metrics` for Prometheus, `/livez` for liveness, and `/readyz` for
+/// readiness, which responds with 503 and the reason.
 public final class MetricsSite {
   private static final String TEXT = "text/plain; charset=utf-8";
 
   private MetricsSite() {}
 
-  /// Adds the paths.
+  /// Adds the routes.
   ///
   /// @param metrics called for each request
-  /// @param obstacle why it does not do what it is there for; empty while it does
+  /// @param obstacle why the program is not ready; empty if it is
   public static HttpSite on(
       HttpSite site, Supplier<String> metrics, Supplier<Optional<String>> obstacle) {
     return site.get(

@@ -1,7 +1,6 @@
 package org.vexor.serve.metrics;
 
-/// A part of the node that has metrics of its own. Called by the thread that answers, at any time;
-/// reads what other threads publish, and makes nobody wait.
+/// A component that writes its own metrics. It may be called from any thread, and must not block.
 @FunctionalInterface
 interface MetricsSource {
   void write(Exposition out);

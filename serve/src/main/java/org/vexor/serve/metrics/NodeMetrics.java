@@ -16,7 +16,7 @@ import org.vexor.turbine.source.Standing;
 import org.vexor.turbine.tvu.IntakeCounters;
 import org.vexor.turbine.tvu.TvuReceiver;
 
-/// The counters of a node as metrics: the same numbers that its accounts close with.
+/// A node's metrics, from the same counters as its shutdown summary.
 public final class NodeMetrics implements Supplier<String> {
   private static final double NS_PER_SECOND = 1e9;
 
@@ -24,19 +24,19 @@ public final class NodeMetrics implements Supplier<String> {
   private final TvuReceiver receiver;
   private final List<MetricsSource> sources = new CopyOnWriteArrayList<>();
 
-  /// @param engine what is true now of the receiver's engine
+  /// @param engine supplies the current status of the receiver's engine
   public NodeMetrics(Supplier<EngineStatus> engine, TvuReceiver receiver) {
 
     this.engine = engine;
     this.receiver = receiver;
   }
 
-  /// Adds what is known of the cluster.
+  /// Adds the gossip metrics.
   public void add(GossipNode gossip) {
     sources.add(new GossipMetrics(gossip));
   }
 
-  /// Adds what became of transactions.
+  /// Adds the metrics of sent transactions.
   public void add(TransactionHistory transactions) {
     sources.add(new TransactionMetrics(transactions));
   }
@@ -51,12 +51,12 @@ public final class NodeMetrics implements Supplier<String> {
     sources.add(chain::write);
   }
 
-  /// Adds which blocks are final.
+  /// Adds the finality metrics.
   public void add(FinalityFigures finality) {
     sources.add(new FinalityMetrics(finality));
   }
 
-  /// True at this moment. Any thread.
+  /// The current values. Thread-safe.
   @Override
   public String get() {
     var out = new Exposition();

@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What the process costs, by the names that all exporters use.
+/// CPU, memory and JVM metrics, under the names of the standard Prometheus clients.
 public final class ProcessMetrics implements MetricsSource {
   private static final Path SELF = Path.of("/proc/self");
   private static final int KIB = 1_024;
 
-  /// These metrics alone. Any thread.
+  /// The current values. Thread-safe.
   public static String text() {
     var out = new Exposition();
     new ProcessMetrics().write(out);
@@ -70,7 +70,7 @@ public final class ProcessMetrics implements MetricsSource {
           .map(line -> Long.parseLong(line.replaceAll("\\D", "")) * KIB)
           .findFirst();
     } catch (IOException e) {
-      return Optional.empty(); // no Linux
+      return Optional.empty(); // not Linux
     }
   }
 

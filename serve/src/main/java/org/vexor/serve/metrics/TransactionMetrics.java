@@ -10,7 +10,7 @@ import org.vexor.tpu.history.HistoryListener.Step;
 import org.vexor.tpu.history.LeaderStatistics;
 import org.vexor.tpu.history.TransactionHistory;
 
-/// What became of transactions, and how each leader served us.
+/// The metrics of sent transactions, in total and by leader.
 public final class TransactionMetrics implements MetricsSource, Supplier<String> {
   private final TransactionHistory history;
 
@@ -18,7 +18,7 @@ public final class TransactionMetrics implements MetricsSource, Supplier<String>
     this.history = history;
   }
 
-  /// These metrics alone. Any thread.
+  /// The current values. Thread-safe.
   @Override
   public String get() {
     var out = new Exposition();

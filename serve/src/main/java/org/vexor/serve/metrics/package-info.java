@@ -1,11 +1,7 @@
-/// The node's counters for a monitoring system: `vexor run --metrics ADDR:PORT`.
+/// Prometheus metrics and health checks ([MetricsSite]). [MetricCatalog] declares the numbers of
+/// status rows; other metrics are declared where they are written.
 ///
-/// ```
-///  Components, EngineStatus, IntakeCounters ─▶ NodeMetrics ─▶ Exposition ─▶ MetricsSite ─▶ GET /metrics
-/// ```
-///
-/// Invariants: off unless asked for; reads what other threads publish and makes none of them wait.
-/// Entry types: [NodeMetrics], [MetricsSite].
+/// A scrape only reads published counters, and never blocks a packet thread.
 @NullMarked
 package org.vexor.serve.metrics;
 

@@ -7,8 +7,8 @@ import org.vexor.gossip.node.KnownContact;
 import org.vexor.serve.spy.ContactRow;
 import org.vexor.serve.spy.ContactRow.Order;
 
-/// Topic `gossip`: who is there, those with the most stake first, a short row each: identity,
-/// version, client, stake in SOL, address.
+/// Topic `gossip`: the peers by descending stake, each as identity, version, client, stake in SOL
+/// and address.
 public final class GossipJson {
   private static final int MOST = 8_000;
   private static final long LAMPORTS_PER_SOL = 1_000_000_000L;

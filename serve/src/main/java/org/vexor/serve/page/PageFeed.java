@@ -18,8 +18,8 @@ import org.vexor.serve.http.HttpCall;
 import org.vexor.serve.http.SocketClient;
 import org.vexor.serve.metrics.ComponentMetrics;
 
-/// What the page shows, topic by topic, to all who read it. Asks its sources on a thread of its
-/// own, and only while somebody reads, except for the history.
+/// The dashboard's event stream. Polls its topics on its own thread, and except for the history
+/// only while it has subscribers.
 public final class PageFeed implements EventSource, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(PageFeed.class.getName());
   private static final int TICK_MS = 500;
@@ -34,16 +34,16 @@ public final class PageFeed implements EventSource, AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("vexor-page").factory());
 
-  /// Of the feed's thread.
+  /// Used only by the feed's thread.
   private long tick;
 
   private boolean isTurning;
 
   private record Topic(String name, int ticks, Supplier<JsonNode> state) {}
 
-  /// With what each program has: what it is, and its parts.
+  /// Creates a feed with the topics that every program has.
   ///
-  /// @param program as its command is called
+  /// @param program the name of the command
   public PageFeed(String program, String version, Components components) {
     this.program = program;
     this.version = version;
@@ -98,16 +98,16 @@ public final class PageFeed implements EventSource, AutoCloseable {
         .orElse(JsonNodeFactory.instance.missingNode());
   }
 
-  /// Adds a topic. Any thread.
+  /// Adds a topic. Thread-safe.
   ///
-  /// @param halfSeconds after which it may have changed
-  /// @param state true at this moment; called by the feed's thread, and must not wait for long
+  /// @param halfSeconds the polling interval
+  /// @param state called on the feed's thread; must not block
   public PageFeed add(String name, int halfSeconds, Supplier<JsonNode> state) {
     topics.add(new Topic(name, halfSeconds, state));
     return this;
   }
 
-  /// Until nobody reads any more; what was said is forgotten then.
+  /// Polls the due topics and reschedules itself, until the last subscriber has left.
   private void turn() {
     isTurning = broadcast.isRead();
     if (!isTurning) {
@@ -140,7 +140,7 @@ public final class PageFeed implements EventSource, AutoCloseable {
     }
   }
 
-  /// Tells somebody once what is true of some topics, as soon as the feed's thread has asked.
+  /// Sends the current value of some topics to one client, asynchronously.
   public void tell(Set<String> names, SocketClient reader) {
     thread.execute(
         () ->
@@ -157,7 +157,7 @@ public final class PageFeed implements EventSource, AutoCloseable {
     join(reader);
   }
 
-  /// Somebody reads from now on, by whatever way.
+  /// Adds a subscriber.
   public void join(SocketClient reader) {
     broadcast.join(reader);
     thread.execute(

@@ -13,7 +13,7 @@ import org.vexor.serve.http.EventSource;
 import org.vexor.serve.http.HttpAnswer;
 import org.vexor.serve.http.HttpSite;
 
-/// The files of the page.
+/// Serves the dashboard's static files.
 public final class PageSite {
   private static final String SCRIPT = "text/javascript; charset=utf-8";
   private static final String STYLE = "text/css; charset=utf-8";
@@ -36,23 +36,23 @@ public final class PageSite {
           "uplot.css",
           "uplot-license.txt");
 
-  /// Text of strangers is on the page: it may load, run and ask nothing but what is here.
+  /// The page shows untrusted text, so its Content-Security-Policy allows only this origin.
   private static final String MAY =
       "default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; img-src data:;"
           + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
   private static final List<String> STYLES = List.of("page.css", "uplot.css");
 
-  /// The page of all figures is one file.
+  /// The metrics table has its script and style inline.
   private static final String FIGURES_MAY =
       "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; connect-src"
           + " 'self'";
 
   private PageSite() {}
 
-  /// Puts the page at `/`, and its events at `/events`.
+  /// Adds the dashboard at `/` and its event stream at `/events`.
   ///
-  /// @throws IOException when the build left something out
+  /// @throws IOException if a resource is missing from the jar
   public static HttpSite on(HttpSite site, EventSource feed) throws IOException {
     for (String name : FILES) {
       String type = Objects.requireNonNull(TYPES.get(name.substring(name.indexOf('.') + 1)));
@@ -65,8 +65,8 @@ public final class PageSite {
     return site.events("/events", feed);
   }
 
-  /// The page with its styles inside: nothing is painted before they are there, and on a busy
-  /// machine each file is another wait.
+  /// The page with inlined style sheets, which saves the round trips that would delay the first
+  /// paint.
   private static HttpAnswer index() throws IOException {
     String page = new String(read("index.html"), StandardCharsets.UTF_8);
     var may = new StringBuilder("style-src 'self'");

@@ -10,8 +10,7 @@ import org.vexor.packet.Backend;
 import org.vexor.runtime.status.ComponentStatus;
 import org.vexor.runtime.status.ComponentStatus.State;
 
-/// Topic `parts`: each part of the program as `vexor status` tells it, and whether somebody has to
-/// do something now.
+/// Topic `parts`: the rows of `vexor status`. The field `now` marks an alert.
 public final class PartsJson {
   /// Components whose numbers the Tunnels panel shows.
   private static final Set<String> WITH_FIGURES = Set.of("MASQUE", "routes");
@@ -39,7 +38,7 @@ public final class PartsJson {
     return json;
   }
 
-  /// A backend that is off has its work done by another: to get it back is worth doing, some day.
+  /// A backend that is off has a fallback, so it raises no alert.
   private static boolean isSpare(ComponentStatus row) {
     return row.state() == State.OFF
         && Arrays.stream(Backend.values()).anyMatch(is -> is.label().equals(row.component()));

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.List;
 import org.vexor.runtime.route.RouteBook.Turn;
 
-/// Topic `routes`: by which way peers were reached, the latest decision first.
+/// Topic `routes`: the latest routing decisions, newest first.
 public final class RoutesJson {
   private RoutesJson() {}
 

@@ -13,11 +13,10 @@ import org.vexor.turbine.block.SlotProgress;
 import org.vexor.turbine.block.SlotProgress.Slot;
 import org.vexor.turbine.verify.SlotLeaders;
 
-/// Topic `slots`: the last slots as they fill, the newest final one, and who leads from the first
-/// of them until some windows ahead.
+/// Topic `slots`: the progress of recent slots, the last finalized slot, and the leaders up to a
+/// few windows ahead.
 ///
-/// @param newestFinal negative where none is known
-/// @param leaders who leads; may know nobody
+/// @param newestFinal negative if it is unknown
 public record SlotsJson(SlotProgress progress, LongSupplier newestFinal, SlotLeaders leaders)
     implements Supplier<com.fasterxml.jackson.databind.JsonNode> {
   private static final int SHOWN = 64;

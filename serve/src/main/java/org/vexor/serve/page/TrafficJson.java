@@ -9,14 +9,13 @@ import org.vexor.packet.BackendReport;
 import org.vexor.packet.report.EngineStatus;
 import org.vexor.turbine.tvu.IntakeCounters;
 
-/// Topic `traffic`: packets by where they came from and what became of them, counted since the
-/// start; the page makes rates of it.
+/// Topic `traffic`: packet totals since start-up, by outcome and drop reason.
 public final class TrafficJson {
   private static final String DROPPED = "dropped_";
 
   private TrafficJson() {}
 
-  /// That of a receiver of shreds.
+  /// The traffic of a TVU.
   public static ObjectNode of(EngineStatus engine, IntakeCounters intake) {
     BackendReport report = engine.backend();
     ObjectNode json = JsonNodeFactory.instance.objectNode();
@@ -47,9 +46,9 @@ public final class TrafficJson {
     return json;
   }
 
-  /// That of a proxy.
+  /// The traffic of a proxy or tunnel.
   ///
-  /// @param figures its counts by name
+  /// @param figures its counters by name
   public static ObjectNode of(Map<String, Number> figures) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("atMs", System.currentTimeMillis());

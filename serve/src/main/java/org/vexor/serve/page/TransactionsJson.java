@@ -12,12 +12,12 @@ import org.vexor.tpu.history.HistoryListener.Step;
 import org.vexor.tpu.history.TransactionHistory;
 import org.vexor.tpu.history.TransactionStory;
 
-/// Topic `transactions`: what became of the program's own ones, and the last of them with the slots
-/// in which they were sent and seen.
+/// Topic `transactions`: the counts of sent transactions, and the latest ones with the slots in
+/// which they were sent and seen.
 public final class TransactionsJson {
   private static final int SHOWN = 24;
 
-  /// Who sends many is shown a few of each slot, and so what becomes of them later.
+  /// Sampling a few per slot keeps a busy sender's transactions listed until they land.
   private static final int OF_A_SLOT = 2;
 
   private static final int LOOKED_AT = 1_024;
@@ -41,7 +41,7 @@ public final class TransactionsJson {
     return json;
   }
 
-  /// The slot in which it was first on its way; negative where that is not known.
+  /// The slot of the first attempt; negative if it is unknown.
   private static long sent(TransactionStory story) {
     return story.attempts().stream()
         .mapToLong(Attempt::slot)

@@ -7,21 +7,21 @@ import org.vexor.serve.http.HttpSite;
 import org.vexor.serve.metrics.MetricsSite;
 import org.vexor.serve.metrics.ProcessMetrics;
 
-/// A running program, as people and monitoring systems look at it.
+/// A running program's monitoring sources.
 ///
-/// @param feed closed by who made it
-/// @param metrics of its work, for Prometheus, true when asked
-/// @param obstacle why it does not do its work; empty while it does
+/// @param feed closed by its creator
+/// @param metrics supplies the program's own metrics in the Prometheus text format
+/// @param obstacle why the program is not ready; empty if it is
 public record Watched(
     PageFeed feed, Supplier<String> metrics, Supplier<Optional<String>> obstacle) {
-  /// All that Prometheus is told: the program's metrics, and what its process costs.
+  /// The content of `/metrics`: program, component and process metrics.
   public String exposition() {
     return metrics.get() + feed.metrics(obstacle.get().isEmpty()) + ProcessMetrics.text();
   }
 
-  /// A new site with the page and the metrics.
+  /// Creates the routes of the dashboard, metrics and health checks.
   ///
-  /// @throws IOException when the build left something out
+  /// @throws IOException if a resource is missing from the jar
   public HttpSite site() throws IOException {
     feed.recordHistory();
     return PageSite.on(MetricsSite.on(new HttpSite(), this::exposition, obstacle), feed);

@@ -1,14 +1,7 @@
-/// The dashboard: one page that shows a program while it runs, without anything from elsewhere.
+/// The dashboard. [PageSite] serves plain HTML, CSS and JavaScript from the resource directory
+/// `site`, and [PageFeed] streams JSON topics to it as server-sent events.
 ///
-/// ```
-/// parts, slots, traffic, ... ─▶ PageFeed ─▶ Broadcast ─▶ GET /events ─▶ site/page.js
-///      (a topic each, as JSON)    only while somebody reads
-/// ```
-///
-/// Invariants: nothing is asked of the program while nobody reads; a topic is sent when it has
-/// changed; a page loads nothing but what this server has. The files of the page are in the folder
-/// `site` of the resources: plain HTML, CSS and JavaScript, as they are written. Entry types:
-/// [PageFeed], [PageSite].
+/// A topic is sent only when it has changed. The page loads no external resources.
 @NullMarked
 package org.vexor.serve.page;
 
